@@ -21,6 +21,12 @@ test('finds every outage of a healthy network in time', () => {
   expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(4 * 3);
 });
 
+test('finds every hung target within 48 s', () => {
+  const outcomes = seeds(1, 3).map((seed) => runPlan(SCENARIOS.hung(seed), seed));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
+  expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(3 * 12);
+});
+
 test('opens no incident for healthy targets over lossy uplinks', () => {
   const outcomes = seeds(1, 4).map((seed) => runPlan(SCENARIOS.noise(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));

@@ -131,9 +131,9 @@ export class World {
     this.invariants.committed(committed);
     this.heard.committed(committed, this.sim.now);
     for (const { watched, effect } of committed.incidents) {
-      const { id, intervalMs } = watched.definition;
+      const { id } = watched.definition;
       this.sim.note(this.store, `${effect.step} ${effect.verdict} of ${id}`);
-      this.detection.stepped(effect, this.watch(id).target, intervalMs, this.sim.now);
+      this.detection.stepped(effect, this.watch(id), watched.definition, this.sim.now);
     }
   }
 }

@@ -124,7 +124,16 @@ describe('bars', () => {
 
   test('list latency only for regions that responded or timed out', () => {
     const summary = { count: 3, meanUs: 2, p50Us: 1, p95Us: 2, p99Us: 9 };
-    const uptime = { regions: { eu: { latency: summary }, us: { latency: null }, ap: { latency: null, timeouts: 2 } } };
-    expect(latencyTable(uptime as unknown as Uptime)).toEqual([{ region: 'eu', ...summary, timeouts: 0 }, { region: 'ap', timeouts: 2 }]);
+    const uptime = {
+      regions: {
+        eu: { latency: summary },
+        us: { latency: null },
+        ap: { latency: null, timeouts: 2 },
+      },
+    };
+    expect(latencyTable(uptime as unknown as Uptime)).toEqual([
+      { region: 'eu', ...summary, timeouts: 0 },
+      { region: 'ap', timeouts: 2 },
+    ]);
   });
 });

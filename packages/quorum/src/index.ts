@@ -1,6 +1,8 @@
 export { decideRound, requiredOf } from './tally.ts';
 export { wouldOpen } from './settle.ts';
 export { initialState, nextWake, step, suspend } from './step.ts';
+export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap.ts';
+export { LONGEST_HOLD_MS } from './pace.ts';
 export { replay } from './replay.ts';
 export type {
   ClosedRound,

@@ -7,8 +7,9 @@
  *     primary  -- the votes so far decide -------------> closed    there is no other region
  *     primary  -- a rate limit (`turned-away.ts`) -----> closed    `unknown`
  *     primary  -- the first of them abstains ----------> primary   ask the next one in turn
- *     primary  -- any other vote, or the deadline -----> verify    ask all others; votes stay
+ *     primary  -- any other vote, or it is late -------> verify    ask all others; votes stay
  *     verify   -- half time, some silent --------------> verify    ask those again
+ *     verify   -- late, and it may be down ------------> verify    ask the next round ahead (`overlap.ts`)
  *     verify   -- nothing outstanding can change it ---> closed    early, or after `lingerMs` if some are silent
  *     verify   -- the deadline ------------------------> closed    the silent abstain
  *
@@ -20,6 +21,17 @@
  */
 import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
+import { weighFailures } from './intermittent.ts';
+import {
+  OPENS_WITHIN_MS,
+  hasAskedAll,
+  heldUntil,
+  roundOf,
+  slowSince,
+  spareIdAt,
+} from './overlap.ts';
+import { paceAfter } from './pace.ts';
+import { followReason } from './reason.ts';
 import { settle } from './settle.ts';
 import { decideRound, requiredOf } from './tally.ts';
 import { holdsBack, isRateLimited, pauseAfter } from './turned-away.ts';
@@ -61,6 +73,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
     votes: [],
     resendAt: null,
     deadlineAt: at,
+    askedAt: at,
   };
   change(draft, { round, wantsRoundAt: null });
   // Without members, or with fewer groups than k, there is nothing to ask for.
@@ -77,7 +90,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
 export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVote[]): void {
   const counted = votes.filter((vote) => countVote(draft, round, vote));
   const { round: open } = draft.state;
-  if (open === null || counted.length === 0) return;
+  if (open?.id !== round || counted.length === 0) return;
   if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
   else if (open.phase === 'primary' && isRateLimited(open)) close(draft, open, 'unknown');
   else if (!closeIfDecided(draft, open) && open.phase === 'primary') askMore(draft, open);
@@ -96,9 +109,27 @@ function askMore(draft: Draft, round: OpenRound): void {
 export function endOverduePhase(draft: Draft, { inclusive }: { inclusive: boolean }): void {
   const { round, clock: at } = draft.state;
   if (round === null || at < round.deadlineAt || (at === round.deadlineAt && !inclusive)) return;
-  const everyoneAsked = round.asked.length + round.unasked.length === round.members.length;
-  if (everyoneAsked) closeIfDecided(draft, round, { final: true });
+  if (hasAskedAll(round)) closeIfDecided(draft, round, { final: true });
   else ask(draft, round, 'verify');
+}
+
+/** Lets a late round ask the other regions or, if it has, ask the next round ahead under the id `spare`. */
+export function askEarly(draft: Draft, spare: Uuid7 | undefined): void {
+  const { round, clock: at, config } = draft.state;
+  const openedAt = spareIdAt(draft.state, at);
+  if (round === null || openedAt === null || at >= round.deadlineAt) return;
+  const { members, required, unasked, asked, ahead = [] } = round;
+  if (spare === undefined) change(draft, { round: { ...round, patient: true } });
+  else if (hasAskedAll(round)) {
+    const same = { members, required, unasked, asked, phase: 'verify' } as const;
+    const next = { ...same, id: spare, openedAt, votes: [], ...timesOf(draft.state, 'verify') };
+    change(draft, { round: { ...round, ahead: [...ahead, next] } });
+    const job = { round: spare, phase: next.phase, at, expiresInMs: config.jobMs };
+    emit(draft, { type: 'ask', ...job, regions: asked, early: 'ahead' });
+  } else {
+    const hedged = members.length - unasked.length - asked.length;
+    ask(draft, { ...round, hedged }, 'verify');
+  }
 }
 
 /** Asks the silent regions again, at half time, if a job sent now could still be done. */
@@ -114,8 +145,9 @@ export function resendWhenDue(draft: Draft): void {
 }
 
 /** Remembers that a round is over, so that its votes are known to be late. */
-export function withPastRound(state: MonitorState, id: string): readonly string[] {
-  return [id, ...state.pastRounds].slice(0, PAST_ROUNDS);
+export function withPastRound(state: MonitorState, round: OpenRound): readonly string[] {
+  const ahead = round.ahead?.map(({ id }) => id).toReversed() ?? [];
+  return [...new Set([...ahead, round.id, ...state.pastRounds])].slice(0, PAST_ROUNDS);
 }
 
 /** Sorts and deduplicates by region: one listed under two groups would vote twice. */
@@ -151,55 +183,73 @@ function nextPrimary(
 }
 
 /** One region's vote is enough only while the monitor is fully healthy. */
-function rotates({ config, verdict, standing, streak, unknown, grey }: MonitorState): boolean {
+function rotates(state: MonitorState): boolean {
+  const { config, verdict, standing, streak, unknown, grey, intermittent } = state;
   // A target that turns regions away must not get more requests than a healthy one.
   const isWell =
     unknown === null
       ? verdict === 'up'
       : unknown.turnedAway === true && (standing ?? 'up') === 'up';
-  return config.mode === 'rotate' && isWell && streak === null && grey.score === 0;
+  const isSuspect =
+    streak !== null || grey.score > 0 || (intermittent !== undefined && unknown === null);
+  return config.mode === 'rotate' && isWell && !isSuspect;
 }
 
 /** Starts a phase: `regions`, or all that were not asked yet, get a job. */
 function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly string[]): void {
-  const { jobMs, settleMs } = draft.state.config;
-  const at = draft.state.clock;
+  const { clock: at, config } = draft.state;
   const isLeft = (region: string): boolean =>
     !round.asked.includes(region) && !round.unasked.includes(region);
   const rest = round.members.map(({ region }) => region).filter(isLeft);
   const asking = regions ?? rest;
-  const next: OpenRound = {
-    ...round,
-    phase,
-    asked: [...round.asked, ...asking],
-    resendAt: phase === 'verify' ? at + Math.ceil((jobMs + settleMs) / 2) : null,
-    deadlineAt: at + jobMs + settleMs,
-  };
-  change(draft, { round: next });
-  emit(draft, { type: 'ask', round: round.id, phase, regions: asking, at, expiresInMs: jobMs });
+  const asked = [...round.asked, ...asking];
+  change(draft, { round: { ...round, phase, asked, ...timesOf(draft.state, phase) } });
+  const job = { round: round.id, phase, regions: asking, at, expiresInMs: config.jobMs };
+  emit(draft, { type: 'ask', ...job, ...(round.hedged !== undefined && { early: 'hedge' }) });
 }
 
-function countVote(draft: Draft, round: Uuid7, vote: CountedVote): boolean {
-  const { round: open, clock: at } = draft.state;
-  const seen = { round, agent: vote.agent, region: vote.region, vote: vote.vote, at };
-  const reason = refusal(draft.state, round, vote.region);
-  if (open === null || reason !== null) {
+/** The times of a phase that starts now. */
+function timesOf(
+  { clock: at, config }: MonitorState,
+  phase: Phase,
+): Pick<OpenRound, 'askedAt' | 'resendAt' | 'deadlineAt'> {
+  const lastsMs = config.jobMs + config.settleMs;
+  const resendAt = phase === 'verify' ? at + Math.ceil(lastsMs / 2) : null;
+  return { askedAt: at, resendAt, deadlineAt: at + lastsMs };
+}
+
+function countVote(draft: Draft, id: Uuid7, vote: CountedVote): boolean {
+  const { round: open, clock: at, pastRounds } = draft.state;
+  const seen = { round: id, agent: vote.agent, region: vote.region, vote: vote.vote, at };
+  const round = roundOf(draft.state, id);
+  const reason = refusal(round, vote.region, pastRounds.includes(id));
+  if (open === null || round === undefined || reason !== null) {
     emit(draft, { type: 'vote.refused', ...seen, reason: reason ?? 'foreign' });
     return false;
   }
-  change(draft, { round: { ...open, votes: [...open.votes, vote] } });
+  const counted = withVote(round, vote, at);
+  const ahead = open.ahead?.map((next) => (next === round ? counted : next)) ?? [];
+  change(draft, { round: round === open ? counted : { ...open, ahead } });
   emit(draft, { type: 'vote.counted', ...seen });
   return true;
 }
 
+function withVote(round: OpenRound, vote: CountedVote, at: number): OpenRound {
+  const votes = [...round.votes, vote];
+  if (vote.vote !== 'up' || round.answeredInMs !== undefined) return { ...round, votes };
+  const isFirstAsked = vote.region === round.asked[0];
+  const askedAt = isFirstAsked ? Math.min(round.openedAt, round.askedAt) : round.askedAt;
+  return { ...round, votes, answeredInMs: at - askedAt };
+}
+
 function refusal(
-  { round: open, pastRounds }: MonitorState,
-  round: Uuid7,
+  round: OpenRound | undefined,
   region: string,
+  isPast: boolean,
 ): RefusalReason | null {
-  if (round !== open?.id) return pastRounds.includes(round) ? 'late' : 'foreign';
-  if (!open.asked.includes(region)) return 'not_a_member';
-  return open.votes.some((vote) => vote.region === region) ? 'duplicate' : null;
+  if (round === undefined) return isPast ? 'late' : 'foreign';
+  if (!round.asked.includes(region)) return 'not_a_member';
+  return round.votes.some((vote) => vote.region === region) ? 'duplicate' : null;
 }
 
 function isPlainUp({ vote, slow, partly }: CountedVote): boolean {
@@ -210,8 +260,13 @@ function closeIfDecided(draft: Draft, round: OpenRound, { final } = { final: fal
   const { members, votes, required, unasked } = round;
   const verdict = decideRound(members, votes, required, { final, unasked });
   if (verdict === 'pending') return false;
-  const { lingerMs } = draft.state.config;
+  const { lingerMs, overlaps = false } = draft.state.config;
+  // The only region that can measure may be waiting for a target that hangs.
+  if (verdict === 'unknown' && overlaps && !final && hasSilent(round)) return false;
+  const deadlineAt = heldUntil(draft.state, round, verdict);
   if (!final && lingerMs > 0 && hasSilent(round)) linger(draft, round, lingerMs);
+  else if (deadlineAt > draft.state.clock)
+    change(draft, { round: { ...round, resendAt: null, deadlineAt } });
   else close(draft, round, verdict);
   return true;
 }
@@ -232,9 +287,26 @@ function hasSilent({ asked, votes }: OpenRound): boolean {
 function close(draft: Draft, round: OpenRound, verdict: Verdict): void {
   const { id, openedAt, required, members, votes, phase } = round;
   const closedAt = draft.state.clock;
-  const closed = { id, openedAt, closedAt, verdict, required, members, votes, phase };
-  change(draft, { round: null, pastRounds: withPastRound(draft.state, id) });
+  const isUp = verdict === 'up' || verdict === 'degraded';
+  const since = isUp ? {} : slowSince(draft.state, round);
+  const closed = { id, openedAt, closedAt, verdict, required, members, votes, phase, ...since };
+  const pace =
+    isUp && draft.state.config.overlaps === true ? paceAfter(draft.state, round) : draft.state.pace;
+  change(draft, { round: null, pastRounds: withPastRound(draft.state, round), pace });
   emit(draft, { type: 'round.closed', round: closed });
   settle(draft, closed);
+  followReason(draft, closed);
+  weighFailures(draft, closed);
   pauseAfter(draft, closed);
+  if (round.ahead !== undefined) openAhead(draft, round.ahead);
+}
+
+/** Opens the round that was asked ahead, if a confirmation is wanted and its id fits the time. */
+function openAhead(draft: Draft, [next, ...ahead]: readonly OpenRound[]): void {
+  const { clock: at, streak, pausedUntil = 0 } = draft.state;
+  if (next === undefined || streak === null || pausedUntil > at) return;
+  if (at < next.openedAt || at > next.openedAt + OPENS_WITHIN_MS) return;
+  const round = { ...next, openedAt: at, ahead };
+  change(draft, { round, wantsRoundAt: null });
+  closeIfDecided(draft, round, { final: at > round.deadlineAt });
 }

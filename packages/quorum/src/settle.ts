@@ -19,6 +19,7 @@
 import type { Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import { FULL_GREY, NO_GREY, addHealthy, addPassed, extraRounds } from './grey.ts';
+import { confirmsFrom } from './overlap.ts';
 import {
   agreeingRounds,
   decidingRounds,
@@ -30,7 +31,7 @@ import {
 } from './streak.ts';
 import { failingGroups, silentGroups } from './tally.ts';
 import { wasTurnedAway } from './turned-away.ts';
-import type { ClosedRound, MonitorState, Standing, Streak } from './types.ts';
+import type { ClosedRound, MonitorState, Standing, Streak, UnknownEpisode } from './types.ts';
 
 /** An alert about the monitoring itself waits for a second round, as any other does. */
 const UNKNOWN_ROUNDS = 2;
@@ -58,13 +59,26 @@ function standingOf({ standing }: MonitorState): Standing {
 function noteUndecided(draft: Draft, round: ClosedRound): void {
   const { unknown } = draft.state;
   const isNew = unknown === null || unknown.turnedAway === true;
-  const before = isNew ? { since: round.openedAt, rounds: 0, alerted: false } : unknown;
+  const before: UnknownEpisode = isNew
+    ? { since: round.openedAt, rounds: 0, alerted: false }
+    : unknown;
   const rounds = before.rounds + 1;
   const alerts = rounds >= UNKNOWN_ROUNDS && !before.alerted;
   const at = round.closedAt;
+  // A failure that too few can confirm is looked at again as soon as any other.
+  const failing =
+    draft.state.config.overlaps === true && round.votes.some(({ vote }) => vote === 'down');
+  const { confirmAfterMs } = draft.state.config.policy;
+  const retryAt = rounds < UNKNOWN_ROUNDS ? at + UNKNOWN_RETRY_MS : null;
+  const beginsToFail = failing && before.failing !== true;
   change(draft, {
-    unknown: { ...before, rounds, alerted: before.alerted || alerts },
-    wantsRoundAt: rounds < UNKNOWN_ROUNDS ? at + UNKNOWN_RETRY_MS : null,
+    unknown: {
+      since: before.since,
+      rounds,
+      alerted: before.alerted || alerts,
+      ...(failing && { failing }),
+    },
+    wantsRoundAt: beginsToFail ? at + Math.max(confirmAfterMs, UNKNOWN_RETRY_MS) : retryAt,
   });
   if (!alerts) return;
   emit(draft, { type: 'monitoring.unknown', since: before.since, at });
@@ -116,13 +130,13 @@ function differ(draft: Draft, round: ClosedRound): void {
   const isHeld = draft.heldSince !== null && wouldOpen(draft.state);
   const needed = policyRounds + extraRounds(state.grey) + (isHeld ? 1 : 0);
   const agreeing = agreeingRounds(streak, from);
-  const isFresh = !isHeld || round.openedAt > draft.heldSince;
+  const isFresh = !isHeld || Math.min(round.openedAt, round.askedAt ?? Infinity) > draft.heldSince;
   if (isFresh && isConfirmed(agreeing, needed, policy.confirmAfterMs)) {
     confirm(draft, streak.towards, agreeing, policyRounds);
   } else {
     // A score that just reached the threshold shows at once.
     if (state.verdict === 'up') show(draft, visible(draft.state), round);
-    change(draft, { wantsRoundAt: nextRoundAt(draft.state, streak, needed - agreeing.length) });
+    change(draft, { wantsRoundAt: nextRoundAt(draft.state, streak, agreeing, needed) });
   }
 }
 
@@ -136,11 +150,16 @@ export function wouldOpen({ streak, incident, config }: MonitorState): boolean {
  * Spaces the missing rounds evenly, so that the last opens after `confirmAfterMs`. While grey, `partial` waits for
  * the schedule, because moving failures would trigger rounds endlessly.
  */
-function nextRoundAt(state: MonitorState, streak: Streak, missing: number): number | null {
-  if (state.grey.on && streak.towards === 'partial') return null;
-  const dueAt = streak.firstAt + state.config.policy.confirmAfterMs;
-  const left = Math.max(dueAt - state.clock, 0);
-  return state.clock + Math.ceil(left / Math.max(missing, 1));
+function nextRoundAt(
+  state: MonitorState,
+  streak: Streak,
+  agreeing: readonly ClosedRound[],
+  needed: number,
+): number | null {
+  const [first] = agreeing;
+  if (first === undefined || (state.grey.on && streak.towards === 'partial')) return null;
+  const left = Math.max(confirmsFrom(state, first) - state.clock, 0);
+  return state.clock + Math.ceil(left / Math.max(needed - agreeing.length, 1));
 }
 
 function confirm(

@@ -5,11 +5,20 @@
  *
  * See `round.ts` (who is asked, when a round closes), `tally.ts` (what its
  * votes decide), `streak.ts` (when rounds agree), `settle.ts` (verdict and incident),
- * `grey.ts` (failures that come and go).
+ * `grey.ts` (failures that come and go), `overlap.ts` (targets that hang),
+ * `intermittent.ts` (many failing requests), `reason.ts` (an incident's reason).
  */
 import { change, type Draft } from './draft.ts';
 import { NO_GREY } from './grey.ts';
-import { castVotes, endOverduePhase, openRound, resendWhenDue, withPastRound } from './round.ts';
+import { lateAt } from './overlap.ts';
+import {
+  askEarly,
+  castVotes,
+  endOverduePhase,
+  openRound,
+  resendWhenDue,
+  withPastRound,
+} from './round.ts';
 import type { CountedVote, EngineConfig, EngineEvent, MonitorState, Stepped } from './types.ts';
 
 export function initialState(revision: number, config: EngineConfig): MonitorState {
@@ -59,6 +68,7 @@ export function step(
       castVotes(draft, event.round, event.votes.map(castOf));
       break;
     case 'time':
+      askEarly(draft, event.spare);
       endOverduePhase(draft, { inclusive: true });
       resendWhenDue(draft);
       break;
@@ -70,8 +80,10 @@ export function step(
 }
 
 /** When the engine next needs a `time` event; null when only other events can move it. */
-export function nextWake({ round }: MonitorState): number | null {
-  return round === null ? null : Math.min(round.deadlineAt, round.resendAt ?? Infinity);
+export function nextWake(state: MonitorState): number | null {
+  const { round } = state;
+  if (round === null) return null;
+  return Math.min(round.deadlineAt, round.resendAt ?? Infinity, lateAt(state) ?? Infinity);
 }
 
 /**
@@ -81,19 +93,21 @@ export function nextWake({ round }: MonitorState): number | null {
 export function suspend(state: MonitorState): MonitorState {
   const { round } = state;
   if (round === null) return state;
-  const pastRounds = withPastRound(state, round.id);
+  const pastRounds = withPastRound(state, round);
   return { ...state, round: null, pastRounds, wantsRoundAt: round.openedAt };
 }
 
 /** Copies only the vote's own fields, to keep others out of the stored state. */
 function castOf(cast: CountedVote): CountedVote {
-  const { agent, region, vote, slow, partly, turnedAway, retryAfterMs } = cast;
+  const { agent, region, vote, slow, partly, retried, failure, turnedAway, retryAfterMs } = cast;
   return {
     agent,
     region,
     vote,
     slow,
     ...(partly === true && { partly }),
+    ...(retried === true && { retried }),
+    ...(failure !== undefined && { failure }),
     ...(turnedAway !== undefined && { turnedAway }),
     ...(retryAfterMs !== undefined && { retryAfterMs }),
   };

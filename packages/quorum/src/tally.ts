@@ -40,11 +40,8 @@ export function decideRound(
   const groups = [...tally(members, votes, mayVote).values()];
   const count = (test: (group: GroupTally) => boolean): number => groups.filter(test).length;
 
-  const isDown = (group: GroupTally): boolean => group.downs > 0 && group.ups === 0;
   if (count((group) => isDown(group) && group.open === 0) >= required) return 'down';
-  if (count((group) => isDown(group) || (group.ups === 0 && group.open > 0)) >= required) {
-    return 'pending';
-  }
+  if (count(mayFail) >= required) return 'pending';
 
   const hasCast = (group: GroupTally): boolean => group.ups + group.downs > 0;
   if (count((group) => hasCast(group) || group.open > 0) < required) return 'unknown';
@@ -54,6 +51,25 @@ export function decideRound(
   if (count((group) => group.open > 0) > 0) return 'pending';
   const slow = count((group) => group.slow > 0 && group.slow === group.ups);
   return slow * 2 > count(hasCast) ? 'degraded' : 'up';
+}
+
+/** Whether the round is `down`, or the outstanding votes can make it so. */
+export function mayBeDown(
+  members: readonly Member[],
+  votes: readonly CountedVote[],
+  required: number,
+  unasked: readonly string[],
+): boolean {
+  const groups = tally(members, votes, ({ region }) => !unasked.includes(region));
+  return [...groups.values()].filter(mayFail).length >= required;
+}
+
+function isDown({ downs, ups }: GroupTally): boolean {
+  return downs > 0 && ups === 0;
+}
+
+function mayFail(group: GroupTally): boolean {
+  return isDown(group) || (group.ups === 0 && group.open > 0);
 }
 
 function hasFailure({ downs, partly }: GroupTally): boolean {

@@ -17,6 +17,10 @@ export interface EngineConfig {
   readonly settleMs: number;
   /** How long a decided round waits for outstanding votes. */
   readonly lingerMs: number;
+  /** Whether a late round asks for more without waiting: see `overlap.ts`. */
+  readonly overlaps?: boolean;
+  /** The pause between rounds after a failure has passed. Absent: `intermittent.ts` is off. */
+  readonly lookMs?: number;
 }
 
 /** A region's vote that was counted: the first final one of its region in the round. */
@@ -28,6 +32,10 @@ export interface CountedVote {
   readonly slow: boolean;
   /** `up` at only some addresses. */
   readonly partly?: boolean;
+  /** `up`, after an attempt that failed. */
+  readonly retried?: boolean;
+  /** The kind of reason for a `down`: see `reason.ts`. */
+  readonly failure?: string;
   /** Why the vote abstains, if the target refused to be measured: see `turned-away.ts`. */
   readonly turnedAway?: 'blocked' | 'rate_limited';
   /** How long a 429 asks all regions to wait. */
@@ -56,6 +64,22 @@ export interface OpenRound {
   readonly resendAt: number | null;
   /** The last instant at which a vote of this phase counts. */
   readonly deadlineAt: number;
+  /** When the latest of `asked` were sent their jobs. */
+  readonly askedAt: number;
+  /** How long the first `up` took to arrive. */
+  readonly answeredInMs?: number;
+  /** How many regions were asked because the primary was late. */
+  readonly hedged?: number;
+  /** Confirming rounds that were asked before they open. Their `openedAt` is the earliest they may. */
+  readonly ahead?: readonly OpenRound[];
+  /** It was late and got no spare id, so it waits for its deadline. */
+  readonly patient?: boolean;
+}
+
+/** What is usual for a target: see `pace.ts`. */
+export interface Pace {
+  readonly usualMs: number;
+  readonly debt: number;
 }
 
 /** A decided round, with enough data to replay it. */
@@ -69,6 +93,8 @@ export interface ClosedRound {
   readonly votes: readonly CountedVote[];
   /** How far the round went. `primary`: one region's `up` was enough. */
   readonly phase: Phase;
+  /** When its jobs were sent, if that was long before it closed. */
+  readonly askedAt?: number;
 }
 
 /** A confirmed state. `degraded` and `unknown` are displayed on top of it. */
@@ -98,6 +124,22 @@ export interface Grey {
   readonly on: boolean;
 }
 
+/** See `intermittent.ts`. */
+export interface Intermittent {
+  readonly score: number;
+  readonly on: boolean;
+  /** The regions that failed in the last round. */
+  readonly failing: readonly string[];
+}
+
+/** Why the open incident fails: see `reason.ts`. */
+export interface Reason {
+  /** Each kind that it has had, the present one last. */
+  readonly kinds: readonly string[];
+  /** Another kind that is not confirmed yet. */
+  readonly next?: { readonly kind: string; readonly since: number };
+}
+
 /** An episode of rounds that could not be decided. */
 export interface UnknownEpisode {
   /** When its first round opened. */
@@ -107,6 +149,8 @@ export interface UnknownEpisode {
   readonly alerted: boolean;
   /** Whether the target turned the latest round away. */
   readonly turnedAway?: boolean;
+  /** Whether a region failed in the latest round. */
+  readonly failing?: boolean;
 }
 
 /** One monitor's state, persisted as JSON after each step. */
@@ -125,6 +169,9 @@ export interface MonitorState {
   /** Groups that failed in every round of the standing `partial`; empty otherwise. */
   readonly upheldBy: readonly string[];
   readonly grey: Grey;
+  readonly pace?: Pace | undefined;
+  readonly intermittent?: Intermittent | undefined;
+  readonly reason?: Reason | undefined;
   readonly unknown: UnknownEpisode | null;
   /** Counts rotating rounds; modulo the membership it is the next primary. */
   readonly rotation: number;
@@ -156,7 +203,12 @@ export type EngineEvent =
       readonly round: Uuid7;
       readonly votes: readonly CountedVote[];
     }
-  | { readonly type: 'time'; readonly at: number }
+  | {
+      readonly type: 'time';
+      readonly at: number;
+      /** Lets a late round ask for more. An unused id, dated by `spareIdAt`. */
+      readonly spare?: Uuid7;
+    }
   | {
       readonly type: 'revised';
       readonly at: number;
@@ -186,6 +238,8 @@ export type Effect =
       readonly regions: readonly string[];
       readonly at: number;
       readonly expiresInMs: number;
+      /** `hedge`: the primary is late. `ahead`: the round has not opened yet. */
+      readonly early?: 'hedge' | 'ahead';
     }
   | ({ readonly type: 'vote.counted' } & ReceivedVote)
   | ({ readonly type: 'vote.refused'; readonly reason: RefusalReason } & ReceivedVote)
@@ -214,6 +268,12 @@ export type Effect =
       /** The agreeing rounds that decided it, oldest first: exactly what a record needs. */
       readonly rounds: readonly ClosedRound[];
       readonly at: number;
+    }
+  /** The open incident fails for another kind of reason, as `round` shows. */
+  | {
+      readonly type: 'incident.reason';
+      readonly incident: OpenIncident;
+      readonly round: ClosedRound;
     }
   | { readonly type: 'monitoring.unknown'; readonly since: number; readonly at: number }
   | { readonly type: 'monitoring.restored'; readonly at: number };

@@ -67,6 +67,20 @@ function healthy(seed: number): Plan {
   };
 }
 
+/** Targets with the default settings hang, each at its own phase, one after another. */
+function hung(seed: number): Plan {
+  const rng = new Rng(seed, 'plan');
+  const monitors = Array.from({ length: 12 }, (_, i): PlannedMonitor => {
+    const from = 90_000 + i * 30_000 + rng.below(30_000);
+    return {
+      input: { name: `hung ${i}`, url: 'https://example.test/' },
+      spells: [{ kind: 'down', from, to: from + 50_000, regions: null }],
+      isSilentWhenDown: true,
+    };
+  });
+  return { ...healthy(seed), regions: 3, monitors, durationMs: 660_000 };
+}
+
 /** Random faults of all kinds, with failing targets. */
 function chaos(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
@@ -136,6 +150,7 @@ function wrong(seed: number): Plan {
   const forMs = 110_000 + rng.below(20_000);
   return {
     ...BASE,
+    agentsPerRegion: 1,
     coordinators: 2,
     monitors: Array.from({ length: 6 }, (_, i): PlannedMonitor => {
       const spell = { kind: 'down' as const, from: 120_000, to: 170_000, regions: null };
@@ -245,6 +260,7 @@ const BASE = {
 
 export const SCENARIOS = {
   healthy,
+  hung,
   chaos,
   noise,
   fleet,

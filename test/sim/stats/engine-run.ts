@@ -69,9 +69,9 @@ export class EngineRun {
   }
 
   get isSteady(): boolean {
-    const { verdict, standing, streak, unknown, grey, round, incident } = this.state;
+    const { verdict, standing, streak, unknown, grey, round, incident, intermittent } = this.state;
     const isPlain = verdict === 'up' && standing === 'up' && grey.score === 0;
-    return isPlain && !(streak ?? unknown ?? round ?? incident);
+    return isPlain && !(streak ?? unknown ?? round ?? incident ?? intermittent);
   }
 
   /** Continues from another run's state. */

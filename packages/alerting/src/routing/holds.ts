@@ -117,7 +117,9 @@ export function flappingHold(
   const stableAtMs = memory === undefined ? null : lastsAt(memory);
   if (stableAtMs === null) return null;
   const untilMs = step === 'opened' ? openedAtMs + LASTS_AFTER_MS : stableAtMs;
-  return around.atMs < untilMs ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs } : null;
+  return around.atMs < untilMs
+    ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs }
+    : null;
 }
 
 export function quietHold(

@@ -25,14 +25,7 @@
  */
 import { LIVES } from '../life/life.ts';
 import { ackOf, resetTrack, rerouted } from './reroute.ts';
-import {
-  CALM,
-  calmAt,
-  calmDown,
-  flappingFacts,
-  flappingKey,
-  noteChange,
-} from './flapping.ts';
+import { CALM, calmAt, calmDown, flappingFacts, flappingKey, noteChange } from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
 import { holdOfAlert, type HoldContext } from './holds.ts';
@@ -305,7 +298,9 @@ function isTurn({ step }: News, known: AlertState | undefined): boolean {
 
 /** A turn, or a change of verdict. */
 function isChange(news: News, known: AlertState | undefined): boolean {
-  return isTurn(news, known) || (news.step === 'updated' && news.facts.verdict !== known?.facts.verdict);
+  return (
+    isTurn(news, known) || (news.step === 'updated' && news.facts.verdict !== known?.facts.verdict)
+  );
 }
 
 function isDown({ facts: { verdict }, over }: AlertState): boolean {

@@ -39,7 +39,11 @@ export interface Lane {
     readonly state: Verdict;
   }[];
   /** Median response times; null where nothing was measured. */
-  readonly line: readonly { readonly atMs: number; readonly us: number | null; readonly timedOut?: boolean }[];
+  readonly line: readonly {
+    readonly atMs: number;
+    readonly us: number | null;
+    readonly timedOut?: boolean;
+  }[];
 }
 
 /** `rounds` fill the minutes that are not rolled up yet, which is all of a fresh outage. */

@@ -43,7 +43,12 @@ export function MonitorLatency({ id, range, history }: LatencyProps) {
             unit="ms"
             label="Latency by region over time; the table has the figures"
           />
-          <Table columns={['Region', ...numeric(...QUANTILES.map(([, name]) => name), 'answers', 'timeouts')]}>
+          <Table
+            columns={[
+              'Region',
+              ...numeric(...QUANTILES.map(([, name]) => name), 'answers', 'timeouts'),
+            ]}
+          >
             {table.map(({ region, count = 0, timeouts, ...figures }) => (
               <tr key={region}>
                 <th scope="row">{region}</th>
@@ -57,7 +62,10 @@ export function MonitorLatency({ id, range, history }: LatencyProps) {
               </tr>
             ))}
           </Table>
-          <p className="muted">Percentiles of all answers in the selected period (±2 %). Dots at the top of the chart mark timeouts.</p>
+          <p className="muted">
+            Percentiles of all answers in the selected period (±2 %). Dots at the top of the chart
+            mark timeouts.
+          </p>
         </>
       )}
     </Section>

@@ -9,7 +9,10 @@ const DASHES: readonly (readonly number[])[] = [[], [6, 3], [2, 3], [10, 3, 2, 3
 const COLOURS = ['--plot-1', '--plot-2', '--plot-3', '--plot-4', '--plot-5', '--plot-6'];
 
 /** Draws into `place` until the function that it returns is called. */
-export function plot(place: HTMLElement, { times, lines, words, timeouts = [] }: Series): () => void {
+export function plot(
+  place: HTMLElement,
+  { times, lines, words, timeouts = [] }: Series,
+): () => void {
   const marks = timeouts.some((count) => count > 0) ? [timeouts.map((count) => count || null)] : [];
   const axis = {
     stroke: colourOf('--soft'),

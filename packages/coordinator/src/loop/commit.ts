@@ -10,6 +10,7 @@ import { announcementOf, summarise } from '../alerts/announce.ts';
 import type { About, Decisions, IncidentEffect } from './decide.ts';
 import type { Lost } from '../lease/tenancy.ts';
 import { eventsOf } from './live-events.ts';
+import { commitReasons } from './new-reasons.ts';
 import { lookAround, type Around } from '../causes/around.ts';
 import { explain } from '../causes/explain.ts';
 import type { LinkSettings } from '../alerts/links.ts';
@@ -27,6 +28,7 @@ import {
   selectIncident,
   selectRecords,
   updateIncident,
+  updateReason,
   type IncidentSummary,
   type StoredRecord,
 } from '../store/incidents.ts';
@@ -119,6 +121,7 @@ async function writeIncidents(
   stored: ReadonlySet<string>,
   context: CommitContext,
 ): Promise<void> {
+  await commitReasons(tx, decisions.reasons, context.links);
   const written = await commitIncidents(tx, decisions.incidents, context);
   if (context.isLogged) {
     const heads = decisions.batchHeads.filter(({ digest }) => stored.has(digest));
@@ -322,6 +325,7 @@ async function writeIncident(
     });
   } else if (effect.step === 'update') {
     await updateIncident(tx, id, kind, effect.verdict);
+    await updateReason(tx, id, summary, { keepsCause: true });
   } else {
     await resolveIncident(tx, id, effect.verdict, effect.at);
   }

@@ -6,28 +6,36 @@
 import {
   isCutShort,
   isCutShortInV1,
-  isFresh,
-  isSlow,
   type OpenedBatch,
   type OpenedLeaf,
 } from '@trustmonitor/evidence';
 import {
   isOneOff,
-  isPartlyUp,
   type CheckDefinition,
   type CheckType,
-  parseTimestamp,
-  uuid7Time,
   type Member,
   type Result,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { step, type Effect, type EngineEvent, type MonitorState } from '@trustmonitor/quorum';
+import {
+  roundOf,
+  spareIdAt,
+  step,
+  type Effect,
+  type EngineEvent,
+  type MonitorState,
+} from '@trustmonitor/quorum';
 import type { Loggable } from '../evidence/log/append.ts';
+import { castOf, isTimely } from './cast.ts';
 import { missedTicks, nextTick } from './schedule.ts';
 import type { BatchRow, ResultRow } from '../store/results.ts';
-import { readRefusal } from './turned-away.ts';
-import { NONE_HEARD, membersOf, type Watched, type WatchList } from './watch-list.ts';
+import {
+  NONE_HEARD,
+  hasAskedEarly,
+  membersOf,
+  type Watched,
+  type WatchList,
+} from './watch-list.ts';
 
 export type Ask = Extract<Effect, { type: 'ask' }>;
 export type ClosedRoundEffect = Extract<Effect, { type: 'round.closed' }>;
@@ -90,6 +98,7 @@ export class Decisions {
   readonly verdicts: About<VerdictEffect>[] = [];
   readonly rounds: About<ClosedRoundEffect>[] = [];
   readonly incidents: About<IncidentEffect>[] = [];
+  readonly reasons: About<Extract<Effect, { type: 'incident.reason' }>>[] = [];
   readonly monitoring: About<MonitoringEffect>[] = [];
   readonly asks: About<Ask>[] = [];
   /** Scheduled times of the ticks that opened a round. */
@@ -109,6 +118,7 @@ export class Decisions {
     skippedRounds: 0,
   };
   readonly #watchList: Pick<WatchList, 'get'>;
+  #roomForEarly: number;
   readonly #enrolled: readonly Member[];
   readonly #newRoundId: (atMs: number) => Uuid7;
   readonly #guard: Guard;
@@ -116,13 +126,14 @@ export class Decisions {
   readonly heldSinceMs: number | null;
 
   constructor(
-    watchList: Pick<WatchList, 'get'>,
+    watchList: Pick<WatchList, 'get' | 'roomForEarly'>,
     enrolled: readonly Member[],
     newRoundId: (atMs: number) => Uuid7,
     guard: Guard,
     heldSinceMs: number | null = null,
   ) {
     this.#watchList = watchList;
+    this.#roomForEarly = watchList.roomForEarly;
     this.#enrolled = enrolled;
     this.#newRoundId = newRoundId;
     this.#guard = guard;
@@ -178,13 +189,22 @@ export class Decisions {
   takeDue(id: string, nowMs: number): void {
     const watched = this.#watchList.get(id);
     if (watched === undefined) return;
-    this.#apply(watched, { type: 'time', at: nowMs });
+    this.#apply(watched, { type: 'time', at: nowMs, ...this.#spareFor(watched, nowMs) });
     const { state, nextTickAt } = this.#current(watched);
     const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
     const isTick = nextTickAt <= nowMs;
     if (!isWanted && !isTick) return;
     if (isTick) this.#advanceTick(watched, nowMs);
     this.#openRound(watched, nowMs);
+  }
+
+  /** A late round gets an id to ask ahead with, unless too many are late. */
+  #spareFor(watched: Watched, nowMs: number): { spare?: Uuid7 } {
+    const { state } = this.#current(watched);
+    const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
+    if (idAt === null) return {};
+    if (!hasAskedEarly(state) && (this.#roomForEarly -= 1) < 0) return {};
+    return { spare: this.#newRoundId(idAt) };
   }
 
   #openRound(watched: Watched, nowMs: number): void {
@@ -249,23 +269,12 @@ export class Decisions {
       this.counts.late += 1;
       return false;
     }
-    const openedAt = uuid7Time(result.round);
-    const clocks = [result.startedAt, batch.sealedAt].map(parseTimestamp);
-    if (!clocks.every((at) => isFresh(at, openedAt, arrivedAtMs))) {
+    if (!isTimely(result, batch.sealedAt, arrivedAtMs, this.#current(watched).state)) {
       this.counts.skewed += 1;
       return false;
     }
-    const effects = this.#apply(watched, {
-      type: 'vote',
-      at: arrivedAtMs,
-      round: result.round,
-      agent: result.agent,
-      region: result.region,
-      vote: result.outcome,
-      slow: result.outcome === 'up' && isSlow(result, watched.definition.check),
-      partly: isPartlyUp(result, watched.definition.check),
-      ...readRefusal(result),
-    });
+    const vote = { at: arrivedAtMs, round: result.round, ...castOf(result, check) };
+    const effects = this.#apply(watched, { type: 'vote', ...vote });
     return effects.some((effect) => effect.type === 'vote.counted');
   }
 
@@ -276,8 +285,8 @@ export class Decisions {
    */
   #hear(watched: Watched, { round, agent, attempt }: Result): boolean {
     const { state, nextTickAt, heard } = this.#current(watched);
-    if (state.round?.id !== round) return true;
-    const name = `${agent}/${attempt}`;
+    if (roundOf(state, round) === undefined) return true;
+    const name = `${round}/${agent}/${attempt}`;
     if (heard.has(name)) return false;
     this.states.set(watched.definition.id, { state, nextTickAt, heard: new Set(heard).add(name) });
     return true;
@@ -292,7 +301,7 @@ export class Decisions {
     // Agents' canaries are irrelevant to heartbeat monitors.
     const heldSince = watched.definition.check.type === 'heartbeat' ? null : this.heldSinceMs;
     const { state, effects } = step(before, event, heldSince);
-    const isSameRound = state.round?.id === before.round?.id;
+    const isSameRound = state.round !== null && roundOf(before, state.round.id) !== undefined;
     this.states.set(watched.definition.id, {
       state: withLastRoundOnly(state),
       nextTickAt,
@@ -312,6 +321,9 @@ export class Decisions {
         return;
       case 'incident':
         this.incidents.push({ watched, effect });
+        return;
+      case 'incident.reason':
+        this.reasons.push({ watched, effect });
         return;
       case 'monitoring.unknown':
       case 'monitoring.restored':

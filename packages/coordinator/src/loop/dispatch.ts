@@ -7,16 +7,12 @@ import {
   type Job,
   type ShortJob,
 } from '@trustmonitor/protocol';
-import type { MonitorState } from '@trustmonitor/quorum';
+import { LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { ResultRow } from '../store/results.ts';
 import type { About, Ask } from './decide.ts';
 import type { Watched } from './watch-list.ts';
-
-const LONGEST_HOLD_MS = 5_000;
-/** Below this interval, freshness matters: results are held for at most a tenth of it. */
-const LONG_INTERVAL_MS = 30_000;
 
 /** On whose behalf jobs are sent. */
 export interface Sender {
@@ -59,11 +55,10 @@ export function answerShard(
 
 /**
  * How long a steady result may wait in its agent. A batch takes some 500 bytes of disk however few results
- * it has, so fuller ones halve what a round costs. The round still closes long before its deadline and the next tick.
+ * it has, so fuller ones cost less. The round still closes before it looks late, and long before the next tick.
  */
 export function holdMs(intervalMs: number, expiresInMs: number): number {
-  const longestMs = intervalMs < LONG_INTERVAL_MS ? intervalMs / 10 : LONGEST_HOLD_MS;
-  return Math.floor(Math.min(longestMs, expiresInMs / 2));
+  return Math.floor(Math.min(LONGEST_HOLD_MS, intervalMs / 10, expiresInMs / 2));
 }
 
 export function jobsOf(
@@ -71,9 +66,12 @@ export function jobsOf(
   context: Omit<DispatchContext, 'bus' | 'log' | 'roster'>,
 ): Job[] {
   const { network, coordinator, recheckCanaries = false, held, results } = context;
-  const isFirst = results !== undefined && isWell(watched.state);
+  const isFirst = results !== undefined && isWell(watched.state) && effect.early !== 'ahead';
+  // A late primary may be unable to connect, and says so only after the others have answered.
   const tracePath =
-    isFirst && watched.state.round !== null && results.some((row) => isUnreached(row, effect));
+    isFirst &&
+    watched.state.round !== null &&
+    (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
   return effect.regions.map((region) => ({
     v: 1,
@@ -153,7 +151,7 @@ export function dispatchAgain(
     round: round.id,
     phase: round.phase,
     regions: [region],
-    at: Math.max(round.openedAt, round.deadlineAt - config.settleMs - config.jobMs),
+    at: round.askedAt,
     expiresInMs: config.jobMs,
   };
   for (const job of jobsOf({ watched, effect }, context)) sendWhole(job, agent, context);

@@ -3,6 +3,7 @@ import {
   fnv1a,
   isPush,
   matchRegions,
+  warningLimitMs,
   type Member,
   type Monitor,
   type Secrets,
@@ -31,6 +32,14 @@ const URGENT_PER_SECOND = 500;
 /** Long enough for regions 100 ms further away to get their votes into the record. */
 const LINGER_MS = 400;
 
+/** After a failure has passed, until it is clear whether many requests fail. */
+const LOOKS_PER_INTERVAL = 6;
+const SHORTEST_LOOK_MS = 1_000;
+
+/** How many late rounds may ask for more at a time. Overloaded agents are late too, and must not get triple the jobs. */
+const MOST_EARLY = 200;
+const MOST_EARLY_SHARE = 0.01;
+
 export const NONE_HEARD: ReadonlySet<string> = new Set();
 const NO_SECRETS: Secrets = {};
 
@@ -44,7 +53,7 @@ export interface Watched {
   /** When the next round is scheduled. */
   readonly nextTickAt: number;
   readonly state: MonitorState;
-  /** Attempts that were received in the open round: agent and number. */
+  /** Attempts that were received in the open round and those asked ahead of it. */
   readonly heard: ReadonlySet<string>;
 }
 
@@ -52,12 +61,17 @@ export interface Watched {
 type Adopted = Pick<Watched, 'state' | 'nextTickAt' | 'heard'>;
 
 export function engineConfigOf(monitor: Monitor): EngineConfig {
+  const isProbed = monitor.check.type !== 'heartbeat';
+  const looks = isProbed && warningLimitMs(monitor, 'intermittent') !== null;
+  const lookMs = Math.max(SHORTEST_LOOK_MS, Math.floor(monitor.intervalMs / LOOKS_PER_INTERVAL));
   return {
     policy: monitor.policy,
     mode: monitor.mode,
     jobMs: monitor.check.timeoutMs,
     settleMs: SETTLE_MS,
     lingerMs: LINGER_MS,
+    overlaps: isProbed,
+    ...(looks && { lookMs }),
   };
 }
 
@@ -69,6 +83,7 @@ export class WatchList {
   readonly #due = new TimerHeap();
   /** Earliest time for the next off-schedule round. */
   #urgentAt = 0;
+  #early = 0;
 
   constructor(secretBox: SecretBox) {
     this.#secretBox = secretBox;
@@ -81,6 +96,11 @@ export class WatchList {
   /** Counts of agent-checked monitors with a settled verdict, and of those that may be failing. */
   get census(): { readonly settled: number; readonly failing: number } {
     return this.#census;
+  }
+
+  /** How many more late rounds may ask for more. */
+  get roomForEarly(): number {
+    return Math.max(MOST_EARLY, this.size * MOST_EARLY_SHARE) - this.#early;
   }
 
   get(id: string): Watched | undefined {
@@ -132,7 +152,7 @@ export class WatchList {
       shard,
       secrets: Object.keys(secrets).length === 0 ? NO_SECRETS : secrets,
       nextTickAt: place.nextTickAt,
-      state: { ...state, config: this.#shared.of(state.config) },
+      state: { ...state, config: this.#shared.of(config) },
       heard: NONE_HEARD,
     });
     if (place.isUrgent) this.#hurry(definition.id, definition.intervalMs, nowMs);
@@ -192,6 +212,7 @@ export class WatchList {
   }
 
   #count({ definition, state }: Watched, sign: 1 | -1): void {
+    if (hasAskedEarly(state)) this.#early += sign;
     if (definition.check.type === 'heartbeat' || state.standing === null) return;
     this.#census.settled += sign;
     if (state.streak !== null || state.incident !== null) this.#census.failing += sign;
@@ -204,6 +225,11 @@ export class WatchList {
     this.#watched.set(id, watched);
     this.#due.set(id, dueAt(watched));
   }
+}
+
+/** Whether the open round was late and has asked for more. */
+export function hasAskedEarly({ round }: MonitorState): boolean {
+  return round !== null && (round.hedged !== undefined || round.ahead !== undefined);
 }
 
 function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {

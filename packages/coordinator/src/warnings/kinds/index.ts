@@ -1,14 +1,20 @@
 /** The kinds of warning. To add one, add a file to this folder and a line here. */
 import type { WarningKind } from '../kind.ts';
 import { CERTIFICATE } from './certificate.ts';
+import { INTERMITTENT } from './intermittent.ts';
 import { MOVED } from './moved.ts';
+import { REGION } from './region.ts';
 import { SLOW } from './slow.ts';
 import { BLOCKED, RATE_LIMITED } from './turned-away.ts';
+import { UNCONFIRMED } from './unconfirmed.ts';
 import { WARN } from './warn.ts';
 
 export const WARNING_KINDS: readonly WarningKind[] = [
   CERTIFICATE,
   SLOW,
+  INTERMITTENT,
+  REGION,
+  UNCONFIRMED,
   MOVED,
   WARN,
   BLOCKED,

@@ -1,0 +1,16 @@
+import { defineConfig } from 'vitest/config';
+
+const resolve = { conditions: ['@trustmonitor/source', 'node'] };
+
+export default defineConfig({
+  resolve,
+  ssr: { resolve },
+  test: {
+    root: '.',
+    include: ['bench/paging/paging.ts'],
+    globalSetup: ['test/support/program-setup.ts'],
+    testTimeout: 600_000,
+    hookTimeout: 120_000,
+    reporters: ['dot'],
+  },
+});

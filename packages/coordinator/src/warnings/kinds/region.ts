@@ -1,0 +1,34 @@
+/** The monitor stays `partial` without an incident: too few regions fail for a quorum, or only some addresses do. */
+import type { Problem, SeenRound } from '../kind.ts';
+import { lasting } from '../lasting.ts';
+import { describeFailures, failedVotes } from './failures.ts';
+
+export const REGION = lasting({
+  name: 'region',
+  look: (seen) => {
+    const { state, round, open } = seen;
+    if (round.verdict === 'up' || round.verdict === 'degraded') return [];
+    // An incident says more, but does not show that the region has recovered.
+    if (state.incident !== null) return open.length === 0 ? [] : undefined;
+    // The standing is `partial` only while the same group fails in every round.
+    if (round.verdict !== 'partial' || state.standing !== 'partial') return undefined;
+    return problemsOf(seen);
+  },
+});
+
+function problemsOf({ monitor, state, round, results }: SeenRound): Problem[] | undefined {
+  const lasts = round.members.filter(({ group }) => state.upheldBy.includes(group));
+  const failed = failedVotes(results).filter((one) =>
+    lasts.some(({ region }) => region === one.region),
+  );
+  if (failed.length === 0) return undefined;
+  const regions = failed.map(({ region }) => region);
+  const reason = describeFailures(failed);
+  if (failed.every(({ outcome }) => outcome === 'up')) {
+    return [{ summary: `${monitor.name} fails at some of its addresses`, reason, regions }];
+  }
+  const summary = `${monitor.name} fails from ${regions.join(', ')}`;
+  const advice =
+    'Other regions reach it. Check the DNS answers, CDN, firewall rules and routes for users in that region.';
+  return [{ summary, reason, advice, regions }];
+}

@@ -1,0 +1,47 @@
+/**
+ * Notices that an open incident fails for another kind of reason, such as errors after slow answers.
+ *
+ * A round's reason is the kind that most of its failing votes have. A new one is confirmed like a failure: by a second
+ * round, `confirmAfterMs` later. One that the incident has had before must last ten minutes, so that a target that
+ * alternates between two does not notify each time. It is no step of the incident, whose verdict stays.
+ */
+import { change, emit, type Draft } from './draft.ts';
+import type { ClosedRound } from './types.ts';
+
+const RETURNS_AFTER_MS = 600_000;
+
+/** Call after the round has been settled. */
+export function followReason(draft: Draft, round: ClosedRound): void {
+  const { incident, reason, config, wantsRoundAt } = draft.state;
+  if (incident === null) {
+    if (reason !== undefined) change(draft, { reason: undefined });
+    return;
+  }
+  const kind = round.verdict === incident.kind ? commonKind(round) : undefined;
+  const { kinds = [], next } = reason ?? {};
+  const known = {
+    kinds: [...kinds.filter((one) => one !== kind), ...(kind === undefined ? [] : [kind])],
+  };
+  // A step of the incident has just told its reason.
+  const isTold = draft.effects.some((one) => one.type === 'incident' && one.at === round.closedAt);
+  if (kind === undefined || kind === kinds.at(-1) || isTold || kinds.length === 0) {
+    change(draft, { reason: known });
+    return;
+  }
+  const isNew = !kinds.includes(kind);
+  const afterMs = isNew ? config.policy.confirmAfterMs : RETURNS_AFTER_MS;
+  if (next?.kind !== kind) {
+    change(draft, {
+      reason: { kinds, next: { kind, since: round.closedAt } },
+      wantsRoundAt: wantsRoundAt ?? (isNew && next === undefined ? round.closedAt + afterMs : null),
+    });
+  } else if (round.closedAt - next.since >= afterMs) {
+    change(draft, { reason: known });
+    emit(draft, { type: 'incident.reason', incident, round });
+  }
+}
+
+function commonKind({ votes }: ClosedRound): string | undefined {
+  const kinds = votes.flatMap(({ failure }) => failure ?? []);
+  return kinds.find((kind) => kinds.filter((other) => other === kind).length * 2 > kinds.length);
+}
