@@ -77,8 +77,10 @@ export class MetricsReader {
     for (const series of latencies) {
       const last = before.get(keyOf(series)) ?? { ...series, buckets: [], sum: 0 };
       const grown = grownBuckets(series, last);
-      for (const bucket of grown) spread(bucket, toUs, histogram);
-      found.totalUs += Math.round(grownBy(series.sum, last.sum) * toUs);
+      if (!isTunnel(series)) {
+        for (const bucket of grown) spread(bucket, toUs, histogram);
+        found.totalUs += Math.round(grownBy(series.sum, last.sum) * toUs);
+      }
       const count = grown.reduce((sum, bucket) => sum + bucket.count, 0);
       if (source.requests === undefined) add(found, series, count);
     }
@@ -124,6 +126,10 @@ const matches = ({ labels }: Series, { match }: MetricsSource): boolean =>
 
 const keyOf = ({ name, labels }: Series): string =>
   JSON.stringify([name, ...Object.entries(labels).toSorted(([a], [b]) => (a < b ? -1 : 1))]);
+
+/** Its durations are lifetimes. Traefik names the protocol; others show the status. */
+const isTunnel = ({ labels }: Series): boolean =>
+  /^(websocket|sse)$/.test(labels['protocol'] ?? '') || STATUS.some((name) => labels[name] === '101');
 
 /** Counts requests by their status label. */
 function add(

@@ -109,3 +109,35 @@ test('a log may change its format, and other fields are available by name', () =
   const own = lineReader({ status: 'code', duration: 'took', unit: 'us' });
   expect(own('{"code":200,"took":1500}')).toMatchObject({ status: 200, durationUs: 1_500 });
 });
+
+const proxied = (request: string, rest: string): string =>
+  `10.0.0.5 - - [21/Dec/2026:07:20:04 +0000] "${request} HTTP/1.1" ${rest}`;
+const withHeaders = (headers: object): string =>
+  JSON.stringify({ ...caddy, request: { ...caddy.request, headers } });
+
+test.each([
+  ['"-" "curl" "203.0.113.9"', '203.0.113.9'],
+  ['"-" "curl" 0.012 "unknown, 2001:db8::9" 10.0.0.7:80', 'unknown, 2001:db8::9'],
+  ['"-" "curl" 10.0.0.7:80 xff="203.0.113.9, 10.0.0.4"', '203.0.113.9, 10.0.0.4'],
+  ['"-" "curl" "-" 10.0.0.1', null],
+  ['"203.0.113.9" "xff=203.0.113.9"', null],
+])('the forwarded address in %s is %s', (rest, forwarded) => {
+  expect(read(proxied('GET /', `200 2 ${rest}`))?.forwardedFor).toBe(forwarded);
+});
+
+test('finds all forwarded addresses in Caddy’s headers, also if the first line had none', () => {
+  const next = lineReader();
+  expect(next(withHeaders({}))?.forwardedFor).toBeNull();
+  const line = withHeaders({ 'X-Forwarded-For': ['192.0.2.66', '203.0.113.9'] });
+  expect(next(line)?.forwardedFor).toBe('192.0.2.66, 203.0.113.9');
+});
+
+test.each([
+  proxied('GET /ws', '101 0 "-" "curl" 1800.188'),
+  proxied('CONNECT /ws', '200 0 "-" "curl" 1800.188'),
+  JSON.stringify({ ...caddy, status: 101 }),
+  JSON.stringify({ ...caddy, status: 200, request: { ...caddy.request, method: 'CONNECT' } }),
+  JSON.stringify({ ...caddy, resp_headers: { 'Content-Type': ['text/event-stream'] } }),
+])('a tunnel or stream has no latency: %s', (line) => {
+  expect(read(line)).toMatchObject({ durationUs: null });
+});
