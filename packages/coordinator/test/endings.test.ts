@@ -1,10 +1,12 @@
 /** Expiries are read from the servers themselves, and notified at each threshold. */
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:tls';
+import { createServer, rootCertificates } from 'node:tls';
 import { createServer as createTcpServer, type AddressInfo, type Server } from 'node:net';
 import { makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
+import { firstAuthorityEnd } from '../src/self-monitoring/expiry/authorities.ts';
 import { Endings, stepsPassed } from '../src/self-monitoring/expiry/endings.ts';
 
 const DAY_MS = 86_400_000;
@@ -59,4 +61,22 @@ test.each([
   [-3, [30, 7, 1]],
 ])('with %i days left the steps %j are passed', (days, steps) => {
   expect(stepsPassed({ name: 'key ring', endsAtMs: days * DAY_MS }, 0)).toEqual(steps);
+});
+
+test('of a system’s bundle, only authorities that issued a served certificate count', () => {
+  const authority = (commonName: string, validForDays: number) =>
+    makeCertificate({ commonName, isAuthority: true, validFromDays: -90, validForDays });
+  const [unused, used] = [authority('unused', -5), authority('used', 20)];
+  const served = [
+    new X509Certificate(makeCertificate({ commonName: 'api', issuer: used }).certificate),
+  ];
+  const daysLeft = (text: string, chain = served): number | null => {
+    const endMs = firstAuthorityEnd(text, chain);
+    return endMs && Math.round((endMs - Date.now()) / DAY_MS);
+  };
+  const own = unused.certificate + used.certificate;
+  const bundle = `${rootCertificates[0]}\n${own}`;
+  expect([daysLeft(bundle, []), daysLeft(bundle), daysLeft(own)]).toEqual([null, 20, -5]);
+  const renewed = makeCertificate({ commonName: 'used', isAuthority: true, keyOf: used });
+  expect(daysLeft(bundle + renewed.certificate)).toBe(90);
 });

@@ -52,6 +52,14 @@ export function clocksAgree(aMs: number, bMs: number): boolean {
   return Math.abs(aMs - bMs) <= CLOCK_TOLERANCE_MS;
 }
 
+/**
+ * How long a jump must last before it is believed: an hour for each day, and ten minutes at least.
+ * A clock that is a year off thus has two weeks to be fixed.
+ */
+export function holdMs(jumpMs: number): number {
+  return Math.max(600_000, Math.abs(jumpMs) / 24);
+}
+
 export class SteadyClock {
   readonly #machine: MachineClocks;
   #atMs: number;

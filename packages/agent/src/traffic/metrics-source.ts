@@ -129,7 +129,8 @@ const keyOf = ({ name, labels }: Series): string =>
 
 /** Its durations are lifetimes. Traefik names the protocol; others show the status. */
 const isTunnel = ({ labels }: Series): boolean =>
-  /^(websocket|sse)$/.test(labels['protocol'] ?? '') || STATUS.some((name) => labels[name] === '101');
+  /^(websocket|sse)$/.test(labels['protocol'] ?? '') ||
+  STATUS.some((name) => labels[name] === '101');
 
 /** Counts requests by their status label. */
 function add(

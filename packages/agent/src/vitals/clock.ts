@@ -37,8 +37,10 @@ export function createNetworkClock(clocks: LocalClocks = systemClocks) {
       if (!Number.isFinite(coordinatorMs)) return;
       // NTP (RFC 5905 section 8) with one remote reading, assuming symmetric delay.
       const offset = coordinatorMs - (sentAt + receivedAt) / 2;
-      // After a step or a suspend, the earlier exchanges would outvote the new ones.
-      const offsets = (known.get(coordinator) ?? []).filter((one) => clocksAgree(one, offset));
+      const before = known.get(coordinator) ?? [];
+      // Two exchanges in a row prove a step or a suspend, which the earlier ones would outvote.
+      const isRepeated = clocksAgree(before.at(-1) ?? Number.NaN, offset);
+      const offsets = isRepeated ? before.filter((one) => clocksAgree(one, offset)) : before;
       offsets.push(offset);
       if (offsets.length > EXCHANGES_KEPT) offsets.shift();
       known.delete(coordinator);

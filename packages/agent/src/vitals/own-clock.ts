@@ -17,11 +17,14 @@ import {
 const SAVE_EVERY_MS = 30_000;
 
 export class OwnClock {
+  /** How far the system clock has moved on since the last run, if that was before a boot. */
+  readonly skippedMs: number;
   readonly #steady: SteadyClock;
   readonly #file: string;
   #savedAt = -Infinity;
 
-  private constructor(steady: SteadyClock, file: string) {
+  private constructor(steady: SteadyClock, file: string, skippedMs: number) {
+    this.skippedMs = skippedMs;
     this.#steady = steady;
     this.#file = file;
   }
@@ -31,11 +34,11 @@ export class OwnClock {
     const file = join(dataDirectory, 'clock.json');
     const anchor = await readAnchor(file);
     const steady = new SteadyClock(machine);
-    if (anchor !== null) {
-      const atMs = steady.reckon(anchor) ?? Math.max(anchor.atMs, steady.now());
-      if (!clocksAgree(atMs, steady.now())) steady.set(atMs);
-    }
-    return new OwnClock(steady, file);
+    if (anchor === null) return new OwnClock(steady, file, 0);
+    const reckonedMs = steady.reckon(anchor);
+    const atMs = reckonedMs ?? Math.max(anchor.atMs, steady.now());
+    if (!clocksAgree(atMs, steady.now())) steady.set(atMs);
+    return new OwnClock(steady, file, reckonedMs === null ? atMs - anchor.atMs : 0);
   }
 
   readonly now = (): number => this.#steady.now();

@@ -57,7 +57,9 @@ export function isFor(certificate: X509Certificate, host: string): boolean {
 function isGood(pem: string, host: string): boolean {
   const certificate = new X509Certificate(pem);
   const leftDays = (Date.parse(certificate.validTo) - Date.now()) / DAY_MS;
-  return isFor(certificate, host) && leftDays > RENEW_BEFORE_DAYS;
+  // One that was issued while the clock was ahead is not valid yet.
+  const hasBegun = Date.parse(certificate.validFrom) <= Date.now();
+  return isFor(certificate, host) && hasBegun && leftDays > RENEW_BEFORE_DAYS;
 }
 
 async function load(file: string, keyFile: string, name: string): Promise<Identity | null> {

@@ -1,5 +1,5 @@
 /** Starts one agent process per member. */
-import { writeCredential } from '@trustmonitor/agent';
+import { OwnClock, writeCredential } from '@trustmonitor/agent';
 import { issueCredential, type BrokerSeeds } from '@trustmonitor/bus';
 import { formatVkey } from '@trustmonitor/evidence';
 import { agentPermissions } from '@trustmonitor/protocol';
@@ -56,11 +56,13 @@ async function issueFirstCredential(
   { agent, region, dataDirectory, identity }: Member,
   { account }: BrokerSeeds,
 ): Promise<void> {
+  // The broker's clock is either the right time or the system's.
+  const { now } = await OwnClock.open(dataDirectory);
   const credential = await issueCredential(account, {
     nkey: identity.nkeyPublic,
     name: agent,
     ...agentPermissions(agent, region),
-    expiresAtMs: Date.now() + FIRST_CREDENTIAL_MS,
+    expiresAtMs: Math.max(now(), Date.now()) + FIRST_CREDENTIAL_MS,
   });
   await writeCredential(dataDirectory, credential);
 }

@@ -41,11 +41,12 @@ export async function ensureKeyRing(
   keys: StackKeys,
   members: readonly Member[],
   nowMs: number,
+  settledMs = nowMs,
 ): Promise<{ version: number; isNew: boolean }> {
   const envelopes = await readEnvelopes(paths);
   const newest = envelopes.length === 0 ? null : trustedRing(envelopes, keys.rootFile);
   const wanted = wantedOf(newest, keys, members);
-  if (newest !== null && isCurrent(newest.ring, wanted, keys, nowMs)) {
+  if (newest !== null && isCurrent(newest.ring, wanted, keys, settledMs)) {
     return { version: newest.version, isNew: false };
   }
   const signed = nextRing(newest, keys, wanted, nowMs);

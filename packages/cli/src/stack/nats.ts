@@ -111,7 +111,8 @@ async function requireAccess(
     nkey: publicNkey(seed),
     name: client,
     ...coordinatorPermissions(client),
-    expiresAtMs: Date.now() + ACCESS_LIMIT_MS * 2,
+    // It never leaves this process, and the broker's clock may differ.
+    expiresAtMs: null,
   });
   const options = { url, client, seed, credential: () => credential };
   const bus = await connectBus(options, ACCESS_LIMIT_MS);

@@ -18,6 +18,7 @@ import { startPostgres } from './postgres.ts';
 import type { Runtime } from './runtime.ts';
 import type { DemoDescription } from './stack-file.ts';
 import type { Outcome } from './steps.ts';
+import { readStackTime } from './time.ts';
 
 export interface StartOptions {
   /** The first coordinator's address. */
@@ -97,9 +98,11 @@ async function openKeys({ paths, settings }: Runtime) {
 async function openKeyRing(
   keys: StackKeys,
   members: readonly Member[],
-  { paths }: Runtime,
+  runtime: Runtime,
 ): Promise<Outcome<Member[]>> {
-  const { version, isNew } = await ensureKeyRing(paths, keys, members, Date.now());
+  const { paths } = runtime;
+  const { nowMs, settledMs } = await readStackTime(members, runtime);
+  const { version, isNew } = await ensureKeyRing(paths, keys, members, nowMs, settledMs);
   const what = isNew ? 'signed by the root' : 'as before';
   const value = await enrolledAmong(paths, keys, members);
   return { value, summary: `version ${version}, ${what}: one report key, ${value.length} agents` };

@@ -8,11 +8,10 @@
  * (*) and the system clocks of most agents agree with it. Agents on the server's machine always
  * do, which is why real time has to pass as well.
  */
-import { CLOCK_TOLERANCE_MS, clocksAgree } from '@trustmonitor/timeouts/clock';
+import { CLOCK_TOLERANCE_MS, clocksAgree, holdMs } from '@trustmonitor/timeouts/clock';
 
 /** Five keepalives. */
 const PROMPT_MS = 10_000;
-const SHORTEST_HOLD_MS = 600_000;
 
 /** An agent's two clocks. It can vote at the time of either. */
 export interface Reading {
@@ -35,11 +34,6 @@ export interface Move {
   /** How long the situation has to last first. */
   readonly afterMs: number;
   readonly isConfirmed: boolean;
-}
-
-/** An hour for each day of a jump, so a clock that is a year off has two weeks to be fixed. */
-export function holdMs(jumpMs: number): number {
-  return Math.max(SHORTEST_HOLD_MS, Math.abs(jumpMs) / 24);
 }
 
 /** Whether the system clocks of most agents are at this offset. */

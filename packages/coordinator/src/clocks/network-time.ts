@@ -1,8 +1,8 @@
 /** This coordinator's reading of the network's time, and how much of it is not confirmed. */
-import { SteadyClock, clocksAgree, machineClocks } from '@trustmonitor/timeouts/clock';
+import { SteadyClock, clocksAgree, holdMs, machineClocks } from '@trustmonitor/timeouts/clock';
 import type { DatabaseTime } from '../store/network-time.ts';
 import type { StoredAnchor } from './anchors-table.ts';
-import { holdMs, type Move } from './judge.ts';
+import type { Move } from './judge.ts';
 
 export class NetworkTime implements DatabaseTime {
   isDatabaseOff = false;

@@ -1,0 +1,50 @@
+/** Retention after a long downtime, and beside the creation of partitions. */
+import { createTestDatabase } from '@trustmonitor/testkit';
+import { pino } from 'pino';
+import { afterAll, expect, test } from 'vitest';
+import { PartitionKeeper } from '../../src/history/partition-keeper.ts';
+import { applyRetention } from '../../src/history/retention.ts';
+import { rollUp } from '../../src/history/rollup/roll-up.ts';
+import { openDatabase } from '../../src/store/database.ts';
+import { DAY_MS, ensurePartitions } from '../../src/store/partitions.ts';
+import { insertRounds } from '../../src/store/rounds.ts';
+import { Sql, template } from '../support/database.ts';
+import { newId, roundRow } from './rows.ts';
+
+const { url } = await createTestDatabase({ template });
+const database = await openDatabase({ url });
+const sql = new Sql(url);
+afterAll(() => Promise.all([database.close(), sql.close()]));
+
+const retention = { rawDays: 3, minuteDays: 2, hourDays: 180, deliveryDays: 90 };
+const STOPPED = Date.UTC(2026, 5, 15, 9);
+
+test('the last hours before a long downtime are rolled up before they are dropped', async () => {
+  await ensurePartitions(database, STOPPED);
+  await insertRounds(database, [
+    roundRow({ id: newId(STOPPED), openedAtMs: STOPPED, closedAtMs: STOPPED + 10 }),
+  ]);
+  const clock = (): number => STOPPED + 20 * DAY_MS;
+  const log = pino({ level: 'silent' });
+  const drop = async (): Promise<number> => {
+    const keeper = new PartitionKeeper({ database, clock, settled: clock, log, retention });
+    await keeper.start();
+    await keeper.stop();
+    return sql.count('round');
+  };
+  expect(await drop()).toBe(1);
+  await rollUp(database, retention, clock());
+  expect(await sql.count('verdict_day', "at = '2026-06-15Z'")).toBe(1);
+  expect(await drop()).toBe(0);
+});
+
+test('partitions are created while others are dropped', async () => {
+  for (let days = 30; days <= 50; days += 10) {
+    const nowMs = STOPPED + days * DAY_MS;
+    const both = [ensurePartitions(database, nowMs), applyRetention(database, retention, nowMs)];
+    for (const outcome of await Promise.allSettled(both)) {
+      // On a busy machine a lock may time out, which the next run makes up for.
+      if (outcome.status === 'rejected') expect(outcome.reason.cause.code).toBe('55P03');
+    }
+  }
+});
