@@ -20,14 +20,15 @@ export interface ComparedClocks {
   readonly unconfirmedMs: number;
 }
 
-/** One entry for each clock. Clocks that are off by the same amount share their sentence. */
+/** Clocks that are off by the same amount share an entry, named after the first of them. */
 export function clockSentences(
   { wrong, unconfirmedMs }: ComparedClocks,
   nowMs: number,
 ): { subject: string; detail: string }[] {
-  const found = wrong.map((clock) => {
+  const found = wrong.flatMap((clock) => {
     const alike = wrong.filter(({ offsetMs }) => clocksAgree(offsetMs, clock.offsetMs));
-    return { subject: nameOf(clock), detail: sentence(alike, alike[0]?.offsetMs ?? 0) };
+    if (alike[0] !== clock) return [];
+    return [{ subject: nameOf(clock), detail: sentence(alike, clock.offsetMs) }];
   });
   if (unconfirmedMs < SUSPECT_GAP_MS) return found;
   const today = new Date(nowMs).toISOString().slice(0, 10);

@@ -44,7 +44,9 @@ test('partitions are created while others are dropped', async () => {
     const both = [ensurePartitions(database, nowMs), applyRetention(database, retention, nowMs)];
     for (const outcome of await Promise.allSettled(both)) {
       // On a busy machine a lock may time out, which the next run makes up for.
-      if (outcome.status === 'rejected') expect(outcome.reason.cause.code).toBe('55P03');
+      if (outcome.status === 'rejected') {
+        expect(outcome.reason).toMatchObject({ cause: { code: '55P03' } });
+      }
     }
   }
 });
