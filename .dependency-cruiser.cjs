@@ -15,12 +15,23 @@ const MAY_IMPORT = {
   // 2: edge
   timeouts: [],
   outbound: [],
+  channels: ['protocol', 'alerting', 'outbound'],
   probes: ['protocol', 'evidence', 'timeouts'],
   bus: ['protocol', 'timeouts', 'outbound'],
   tracing: ['protocol', 'timeouts', 'outbound'],
   servers: ['protocol', 'timeouts', 'outbound'],
   // 3: apps. An agent sees neither the decision nor the store; apps do not see each other.
-  agent: ['protocol', 'evidence', 'alerting', 'probes', 'bus', 'tracing', 'timeouts', 'outbound'],
+  agent: [
+    'protocol',
+    'evidence',
+    'alerting',
+    'probes',
+    'bus',
+    'tracing',
+    'timeouts',
+    'outbound',
+    'channels',
+  ],
   coordinator: [
     'protocol',
     'quorum',
@@ -31,6 +42,7 @@ const MAY_IMPORT = {
     'tracing',
     'timeouts',
     'outbound',
+    'channels',
   ],
   cli: [
     ...['protocol', 'quorum', 'evidence', 'alerting', 'import', 'probes', 'bus', 'servers'],

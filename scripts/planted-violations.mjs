@@ -14,6 +14,7 @@ const PACKAGES = [
   'timeouts',
   'tracing',
   'outbound',
+  'channels',
   'servers',
   'agent',
   'coordinator',

@@ -74,7 +74,7 @@ test('each recipient gets each week once, with its figures; a refused one is ret
   expect(text).toMatch(/no data[^A-Z]*Tue/);
   expect((await selectDigest(database)).deliveries.map(({ lastError }) => lastError)).toEqual([
     null,
-    '127.0.0.1 did not accept the mail: EENVELOPE 450',
+    '127.0.0.1 did not accept the mail: Recipient command failed: 450 no: [secret]',
   ]);
 
   onRcptTo = accept;

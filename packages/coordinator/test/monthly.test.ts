@@ -102,7 +102,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   await workAt(MARCH + 3 * HOUR_MS);
   expect(await selectReportDeliveries(database, 'checkout', 9)).toMatchObject([
     { sentAt: '2026-03-01T03:00:00.000Z', error: null },
-    { sentAt: null, error: expect.stringContaining('451 no: ***') },
+    { sentAt: null, error: expect.stringContaining('451 no: [secret]') },
   ]);
   await workAt(MARCH + 4 * HOUR_MS);
   expect(await findEvidenceTroubles(database)).toEqual([]);

@@ -197,7 +197,7 @@ test.each(['127.0.0.1', 'localhost'])(
     expect(receiver.of(url.pathname)).toEqual([]);
     await post(['127.0.0.1']);
     receiver.react(url.pathname, status(307, { location: url.href }));
-    await expect(post(['127.0.0.1'])).rejects.toThrow('HTTP 307');
+    expect(await post(['127.0.0.1'])).toBe(307);
   },
 );
 

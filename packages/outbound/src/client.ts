@@ -58,6 +58,16 @@ export class OutboundClient {
     throw new OutboundError('EREDIRECTS', `${url.host}: more than ${MAX_REDIRECTS} redirects`);
   }
 
+  /** A direct TCP connection that the guard allows. Throws `OutboundError`. */
+  connect(host: string, port: number): Promise<Socket> {
+    return this.#dialer.connect(host, port);
+  }
+
+  /** Opens a connection to the URL's server and closes it. Throws `OutboundError`. */
+  async reach(target: string | URL): Promise<void> {
+    (await this.#dialer.open(parseUrl(target))).destroy();
+  }
+
   /** For libraries that take a `fetch`. It reads the whole body, of at most 4 MiB. */
   readonly fetch = async (url: string, options: object): Promise<Response> => {
     const init: RequestInit = options;

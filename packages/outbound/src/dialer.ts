@@ -42,6 +42,12 @@ export class Dialer {
     return this.#direct(url, (host) => this.#allowedAddresses(host));
   }
 
+  /** Plain TCP, which HTTP proxies are not for. Throws `OutboundError`. */
+  connect(host: string, port: number): Promise<Socket> {
+    const timeoutMs = this.#options.connectTimeoutMs;
+    return connectTcp({ host, port, timeoutMs, resolve: (name) => this.#allowedAddresses(name) });
+  }
+
   /** The operator chose the proxy, so the guard does not apply to it. */
   async openProxy(proxy: URL): Promise<Socket> {
     return this.#direct(proxy, this.#options.resolve).catch((cause: unknown) => {

@@ -127,5 +127,9 @@ export const PageSubscriber = Strict({
   kind: Type.Enum(['email', 'slack', 'webhook']),
   address: Type.String({ description: 'An email address, or the host of a webhook.' }),
   confirmedAt: Nullable(Timestamp),
+  /** When the receiver refused it permanently. It gets nothing until it subscribes again. */
+  suspendedAt: Nullable(Timestamp),
+  /** Why the last message failed; null if it arrived. */
+  lastError: Nullable(Type.String()),
 });
 export type PageSubscriber = Static<typeof PageSubscriber>;

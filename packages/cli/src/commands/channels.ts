@@ -35,6 +35,10 @@ function testCommand(context: Context): Command {
       const api = await connectApi(options, settings);
       const delivery = await api.post(`/v1/channels/${segment(id)}/test`, DeliveryResource, {});
       if (options.json === true) terminal.json(delivery);
+      else if (delivery.state === 'pending')
+        terminal.print(
+          `${id} has queued the test message. For the outcome, run: ${settings.commandName} channels deliveries ${id}`,
+        );
       else if (delivery.lastError === null) terminal.print(`${id} accepted the test message.`);
       else terminal.print(`${id} did not accept the test message: ${delivery.lastError}`);
       if (delivery.lastError !== null) context.exitCode = EXIT.failed;

@@ -133,11 +133,13 @@ function Subscribers({ page }: { readonly page: string }) {
       <ErrorMessage error={error} retry={reload} />
       {data?.length === 0 && <p className="muted">No subscribers yet.</p>}
       <ul className="rows">
-        {data?.map(({ id, kind, address, confirmedAt }) => (
+        {data?.map(({ id, kind, address, confirmedAt, suspendedAt, lastError }) => (
           <li key={id}>
             <span className="grow">
               <bdi>{address}</bdi>
+              {lastError !== null && <span className="muted"> {lastError}</span>}
             </span>
+            {suspendedAt !== null && <span className="tag warn">suspended</span>}
             <span className="tag">{confirmedAt === null ? `${kind}, unconfirmed` : kind}</span>
             <ActionButton
               confirm="Remove this subscriber?"

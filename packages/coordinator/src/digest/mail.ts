@@ -1,7 +1,7 @@
 /** A week as an email. Its charts are table cells: mail clients drop SVG and block images. */
 import { uptimeOf } from '@trustmonitor/evidence';
 import { formatCoverage, formatSpan, percentOf } from '@trustmonitor/protocol';
-import { oneLine } from '../alerts/channels/text.ts';
+import { oneLine } from '@trustmonitor/channels';
 import { pagesOf } from '../alerts/links.ts';
 import { markup, said, type Markup } from '../runtime/markup.ts';
 import { NO_TIME, totalOf, WEEK_MS, type MonitorWeek, type Time, type Week } from './week.ts';

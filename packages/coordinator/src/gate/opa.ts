@@ -13,7 +13,7 @@ import {
   type GateFacts,
   type GateThresholds,
 } from '@trustmonitor/protocol';
-import { cut, oneLine } from '../alerts/channels/text.ts';
+import { cut, oneLine } from '@trustmonitor/channels';
 import { boundedBody } from '../evidence/bounded-body.ts';
 import { errorText } from '../runtime/errors.ts';
 

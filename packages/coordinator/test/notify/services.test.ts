@@ -107,3 +107,33 @@ test.each([
   expect(links.slice(0, 2)).toEqual([payload.links.incident, payload.links.evidence]);
   expect([mentions, links.filter((link) => link.includes('//x.example'))]).toEqual([[], []]);
 });
+
+test('Telegram: a group that has become a supergroup is followed to its new id', async () => {
+  const chats: string[] = [];
+  const apiUrl = await startService(({ json }) => {
+    chats.push((json as { chat_id: string }).chat_id);
+    if (chats.at(-1) === '-1001234567890') return { status: 200, body: { ok: true } };
+    const parameters = { migrate_to_chat_id: -1_001_234_567_890 };
+    return { status: 400, body: { ok: false, error_code: 400, parameters } };
+  });
+  const botToken = `1:${'a'.repeat(30)}`;
+  const channel: OpenedChannel = { id: 't', type: 'telegram', chatId: '-42', botToken, apiUrl };
+  expect(await deliver(channel, messageOf(TEST), inTime())).toEqual({ ok: true });
+  expect(chats).toEqual(['-42', '-1001234567890']);
+});
+
+test('Matrix: an expired token is retried, and the error says how to get one that lasts', async () => {
+  const body = { errcode: 'M_UNKNOWN_TOKEN', error: 'Token is not active', soft_logout: true };
+  const url = await startService(() => ({ status: 401, body }));
+  const channel: OpenedChannel = {
+    id: 'm',
+    type: 'matrix',
+    url,
+    roomId: '!a',
+    accessToken: 'xyzzy',
+  };
+  expect(await deliver(channel, messageOf(TEST), inTime())).toMatchObject({
+    retry: 'slowly',
+    error: expect.stringContaining('login without refresh_token') as string,
+  });
+});

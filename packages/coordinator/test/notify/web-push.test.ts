@@ -22,7 +22,7 @@ async function startPushService(ended = 410) {
   const channel: OpenedChannel<'webpush'> = {
     id: 'browser',
     type: 'webpush',
-    site: 'https://tm.example/notifications',
+    site: 'https://tm.example.org/notifications',
     url: `${origin}/push/one`,
     p256dh: browser.p256dh,
     auth: browser.auth,
@@ -48,7 +48,7 @@ test('every message arrives encrypted, signed and small enough', async () => {
     const { headers, bytes } = asked.at(-1)!;
     const { publicKey, claims } = senderOf(headers);
     expect(publicKey).toBe(VAPID.publicKey);
-    expect(claims).toMatchObject({ aud: origin, sub: 'https://tm.example' });
+    expect(claims).toMatchObject({ aud: origin, sub: 'https://tm.example.org' });
     expect(claims.exp - Date.now() / 1_000).toBeLessThanOrEqual(86_400);
     expect(headers['content-type']).toBe('application/octet-stream');
     expect(headers['topic']).toMatch(/^[\w-]{1,32}$/);
@@ -83,4 +83,15 @@ test.each([404, 410])('an expired subscription (%i) is not retried', async (ende
     retry: 'never',
     error: expect.stringContaining('subscribe in the console again') as string,
   });
+});
+
+test.each([
+  [{ site: 'http://localhost:7070' }, 'mailto:trustmonitor@example.com'],
+  [{ site: 'https://192.168.1.4' }, 'mailto:trustmonitor@example.com'],
+  [{ site: 'https://monitor.local' }, 'mailto:trustmonitor@example.com'],
+  [{ contact: 'mailto:ops@example.org' }, 'mailto:ops@example.org'],
+])('with %j the contact is a public one', async (fields, contact) => {
+  const { asked, channel } = await startPushService();
+  await deliver({ ...channel, ...fields }, messageOf(incidentMessage()), inTime());
+  expect(senderOf(asked[0]!.headers).claims.sub).toBe(contact);
 });

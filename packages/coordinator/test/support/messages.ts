@@ -4,7 +4,7 @@ import type { GroupMessage } from '../../src/alerts/message.ts';
 import type { IncidentMessage } from '../../src/alerts/incident-message.ts';
 import type { Message as Payload } from '../../src/alerts/announce.ts';
 import { anomalyMessageOf } from '../../src/anomalies/message.ts';
-import type { Message } from '../../src/alerts/channels/channel.ts';
+import type { Message } from '../../src/alerts/channels/registry.ts';
 import { monitorOf } from './watched.ts';
 
 const at = formatTimestamp(Date.parse('2026-01-31T12:00:00Z'));

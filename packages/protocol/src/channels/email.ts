@@ -2,7 +2,7 @@
 import Type from 'typebox';
 import { Host, Port } from '../checks/common.ts';
 import { badField, requirePair } from '../checks/input.ts';
-import { Line } from './common.ts';
+import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
 
 const MailAddress = Type.String({
@@ -11,25 +11,79 @@ const MailAddress = Type.String({
   description: 'An address, such as alerts@example.com.',
 });
 
+const Copies = Type.Optional(Type.Array(MailAddress, { minItems: 1, maxItems: 20 }));
+
+const OAUTH_FIELDS = ['clientId', 'clientSecret', 'tenantId', 'refreshToken', 'apiUrl'] as const;
+type LoginField = (typeof OAUTH_FIELDS)[number] | 'username' | 'password';
+
+const NEEDED: Readonly<Record<'microsoft' | 'google', readonly LoginField[]>> = {
+  microsoft: ['username', 'tenantId', 'clientId', 'clientSecret'],
+  google: ['username', 'clientId', 'clientSecret', 'refreshToken'],
+};
+
+function checkLogin(
+  input: Partial<Record<LoginField, unknown>>,
+  oauth?: keyof typeof NEEDED,
+): void {
+  if (oauth === undefined) {
+    const stray = OAUTH_FIELDS.find((field) => input[field] !== undefined);
+    if (stray !== undefined) throw badField(`/${stray}`, 'needs oauth: microsoft or oauth: google');
+    requirePair(input, 'username', 'password');
+    return;
+  }
+  for (const field of ['username', 'password', ...OAUTH_FIELDS] as const) {
+    const [isNeeded, isGiven] = [NEEDED[oauth].includes(field), input[field] !== undefined];
+    if (field === 'apiUrl' || isNeeded === isGiven) continue;
+    throw badField(`/${field}`, `is ${isNeeded ? 'required' : 'not used'} with oauth: ${oauth}`);
+  }
+}
+
 export const EMAIL = channelKind('email', {
   label: 'Email (SMTP)',
   fields: {
     host: Host,
     /** 587 by default, 465 for `tls`, 25 for `none`. */
     port: Type.Optional(Port),
-    /** `starttls` (default) and `tls` refuse to send anything over a connection that is not safe. */
+    /** `tls` on port 465, else `starttls`. Both refuse to send over a connection that is not safe. */
     security: Type.Optional(Type.Enum(['starttls', 'tls', 'none'])),
     /** PEM certificates to trust instead of the system roots. */
     ca: Type.Optional(Type.String({ pattern: '^\\s*-----BEGIN ', maxLength: 65_536 })),
     username: Type.Optional(Line(256)),
     from: MailAddress,
     to: Type.Array(MailAddress, { minItems: 1, maxItems: 20 }),
+    cc: Copies,
+    bcc: Copies,
+    clientName: Type.Optional(
+      Type.String({
+        pattern: '^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$',
+        patternErrorMessage: 'must be a host name, such as monitor.example.com',
+        description: 'The name in the greeting (EHLO).',
+      }),
+    ),
+    oauth: Type.Optional(
+      Type.Enum(['microsoft', 'google'], { description: 'Signs in with OAuth 2, not a password.' }),
+    ),
+    tenantId: Type.Optional(
+      Type.String({
+        pattern: '^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$',
+        patternErrorMessage: 'must be the ID or the domain of the tenant',
+        description: 'For OAuth with Microsoft.',
+      }),
+    ),
+    clientId: Type.Optional(Line(256)),
+    /** Replaces the provider's address for access tokens. */
+    apiUrl: Type.Optional(PublicUrl),
   },
-  secrets: { password: optionalSecret() },
+  secrets: {
+    password: optionalSecret(),
+    clientSecret: optionalSecret(),
+    refreshToken: optionalSecret(),
+  },
   check(input) {
-    requirePair(input, 'username', 'password');
-    if (input.security === 'none' && input.password !== undefined) {
-      throw badField('/password', 'would be sent in the clear: use starttls or tls');
+    checkLogin(input, input.oauth);
+    if (input.security === 'none' && input.username !== undefined) {
+      const field = input.oauth === undefined ? '/password' : '/oauth';
+      throw badField(field, 'would be sent in the clear: use starttls or tls');
     }
   },
 });

@@ -10,6 +10,14 @@ export const WEB_PUSH = channelKind('webpush', {
   fields: {
     /** The console's URL, visible to the push service. */
     site: PublicUrl,
+    contact: Type.Optional(
+      Type.String({
+        pattern: '^(?:mailto:[^\\s@]+@|https://)[A-Za-z0-9-]+\\.[^\\s]+$',
+        patternErrorMessage: 'must be an address such as mailto:ops@example.com, or an https URL',
+        maxLength: 320,
+        description: 'Where the push service can reach you. Apple needs a public domain.',
+      }),
+    ),
     /** A label, such as `Chrome on Android`. */
     device: Type.Optional(Line(100)),
   },

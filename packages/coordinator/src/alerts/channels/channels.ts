@@ -13,7 +13,7 @@ import {
   type KeptSecret,
   type OpenedChannel,
 } from '@trustmonitor/protocol';
-import { checkTemplate } from './template.ts';
+import { checkTemplate } from '@trustmonitor/channels';
 import { auditedFields, type View } from '../../resources/index.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { digestOfState } from '../../runtime/state-digest.ts';

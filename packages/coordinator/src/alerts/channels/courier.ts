@@ -22,9 +22,16 @@ import {
   type OutboxRow,
 } from './outbox-table.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import { failedDelivery, type Delivery, type FailedDelivery } from './channel.ts';
+import {
+  failedDelivery,
+  type Delivery,
+  type FailedDelivery,
+  type VapidKeys,
+} from '@trustmonitor/channels';
+import { insertReceipts } from './receipts-table.ts';
+import { ReceiptChecker } from './receipts.ts';
 import { deliver } from './registry.ts';
-import { vapidKeysOf, type VapidKeys } from './vapid.ts';
+import { vapidKeysOf } from './vapid.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
 /** Longer than sending one message can take, so that none is sent twice at once. */
@@ -54,23 +61,28 @@ interface CourierParts {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly log: Logger;
+  readonly clock: () => number;
 }
 
 export class Courier {
   readonly #database: Database;
   readonly #secretBox: SecretBox;
   readonly #log: Logger;
+  readonly #clock: () => number;
   readonly #repeater = new Repeater(() => this.#startWorkers());
   readonly #workers = new Map<string, Promise<void>>();
   readonly #stop = new AbortController();
   readonly #vapid: VapidKeys;
+  readonly #receipts: ReceiptChecker;
   #givenUp = 0;
 
-  constructor({ database, secretBox, log }: CourierParts) {
+  constructor({ database, secretBox, log, clock }: CourierParts) {
+    this.#clock = clock;
     this.#database = database;
     this.#secretBox = secretBox;
     this.#vapid = vapidKeysOf(secretBox);
     this.#log = log;
+    this.#receipts = new ReceiptChecker({ database, secretBox, log });
   }
 
   /** Messages given up since this process started. */
@@ -80,6 +92,7 @@ export class Courier {
 
   start(): void {
     this.#repeater.start();
+    this.#receipts.start();
   }
 
   /** Something was written to the outbox. */
@@ -91,6 +104,7 @@ export class Courier {
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.#repeater.stop();
+    await this.#receipts.stop();
     await Promise.all(this.#workers.values());
   }
 
@@ -129,6 +143,10 @@ export class Courier {
 
   async #deliver(row: OutboxRow): Promise<void> {
     const delivery = await this.#attempt(row);
+    if (delivery.receipts !== undefined) {
+      await insertReceipts(this.#database, row.id, delivery.receipts);
+      this.#receipts.wake();
+    }
     if (delivery.ok) {
       await markDelivered(this.#database, row.id);
       this.#log.info(namesOf(row), 'message delivered');
@@ -157,7 +175,7 @@ export class Courier {
     const message = { id, createdAt, payload, ...(recipients !== null && { recipients }) };
     try {
       const channel = unsealChannel(stored, this.#secretBox);
-      return await deliver(channel, message, signal, this.#vapid);
+      return await deliver(channel, message, signal, this.#vapid, this.#clock());
     } catch (error) {
       // One message that cannot be sent must not keep the channel's others waiting.
       this.#log.error({ err: error, ...namesOf(row) }, 'message not sent');

@@ -1,62 +1,8 @@
 /** The building blocks of a story, shared by all message types, without markup. Pure. */
-import type { Severity } from '@trustmonitor/alerting';
+import type { Fact, Link, Story } from '@trustmonitor/channels';
 import { formatSpan, type Timestamp } from '@trustmonitor/protocol';
 
-export interface Fact {
-  readonly label: string;
-  readonly value: string;
-  /** For a line of a grouped message: the page of its alert. */
-  readonly link?: Link;
-}
-
-export interface Link {
-  readonly label: string;
-  readonly url: string;
-}
-
-export interface Story {
-  /** One line: what happened and who agrees. */
-  readonly title: string;
-  /** Why, for its line in a grouped message. */
-  readonly reason?: string;
-  readonly facts: readonly Fact[];
-  /** How many more facts are omitted. */
-  readonly unnamed: number;
-  /** HTTP addresses only. */
-  readonly links: readonly Link[];
-  /** The command that verifies the evidence offline; null without evidence. */
-  readonly command: string | null;
-  readonly severity: Severity;
-  /** The action for receivers that track alerts; `pulse` opens and closes at once. */
-  readonly alert: 'open' | 'acknowledge' | 'close' | 'pulse';
-  /** The keys of those alerts, stable from start to end. */
-  readonly keys: readonly string[];
-  /** A title that stays the same for the alert's whole life. */
-  readonly thread: string;
-  /** The monitor or SLO that it concerns, for sorting. */
-  readonly subject: string;
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-}
-
-const MARKS: Readonly<Record<Severity, string>> = {
-  critical: '🔴',
-  error: '🟠',
-  warning: '🟡',
-  info: '🔵',
-};
-
-export function markOf({ alert, severity }: Story): string {
-  return alert === 'close' ? '🟢' : MARKS[severity];
-}
-
-/** Limits the number of lines. If facts are cut, the last line says how many, and where to find them. */
-export function factsWithin({ facts, unnamed, links }: Story, max = Infinity): readonly Fact[] {
-  if (unnamed === 0 && facts.length <= max) return facts;
-  const listed = facts.slice(0, max - 1);
-  const where = links.length === 0 ? '' : `: see the ${links[0]?.label.toLowerCase()}`;
-  return [...listed, fact('And', `${facts.length - listed.length + unnamed} more${where}`)];
-}
+export { markOf, type Fact, type Link, type Story } from '@trustmonitor/channels';
 
 export function commonOf(
   { summary, at, since }: { summary: string; at: Timestamp; since: Timestamp },

@@ -2,13 +2,13 @@
 import { OutboundClient } from '@trustmonitor/outbound';
 import type { Guard } from '@trustmonitor/probes';
 
-/** Follows no redirect and reads no response body. Throws unless the status is 2xx. */
+/** Follows no redirect and reads no response body. Returns the status. */
 export async function guardedPost(
   url: URL,
   body: object,
   guard: Guard,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<number> {
   const client = new OutboundClient({ guard });
   try {
     const response = await client.request(url, {
@@ -17,7 +17,7 @@ export async function guardedPost(
       body: JSON.stringify(body),
       signal,
     });
-    if (!response.ok) throw new Error(`HTTP ${response.status}`);
+    return response.status;
   } finally {
     await client.close();
   }

@@ -1,9 +1,13 @@
 /** Mail that is not an alert, sent through the server of an email channel. */
+import { blameRecipient, submitMail } from '@trustmonitor/channels';
+import { outbound } from '@trustmonitor/outbound';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { selectChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
 import { unsealChannel } from './channels.ts';
-import { transportOf } from './email.ts';
+
+/** Includes the wait behind other mail. */
+const TIMEOUT_MS = 120_000;
 
 interface Mail {
   readonly senderName: string;
@@ -12,38 +16,45 @@ interface Mail {
   readonly text: string;
   readonly html?: string;
   readonly headers?: Readonly<Record<string, string>>;
+  readonly attachments?: { filename: string; content: Buffer }[];
+  /** The same in a retry, so that mail programs show it once. */
+  readonly id?: string;
 }
 
-export async function openEmailChannel(db: Queryable, secretBox: SecretBox, id: string) {
-  const stored = await selectChannel(db, id);
-  const channel = stored && unsealChannel(stored, secretBox);
-  if (channel?.type !== 'email') throw new Error(`there is no email channel ${id}`);
-  return channel;
+/** The receiver refused a message when it learnt the recipient. */
+export class RecipientRefused extends Error {
+  /** What that says about the recipient: `gone` permanently, `busy` for now, or nothing. */
+  readonly blame: 'gone' | 'busy' | null;
+
+  constructor(message: string, blame: RecipientRefused['blame']) {
+    super(message);
+    this.blame = blame;
+  }
 }
 
-/** Throws if the channel is gone or its server refuses the mail. */
+/** Throws if the channel is gone or its server refuses the mail. The message is safe to show. */
 export async function sendMail(
   { database, secretBox }: { readonly database: Queryable; readonly secretBox: SecretBox },
   channelId: string,
-  { senderName, headers, ...mail }: Mail,
+  { senderName, headers, id, ...content }: Mail,
 ): Promise<void> {
-  const channel = await openEmailChannel(database, secretBox, channelId);
-  const transport = transportOf(channel);
-  try {
-    await transport.sendMail({
-      ...mail,
-      from: { name: senderName, address: channel.from },
-      headers: { 'auto-submitted': 'auto-generated', ...headers },
-    });
-  } catch (error) {
-    // A server may repeat the password in its refusal, so only codes are passed on.
-    const { code = 'failed', responseCode = '' } = error as {
-      code?: string;
-      responseCode?: number;
-    };
-    // oxlint-disable-next-line preserve-caught-error
-    throw new Error(`${channel.host} did not accept the mail: ${code} ${responseCode}`.trim());
-  } finally {
-    transport.close();
-  }
+  const stored = await selectChannel(database, channelId);
+  const channel = stored && unsealChannel(stored, secretBox);
+  if (channel?.type !== 'email') throw new Error(`there is no email channel ${channelId}`);
+  const { from, host } = channel;
+  const mail = {
+    ...content,
+    from: { name: senderName, address: from },
+    headers: { 'auto-submitted': 'auto-generated', ...headers },
+    ...(id !== undefined && { messageId: `<${id}${from.slice(from.indexOf('@'))}>` }),
+  };
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const { failure, refused } = await submitMail(channel, mail, 'bulk', {
+    client: outbound,
+    signal,
+  });
+  if (failure === null) return;
+  const [refusal] = refused;
+  const message = `${host} did not accept the mail: ${(refusal ?? failure).message}`;
+  throw refusal ? new RecipientRefused(message, blameRecipient(refusal)) : new Error(message);
 }

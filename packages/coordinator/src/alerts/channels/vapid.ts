@@ -3,13 +3,8 @@
  * secret key, so all coordinators share it, and subscriptions survive a restore.
  */
 import { createECDH } from 'node:crypto';
+import type { VapidKeys } from '@trustmonitor/channels';
 import type { SecretBox } from '../../runtime/secret-box.ts';
-
-export interface VapidKeys {
-  /** An uncompressed point of P-256, in base64url: browsers subscribe with it. */
-  readonly publicKey: string;
-  readonly privateKey: string;
-}
 
 export function vapidKeysOf(box: SecretBox): VapidKeys {
   // About one value in four billion is not a valid key for the curve.

@@ -1,6 +1,5 @@
 /** One monthly report to one recipient: its figures as text, with the PDF and the signed file attached. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { transportOf } from '../../alerts/channels/email.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import type { Queryable } from '../../store/database.ts';
@@ -9,8 +8,7 @@ import { renderPdf } from '../document/pdf.ts';
 import { reportFileOf } from '../uptime/report-file.ts';
 import { selectReport } from '../uptime/reports-table.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
-import { openEmailChannel } from '../../alerts/channels/send-mail.ts';
-import { errorText } from '../../runtime/errors.ts';
+import { sendMail } from '../../alerts/channels/send-mail.ts';
 
 interface EmailParts {
   readonly database: Queryable;
@@ -23,7 +21,6 @@ export async function emailReport(
   { monitor, from, to, recipient, channel: id }: ReportDelivery,
   { database, keyRings, secretBox }: EmailParts,
 ): Promise<void> {
-  const channel = await openEmailChannel(database, secretBox, id);
   const report = await selectReport(database, monitor, {
     fromMs: from.getTime(),
     toMs: to.getTime(),
@@ -35,25 +32,12 @@ export async function emailReport(
     { filename: `${name}.pdf`, content: await renderPdf(document) },
     { filename: `${name}.json`, content: Buffer.from(bytes) },
   ];
-  const transport = transportOf(channel);
-  try {
-    await transport.sendMail({
-      from: { name: 'TrustMonitor', address: channel.from },
-      to: recipient,
-      subject: document.title,
-      text: textOf(document),
-      attachments,
-      // The same in a retry, so that mail programs show it once.
-      messageId: `<${report.digest}${channel.from.slice(channel.from.indexOf('@'))}>`,
-      headers: { 'auto-submitted': 'auto-generated' },
-    });
-  } catch (cause) {
-    // A server may repeat the password in its refusal.
-    const words = errorText(cause);
-    throw new Error(channel.password ? words.replaceAll(channel.password, '***') : words, {
-      cause,
-    });
-  } finally {
-    transport.close();
-  }
+  await sendMail({ database, secretBox }, id, {
+    senderName: 'TrustMonitor',
+    to: recipient,
+    subject: document.title,
+    text: textOf(document),
+    attachments,
+    id: report.digest,
+  });
 }

@@ -6,9 +6,9 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Logger } from 'pino';
-import { failedDelivery, type Delivery, type Message } from '../../alerts/channels/channel.ts';
+import { failedDelivery, type Delivery } from '@trustmonitor/channels';
 import { unsealChannel } from '../../alerts/channels/channels.ts';
-import { deliver } from '../../alerts/channels/registry.ts';
+import { deliver, type Message } from '../../alerts/channels/registry.ts';
 import { vapidKeysOf } from '../../alerts/channels/vapid.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import type { StoredChannel } from '../../store/channels.ts';

@@ -18,10 +18,13 @@ export interface StoredDelivery {
   readonly endedAt: Date | null;
 }
 
+/** A message that its service has only queued is still pending. */
+const RECEIPTS = 'from outbox_receipt where message = outbox.id';
 const COLUMNS = `id, number, channel, incident, payload->>'type' as type, created_at as "createdAt",
-  attempts, last_error as "lastError", next_attempt_at as "nextAttemptAt",
-  coalesce(delivered_at, given_up_at) as "endedAt",
-  case when delivered_at is not null then 'delivered'
+  attempts, last_error as "lastError",
+  coalesce((select min(check_at) ${RECEIPTS}), next_attempt_at) as "nextAttemptAt",
+  coalesce(given_up_at, case when not exists (select ${RECEIPTS}) then delivered_at end) as "endedAt",
+  case when delivered_at is not null and not exists (select ${RECEIPTS}) then 'delivered'
        when given_up_at is not null then 'given_up' else 'pending' end as state`;
 
 /** One page of a channel's deliveries, newest first. */

@@ -11,6 +11,7 @@ import {
 import { randomBytes } from 'node:crypto';
 import type { TestMessage } from '../../../alerts/announce.ts';
 import { unsealChannel } from '../../../alerts/channels/channels.ts';
+import { insertReceipts } from '../../../alerts/channels/receipts-table.ts';
 import { deliver } from '../../../alerts/channels/registry.ts';
 import { vapidKeysOf } from '../../../alerts/channels/vapid.ts';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
@@ -73,13 +74,15 @@ async function sendTest(
     } satisfies TestMessage,
   };
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
-  const delivery = await deliver(channel, message, signal, vapidKeysOf(secretBox));
+  const delivery = await deliver(channel, message, signal, vapidKeysOf(secretBox), atMs);
   const error = delivery.ok ? null : delivery.error;
   return database.transaction(async (tx) => {
     const done = await insertDone(tx, { ...message, channel: channel.id, error });
     const detail = { delivered: delivery.ok };
     await insertAudit(tx, { actor, action: 'channel.tested', subject: channel.id, detail });
-    return done;
+    if (!delivery.ok || delivery.receipts === undefined) return done;
+    await insertReceipts(tx, message.id, delivery.receipts);
+    return { ...done, state: 'pending', endedAt: null };
   });
 }
 

@@ -1,13 +1,15 @@
 /** Sends one message to one subscriber, by email, Slack or webhook. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { guardedPost } from '../../../alerts/channels/guarded-post.ts';
-import { sendMail } from '../../../alerts/channels/send-mail.ts';
+import { RecipientRefused, sendMail } from '../../../alerts/channels/send-mail.ts';
 import type { SecretBox } from '../../../runtime/secret-box.ts';
 import type { Database } from '../../../store/database.ts';
 import { openUrl, type Destination } from './destination.ts';
 import type { Message } from './texts.ts';
 
 const TIMEOUT_MS = 8_000;
+/** Slack answers 404 for a deleted hook; other servers do so during a deployment, too. */
+const GONE = { slack: [404, 410], other: [410] };
 
 export interface DeliveryParts {
   readonly database: Database;
@@ -16,7 +18,7 @@ export interface DeliveryParts {
   readonly subscriberNetworks: readonly string[];
 }
 
-/** Throws if the message was not accepted. */
+/** Throws if the message was not accepted: `RecipientRefused` if the receiver said so. */
 export async function deliver(
   message: Message,
   { kind, address, sealedUrl }: Destination,
@@ -43,12 +45,15 @@ export async function deliver(
   }
   // Loaded on demand: nothing else in a coordinator needs the probes.
   const { createGuard } = await import('@trustmonitor/probes');
-  return guardedPost(
+  const status = await guardedPost(
     new URL(openUrl(sealedUrl, page, parts.secretBox)),
     kind === 'slack' ? slackMessage(message) : message.event,
     createGuard({ allow: parts.subscriberNetworks }),
     AbortSignal.timeout(TIMEOUT_MS),
   );
+  if (status < 300) return;
+  const isGone = (kind === 'slack' ? GONE.slack : GONE.other).includes(status);
+  throw new RecipientRefused(`HTTP ${status}`, isGone ? 'gone' : 'busy');
 }
 
 /** Escaped, so that no update can mention anyone. */

@@ -5,8 +5,9 @@
  * but a crash may duplicate one. Events wait for `BLIP_MS`, so a shorter outage without a public
  * update sends nothing.
  */
-import type { StatusPage } from '@trustmonitor/protocol';
+import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
+import { RecipientRefused } from '../../../alerts/channels/send-mail.ts';
 import type { Duty } from '../../../lease/duties.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { Repeater } from '../../../runtime/repeater.ts';
@@ -18,18 +19,25 @@ import {
 import { BLIP_MS, isHiddenBlip, pageView, selectedFor, type IncidentView } from '../view.ts';
 import { deliver, type DeliveryParts } from './deliver.ts';
 import { kindsOf } from './destination.ts';
-import {
-  markSent,
-  markUnreachable,
-  selectSubscribers,
-  type Subscriber,
-} from './subscribers-table.ts';
-import { newsOf, updateMessage, type IncidentNews } from './texts.ts';
+import { recordFailure } from './failure.ts';
+import { markSent, selectSubscribers, type Subscriber } from './subscribers-table.ts';
+import { confirmationMessage, newsOf, updateMessage, type Message } from './texts.ts';
 
 const EVERY_MS = 15_000;
 /** Concurrent deliveries, so that a slow webhook does not block the others. */
 const LANES = 8;
 const MAX_INCIDENTS = 100;
+/** As long as the outbox retries. */
+const MAX_AGE_MS = 3 * DAY_MS;
+/** After so many failures of the mail server in a row, the rest wait: more logins could lock the account. */
+const MAX_SERVER_FAILURES = 3;
+
+/** One round of sending for one page. */
+interface Run {
+  readonly page: StatusPage;
+  readonly untilMs: number;
+  serverErrors: unknown[];
+}
 
 interface UpdatesParts extends DeliveryParts {
   readonly clock: Clock;
@@ -78,16 +86,24 @@ export class PageUpdates implements Duty {
   }
 
   async #sendOf(page: StatusPage, subscribers: readonly Subscriber[]): Promise<void> {
-    const { clock, settleMs = BLIP_MS } = this.#parts;
+    const { clock, publicUrl, settleMs = BLIP_MS } = this.#parts;
     const untilMs = clock() - settleMs;
-    const since = new Date(Math.min(...subscribers.map(({ sentUntil }) => sentUntil.getTime())));
-    const incidents = await this.#incidentsOf(page, since);
+    const sinceOf = ({ sentUntil }: Subscriber) =>
+      Math.max(sentUntil.getTime(), untilMs - MAX_AGE_MS);
+    const sinceMs = subscribers.reduce((least, one) => Math.min(least, sinceOf(one)), untilMs);
+    const incidents = await this.#incidentsOf(page, new Date(sinceMs));
     const queue = subscribers.filter(({ kind }) => kindsOf(page).includes(kind)).values();
+    const run: Run = { page, untilMs, serverErrors: [] };
     const lane = async (): Promise<void> => {
       for (const subscriber of queue) {
         if (this.#isStopping) return;
-        const news = newsOf(incidents, subscriber.sentUntil.getTime(), untilMs);
-        if (news.length > 0) await this.#notify(subscriber, page, news, untilMs);
+        const { secret, isConfirmed } = subscriber;
+        const messages = isConfirmed
+          ? newsOf(incidents, sinceOf(subscriber), untilMs).map((news) =>
+              updateMessage(page, news, publicUrl, secret),
+            )
+          : [confirmationMessage(page, publicUrl, secret)];
+        if (messages.length > 0) await this.#notify(subscriber, messages, run);
       }
     };
     await Promise.all(Array.from({ length: LANES }, lane));
@@ -103,17 +119,23 @@ export class PageUpdates implements Duty {
     return view.incidents.filter((one) => !isHiddenBlip(page, one));
   }
 
-  async #notify(subscriber: Subscriber, page: StatusPage, news: IncidentNews[], untilMs: number) {
-    const { database, publicUrl, log } = this.#parts;
-    const { secret } = subscriber;
-    try {
-      for (const one of news) {
-        await deliver(updateMessage(page, one, publicUrl, secret), subscriber, page, this.#parts);
-      }
-      await markSent(database, secret, new Date(untilMs));
-    } catch (error) {
-      log.warn({ err: error, page: page.id }, 'a subscriber of a status page cannot be reached');
-      await markUnreachable(database, secret);
+  async #notify(subscriber: Subscriber, messages: readonly Message[], run: Run): Promise<void> {
+    const { database, log } = this.#parts;
+    const isMail = subscriber.kind === 'email';
+    if (isMail && run.serverErrors.length >= MAX_SERVER_FAILURES) {
+      return recordFailure(database, subscriber, run.serverErrors.at(-1));
     }
+    try {
+      for (const message of messages) await deliver(message, subscriber, run.page, this.#parts);
+    } catch (error) {
+      log.warn(
+        { err: error, page: run.page.id },
+        'a subscriber of a status page cannot be reached',
+      );
+      if (isMail && !(error instanceof RecipientRefused)) run.serverErrors.push(error);
+      return recordFailure(database, subscriber, error);
+    }
+    if (isMail) run.serverErrors = [];
+    await markSent(database, subscriber.secret, new Date(run.untilMs));
   }
 }

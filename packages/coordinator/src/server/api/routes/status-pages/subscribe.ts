@@ -15,6 +15,7 @@ import {
 import { isPrivate } from '../../../status-page/passwords.ts';
 import { deliver } from '../../../status-page/subscribers/deliver.ts';
 import { readDestination, type Destination } from '../../../status-page/subscribers/destination.ts';
+import { recordFailure } from '../../../status-page/subscribers/failure.ts';
 import {
   confirmSubscription,
   deleteSubscription,
@@ -84,8 +85,10 @@ async function askToConfirm(
   );
   if (secret === null) return;
   const message = confirmationMessage(page, publicUrl, secret);
-  deliver(message, destination, page, { database, secretBox, subscriberNetworks }).catch(
-    (err: unknown) =>
-      log.warn({ err, page: page.id }, 'cannot send the confirmation of a subscription'),
-  );
+  deliver(message, destination, page, { database, secretBox, subscriberNetworks })
+    .catch((err: unknown) => {
+      log.warn({ err, page: page.id }, 'cannot send the confirmation of a subscription');
+      return recordFailure(database, { page: page.id, secret }, err);
+    })
+    .catch((err: unknown) => log.error({ err, page: page.id }, 'cannot record a failed message'));
 }

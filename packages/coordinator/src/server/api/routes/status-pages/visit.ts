@@ -18,6 +18,12 @@ export function readForms(app: Router): void {
     { parseAs: 'string', bodyLimit: MAX_FORM_BYTES },
     (_request, body, done) => done(null, new URLSearchParams(String(body))),
   );
+  // Mail providers post this to unsubscribe (RFC 8058 section 3.2). The link says all that matters.
+  app.addContentTypeParser(
+    'multipart/form-data',
+    { parseAs: 'buffer', bodyLimit: MAX_FORM_BYTES },
+    (_request, _body, done) => done(null, new URLSearchParams()),
+  );
 }
 
 export const formOf = ({ body }: FastifyRequest): URLSearchParams =>

@@ -1,20 +1,32 @@
 /** Matrix: a message in a room, as text and as HTML. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './facts.ts';
-import { post, under } from './post.ts';
+import { factsWithin, markOf, type Story } from './story.ts';
+import { parseObject, post, under, type Answer, type Judgement } from './post.ts';
 import { cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from './text.ts';
 
 /** An event has 65,536 bytes at most (https://spec.matrix.org/latest/client-server-api/#size-limits). */
 const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };
 
-export const deliverMatrix: Deliver<'matrix'> = (channel, { id, story }, signal) => {
+export const deliverMatrix: Deliver<'matrix'> = (channel, { id, story }, attempt) => {
   const room = encodeURIComponent(channel.roomId);
   // The transaction id makes retries idempotent.
   const path = `/_matrix/client/v3/rooms/${room}/send/m.room.message/${encodeURIComponent(id)}`;
   const headers = { authorization: `Bearer ${channel.accessToken}` };
   const url = under(channel.url, path);
-  return post({ method: 'PUT', url, body: contentOf(story), headers }, signal);
+  return post({ method: 'PUT', url, body: contentOf(story), headers, judge }, attempt);
 };
+
+const ADVICE: Readonly<Record<string, string>> = {
+  M_UNKNOWN_TOKEN:
+    'the access token has expired or was logged out. Tokens copied from a chat app often last only ' +
+    'minutes: set accessToken to one from POST /_matrix/client/v3/login without refresh_token',
+  M_FORBIDDEN: 'the account may not post to the room: invite it, and join the room with it',
+};
+
+function judge({ status, text }: Answer): Judgement {
+  const code = String(parseObject(text)['errcode']);
+  return Object.hasOwn(ADVICE, code) ? { error: `HTTP ${status} ${code}: ${ADVICE[code]}` } : null;
+}
 
 function contentOf(story: Story): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver, Outgoing } from './channel.ts';
-import { markOf, type Story } from './facts.ts';
+import { markOf, type Story } from './story.ts';
 import { post, type Judgement, type Answer } from './post.ts';
 import { cutBytes, linesOf, oneLine, plainUrl } from './text.ts';
 
@@ -11,7 +11,9 @@ const MAX_BYTES = { title: 400, body: 1_800, url: 1_000 };
 /** A device that is offline for longer misses the notification. */
 const KEPT_SECONDS = 86_400;
 
-export const deliverWebPush: Deliver<'webpush'> = async (channel, message, signal, vapid) => {
+export const deliverWebPush: Deliver<'webpush'> = async (channel, message, attempt) => {
+  const { vapid } = attempt;
+  if (vapid === undefined) throw new Error('Web Push needs the VAPID keys');
   const { url: endpoint, p256dh, auth } = channel;
   const { story } = message;
   const { generateRequestDetails } = await import('web-push');
@@ -31,7 +33,7 @@ export const deliverWebPush: Deliver<'webpush'> = async (channel, message, signa
   const headers = Object.fromEntries(
     Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value]),
   );
-  return post({ url: endpoint, body: request.body, headers, judge }, signal);
+  return post({ url: endpoint, body: request.body, headers, judge }, attempt);
 };
 
 /** What the service worker reads: `packages/console/src/push-worker.ts`. */
@@ -53,14 +55,24 @@ function tagOf({ keys }: Story): string {
   return createHash('sha256').update(keys.join('\n')).digest('base64url').slice(0, 32);
 }
 
-/** The contact for the push service (RFC 8292 section 2.1): an https or a mailto URL. */
-function contactOf({ site }: OpenedChannel<'webpush'>): string {
-  const { protocol, origin, hostname } = new URL(site);
-  return protocol === 'https:' ? origin : `mailto:trustmonitor@${hostname}`;
+/** Addresses, names without a dot, and private or reserved domains. */
+const NOT_PUBLIC =
+  /^[^.]*$|\.(\d+|local|localhost|localdomain|internal|lan|home|corp|arpa|test|example|invalid)$/;
+/** Reserved (RFC 2606): it resolves, and belongs to nobody who could be bothered. */
+const NO_CONTACT = 'mailto:trustmonitor@example.com';
+
+/** The contact for the push service (RFC 8292 section 2.1). Apple refuses one that is not public. */
+function contactOf({ site, contact }: OpenedChannel<'webpush'>): string {
+  const { hostname } = new URL(site);
+  return contact ?? (NOT_PUBLIC.test(hostname) ? NO_CONTACT : `https://${hostname}`);
 }
 
 /** Some services answer 404 where others answer 410: the subscription has ended (RFC 8030 section 7.3). */
-function judge({ status }: Answer): Judgement {
+function judge({ status, text }: Answer): Judgement {
+  if (status === 403 && text.includes('BadJwtToken')) {
+    const advice = 'set contact to mailto: and your address, and check the server’s clock';
+    return { error: `the push service refuses the signature (BadJwtToken): ${advice}` };
+  }
   const error = 'the browser has ended its subscription: subscribe in the console again';
   return status === 404 || status === 410 ? { retry: 'never', error } : null;
 }

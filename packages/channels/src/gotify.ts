@@ -7,7 +7,7 @@ const MAX = { title: 250, message: 10_000 };
 /** Android plays a sound from priority 4, and shows a pop-up from 8. */
 const PRIORITY = { critical: 10, error: 8, warning: 5, info: 5 } as const;
 
-export const deliverGotify: Deliver<'gotify'> = (channel, { story }, signal) => {
+export const deliverGotify: Deliver<'gotify'> = (channel, { story }, attempt) => {
   const [first] = story.links;
   const body = {
     title: cut(oneLine(story.title), MAX.title),
@@ -21,5 +21,5 @@ export const deliverGotify: Deliver<'gotify'> = (channel, { story }, signal) => 
     },
   };
   const headers = { 'x-gotify-key': channel.token };
-  return post({ url: under(channel.url, '/message'), body, headers }, signal);
+  return post({ url: under(channel.url, '/message'), body, headers }, attempt);
 };

@@ -1,8 +1,7 @@
 /** Opsgenie and Jira Service Management: alerts are created and closed by alias. */
 import type { Deliver } from './channel.ts';
-import type { Story } from './facts.ts';
+import type { Story } from './story.ts';
 import { postAll, under } from './post.ts';
-import { storiesOf } from './story.ts';
 import { cut, linesOf, oneLine } from './text.ts';
 
 const OPSGENIE_API = 'https://api.opsgenie.com';
@@ -13,13 +12,13 @@ const MAX = { message: 130, alias: 512, description: 15_000, entity: 512, note: 
 const PRIORITY = { critical: 'P1', error: 'P2', warning: 'P3', info: 'P5' } as const;
 const SOURCE = 'TrustMonitor';
 
-export const deliverOpsgenie: Deliver<'opsgenie' | 'jsm'> = (channel, { payload }, signal) => {
+export const deliverOpsgenie: Deliver<'opsgenie' | 'jsm'> = (channel, { stories }, attempt) => {
   const api = channel.apiUrl ?? (channel.type === 'jsm' ? JSM_API : OPSGENIE_API);
   const headers = { authorization: `GenieKey ${channel.apiKey}` };
-  const posts = storiesOf(payload)
+  const posts = stories
     .flatMap((story) => requestsOf(story, channel.tags ?? []))
     .map(({ path, body }) => ({ url: under(api, path), body, headers }));
-  return postAll(posts, signal);
+  return postAll(posts, attempt);
 };
 
 interface AlertRequest {

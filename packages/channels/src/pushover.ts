@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver } from './channel.ts';
-import type { Story } from './facts.ts';
+import type { Story } from './story.ts';
 import { FORM, formOf, postAll, under, type Post } from './post.ts';
 import { cut, linesOf, oneLine, plainUrl } from './text.ts';
 
@@ -11,14 +11,14 @@ const MAX = { title: 250, message: 1_024, url: 512 };
 /** An emergency repeats every minute until it is confirmed, for at most three hours. */
 const EMERGENCY = { priority: '2', retry: '60', expire: '10800' };
 
-export const deliverPushover: Deliver<'pushover'> = (channel, { story }, signal) => {
+export const deliverPushover: Deliver<'pushover'> = (channel, { story }, attempt) => {
   const api = channel.apiUrl ?? API;
   const message = {
     url: under(api, '/1/messages.json'),
     body: bodyOf(story, channel),
     headers: FORM,
   };
-  return postAll([...silencersOf(story, channel, api), message], signal);
+  return postAll([...silencersOf(story, channel, api), message], attempt);
 };
 
 /** Cancels emergency repeats once the alert is resolved or acknowledged. */

@@ -1,6 +1,6 @@
 /** Discord: one embed, sent to a channel webhook. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './facts.ts';
+import { factsWithin, markOf, type Story } from './story.ts';
 import { post } from './post.ts';
 import { cut, linkAfter, markdownLink, oneLine } from './text.ts';
 
@@ -9,8 +9,8 @@ const MAX = { title: 256, description: 2_000, name: 256, value: 300, linked: 250
 const COLOURS = { critical: 0xd92d20, error: 0xf79009, warning: 0xfdb022, info: 0x2e90fa };
 const GREEN = 0x12b76a;
 
-export const deliverDiscord: Deliver<'discord'> = async (channel, { story }, signal) =>
-  post({ url: channel.url, body: payloadOf(story) }, signal);
+export const deliverDiscord: Deliver<'discord'> = async (channel, { story }, attempt) =>
+  post({ url: channel.url, body: payloadOf(story) }, attempt);
 
 function payloadOf(story: Story): object {
   return {

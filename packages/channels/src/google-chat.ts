@@ -1,19 +1,19 @@
 /** Google Chat: one card per message, and one thread per alert. */
 import { createHash } from 'node:crypto';
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './facts.ts';
+import { factsWithin, markOf, type Story } from './story.ts';
 import { post } from './post.ts';
 import { cut, oneLine, plainUrl, escapeHtml, htmlLink, linkAfter } from './text.ts';
 
 /** 32,000 bytes in all (https://developers.google.com/workspace/chat/api/reference/rest/v1/spaces.messages/create). */
 const MAX = { title: 300, value: 300, facts: 12, links: 5 };
 
-export const deliverGoogleChat: Deliver<'googlechat'> = (channel, { id, story }, signal) => {
+export const deliverGoogleChat: Deliver<'googlechat'> = (channel, { id, story }, attempt) => {
   const url = new URL(channel.url);
   url.searchParams.set('messageReplyOption', 'REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD');
   // Repeating a request id returns the original message.
   url.searchParams.set('requestId', id);
-  return post({ url: url.href, body: messageOf(story) }, signal);
+  return post({ url: url.href, body: messageOf(story) }, attempt);
 };
 
 function messageOf(story: Story): object {

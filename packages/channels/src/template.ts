@@ -5,12 +5,10 @@ import {
   type ChannelInput,
   type OpenedChannel,
 } from '@trustmonitor/protocol';
-import { failedDelivery, type Deliver, type Message } from './channel.ts';
-import { storyOf } from './story.ts';
-import { linesOf, oneLine } from './text.ts';
+import { failedDelivery, type Deliver, type Outgoing } from './channel.ts';
+import { errorText, linesOf, oneLine } from './text.ts';
 import { render } from './liquid.ts';
 import { post } from './post.ts';
-import { errorText } from '../../runtime/errors.ts';
 
 type Template = Pick<OpenedChannel<'template'>, 'body' | 'headers' | 'token'>;
 
@@ -21,7 +19,7 @@ const STATUS = {
   close: 'resolved',
 } as const;
 
-export const deliverTemplate: Deliver<'template'> = async (channel, message, signal) => {
+export const deliverTemplate: Deliver<'template'> = async (channel, message, attempt) => {
   let request: ReturnType<typeof requestOf>;
   try {
     request = requestOf(channel, valuesOf(message));
@@ -29,12 +27,15 @@ export const deliverTemplate: Deliver<'template'> = async (channel, message, sig
     // Nothing was sent, and rendering fails the same way until the template is changed.
     return failedDelivery('slowly', `template: ${errorText(error)}`);
   }
-  return post({ url: channel.url, method: channel.method ?? 'POST', ...request }, signal);
+  return post({ url: channel.url, method: channel.method ?? 'POST', ...request }, attempt);
 };
 
 /** The template's variables; docs/channels.md lists them. */
-function valuesOf({ id, payload }: Message): Readonly<Record<string, unknown>> {
-  const story = storyOf(payload);
+function valuesOf({
+  id,
+  payload,
+  story,
+}: Pick<Outgoing, 'id' | 'payload' | 'story'>): Readonly<Record<string, unknown>> {
   const { severity, subject, at, since, facts, links, command, keys } = story;
   return {
     id,
@@ -74,15 +75,26 @@ function requireJson(text: string): void {
 }
 
 /** Contains characters that need escaping, as real names and reasons may. */
-const SAMPLE: Message = {
+const SUMMARY = 'A "test" of the template\\';
+const AT = '2026-01-31T12:00:00.000Z';
+const SAMPLE = {
   id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
-  createdAt: new Date(0),
-  payload: {
-    type: 'channel.test',
-    at: '2026-01-31T12:00:00.000Z',
-    summary: 'A "test" of the template\\',
+  payload: { type: 'channel.test', at: AT, summary: SUMMARY },
+  story: {
+    title: SUMMARY,
+    facts: [{ label: 'Sent at', value: '2026-01-31 12:00:00 UTC' }],
+    unnamed: 0,
+    links: [],
+    command: null,
+    severity: 'info',
+    alert: 'pulse',
+    keys: ['channel.test'],
+    thread: SUMMARY,
+    subject: 'monitoring',
+    at: AT,
+    since: AT,
   },
-};
+} as const;
 
 /** Throws `input.invalid` if the template cannot render a sample message. */
 export function checkTemplate(input: ChannelInput & { readonly type: 'template' }): void {

@@ -1,9 +1,8 @@
 /** Sends one HTTP request to a receiver, and interprets the response. */
 import { STATUS_CODES } from 'node:http';
-import { outbound, type Reply } from '@trustmonitor/outbound';
-import { errorText } from '../../runtime/errors.ts';
-import { failedDelivery, type Delivery, type FailedDelivery } from './channel.ts';
-import { oneLine } from './text.ts';
+import type { Reply } from '@trustmonitor/outbound';
+import { failedDelivery, type Attempt, type Delivery, type FailedDelivery } from './channel.ts';
+import { errorText, oneLine } from './text.ts';
 
 export interface Post {
   readonly url: string;
@@ -32,6 +31,15 @@ export function formOf(fields: Readonly<Record<string, string>>): string {
   return new URLSearchParams(fields).toString();
 }
 
+/** The members of a JSON object; none for any other text. */
+export function parseObject(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(text) as object) };
+  } catch {
+    return {};
+  }
+}
+
 export const basicAuth = (user: string, password: string): string =>
   `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 
@@ -49,15 +57,15 @@ const GONE = 410;
 const TEMPORARY_STATUSES: readonly number[] = [408, 421, 423, 425, 429];
 
 /** Posts JSON; a string body is sent unchanged. */
-export async function post(request: Post, signal: AbortSignal): Promise<Delivery> {
+export async function post(request: Post, attempt: Attempt): Promise<Delivery> {
   const { url, method = 'POST', body, judge } = request;
   try {
     // No redirects: the operator decides where alerts go, not the server that responds.
-    const response = await outbound.request(url, {
+    const response = await attempt.client.request(url, {
       method,
       headers: { 'content-type': 'application/json', ...request.headers },
       body: typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body),
-      signal,
+      signal: attempt.signal,
     });
     if (response.ok && judge === undefined) {
       response.discard();
@@ -66,16 +74,16 @@ export async function post(request: Post, signal: AbortSignal): Promise<Delivery
     const answer = { status: response.status, text: await startOf(response) };
     const judgement = judge?.(answer) ?? null;
     if (judgement === 'delivered' || (response.ok && judgement === null)) return { ok: true };
-    return { ...refusalOf(answer, response), ...judgement };
+    return { ...refusalOf(answer, response, attempt.nowMs), ...judgement };
   } catch (error) {
     return failedDelivery('soon', errorText(error));
   }
 }
 
 /** Sends in sequence. Each must be idempotent, since all are repeated after a failure. */
-export async function postAll(posts: readonly Post[], signal: AbortSignal): Promise<Delivery> {
+export async function postAll(posts: readonly Post[], attempt: Attempt): Promise<Delivery> {
   for (const one of posts) {
-    const delivery = await post(one, signal);
+    const delivery = await post(one, attempt);
     if (!delivery.ok) return delivery;
   }
   return { ok: true };
@@ -90,11 +98,11 @@ function retryOfStatus(status: number): FailedDelivery['retry'] {
 const startOf = (response: Reply): Promise<string> =>
   response.start(MAX_ANSWER_BYTES).then(String, () => '');
 
-function refusalOf({ status, text }: Answer, response: Reply): FailedDelivery {
+function refusalOf({ status, text }: Answer, response: Reply, nowMs: number): FailedDelivery {
   return {
     ok: false,
     retry: retryOfStatus(status),
-    retryAfterSeconds: retryAfter(response.header('retry-after')) ?? retryAfterIn(text),
+    retryAfterSeconds: retryAfter(response.header('retry-after'), nowMs) ?? retryAfterIn(text),
     error: sentenceOf(status, text),
   };
 }
@@ -111,10 +119,10 @@ function sentenceOf(status: number, text: string): string {
 }
 
 /** Converts `Retry-After`, a number or a date (RFC 9110 section 10.2.3), to seconds. */
-function retryAfter(value: string | null): number | null {
+function retryAfter(value: string | null, nowMs: number): number | null {
   if (value === null) return null;
   if (/^\d{1,6}(?:\.\d{1,6})?$/.test(value)) return Math.ceil(Number(value));
-  const untilMs = Date.parse(value) - Date.now();
+  const untilMs = Date.parse(value) - nowMs;
   return untilMs > 0 ? Math.ceil(untilMs / 1_000) : null;
 }
 

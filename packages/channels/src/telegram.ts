@@ -1,14 +1,18 @@
 /** Telegram: the Bot API's `sendMessage`, with HTML. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf } from './facts.ts';
-import { post, under } from './post.ts';
+import { factsWithin, markOf } from './story.ts';
+import { parseObject, post, under, type Answer, type Judgement } from './post.ts';
 import { cut, oneLine, htmlLink, linkAfter, escapeTags } from './text.ts';
+
+interface Moved {
+  readonly migrate_to_chat_id?: unknown;
+}
 
 const API = 'https://api.telegram.org';
 /** A message holds at most 4096 characters, not counting escapes. */
 const MAX = { title: 600, value: 300, facts: 9 };
 
-export const deliverTelegram: Deliver<'telegram'> = async (channel, { story }, signal) => {
+export const deliverTelegram: Deliver<'telegram'> = async (channel, { story }, attempt) => {
   const facts = factsWithin(story, MAX.facts).map(
     ({ label, value, link }) =>
       `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}${linkAfter(link, htmlLink)}`,
@@ -28,7 +32,23 @@ export const deliverTelegram: Deliver<'telegram'> = async (channel, { story }, s
     link_preview_options: { is_disabled: true },
   };
   const url = under(channel.apiUrl ?? API, `/bot${channel.botToken}/sendMessage`);
-  return post({ url, body }, signal);
+  const moved: { to?: number } = {};
+  const judge = ({ text }: Answer): Judgement => {
+    const { migrate_to_chat_id: to } = {
+      ...(parseObject(text)['parameters'] as Moved | undefined),
+    };
+    if (typeof to === 'number') moved.to = to;
+    return null;
+  };
+  const delivery = await post({ url, body, judge }, attempt);
+  if (delivery.ok || moved.to === undefined) return delivery;
+  // A group that becomes a supergroup gets a new id, which the refusal names.
+  const followed = await post({ url, body: { ...body, chat_id: String(moved.to) } }, attempt);
+  if (followed.ok) return followed;
+  return {
+    ...followed,
+    error: `the group has moved, set chatId to '${moved.to}': ${followed.error}`,
+  };
 };
 
 /**

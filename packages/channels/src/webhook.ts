@@ -3,17 +3,17 @@ import { createHmac, createPrivateKey, sign } from 'node:crypto';
 import type { Deliver } from './channel.ts';
 import { post } from './post.ts';
 
-export const deliverWebhook: Deliver<'webhook'> = async (channel, message, signal) => {
+export const deliverWebhook: Deliver<'webhook'> = async (channel, message, attempt) => {
   const body = JSON.stringify(message.payload);
   // The time of the attempt, not of the message: receivers reject old timestamps as replays.
-  const attempt = { id: message.id, atSeconds: Math.floor(Date.now() / 1_000), body };
+  const signed = { id: message.id, atSeconds: Math.floor(attempt.nowMs / 1_000), body };
   return post(
-    { url: channel.url, body, headers: webhookHeaders(attempt, channel.secrets) },
-    signal,
+    { url: channel.url, body, headers: webhookHeaders(signed, channel.secrets) },
+    attempt,
   );
 };
 
-interface Attempt {
+interface Signed {
   readonly id: string;
   readonly atSeconds: number;
   readonly body: string;
@@ -21,7 +21,7 @@ interface Attempt {
 
 /** One signature per secret, so that receivers can rotate at any time. */
 export function webhookHeaders(
-  { id, atSeconds, body }: Attempt,
+  { id, atSeconds, body }: Signed,
   secrets: readonly string[] = [],
 ): Record<string, string> {
   const content = `${id}.${atSeconds}.${body}`;

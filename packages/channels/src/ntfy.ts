@@ -8,7 +8,7 @@ const SERVER = 'https://ntfy.sh';
 const MAX_BYTES = { title: 250, message: 4_096 };
 const PRIORITY = { critical: 5, error: 4, warning: 3, info: 3 } as const;
 
-export const deliverNtfy: Deliver<'ntfy'> = async (channel, { story }, signal) => {
+export const deliverNtfy: Deliver<'ntfy'> = async (channel, { story }, attempt) => {
   const { token } = channel;
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const isOver = story.alert === 'close';
@@ -24,5 +24,5 @@ export const deliverNtfy: Deliver<'ntfy'> = async (channel, { story }, signal) =
       return { action: 'view', label, url: plainUrl(url) };
     }),
   };
-  return post({ url: channel.url ?? SERVER, body, headers }, signal);
+  return post({ url: channel.url ?? SERVER, body, headers }, attempt);
 };

@@ -1,10 +1,9 @@
 /** The interface of a channel type: one function in one file, and one line in `registry.ts`. */
 import type { ChannelType, OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
-import type { VapidKeys } from './vapid.ts';
-import type { Story } from './facts.ts';
+import type { OutboundClient } from '@trustmonitor/outbound';
+import type { Story } from './story.ts';
 
-export interface Message {
+export interface Message<Payload = { readonly type: string }> {
   /** Stable over all attempts: the receiver's idempotency key. */
   readonly id: string;
   readonly payload: Payload;
@@ -23,7 +22,22 @@ export interface Message {
  * `refusedFor`: the recipients that failed while others got the message, now or earlier. Only they
  * are retried.
  */
-export type Delivery = { readonly ok: true } | FailedDelivery;
+export type Delivery =
+  | { readonly ok: true; readonly receipts?: readonly Receipt[] }
+  | FailedDelivery;
+
+/** The service has only queued the message for this recipient, and can be asked what became of it. */
+export interface Receipt {
+  readonly recipient: string;
+  /** The service's id of the message. */
+  readonly reference: string;
+}
+
+export interface Arrival {
+  /** `unknown`: it may have arrived, but nobody confirms that. */
+  readonly state: 'arrived' | 'lost' | 'queued' | 'unknown';
+  readonly detail: string;
+}
 
 export interface FailedDelivery {
   readonly ok: false;
@@ -32,6 +46,7 @@ export interface FailedDelivery {
   readonly retryAfterSeconds: number | null;
   readonly error: string;
   readonly refusedFor?: readonly string[];
+  readonly receipts?: readonly Receipt[];
 }
 
 export function failedDelivery(retry: FailedDelivery['retry'], error: string): FailedDelivery {
@@ -41,13 +56,29 @@ export function failedDelivery(retry: FailedDelivery['retry'], error: string): F
 /** A message with its story, which most channel types render. */
 export interface Outgoing extends Message {
   readonly story: Story;
+  /** One for each alert of a grouped message, for receivers that track alerts individually. */
+  readonly stories: readonly Story[];
 }
 
-/** Delivers one message before `signal` aborts. Receiver failures are returned, not thrown. */
+/** Identifies this network to push services (RFC 8292). */
+export interface VapidKeys {
+  /** An uncompressed point of P-256, in base64url: browsers subscribe with it. */
+  readonly publicKey: string;
+  readonly privateKey: string;
+}
+
+/** What one attempt at a delivery may use. */
+export interface Attempt {
+  readonly signal: AbortSignal;
+  readonly client: Pick<OutboundClient, 'request' | 'connect'>;
+  readonly nowMs: number;
+  /** Needed for Web Push only. */
+  readonly vapid?: VapidKeys | undefined;
+}
+
+/** Delivers one message before the signal aborts. Receiver failures are returned, not thrown. */
 export type Deliver<T extends ChannelType> = (
   channel: OpenedChannel<T>,
   message: Outgoing,
-  signal: AbortSignal,
-  /** Identifies this network to push services. */
-  vapid: VapidKeys,
+  attempt: Attempt,
 ) => Promise<Delivery>;

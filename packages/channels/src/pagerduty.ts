@@ -3,20 +3,19 @@
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver } from './channel.ts';
-import { factsWithin, type Story } from './facts.ts';
+import { factsWithin, type Story } from './story.ts';
 import { postAll, under } from './post.ts';
-import { storiesOf } from './story.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
 const EVENTS = 'https://events.pagerduty.com';
 /** https://developer.pagerduty.com/docs/events-api-v2/trigger-events */
 const MAX = { summary: 1_024, source: 255, detail: 4_000 };
 
-export const deliverPagerduty: Deliver<'pagerduty'> = async (channel, { payload }, signal) => {
+export const deliverPagerduty: Deliver<'pagerduty'> = async (channel, { stories }, attempt) => {
   const url = under(channel.apiUrl ?? EVENTS, '/v2/enqueue');
-  const events = storiesOf(payload).flatMap((story) => eventsOf(story, channel));
+  const events = stories.flatMap((story) => eventsOf(story, channel));
   const posts = events.map((body) => ({ url, body }));
-  return postAll(posts, signal);
+  return postAll(posts, attempt);
 };
 
 /** One event for each alert. A test opens one and closes it. */

@@ -1,14 +1,14 @@
 /** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Link, type Story } from './facts.ts';
+import { factsWithin, markOf, type Link, type Story } from './story.ts';
 import { post } from './post.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
 /** A card has 28 KB at most. */
 const MAX = { title: 600, value: 500, facts: 12, actions: 6 };
 
-export const deliverTeams: Deliver<'teams'> = async (channel, { story }, signal) =>
-  post({ url: channel.url, body: payloadOf(story) }, signal);
+export const deliverTeams: Deliver<'teams'> = async (channel, { story }, attempt) =>
+  post({ url: channel.url, body: payloadOf(story) }, attempt);
 
 function payloadOf(story: Story): object {
   const colour = { critical: 'attention', error: 'warning', warning: 'warning', info: 'accent' };

@@ -5,16 +5,16 @@
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver, Delivery } from './channel.ts';
 import { sendToEach } from './each.ts';
-import type { Story } from './facts.ts';
+import type { Story } from './story.ts';
 import { post, under, type Answer, type Judgement } from './post.ts';
 import { cut, linesOf, oneLine } from './text.ts';
 
 const MAX = { title: 250, body: 10_000 };
 
-export const deliverApprise: Deliver<'apprise'> = (channel, message, signal) => {
+export const deliverApprise: Deliver<'apprise'> = (channel, message, attempt) => {
   const body = payloadOf(message.story, channel);
   const send = (path: string, target: object): Promise<Delivery> =>
-    post({ url: under(channel.url, path), body: { ...body, ...target }, headers, judge }, signal);
+    post({ url: under(channel.url, path), body: { ...body, ...target }, headers, judge }, attempt);
   if (channel.urls === undefined) return send(`/notify/${channel.key ?? ''}`, {});
   // One request per URL: a combined response does not say which succeeded.
   const targets = channel.urls.map((urls, i) => ({ name: `urls.${i}`, urls }));

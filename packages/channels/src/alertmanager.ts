@@ -1,10 +1,8 @@
 /** Alertmanager, API v2. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
-import type { Deliver } from './channel.ts';
-import type { Story } from './facts.ts';
+import type { Deliver, Outgoing } from './channel.ts';
+import type { Story } from './story.ts';
 import { post, under, basicAuth } from './post.ts';
-import { storiesOf } from './story.ts';
 import { linesOf, oneLine, plainUrl } from './text.ts';
 
 /**
@@ -20,10 +18,10 @@ const HOLDS_MS = 7 * 86_400_000;
  */
 const PAST_MS = 86_400_000;
 
-export const deliverAlertmanager: Deliver<'alertmanager'> = async (channel, message, signal) => {
+export const deliverAlertmanager: Deliver<'alertmanager'> = async (channel, message, attempt) => {
   const url = under(channel.url, '/api/v2/alerts');
-  const body = payloadOf(message.payload, channel);
-  return post({ url, body, headers: credentials(channel) }, signal);
+  const body = payloadOf(message, channel);
+  return post({ url, body, headers: credentials(channel) }, attempt);
 };
 
 const ALERT_NAMES: Readonly<Record<string, string>> = {
@@ -35,9 +33,12 @@ const ALERT_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** If a message has several updates of one alert, the last wins. */
-function payloadOf(payload: Payload, channel: OpenedChannel<'alertmanager'>): object[] {
+function payloadOf(
+  { payload, stories }: Outgoing,
+  channel: OpenedChannel<'alertmanager'>,
+): object[] {
   const name = ALERT_NAMES[payload.type.split('.')[0] ?? ''] ?? 'TrustMonitorMonitoring';
-  const alerts = storiesOf(payload).flatMap((story) => alertsOf(story, channel, name));
+  const alerts = stories.flatMap((story) => alertsOf(story, channel, name));
   return [...new Map(alerts.map((alert) => [JSON.stringify(alert.labels), alert])).values()];
 }
 

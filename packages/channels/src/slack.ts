@@ -1,6 +1,6 @@
 /** Slack: Block Kit, sent to an incoming webhook. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Fact, type Link, type Story } from './facts.ts';
+import { factsWithin, markOf, type Fact, type Link, type Story } from './story.ts';
 import { post } from './post.ts';
 import { isSlackCompatible, markdownPayloadOf } from './slack-compatible.ts';
 import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
@@ -8,9 +8,9 @@ import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
 /** https://docs.slack.dev/reference/block-kit/blocks */
 const MAX = { header: 150, text: 3_000, field: 2_000, fields: 10 };
 
-export const deliverSlack: Deliver<'slack'> = async ({ url }, { story }, signal) => {
+export const deliverSlack: Deliver<'slack'> = async ({ url }, { story }, attempt) => {
   const body = isSlackCompatible(url) ? markdownPayloadOf(story) : payloadOf(story);
-  return post({ url, body }, signal);
+  return post({ url, body }, attempt);
 };
 
 /** Untrusted text goes into `plain_text`, which supports neither markup nor mentions. */

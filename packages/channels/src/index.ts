@@ -1,0 +1,16 @@
+export {
+  failedDelivery,
+  type Arrival,
+  type Attempt,
+  type Delivery,
+  type FailedDelivery,
+  type Message,
+  type Outgoing,
+  type Receipt,
+  type VapidKeys,
+} from './channel.ts';
+export { askArrival, deliver, whyUnreachable } from './registry.ts';
+export { blameRecipient, submitMail } from './smtp.ts';
+export { markOf, type Fact, type Link, type Story } from './story.ts';
+export { checkTemplate } from './template.ts';
+export { cut, oneLine } from './text.ts';

@@ -1,0 +1,107 @@
+/** Channel types. To add one, add a file to this folder and a line here. */
+import type { OutboundClient } from '@trustmonitor/outbound';
+import { TrustMonitorError, type ChannelType, type OpenedChannel } from '@trustmonitor/protocol';
+import { deliverAlertmanager } from './alertmanager.ts';
+import { deliverApprise } from './apprise.ts';
+import type { Arrival, Attempt, Deliver, Delivery, Outgoing, Receipt } from './channel.ts';
+import { deliverDiscord } from './discord.ts';
+import { deliverEmail } from './email.ts';
+import { deliverGoogleChat } from './google-chat.ts';
+import { deliverGotify } from './gotify.ts';
+import { deliverMatrix } from './matrix.ts';
+import { deliverNtfy } from './ntfy.ts';
+import { deliverOpsgenie } from './opsgenie.ts';
+import { deliverPagerduty } from './pagerduty.ts';
+import { deliverPushover } from './pushover.ts';
+import { withoutSecrets } from './redact.ts';
+import { deliverSlack } from './slack.ts';
+import { deliverTeams } from './teams.ts';
+import { deliverTelegram } from './telegram.ts';
+import { deliverTemplate } from './template.ts';
+import { errorText, cut, oneLine } from './text.ts';
+import { askTwilio, deliverTwilio } from './twilio.ts';
+import { deliverWebPush } from './web-push.ts';
+import { deliverWebhook } from './webhook.ts';
+
+const MAX_ERROR = 400;
+
+const DELIVER: { readonly [T in ChannelType]: Deliver<T> } = {
+  webhook: deliverWebhook,
+  slack: deliverSlack,
+  pagerduty: deliverPagerduty,
+  email: deliverEmail,
+  telegram: deliverTelegram,
+  discord: deliverDiscord,
+  teams: deliverTeams,
+  ntfy: deliverNtfy,
+  opsgenie: deliverOpsgenie,
+  alertmanager: deliverAlertmanager,
+  apprise: deliverApprise,
+  googlechat: deliverGoogleChat,
+  gotify: deliverGotify,
+  jsm: deliverOpsgenie,
+  matrix: deliverMatrix,
+  pushover: deliverPushover,
+  template: deliverTemplate,
+  twilio: deliverTwilio,
+  webpush: deliverWebPush,
+};
+
+/** Delivers one message before the signal aborts. Errors are redacted. Throws `internal` for bugs. */
+export async function deliver(
+  channel: OpenedChannel,
+  message: Outgoing,
+  attempt: Attempt,
+): Promise<Delivery> {
+  const send = DELIVER[channel.type] as Deliver<ChannelType>;
+  try {
+    const delivery = await send(channel, message, attempt);
+    if (delivery.ok) return delivery;
+    // Truncate after redacting: a partial secret would not be recognised.
+    return { ...delivery, error: cut(withoutSecrets(delivery.error, channel), MAX_ERROR) };
+  } catch (error) {
+    // Runtime errors may carry secrets in their properties, so only their text is logged.
+    const words = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    throw new TrustMonitorError('internal', withoutSecrets(words, channel));
+  }
+}
+
+/** What became of a message that the service had only queued. Errors are redacted. */
+export async function askArrival(
+  channel: OpenedChannel,
+  receipt: Receipt,
+  attempt: Pick<Attempt, 'client' | 'signal'>,
+): Promise<Arrival> {
+  if (channel.type !== 'twilio') return { state: 'unknown', detail: 'the channel was replaced' };
+  const { state, detail } = await askTwilio(channel, receipt, attempt).catch(
+    (error: unknown): Arrival => ({
+      state: 'unknown',
+      detail: `its state cannot be read: ${errorText(error)}`,
+    }),
+  );
+  return { state, detail: cut(oneLine(withoutSecrets(detail, channel)), MAX_ERROR) };
+}
+
+/**
+ * Why the receiver of this message cannot be reached; null if it can. It runs the delivery with a
+ * client that connects and then sends nothing.
+ */
+export async function whyUnreachable(
+  channel: OpenedChannel,
+  message: Outgoing,
+  attempt: Attempt & { readonly client: OutboundClient },
+): Promise<string | null> {
+  const seen = { isReached: false };
+  const stopAfter = async (connecting: Promise<unknown>): Promise<never> => {
+    await connecting;
+    seen.isReached = true;
+    throw new Error('nothing is sent');
+  };
+  const client: Attempt['client'] = {
+    request: (url) => stopAfter(attempt.client.reach(url)),
+    connect: (host, port) =>
+      stopAfter(attempt.client.connect(host, port).then((socket) => socket.destroy())),
+  };
+  const delivery = await deliver(channel, message, { ...attempt, client });
+  return seen.isReached || delivery.ok ? null : delivery.error;
+}

@@ -1,0 +1,65 @@
+/** Truncates and escapes text for receivers. */
+import { cleanText } from '@trustmonitor/protocol';
+import { factsWithin, type Link, type Story } from './story.ts';
+
+/** Truncates to `limit` UTF-16 units without splitting a character, and marks the cut. */
+export function cut(text: string, limit: number): string {
+  if (text.length <= limit) return text;
+  return `${text.slice(0, limit - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
+}
+
+/** Truncates to `limit` bytes of UTF-8, and marks the cut. */
+export function cutBytes(text: string, limit: number): string {
+  if (Buffer.byteLength(text) <= limit) return text;
+  const bytes = Buffer.from(text).subarray(0, limit - Buffer.byteLength('…'));
+  return `${bytes.toString('utf8').replace(/\uFFFD+$/, '')}…`;
+}
+
+export const errorText = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
+
+/** For the content of an HTML element. Slack's markup and mentions use the same three characters. */
+export const escapeTags = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+
+/** Also safe in a quoted attribute. */
+export const escapeHtml = (text: string): string => escapeTags(text).replaceAll('"', '&quot;');
+
+/** Escapes characters that would end a link in any format. */
+export function plainUrl(url: string): string {
+  return new URL(url).href.replace(
+    /[<>|()"`\\]/g,
+    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
+}
+
+/** The end of a fact's line: its link in the receiver's markup, if it has one. */
+export const linkAfter = (link: Link | undefined, render: (link: Link) => string): string =>
+  link === undefined ? '' : ` ${render(link)}`;
+
+export const markdownLink = ({ label, url }: Link): string => `[${label}](${plainUrl(url)})`;
+
+export const htmlLink = ({ label, url }: Link): string =>
+  `<a href="${escapeHtml(plainUrl(url))}">${escapeHtml(label)}</a>`;
+
+/** The whole story as lines of plain text, for formats that have no markup. */
+export function linesOf(story: Story): string[] {
+  const { links, command } = story;
+  return [
+    ...factsWithin(story).map(
+      ({ label, value, link }) =>
+        `${label}: ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`,
+    ),
+    ...links.map(({ label, url }) => `${label}: ${plainUrl(url)}`),
+    ...(command === null ? [] : [`Verify: ${command}`]),
+  ];
+}
+
+const RTL = String.raw`[\u0590-\u08FF\uFB1D-\uFDFF\uFE70-\uFEFC]`;
+const RTL_RUN = new RegExp(String.raw`${RTL}(?:\P{L}*?${RTL})*`, 'gu');
+
+/**
+ * Removes line breaks and control characters, so that a name cannot forge a fact. Right-to-left
+ * words are isolated (UAX #9), because chat clients take a line's direction from its first letter.
+ */
+export const oneLine = (text: string): string => cleanText(text).replace(RTL_RUN, '\u2068$&\u2069');

@@ -1,0 +1,65 @@
+/** Receipts of messages whose arrival is still open. */
+import type { Queryable } from '../../store/database.ts';
+import type { Receipt } from '@trustmonitor/channels';
+
+export async function insertReceipts(
+  db: Queryable,
+  message: string,
+  receipts: readonly Receipt[],
+): Promise<void> {
+  await db.query(
+    `insert into outbox_receipt (message, recipient, reference)
+     select id, recipient, reference
+       from outbox, jsonb_to_recordset($2) as r (recipient text, reference text) where id = $1
+     on conflict (message, recipient) do update set reference = excluded.reference`,
+    [message, JSON.stringify(receipts)],
+  );
+}
+
+export interface OpenReceipt extends Receipt {
+  readonly message: string;
+  readonly channel: string;
+  readonly ageSeconds: number;
+}
+
+/**
+ * Claims due receipts by postponing them, for longer as they age. Messages that are still being
+ * sent to other recipients wait.
+ */
+export async function claimReceipts(db: Queryable, limit: number): Promise<OpenReceipt[]> {
+  const { rows } = await db.query<OpenReceipt>(
+    `update outbox_receipt r
+        set check_at = now() + least(interval '1 minute', interval '3 seconds' + (now() - r.created_at) / 2)
+       from outbox o
+      where o.id = r.message and (r.message, r.recipient) in (
+              select message, recipient from outbox_receipt d join outbox m on m.id = d.message
+               where check_at <= now() and coalesce(m.delivered_at, m.given_up_at) is not null
+               order by check_at limit $1 for update of d skip locked)
+     returning r.message, o.channel, r.recipient, r.reference,
+               extract(epoch from now() - r.created_at)::float8 as "ageSeconds"`,
+    [limit],
+  );
+  return rows;
+}
+
+export async function hasReceipts(db: Queryable): Promise<boolean> {
+  return (await db.query('select from outbox_receipt limit 1')).rowCount === 1;
+}
+
+/** `note` is added to the message's error. A lost message counts as given up. */
+export async function closeReceipt(
+  db: Queryable,
+  { message, recipient }: OpenReceipt,
+  { isLost, note }: { readonly isLost: boolean; readonly note: string | null },
+): Promise<void> {
+  await db.query(
+    `with closed as (
+       delete from outbox_receipt where message = $1 and recipient = $2 returning message)
+     update outbox
+        set last_error = left(nullif(concat_ws('; ', last_error, $4::text), ''), 1000),
+            delivered_at = case when not $3 then delivered_at end,
+            given_up_at = case when $3 then now() else given_up_at end
+      where id in (select message from closed)`,
+    [message, recipient, isLost, note],
+  );
+}
