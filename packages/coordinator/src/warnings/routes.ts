@@ -14,7 +14,7 @@ import { selectAlert } from '../alerts/alerts-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { BY_UUID, paginate } from '../server/api/page.ts';
-import { showTrack } from '../server/api/routes/show-incident.ts';
+import { showTrack } from '../incidents/routes/show.ts';
 import { found } from '../server/errors.ts';
 import { acknowledgeWarning } from './acknowledge.ts';
 import { selectWarningPage, type ListedWarning } from './warnings-table.ts';

@@ -1,16 +1,16 @@
 /** Monitors as code over HTTP: a whole file is planned or applied. */
 import { ApplyEvent, PlanInput, PlanResult, covers, type Scope } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { partsOf } from '../../../../runtime/parts.ts';
-import { requireScope } from '../../access/auth.ts';
-import type { ApiContext, Router } from '../../context.ts';
-import { endpoints } from '../../endpoints.ts';
-import { problemOfError } from '../../problems.ts';
-import { changeSigned } from '../../signed-change.ts';
-import { OutStream } from '../../stream.ts';
-import { hostnameOf } from '../status-pages/domains.ts';
+import { partsOf } from '../../runtime/parts.ts';
+import { requireScope } from '../../server/api/access/auth.ts';
+import type { ApiContext, Router } from '../../server/api/context.ts';
+import { endpoints } from '../../server/api/endpoints.ts';
+import { problemOfError } from '../../server/api/problems.ts';
+import { changeSigned } from '../../server/api/signed-change.ts';
+import { OutStream } from '../../server/api/stream.ts';
+import { hostnameOf } from '../../server/api/routes/status-pages/domains.ts';
 import { readPlans, requireWithin } from './body.ts';
-import { Plan, scopesToApply } from './plan.ts';
+import { Plan, scopesToApply } from '../plan.ts';
 
 const NDJSON = 'application/x-ndjson';
 const AS_LINES =

@@ -14,19 +14,19 @@ import {
   writtenSlo,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { loadObjectives } from '../../../slo/objectives.ts';
-import { budgetSpending } from '../../../slo/spending.ts';
-import { statusesOf } from '../../../slo/status.ts';
-import { removeSlo, requireSloChannels, writeSlo } from '../../../slo/write.ts';
-import { shareLock } from '../../../store/advisory-locks.ts';
-import { selectChannels } from '../../../store/channels.ts';
-import { lockSlos, selectSlo, type StoredSlo } from '../../../slo/slos-table.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints, type Endpoints } from '../endpoints.ts';
-import { paginate } from '../page.ts';
-import { acceptEitherForm } from '../written.ts';
-import { notFound, requireSameId } from '../../errors.ts';
-import type { Actor } from '../../../store/audit.ts';
+import { loadObjectives } from './objectives.ts';
+import { budgetSpending } from './spending.ts';
+import { statusesOf } from './status.ts';
+import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
+import { shareLock } from '../store/advisory-locks.ts';
+import { selectChannels } from '../store/channels.ts';
+import { lockSlos, selectSlo, type StoredSlo } from './slos-table.ts';
+import type { ApiContext, Router } from '../server/api/context.ts';
+import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
+import { paginate } from '../server/api/page.ts';
+import { acceptEitherForm } from '../server/api/written.ts';
+import { notFound, requireSameId } from '../server/errors.ts';
+import type { Actor } from '../store/audit.ts';
 
 const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
 

@@ -12,13 +12,13 @@ import {
   type Scope,
   type SloChange,
 } from '@trustmonitor/protocol';
-import { CHANNELS } from '../../../../alerts/channels/resource.ts';
-import { ROUTING } from '../../../../alerts/routing.ts';
-import { WINDOWS } from '../../../../maintenance/resource.ts';
-import type { Change } from '../../../../maintenance/windows.ts';
-import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
-import type { Writer } from '../../../../monitors/monitors.ts';
-import { MONITORS } from '../../../../monitors/resource.ts';
+import { CHANNELS } from '../alerts/channels/resource.ts';
+import { ROUTING } from '../alerts/routing.ts';
+import { WINDOWS } from '../maintenance/resource.ts';
+import type { Change } from '../maintenance/windows.ts';
+import { withEarlierIds } from '../monitors/earlier-ids.ts';
+import type { Writer } from '../monitors/monitors.ts';
+import { MONITORS } from '../monitors/resource.ts';
 import {
   Section,
   ownerOf,
@@ -27,12 +27,12 @@ import {
   type AnyResource,
   type Applying,
   type Run,
-} from '../../../../resources/index.ts';
-import { SLOS } from '../../../../slo/resource.ts';
-import { lock, shareLock } from '../../../../store/advisory-locks.ts';
-import { selectChannels, selectChannelsOwned } from '../../../../store/channels.ts';
-import type { Queryable } from '../../../../store/database.ts';
-import { STATUS_PAGES } from '../../../status-page/resource.ts';
+} from '../resources/index.ts';
+import { SLOS } from '../slo/resource.ts';
+import { lock, shareLock } from '../store/advisory-locks.ts';
+import { selectChannels, selectChannelsOwned } from '../store/channels.ts';
+import type { Queryable } from '../store/database.ts';
+import { STATUS_PAGES } from '../server/status-page/resource.ts';
 
 type By = Applying & Change & Writer;
 

@@ -9,29 +9,18 @@ import {
   Strict,
   writtenMaintenance,
 } from '@trustmonitor/protocol';
-import { showWindow } from '../../../maintenance/show.ts';
-import {
-  endWindow,
-  exists,
-  isPast,
-  prepareWindow,
-  removeWindow,
-  writeWindow,
-} from '../../../maintenance/windows.ts';
-import { lockById } from '../../../store/advisory-locks.ts';
-import type { Queryable } from '../../../store/database.ts';
-import {
-  selectWindow,
-  selectWindowPage,
-  type StoredWindow,
-} from '../../../maintenance/maintenance-table.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints, type Endpoints } from '../endpoints.ts';
-import { paginate, BY_SLUG } from '../page.ts';
-import { changeSigned, type SignedChange } from '../signed-change.ts';
-import { acceptEitherForm } from '../written.ts';
-import { found, invalidInput, requireSameId } from '../../errors.ts';
-import type { Actor } from '../../../store/audit.ts';
+import { showWindow } from './show.ts';
+import { endWindow, exists, isPast, prepareWindow, removeWindow, writeWindow } from './windows.ts';
+import { lockById } from '../store/advisory-locks.ts';
+import type { Queryable } from '../store/database.ts';
+import { selectWindow, selectWindowPage, type StoredWindow } from './maintenance-table.ts';
+import type { ApiContext, Router } from '../server/api/context.ts';
+import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
+import { paginate, BY_SLUG } from '../server/api/page.ts';
+import { changeSigned, type SignedChange } from '../server/api/signed-change.ts';
+import { acceptEitherForm } from '../server/api/written.ts';
+import { found, invalidInput, requireSameId } from '../server/errors.ts';
+import type { Actor } from '../store/audit.ts';
 
 const Path = Strict({ id: Slug });
 

@@ -4,22 +4,22 @@
  */
 import { readProofPage } from '@trustmonitor/evidence/node';
 import { ProofLinkResource, Strict, TrustMonitorError, Uuid7 } from '@trustmonitor/protocol';
-import { bundleOf } from '../../../evidence/evidence.ts';
+import { bundleOf } from '../../evidence/evidence.ts';
 import {
   deleteProofLink,
   insertProofLink,
   selectProofLink,
-} from '../../../evidence/proof-links-table.ts';
-import { placeNamed } from '../../../fleet/regions/places.ts';
-import { selectRegionLocations } from '../../../fleet/regions/region-locations-table.ts';
-import { insertAudit } from '../../../store/audit.ts';
-import { selectIncident, selectRecords } from '../../../store/incidents.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints } from '../endpoints.ts';
+} from '../../evidence/proof-links-table.ts';
+import { placeNamed } from '../../fleet/regions/places.ts';
+import { selectRegionLocations } from '../../fleet/regions/region-locations-table.ts';
+import { insertAudit } from '../../store/audit.ts';
+import { selectIncident, selectRecords } from '../../store/incidents.ts';
+import type { ApiContext, Router } from '../../server/api/context.ts';
+import { endpoints } from '../../server/api/endpoints.ts';
 import { noEvidence } from './incidents.ts';
-import { showProofLink } from './show-incident.ts';
-import { found } from '../../errors.ts';
-import { PUBLIC_PAGE, sendStandalonePage } from '../browser.ts';
+import { showProofLink } from './show.ts';
+import { found } from '../../server/errors.ts';
+import { PUBLIC_PAGE, sendStandalonePage } from '../../server/api/browser.ts';
 
 const Path = Strict({ id: Uuid7 });
 

@@ -5,8 +5,8 @@
 import { RESOURCE_KINDS, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { limitExceeded, type ApiLimits, type LimitName } from '../../limits.ts';
-import type { Router } from '../../context.ts';
+import { limitExceeded, type ApiLimits, type LimitName } from '../../server/api/limits.ts';
+import type { Router } from '../../server/api/context.ts';
 
 export function readPlans(app: Router, limits: ApiLimits): void {
   app.addContentTypeParser(

@@ -16,42 +16,46 @@ import {
   type Member,
 } from '@trustmonitor/protocol';
 import type { Static, TSchema } from 'typebox';
-import { requireDependencies } from '../../../alerts/dependencies.ts';
-import { runningWindows } from '../../../maintenance/running.ts';
-import type { PreparedMonitor } from '../../../monitors/monitor-secrets.ts';
-import {
-  prepareMonitor,
-  removeMonitors,
-  requireChannels,
-  writeMonitor,
-} from '../../../monitors/monitors.ts';
-import { shareLock } from '../../../store/advisory-locks.ts';
-import { countMonitors, selectMonitorPlaces } from '../../../store/monitor-lists.ts';
-import { selectChannels } from '../../../store/channels.ts';
-import type { Queryable } from '../../../store/database.ts';
+import { requireDependencies } from '../../alerts/dependencies.ts';
+import { runningWindows } from '../../maintenance/running.ts';
+import type { PreparedMonitor } from '../monitor-secrets.ts';
+import { prepareMonitor, removeMonitors, requireChannels, writeMonitor } from '../monitors.ts';
+import { shareLock } from '../../store/advisory-locks.ts';
+import { countMonitors, selectMonitorPlaces } from '../../store/monitor-lists.ts';
+import { selectChannels } from '../../store/channels.ts';
+import type { Queryable } from '../../store/database.ts';
 import {
   lockMonitor,
   selectMonitor,
   selectMonitors,
   type StoredMonitor,
-} from '../../../store/monitors.ts';
-import { mapInSlices } from '../../../runtime/map-in-slices.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints, type Endpoints } from '../endpoints.ts';
+} from '../../store/monitors.ts';
+import { mapInSlices } from '../../runtime/map-in-slices.ts';
+import type { ApiContext, Router } from '../../server/api/context.ts';
+import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
 import {
   MonitorOrder,
   MonitorSelection,
   cursorOf,
   filterOf,
   orderOf,
-} from '../monitor-selection.ts';
-import { limitOf, pageOf } from '../page.ts';
-import { PreconditionHeaders, requireCondition, requireUnchanged } from '../preconditions.ts';
-import { validatorOf } from '../validate.ts';
-import { anyPatch, merged, acceptEitherForm } from '../written.ts';
-import { etagOf, requireMonitor, sendMonitor, showMonitor } from './show-monitor.ts';
-import { changeSigned } from '../signed-change.ts';
-import { requireSameId } from '../../errors.ts';
+} from '../../server/api/monitor-selection.ts';
+import { limitOf, pageOf } from '../../server/api/page.ts';
+import {
+  PreconditionHeaders,
+  requireCondition,
+  requireUnchanged,
+} from '../../server/api/preconditions.ts';
+import { validatorOf } from '../../server/api/validate.ts';
+import { anyPatch, merged, acceptEitherForm } from '../../server/api/written.ts';
+import {
+  etagOf,
+  requireMonitor,
+  sendMonitor,
+  showMonitor,
+} from '../../server/api/routes/show-monitor.ts';
+import { changeSigned } from '../../server/api/signed-change.ts';
+import { requireSameId } from '../../server/errors.ts';
 
 const Path = Strict({ id: Slug });
 const FIXED_ID = 'An id cannot be changed: create a new monitor and delete the old one.';

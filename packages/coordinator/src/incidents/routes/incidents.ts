@@ -13,19 +13,24 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
-import { incidentDocument } from '../../../evidence/document/content.ts';
-import { bundleOf, foreignEvidenceOf } from '../../../evidence/evidence.ts';
-import { selectAcks } from '../../../alerts/incident-notes-table.ts';
-import type { Queryable } from '../../../store/database.ts';
-import { countIncidents, selectIncident, selectIncidentPage } from '../../../store/incidents.ts';
-import { cosignBundleOf } from '../../../evidence/sigstore/export.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints } from '../endpoints.ts';
-import { MonitorSelection, labelsOf } from '../monitor-selection.ts';
-import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
-import { sendPdf, evidenceResponse, sendBundle, sendSigstore } from './send-evidence.ts';
-import { showIncident, loadIncidentDetail } from './show-incident.ts';
-import { notFound, found } from '../../errors.ts';
+import { incidentDocument } from '../../evidence/document/content.ts';
+import { bundleOf, foreignEvidenceOf } from '../../evidence/evidence.ts';
+import { selectAcks } from '../../alerts/incident-notes-table.ts';
+import type { Queryable } from '../../store/database.ts';
+import { countIncidents, selectIncident, selectIncidentPage } from '../../store/incidents.ts';
+import { cosignBundleOf } from '../../evidence/sigstore/export.ts';
+import type { ApiContext, Router } from '../../server/api/context.ts';
+import { endpoints } from '../../server/api/endpoints.ts';
+import { MonitorSelection, labelsOf } from '../../server/api/monitor-selection.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../server/api/page.ts';
+import {
+  sendPdf,
+  evidenceResponse,
+  sendBundle,
+  sendSigstore,
+} from '../../server/api/routes/send-evidence.ts';
+import { showIncident, loadIncidentDetail } from './show.ts';
+import { notFound, found } from '../../server/errors.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({

@@ -10,19 +10,22 @@ import {
   type Uuid7,
   type Warning,
 } from '@trustmonitor/protocol';
-import { selectDeliveriesOf, type StoredDelivery } from './deliveries-table.ts';
-import { selectIncidentNotes, type IncidentNote } from '../../../alerts/incident-notes-table.ts';
-import { selectRecords, type StoredIncident, type StoredRecord } from '../../../store/incidents.ts';
-import { selectCosignedPlaces, type CosignedPlace } from '../../../store/log.ts';
-import { selectWarnings, type StoredWarnings } from '../../../store/results.ts';
-import { selectProofLink, type ProofLink } from '../../../evidence/proof-links-table.ts';
-import { showPlace } from './show-checkpoint.ts';
-import type { Queryable } from '../../../store/database.ts';
-import { selectAlert } from '../../../alerts/alerts-table.ts';
-import { roundsOf } from '../../../evidence/evidence.ts';
-import { selectMonitor } from '../../../store/monitors.ts';
-import { usersSentence } from '../../../alerts/insight.ts';
-import { usersFindings } from '../../../traffic/users.ts';
+import {
+  selectDeliveriesOf,
+  type StoredDelivery,
+} from '../../server/api/routes/deliveries-table.ts';
+import { selectIncidentNotes, type IncidentNote } from '../../alerts/incident-notes-table.ts';
+import { selectRecords, type StoredIncident, type StoredRecord } from '../../store/incidents.ts';
+import { selectCosignedPlaces, type CosignedPlace } from '../../store/log.ts';
+import { selectWarnings, type StoredWarnings } from '../../store/results.ts';
+import { selectProofLink, type ProofLink } from '../../evidence/proof-links-table.ts';
+import { showPlace } from '../../server/api/routes/show-checkpoint.ts';
+import type { Queryable } from '../../store/database.ts';
+import { selectAlert } from '../../alerts/alerts-table.ts';
+import { roundsOf } from '../../evidence/evidence.ts';
+import { selectMonitor } from '../../store/monitors.ts';
+import { usersSentence } from '../../alerts/insight.ts';
+import { usersFindings } from '../../traffic/users.ts';
 
 export function showIncident(
   incident: StoredIncident,

@@ -1,18 +1,12 @@
 /** `POST /v1/bulk`: changes all monitors that match a selector. */
 import { BulkInput, BulkResult } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import {
-  applyBulk,
-  misfit,
-  previewBulk,
-  requireMeant,
-  selectedIds,
-} from '../../../monitors/bulk.ts';
-import { requireScope } from '../access/auth.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints } from '../endpoints.ts';
-import { changeSigned } from '../signed-change.ts';
-import { createSilence } from './silences.ts';
+import { applyBulk, misfit, previewBulk, requireMeant, selectedIds } from '../bulk.ts';
+import { requireScope } from '../../server/api/access/auth.ts';
+import type { ApiContext, Router } from '../../server/api/context.ts';
+import { endpoints } from '../../server/api/endpoints.ts';
+import { changeSigned } from '../../server/api/signed-change.ts';
+import { createSilence } from '../../server/api/routes/silences.ts';
 
 type Caller = Pick<FastifyRequest, 'token' | 'permission' | 'actor'>;
 

@@ -1,0 +1,75 @@
+/** Actions on an incident: acknowledge, add a note, resolve manually. */
+import {
+  IncidentAckInput,
+  IncidentResolveInput,
+  IncidentNoteInput,
+  IncidentNoteResource,
+  IncidentResource,
+  Strict,
+  Uuid7,
+} from '@trustmonitor/protocol';
+import { selectAcks, type IncidentNote } from '../../alerts/incident-notes-table.ts';
+import { selectIncident } from '../../store/incidents.ts';
+import type { ApiContext, Router } from '../../server/api/context.ts';
+import { endpoints } from '../../server/api/endpoints.ts';
+import { changeSigned } from '../../server/api/signed-change.ts';
+import { acknowledge, addNote } from '../notes.ts';
+import { showIncident } from './show.ts';
+import { found } from '../../server/errors.ts';
+
+const Path = Strict({ id: Uuid7 });
+
+export function incidentActionRoutes(app: Router, context: ApiContext): void {
+  const { database, reportKey, settings } = context;
+  const api = endpoints(app, 'incidents');
+
+  api.post('/v1/incidents/:id/ack', {
+    scope: 'incidents:write',
+    summary:
+      'Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be ' +
+      'acknowledged again',
+    params: Path,
+    body: IncidentAckInput,
+    response: { 200: IncidentNoteResource },
+    handler: async ({ params, body, actor }) =>
+      showNote(
+        await acknowledge(database, settings.publicUrl, params.id, body.note ?? null, actor),
+      ),
+  });
+
+  api.post('/v1/incidents/:id/notes', {
+    scope: 'incidents:write',
+    summary: 'Add an internal note or a public update to an incident',
+    params: Path,
+    body: IncidentNoteInput,
+    response: { 201: IncidentNoteResource },
+    handler: async ({ params: { id: incident }, body, actor }, reply) => {
+      const { note, public: isPublic = false } = body;
+      const added = await addNote(database, { incident, note, isPublic, actor });
+      return reply.status(201).send(showNote(added));
+    },
+  });
+
+  api.post('/v1/incidents/:id/resolve', {
+    scope: 'incidents:write',
+    summary:
+      'Resolve an incident manually; the reason becomes part of the signed record. A monitor ' +
+      'that still fails opens another',
+    params: Path,
+    body: IncidentResolveInput,
+    response: { 200: IncidentResource },
+    handler: async ({ params: { id }, body: { reason }, actor }) => {
+      // Refuse the action if it cannot be signed.
+      reportKey.inForce();
+      await changeSigned(context, actor, (_tx, { closings }) =>
+        closings.add(id, { by: 'hand', reason }),
+      );
+      const closed = found(await selectIncident(database, id), `incident ${id}`);
+      return showIncident(closed, (await selectAcks(database, [id])).get(id));
+    },
+  });
+}
+
+function showNote({ id, kind, actor, at, note, isPublic }: IncidentNote): IncidentNoteResource {
+  return { id, kind, actor, at: at.toISOString(), note, public: isPublic };
+}
