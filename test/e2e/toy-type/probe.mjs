@@ -1,0 +1,7 @@
+// Stands at packages/probes/src/checks/toy.ts.
+import { probeTcp } from './tcp.js';
+
+export function probeToy({ toy, ...check }, context) {
+  const tcp = { implicitTls: false, script: [{ expect: toy.word }], ipFamily: 'any', tls: null };
+  return probeTcp({ ...check, type: 'tcp', tcp }, context);
+}
