@@ -1,5 +1,5 @@
 /** What counts as a ping, and as which. */
-import type { PingResource } from '@trustmonitor/protocol';
+import type { PingResource, StatusResource } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DAILY, QUICK, heartbeatsOf, pathOf } from './support/heartbeats.ts';
 import { THREE, testNetwork } from './support/network.ts';
@@ -94,4 +94,21 @@ describe('a ping URL', () => {
     expect(await pingsOf('posted')).toEqual([]);
     expect(await ping(pathOf(shown), { method: 'POST' })).toBe(200);
   });
+});
+
+test('a heartbeat is shown as waiting until its first success', async () => {
+  const path = pathOf(await write('new', { ...DAILY, group: 'new' }));
+  await network.api.verdict('new', 'up');
+  const pending = async () =>
+    (await network.api.get<StatusResource>('/v1/status')).monitors.pending;
+  const listedAs = async (state: string) =>
+    (await network.api.get<{ data: unknown[] }>(`/v1/monitors?group=new&state=${state}`)).data;
+  await ping(`${path}/log`);
+  expect((await network.api.monitor('new')).shown).toEqual({ state: null, reason: 'verdict' });
+  expect(await listedAs('pending')).toHaveLength(1);
+  const before = await pending();
+  await ping(path);
+  expect((await network.api.monitor('new')).shown).toEqual({ state: 'up', reason: 'verdict' });
+  expect(await listedAs('up')).toHaveLength(1);
+  expect(await pending()).toBe(before - 1);
 });

@@ -1,6 +1,7 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
 import type { OwnerName, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import { SHOWN_VERDICT } from './monitors.ts';
 import { answersIn } from './latency.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
@@ -24,7 +25,7 @@ const KEYS = {
   name: `lower(r.definition ->> 'name')`,
   state: `case when (r.definition ->> 'enabled')::boolean is false then '7'
                else coalesce(array_position(
-                 array['down', 'partial', 'degraded', 'unknown', 'up'], s.verdict)::text, '6') end`,
+                 array['down', 'partial', 'degraded', 'unknown', 'up'], ${SHOWN_VERDICT})::text, '6') end`,
   createdAt: `to_char(m.created_at at time zone 'UTC', 'YYYYMMDDHH24MISSUS')`,
   updatedAt: `to_char(m.updated_at at time zone 'UTC', 'YYYYMMDDHH24MISSUS')`,
 } as const;
@@ -44,7 +45,7 @@ export interface Place {
 }
 
 const STATE = `case when (r.definition ->> 'enabled')::boolean is false then 'paused'
-                    else coalesce(s.verdict, 'pending') end`;
+                    else coalesce(${SHOWN_VERDICT}, 'pending') end`;
 
 const FROM = `
   from monitor m

@@ -16,6 +16,8 @@ export interface StoredMonitor {
   /** Null before the first round of the first revision has closed. */
   readonly state: MonitorState | null;
   readonly verdict: Verdict | null;
+  /** A heartbeat whose first success is not yet due. */
+  readonly isWaiting: boolean;
   readonly openIncident: Uuid7 | null;
   /** Null unless the monitor is flapping. */
   readonly flappingSince: Date | null;
@@ -35,6 +37,7 @@ interface Row {
   sealed_secrets: Record<string, string>;
   state: MonitorState | null;
   verdict: Verdict | null;
+  is_waiting: boolean;
   open_incident: Uuid7 | null;
   flapping_since: Date | null;
   last_round_at: Date | null;
@@ -44,10 +47,18 @@ interface Row {
   owner: OwnerName | null;
 }
 
+/** SQL on `monitor_state s`: a heartbeat is up until its first deadline, which says nothing about its job. */
+const IS_WAITING = `(s.verdict = 'up' and exists (
+  select from heartbeat h where h.monitor = s.monitor and h.last_ok_at is null))`;
+
+/** SQL on `monitor_state s`: the verdict to display; null while there is none, or a heartbeat waits. */
+export const SHOWN_VERDICT = `(case when ${IS_WAITING} then null else s.verdict end)`;
+
 const SELECT = `
   select r.definition, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
          r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
          f.flapping_since, m.created_at, m.updated_at, m.owner,
+         ${IS_WAITING} is true as is_waiting,
          ${OPEN_ANOMALIES}
     from monitor m
     join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -65,6 +76,7 @@ function toStored(row: Row): StoredMonitor {
     sealedSecrets: row.sealed_secrets,
     state: row.state,
     verdict: row.verdict,
+    isWaiting: row.is_waiting,
     openIncident: row.open_incident,
     flappingSince: row.flapping_since,
     lastRoundAt: row.last_round_at,
@@ -159,7 +171,7 @@ export interface VerdictCount {
 /** The verdict is `null` for monitors without a closed round. */
 export async function countByVerdict(db: Queryable): Promise<VerdictCount[]> {
   const { rows } = await db.query<VerdictCount>(
-    `select s.verdict, (r.definition->>'enabled')::boolean as enabled, count(*)::int as count,
+    `select ${SHOWN_VERDICT} as verdict, (r.definition->>'enabled')::boolean as enabled, count(*)::int as count,
             count(*) filter (where exists (
               select from monitor_anomaly a where a.monitor = m.id))::int as anomalous
        from monitor m

@@ -18,8 +18,8 @@ export const MonitorResource = Strict({
   /** Null before the first round has closed. */
   verdict: Nullable(Verdict),
   /**
-   * The displayed state: the verdict, or `degraded` for an `up` with an anomaly. Only the verdict is signed, opens
-   * incidents and counts in reports.
+   * The displayed state: the verdict, `degraded` for an `up` with an anomaly, or null for a heartbeat that waits for
+   * its first ping. Only the verdict is signed, opens incidents and counts in reports.
    */
   shown: Strict({ state: Nullable(Verdict), reason: Type.Enum(['verdict', 'anomaly']) }),
   openAnomalies: Type.Array(AnomalyResource),

@@ -1,6 +1,7 @@
 /** Status pages and the data that they show. */
 import type { OwnerName, StatusPage, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { SHOWN_VERDICT } from '../../store/monitors.ts';
 
 export interface StoredPage {
   readonly page: StatusPage;
@@ -138,7 +139,8 @@ export interface PublicMonitor {
 export async function selectPublicMonitors(db: Queryable, page: string): Promise<PublicMonitor[]> {
   const { rows } = await db.query<PublicMonitor>(
     `select m.id, r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
-            r.definition -> 'labels' as labels, s.verdict, m.created_at as "createdAt",
+            r.definition -> 'labels' as labels, ${SHOWN_VERDICT} as verdict,
+            m.created_at as "createdAt",
             m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision

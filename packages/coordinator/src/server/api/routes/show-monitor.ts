@@ -113,6 +113,7 @@ export function anomaliesOf({ definition, openAnomalies }: StoredMonitor): Anoma
 /** A worse state takes precedence over an anomaly. */
 function shownState(stored: StoredMonitor): MonitorResource['shown'] {
   const { verdict } = stored;
+  if (stored.isWaiting) return { state: null, reason: 'verdict' };
   return verdict === 'up' && anomaliesOf(stored).length > 0
     ? { state: 'degraded', reason: 'anomaly' }
     : { state: verdict, reason: 'verdict' };
