@@ -98,7 +98,7 @@ test('needs no kernel capabilities or Kubernetes API access', () => {
   const [coordinator] = podsOf(plain);
   expect(coordinator?.topologySpreadConstraints).toHaveLength(2);
   expect(coordinator?.containers[0]).toMatchObject({
-    readinessProbe: { httpGet: { path: '/readyz' } },
+    readinessProbe: { httpGet: { path: '/readyz?scope=api' } },
     livenessProbe: { httpGet: { path: '/healthz' } },
     resources: { limits: { memory: '1Gi' } },
   });

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { createGuard, runCheck, whyNoPing, type PluginHost } from '@trustmonitor/probes';
-import type { CheckType, Result } from '@trustmonitor/protocol';
+import { SELF_CHECK_HOST, type Beat, type CheckType, type Result } from '@trustmonitor/protocol';
 import { openTracing, type Tracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
 import { finishesWithin } from '@trustmonitor/timeouts';
@@ -22,6 +22,7 @@ import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
 import { AgentMetrics } from './metrics/metrics.ts';
 import { findPlugins } from './plugins.ts';
+import { collectUnrecorded } from './report/unrecorded.ts';
 import { Report } from './report/report.ts';
 import { logResults, namesOf } from './run/log.ts';
 import { abstention } from './run/results.ts';
@@ -34,9 +35,10 @@ import { AGENT_VERSION } from './version.ts';
 import { canariesOf, createCanaries } from './vitals/canaries.ts';
 import { OwnClock } from './vitals/own-clock.ts';
 import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
-import { startKeepalives } from './vitals/keepalive.ts';
+import { startKeepalives, type Keepalives } from './vitals/keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
 import { nameServerCanary } from './vitals/name-servers.ts';
+import { watchShortages } from './vitals/shortages.ts';
 import { createVitals } from './vitals/vitals.ts';
 import { logLeafHashOf } from './witness/leaf.ts';
 import { startWitness, type RunningWitness } from './witness/start.ts';
@@ -123,18 +125,22 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
 
   const witness = await assembleWitness(parts);
   const { attest, report } = assembleReporting(parts, witness);
-  const metrics = new AgentMetrics(() => ({
+  const load = (): Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'> => ({
     queued: queue.waiting,
-    probing: queue.running,
     spooledBatches: report.waiting,
-    spoolBytes: parts.spool.bytes,
     loopDelayUs: loopDelay.worstUs(),
+  });
+  const metrics = new AgentMetrics(() => ({
+    ...load(),
+    probing: queue.running,
+    spoolBytes: parts.spool.bytes,
     receiptLagMs: report.lagMs,
     witnessSize: witness === null ? null : (witness.seen.newest?.size ?? 0),
   }));
   const metricsServer =
     config.metricsAddress === null ? null : await metrics.serve(config.metricsAddress, log);
-  const onResults = resultsTo(metrics, attest, log);
+  const onResults = resultsTo(metrics, attest, log, (votes) => keepalives.sendVotes(votes));
+  const shortages = watchShortages(config.dataDirectory, attest);
   const pluginHost = await findPlugins(config, log);
   const sinks = { onResults, onFound: attest.add.bind(attest) };
   const probing = assembleProbing(parts, sinks, loopDelay, pluginHost);
@@ -148,11 +154,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
     plugins: [...pluginHost.plugins.keys()],
     clock,
     ownClock: parts.ownClock,
-    state: () => ({
-      queued: queue.waiting,
-      spooledBatches: report.waiting,
-      loopDelayUs: loopDelay.worstUs(),
-    }),
+    state: () => ({ ...load(), ...shortages.state() }),
     credential,
     drained,
     onCoordinatorBack: () => report.resend(),
@@ -178,9 +180,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
     await attest.close();
     await traffic?.stop();
     await report.drained(DRAIN_MS);
-    keepalives.stop();
-    credential.stop();
-    report.stop();
+    for (const part of [keepalives, credential, report, shortages]) part.stop();
     await witness?.stop();
     await metricsServer?.close();
     loopDelay.stop();
@@ -270,12 +270,21 @@ function assembleReporting(
 type OnResults = (job: AdmittedJob, results: readonly Result[]) => void;
 
 /** Findings-only results are signed, but not counted or logged as attempts. */
-function resultsTo(metrics: AgentMetrics, attest: Attest, log: Logger): OnResults {
+function resultsTo(
+  metrics: AgentMetrics,
+  attest: Attest,
+  log: Logger,
+  sendVotes: Keepalives['sendVotes'],
+): OnResults {
+  const addUnrecorded = collectUnrecorded(sendVotes);
   return (job, results) => {
     const attempts = results.filter(({ final, failure }) => final || failure !== null);
-    metrics.count(attempts);
+    const { definition } = job.check;
+    // The self-check's failure is staged, and must not look like trouble.
+    if (!('host' in definition && definition.host === SELF_CHECK_HOST)) metrics.count(attempts);
     logResults(log, job, attempts);
-    attest.add(job, results, heldUntil(job, results));
+    if (job.unrecorded === true) addUnrecorded(results);
+    else attest.add(job, results, heldUntil(job, results));
   };
 }
 

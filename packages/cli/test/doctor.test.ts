@@ -255,7 +255,7 @@ describe('the command', () => {
     ({ url }: { url: string }): FakeResponse =>
       url === '/v1/system'
         ? { body: { ...system, at: new Date().toISOString() } }
-        : { body: { data: AGENTS, nextCursor: null } };
+        : { body: { data: url.startsWith('/v1/notices') ? [] : AGENTS, nextCursor: null } };
   const ask = async (answer: (asked: { url: string }) => FakeResponse, ...args: string[]) =>
     tm(['doctor', ...args], { env: { TM_URL: (await fakeApi(answer)).url, TM_TOKEN: 't' } });
 

@@ -95,6 +95,8 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly dashboardUrlTemplate: string | null;
   /** The OTLP/HTTP endpoint; null disables tracing. */
   readonly tracesUrl: string | null;
+  /** A folder on the disk whose free space is watched; null for none. */
+  readonly watchedDisk?: string | null;
   /** The dead man's switch; null if it is off. */
   readonly deadMan: DeadManSettings | null;
   /** Deployment stages, and the policy that decides about them. */
@@ -162,6 +164,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
         monitors: () => wholeNumber(env, 'TM_METRICS_MONITORS', 2_000, MAX_METRICS_MONITORS),
       }),
     remoteWrite: () => remoteWrite(env),
+    watchedDisk: () => given(env, 'TM_WATCH_DISK') ?? null,
     deadMan: () => deadMan(env),
     gate: () =>
       readAll({ stages: () => readStages(given(env, 'TM_GATE_FILE')), opa: () => opa(env) }),

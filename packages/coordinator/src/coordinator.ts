@@ -10,7 +10,7 @@ import type { Clocks } from './runtime/clock.ts';
 import type { Closing } from './runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainKeeper } from './fleet/drains/keeper.ts';
-import { openDecisionLoop } from './loop/decision-loop.ts';
+import { openDecisionLoop, type DecisionLoop } from './loop/decision-loop.ts';
 import { openFoundations, launch, type Foundations } from './foundations.ts';
 import { Duties, type Duty } from './lease/duties.ts';
 import { GateStats } from './gate/stats.ts';
@@ -36,6 +36,8 @@ import { COORDINATOR_VERSION } from './runtime/version.ts';
 import { whyIdle } from './loop/whether-deciding.ts';
 import { DeadMan } from './self-monitoring/dead-man.ts';
 import { NoticeWatch, type NoticeWatchParts } from './self-monitoring/notices/watch.ts';
+import { SELF_CHECK_TIMES, type SelfCheckTimes } from './self-monitoring/self-check/self-check.ts';
+import { SelfMonitoring } from './self-monitoring/self-monitoring.ts';
 import { SloWatch } from './slo/watch.ts';
 import { takeTraffic } from './traffic/intake.ts';
 import { TrafficRoller } from './traffic/roller.ts';
@@ -55,6 +57,8 @@ export interface RunningCoordinator {
   readonly url: string;
   /** Finishes the current decision, releases its shards and closes everything. */
   stop(): Promise<void>;
+  /** Whether the self-check fails in a way that only a restart can fix. */
+  isStuck(): boolean;
 }
 
 export interface CoordinatorOptions {
@@ -62,6 +66,8 @@ export interface CoordinatorOptions {
   readonly leaseTimes?: LeaseTimes;
   /** The timeout of SQL statements. */
   readonly statementTimeoutMs?: number;
+  /** Null runs without the self-check, for tests whose agents answer by hand. */
+  readonly selfCheckTimes?: SelfCheckTimes | null;
 }
 
 /** Starts everything or nothing. */
@@ -70,9 +76,14 @@ export async function startCoordinator(
   log: Logger,
   options: CoordinatorOptions = {},
 ): Promise<RunningCoordinator> {
-  const begin = (run: Run): Promise<string> => start(config, log, run, options);
+  let own: SelfMonitoring | null = null;
+  const begin = async (run: Run): Promise<string> => {
+    const started = await start(config, log, run, options);
+    ({ own } = started);
+    return started.url;
+  };
   const { first: url, stop } = await runAcrossSteps(begin, new NetworkTime(), log);
-  return { url, stop };
+  return { url, stop, isStuck: () => own?.check.isStuck ?? false };
 }
 
 /** What nearly every component is built from. */
@@ -87,12 +98,12 @@ async function start(
   config: CoordinatorConfig,
   log: Logger,
   run: Run,
-  { leaseTimes, statementTimeoutMs }: CoordinatorOptions,
-): Promise<string> {
+  { leaseTimes, statementTimeoutMs, selfCheckTimes = SELF_CHECK_TIMES }: CoordinatorOptions,
+): Promise<{ url: string; own: SelfMonitoring | null }> {
   const { closing, time } = run;
   const { clock, settled } = time;
   const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
-  const { database, bus, me, transparency } = foundations;
+  const { me, transparency } = foundations;
   const { network, databaseUrl, shards, retention, publicUrl: apiUrl } = config;
   const settings = { network, apiUrl, retention };
   const isLogged = transparency !== null;
@@ -107,6 +118,10 @@ async function start(
   // Deliver notifications from the outbox.
   const courier = await launch(new Courier(common), closing);
   const notifying = { ...common, name: me.name, onQueued: () => courier.wake() };
+
+  // Whether an outage would be notified.
+  const watching = { ...notifying, roster, drains, loop: (): DecisionLoop => loop };
+  const own = selfCheckTimes && new SelfMonitoring(watching, selfCheckTimes, config.watchedDisk);
 
   // Which agents are trusted.
   const trust = await launch(new TrustKeeper(notifying), closing);
@@ -130,7 +145,7 @@ async function start(
       router,
       new MaintenancePlanner(common),
       new LeftOpen(common),
-      ...notifyingDuties({ ...notifying, clocks }, config, closing),
+      ...notifyingDuties({ ...notifying, clocks, own }, config, closing),
     ],
     log,
   );
@@ -149,6 +164,7 @@ async function start(
       onCommitted: (written) => {
         newest.note(written.results, clock());
         causes.observe(written);
+        own?.check.noteCommitted(written);
       },
       onDecided: (decisions) => tracer.observe(decisions, clock()),
       onSeen: (seen) => trust.observe(seen),
@@ -156,15 +172,27 @@ async function start(
     closing,
   );
   await loop.start();
-
-  // An external service alerts if this coordinator stops deciding.
-  if (config.deadMan !== null) {
-    const idle = () => whyIdle({ loop, bus, database });
-    await launch(new DeadMan({ ...config.deadMan, whyIdle: idle, log }), closing);
-  }
+  own?.start(closing);
+  openDeadMan({ ...common, loop, own }, config, closing);
 
   // The API starts last, when everything that it serves is ready.
-  return serve({ ...common, courier, roster, drains, newest, remoteWrite }, loop, config, closing);
+  const selfCheck = own?.check ?? null;
+  const running = { ...common, courier, roster, drains, newest, remoteWrite, selfCheck };
+  return { url: await serve(running, loop, config, closing), own };
+}
+
+/** An external service alerts when the pings stop. They begin once the self-check has passed. */
+function openDeadMan(
+  { own, log, ...parts }: Common & { loop: DecisionLoop; own: SelfMonitoring | null },
+  { deadMan: settings }: CoordinatorConfig,
+  closing: Closing,
+): void {
+  if (settings === null) return;
+  const idle = async () => own?.failing ?? whyIdle(parts);
+  const deadMan = new DeadMan({ ...settings, whyIdle: idle, log });
+  closing.add(() => deadMan.stop());
+  if (own === null) deadMan.start();
+  else own.check.onFirstPass = () => deadMan.start();
 }
 
 async function openFleet(common: Common, run: Run) {
@@ -188,6 +216,7 @@ function logDuties(common: Common, { witnessUrls, timestampUrls }: CoordinatorCo
 }
 
 interface Running extends Common {
+  readonly selfCheck: SelfMonitoring['check'] | null;
   readonly courier: Courier;
   readonly roster: AgentRoster;
   readonly drains: DrainKeeper;

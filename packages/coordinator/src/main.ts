@@ -23,7 +23,8 @@ async function main(): Promise<void> {
   });
   const config = { ...general, ...trust };
   const log = pino({ level: config.logLevel, name: 'coordinator' }, output);
-  startWatchdog({ env: process.env });
+  let isStuck = (): boolean => false;
+  startWatchdog({ env: process.env, isWorking: () => !isStuck() });
   let stopping = false;
   const stop = (why: string): void => {
     if (stopping) return;
@@ -39,6 +40,7 @@ async function main(): Promise<void> {
     );
   };
   const coordinator = await startCoordinator(config, log);
+  isStuck = () => coordinator.isStuck();
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));
 }

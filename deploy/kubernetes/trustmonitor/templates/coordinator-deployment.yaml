@@ -121,9 +121,9 @@ spec:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2
             failureThreshold: 150
-          # /readyz waits 2 s for the database.
+          # /readyz waits 2 s for the database. Without the scope, lost agents would take the API away.
           readinessProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: '/readyz?scope=api', port: http }
             periodSeconds: 5
             timeoutSeconds: 4
           livenessProbe:

@@ -20,6 +20,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Job } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
+import { errnoOf } from '../errors.ts';
 import { limitLog } from '../log-limit.ts';
 import type { NewBatch } from '../spool/file.ts';
 import type { Spool } from '../spool/spool.ts';
@@ -67,6 +68,7 @@ export class Attest {
   #timerDueAt = Infinity;
   #sealing: Promise<void> | null = null;
   #blocked = false;
+  #diskError: string | null = null;
 
   constructor(options: AttestOptions) {
     this.#options = options;
@@ -81,6 +83,11 @@ export class Attest {
   /** True while the spool cannot be written. */
   get blocked(): boolean {
     return this.#blocked;
+  }
+
+  /** Why the disk refuses the spool's writes, such as `EDQUOT`; null if it does not. */
+  get diskError(): string | null {
+    return this.#blocked ? this.#diskError : null;
   }
 
   /** Adds a job's results, in attempt order. They may be held `until` then (see `heldUntil`). */
@@ -137,6 +144,7 @@ export class Attest {
     } catch (error) {
       this.#gather.putBack(parcels);
       this.#blocked = true;
+      this.#diskError = (error instanceof Error ? errnoOf(error.cause) : null) ?? null;
       this.#limited('blocked', { err: error, waiting: this.#gather.size }, 'results wait', 'error');
       return false;
     }

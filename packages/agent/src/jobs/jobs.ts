@@ -39,7 +39,7 @@ export function takeJobs(intake: JobIntake): { stop(): void } {
   const known = createKnownChecks();
 
   function handle(job: Job, checks: typeof ALREADY_VERIFIED): void {
-    if (!intake.canReport()) {
+    if (job.unrecorded !== true && !intake.canReport()) {
       warn('no_room', { round: job.round, monitor: job.monitor }, 'job dropped: the spool is full');
       return;
     }

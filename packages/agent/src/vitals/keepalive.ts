@@ -6,6 +6,7 @@ import {
   parseTimestamp,
   type Beat,
   type CheckType,
+  type UnrecordedVote,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { publicAddresses } from './addresses.ts';
@@ -22,7 +23,7 @@ export interface KeepaliveOptions {
   readonly intervalMs: number;
   readonly clock: NetworkClock;
   readonly ownClock: Pick<OwnClock, 'now' | 'stepMs' | 'compare'>;
-  readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'>;
+  readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs' | 'shortages'>;
   /** Check types that cannot run here. */
   readonly unsupported: readonly CheckType[];
   /** Names of the programs that checks of type `plugin` can run here. */
@@ -39,6 +40,8 @@ export interface Keepalives {
   readonly first: Promise<void>;
   /** Sends an extra keepalive that names monitors whose definitions are missing. */
   readonly requestChecks: (monitors: readonly string[]) => void;
+  /** Sends an extra keepalive with votes that are not stored. */
+  readonly sendVotes: (votes: UnrecordedVote[]) => void;
   stop(): void;
 }
 
@@ -68,15 +71,19 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
     }
   }
 
-  function requestChecks(monitors: readonly string[]): void {
-    const request = { ...compose(options, startedAt), missingChecks: [...monitors] };
-    // If it is lost, so are the jobs: their rounds ask other regions.
+  const requestChecks = (monitors: readonly string[]) =>
+    sendExtra({ missingChecks: [...monitors] });
+  const sendVotes = (unrecorded: UnrecordedVote[]) => sendExtra({ unrecorded });
+
+  function sendExtra(extra: Pick<Beat, 'missingChecks' | 'unrecorded'>): void {
+    const request = { ...compose(options, startedAt), ...extra };
+    // If it is lost, the rounds ask other regions.
     requestBeat(options.bus, request, TIMEOUT_MS).catch(() => undefined);
   }
 
   const first = beat();
   const timer = setInterval(() => void beat(), options.intervalMs);
-  return { first, requestChecks, stop: () => clearInterval(timer) };
+  return { first, requestChecks, sendVotes, stop: () => clearInterval(timer) };
 }
 
 function compose(options: KeepaliveOptions, startedAt: string): Beat {
@@ -97,6 +104,7 @@ function compose(options: KeepaliveOptions, startedAt: string): Beat {
     drained: options.drained.now,
     directJobs: true,
     shortJobs: true,
+    unrecorded: [],
     laterChecks: [...LATER_CHECK_TYPES],
     ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
     plugins: [...options.plugins],

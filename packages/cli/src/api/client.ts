@@ -154,8 +154,10 @@ export class ApiClient {
     return this.get('/v1/system', SystemResource);
   }
 
-  readiness(): Promise<HealthResource> {
-    return this.#request({ method: 'GET', path: '/readyz', expect: [503] }, HealthResource);
+  /** `api` leaves out what depends on agents. */
+  readiness(scope?: 'api'): Promise<HealthResource> {
+    const path = scope === undefined ? '/readyz' : `/readyz?scope=${scope}`;
+    return this.#request({ method: 'GET', path, expect: [503] }, HealthResource);
   }
 
   async #request<S extends Schema>(request: ApiRequest, schema: S): Promise<Parsed<S>> {
@@ -173,6 +175,6 @@ export class ApiClient {
 }
 
 /** Null if the coordinator does not respond. Health checks need no token. */
-export function readinessAt(url: string): Promise<HealthResource | null> {
-  return new ApiClient({ url: new URL(url), token: null }).readiness().catch(() => null);
+export function readinessAt(url: string, scope?: 'api'): Promise<HealthResource | null> {
+  return new ApiClient({ url: new URL(url), token: null }).readiness(scope).catch(() => null);
 }

@@ -1,5 +1,5 @@
 /** `trustmonitor agents`, and its `invite`, `revoke`, `drain` and `undrain` */
-import { KeyRingResource, type AgentResource } from '@trustmonitor/protocol';
+import { KeyRingResource, isForecast, type AgentResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, segment } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
@@ -71,7 +71,9 @@ const STATES = {
 } as const;
 
 /** An agent shows as draining until it confirms that it takes no jobs. */
-function stateCell({ state, drain, regionDrained }: AgentResource): Cell {
+function stateCell({ state, drain, regionDrained, shortages }: AgentResource): Cell {
+  const shortage = state === 'alive' ? shortages?.find((one) => !isForecast(one)) : undefined;
+  if (shortage !== undefined) return { text: shortage.detail, colour: 'red' };
   if (drain !== null && state === 'alive') {
     return { text: drain.confirmed ? 'drained' : 'draining', colour: 'yellow' };
   }

@@ -19,7 +19,9 @@ export function command(context: Context): Command {
     const api = await connectApi(options, context.settings);
     const health = await api.readiness();
     const isReady = health.status === 'ok';
-    const overview = isReady ? await overviewOf(api) : null;
+    // While nothing is watched, the overview shows why.
+    const isServing = health.checks.every(({ name, ok }) => ok || name === 'watching');
+    const overview = isServing ? await overviewOf(api) : null;
     const local = await queryReplicas(options, context.settings);
     const coordinators = local.length > 0 || !isReady ? local : await registered(api);
     if (options.json === true) context.terminal.json({ ...health, overview, coordinators });

@@ -56,10 +56,9 @@ export async function runServer(context: Context): Promise<void> {
   });
 }
 
-/** Ignores the key ring check, which fails until the first agent joins. */
+/** Does not wait for agents, which can join only afterwards. */
 async function waitUntilServing(apiUrl: string, signal: AbortSignal): Promise<void> {
-  const isServing = async () =>
-    (await readinessAt(apiUrl))?.checks.every(({ name, ok }) => ok || name === 'keyring') || null;
+  const isServing = async () => (await readinessAt(apiUrl, 'api'))?.status === 'ok' || null;
   if (await until(isServing, { withinMs: READY_LIMIT_MS, signal })) return;
   throw new TrustMonitorError('api.unreachable', 'the server is not ready after 3 minutes', {
     where: apiUrl,

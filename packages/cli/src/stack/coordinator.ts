@@ -59,6 +59,7 @@ export async function startCoordinators(
   for (const { name, http } of replicas) {
     await start(name, [coordinatorScript()], {
       TM_NATS_ADVERTISE: isShared ? reachedAt(natsUrl, publicUrl) : natsUrl,
+      TM_WATCH_DISK: paths.root,
       ...settings.environment,
       DATABASE_URL: databaseUrl,
       ...(replicaUrl !== undefined && { TM_DATABASE_REPLICA_URL: replicaUrl }),
@@ -90,7 +91,7 @@ export async function waitUntilReady({ name, http }: Replica, signal: AbortSigna
   let missing = 'it does not listen yet';
   const isReady = await until(
     async () => {
-      const health = await readinessAt(urlOf(http));
+      const health = await readinessAt(urlOf(http), 'api');
       if (health === null) return null;
       const failing = health.checks.filter(({ ok }) => !ok);
       missing = failing.map(({ name, detail }) => `${name}: ${detail}`).join('; ');

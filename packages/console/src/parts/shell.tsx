@@ -9,6 +9,7 @@ import { ActionButton } from './act.tsx';
 import { Brand } from './brand.tsx';
 import { Icon, type IconName } from './icon.tsx';
 import { Notices } from './notice.tsx';
+import { OwnProblems } from './own-problems.tsx';
 import { PaletteKeys } from './palette-keys.tsx';
 import { ThemeChoice } from './theme.tsx';
 
@@ -88,6 +89,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
         </div>
       </div>
       <main id="main" tabIndex={-1} key={route.page} ref={main}>
+        <OwnProblems />
         {children}
       </main>
       <Notices />

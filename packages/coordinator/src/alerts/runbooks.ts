@@ -30,6 +30,7 @@ export const RUNBOOK_BY_TYPE = {
   'monitoring.recovered': null,
   'monitoring.unknown': 'monitoring.unknown',
   'monitoring.restored': 'monitoring.unknown',
+  'monitoring.gap': 'monitoring.gap',
   'monitoring.agents_flagged': 'monitoring.agents_flagged',
   'slo.burning': 'slo.burning',
   'slo.recovered': 'slo.burning',

@@ -9,6 +9,8 @@ import {
   type CheckDefinition,
   type CheckType,
   type Job,
+  type Shortage,
+  type UnrecordedVote,
   fnv1a,
 } from '@trustmonitor/protocol';
 import type { Credentials } from './enrolment/credentials.ts';
@@ -42,6 +44,8 @@ export class AgentRoster {
   onMissingChecks: ((agent: string, monitors: readonly string[]) => void) | null = null;
   /** Called with each keepalive of an enrolled agent, and the time when it came. */
   onKeepalive: ((beat: Beat, nowMs: number) => void) | null = null;
+  /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
+  onUnrecordedVotes: ((agent: string, votes: readonly UnrecordedVote[]) => void) | null = null;
   #subscription: { unsubscribe(): void } | null = null;
   #timer: NodeJS.Timeout | null = null;
 
@@ -63,6 +67,7 @@ export class AgentRoster {
         if (standing === 'enrolled' && beat.missingChecks !== undefined) {
           this.onMissingChecks?.(beat.agent, beat.missingChecks);
         }
+        if (standing === 'enrolled') this.onUnrecordedVotes?.(beat.agent, beat.unrecorded ?? []);
         const credential = standing === 'enrolled' ? credentials?.forBeat(beat) : undefined;
         const receivedAt = formatTimestamp(now);
         const drained = standing === 'revoked' || drains.agents.has(beat.agent);
@@ -148,6 +153,20 @@ export class AgentRoster {
         this.#beats.get(agent)?.shortJobs ? startedAtMs : Infinity,
       );
     return starts.length === 0 ? Infinity : Math.max(...starts);
+  }
+
+  /** Null until its first keepalive to this coordinator. */
+  shortagesOf(agent: string): readonly Shortage[] | null {
+    const beat = this.#beats.get(agent);
+    return beat === undefined ? null : (beat.shortages ?? []);
+  }
+
+  /** Whether the region has online agents, and all of them can vote without storing anything. */
+  takesUnrecordedJobs(region: string): boolean {
+    const beats = [...this.#beats.values()].filter(
+      (beat) => beat.region === region && this.isAlive(beat.agent) && !this.isIdle(beat.agent),
+    );
+    return beats.length > 0 && beats.every(({ unrecorded }) => unrecorded !== undefined);
   }
 
   pluginsOf(agent: string): readonly string[] {

@@ -91,6 +91,7 @@ export class Cycle {
   readonly #isolation: Isolation;
   /** When the turn in progress began; null between turns. */
   #turnSince: number | null = null;
+  #queued: { readonly atMs: number; readonly resolve: () => void } | null = null;
   #stopping = false;
   #running: Promise<void> = Promise.resolve();
 
@@ -124,6 +125,11 @@ export class Cycle {
     return now - Math.min(now, this.#turnSince ?? now, watchList.nextDueAt ?? now);
   }
 
+  /** The shard that is handed over last. Results sent there reach this coordinator. */
+  get firstShard(): number {
+    return Math.min(...this.#parts.tenancy.held.keys());
+  }
+
   start(): void {
     this.#running = this.#run();
   }
@@ -153,6 +159,14 @@ export class Cycle {
     return true;
   }
 
+  /** Resolves when a round that is due now would have opened. Replaces an earlier call. */
+  queueUp(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#queued = { atMs: this.#parts.clock(), resolve };
+      this.#wakeup.wake();
+    });
+  }
+
   /** Requests the monitor's next round immediately. */
   hasten(id: string): void {
     if (this.#parts.watchList.get(id) === undefined) this.#parts.onForeign(id);
@@ -172,6 +186,8 @@ export class Cycle {
       this.#turnSince = this.#parts.clock();
       await this.#turn(this.#gather());
       this.#turnSince = null;
+      const nextDueAt = this.#parts.watchList.nextDueAt ?? Infinity;
+      if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
     }
   }
 

@@ -96,6 +96,17 @@ const BY_ROUTING: readonly Payload[] = [
   { ...flapping, type: 'monitor.flapping', summary: `${HOSTILE} goes down and up` },
   { ...flapping, type: 'monitor.settled', summary: `${HOSTILE} does not flap any more` },
   GROUP,
+  {
+    type: 'monitoring.gap',
+    at: later,
+    since: at,
+    summary: `Not watching: ${HOSTILE}`,
+    reason: HOSTILE,
+    links: {
+      notices: 'https://tm.example/',
+      runbook: 'https://tm.example/runbooks/monitoring.gap.md',
+    },
+  },
 ];
 
 export const PAYLOADS: readonly Payload[] = [

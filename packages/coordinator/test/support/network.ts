@@ -101,7 +101,11 @@ export class TestNetwork {
     changes: Partial<CoordinatorConfig> = {},
     options: CoordinatorOptions = {},
   ): Promise<RunningCoordinator> {
-    const started = await startCoordinator({ ...this.config, ...changes }, this.log(), options);
+    const started = await startCoordinator({ ...this.config, ...changes }, this.log(), {
+      // Scripted agents answer only what a test tells them to.
+      selfCheckTimes: null,
+      ...options,
+    });
     this.#running.add(started);
     this.#current = started;
     this.api = new ApiClient(started.url, await this.token());

@@ -1,4 +1,5 @@
 import Type, { type Static } from 'typebox';
+import { Shortage } from '../messages/beat.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { AgentDrainResource, DrainResource } from './drain.ts';
 
@@ -35,6 +36,8 @@ export const AgentResource = Strict({
   regionDrained: Type.Boolean(),
   /** Programs that checks of type `plugin` can run there. */
   plugins: Type.Optional(Type.Array(Slug)),
+  /** What its machine is running out of. Older coordinators omit it. */
+  shortages: Type.Optional(Type.Array(Shortage)),
 });
 export type AgentResource = Static<typeof AgentResource>;
 
@@ -80,7 +83,7 @@ export const HealthResource = Strict({
   status: Type.Enum(['ok', 'failing']),
   checks: Type.Array(
     Strict({
-      name: Type.Enum(['database', 'broker', 'keyring', 'lease']),
+      name: Type.Enum(['database', 'broker', 'keyring', 'lease', 'watching']),
       ok: Type.Boolean(),
       detail: Type.String(),
     }),

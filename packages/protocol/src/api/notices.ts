@@ -17,6 +17,11 @@ export const NOTICE_TOPICS = [
   'log.refused',
   'timestamp.failing',
   'report.failing',
+  'selfcheck.failing',
+  'monitoring.gap',
+  'disk.filling',
+  'resource.exhausted',
+  'outage.unrecorded',
 ] as const;
 
 export const NoticeTopic = Type.Enum(NOTICE_TOPICS);

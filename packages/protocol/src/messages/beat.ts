@@ -2,7 +2,37 @@ import Type, { type Static } from 'typebox';
 import { Nkey } from '../evidence/join.ts';
 import { MAX_SHORT_JOBS } from './job.ts';
 import { messageParserOf } from '../parse.ts';
-import { CoordinatorId, Count, Micros, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import {
+  CoordinatorId,
+  Count,
+  Micros,
+  Nullable,
+  Slug,
+  Strict,
+  Timestamp,
+  Uuid7,
+} from '../schema.ts';
+
+/** Something that a machine is running out of. */
+export const Shortage = Strict({
+  /** `disk` (full or read-only), `disk-day`, `disk-week`, `memory`, `descriptors`; more may be added. */
+  kind: Slug,
+  detail: Type.String({ maxLength: 300 }),
+});
+export type Shortage = Static<typeof Shortage>;
+
+/** Whether it warns of a shortage that has not begun. */
+export const isForecast = ({ kind }: Pick<Shortage, 'kind'>): boolean => kind.startsWith('disk-');
+
+/** The answer to a job that is `unrecorded`. */
+export const UnrecordedVote = Strict({
+  monitor: Slug,
+  round: Uuid7,
+  vote: Type.Enum(['up', 'down', 'abstain']),
+  reason: Type.String({ maxLength: 200 }),
+});
+export type UnrecordedVote = Static<typeof UnrecordedVote>;
+export const MAX_UNRECORDED_VOTES = 200;
 
 /** An agent's keepalive, sent as a request so that the reply measures the clock offset. */
 export const Beat = Strict({
@@ -36,6 +66,10 @@ export const Beat = Strict({
   plugins: Type.Optional(Type.Array(Slug, { maxItems: 256 })),
   /** Addresses that its checks may come from, so that no other agent bans them. */
   addresses: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 16 })),
+  /** What its machine is running out of; absent for nothing. */
+  shortages: Type.Optional(Type.Array(Shortage, { maxItems: 8 })),
+  /** Votes on jobs that are `unrecorded`. Absent from older agents, which take no such jobs. */
+  unrecorded: Type.Optional(Type.Array(UnrecordedVote, { maxItems: MAX_UNRECORDED_VOTES })),
   /** The agent's current broker credential, if it needs one. */
   credential: Type.Optional(Strict({ nkey: Nkey, expiresAt: Timestamp })),
 });

@@ -1,5 +1,5 @@
 /** `trustmonitor doctor` */
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { NoticeResource, isTrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { ApiClient } from '../../api/client.ts';
 import { localPaths, locateApi, type ApiOptions } from '../../api/locate.ts';
@@ -12,6 +12,7 @@ import type { Settings } from '../../settings.ts';
 import { fail, renderFindings, worst, type Finding } from './finding.ts';
 import { examineMachine } from './machine.ts';
 import { examineNetwork } from './network.ts';
+import { examineWatching } from './watching.ts';
 
 const HELP = `
 Exit codes: 0 nothing is wrong (there may be warnings)   1 something is wrong
@@ -56,7 +57,8 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
   const system = await api.system();
   const tookMs = Date.now() - began;
   const agents = await api.agents();
-  return examineNetwork({
+  const notices = await api.list('/v1/notices', NoticeResource, { state: 'open' });
+  const network = examineNetwork({
     system,
     agents,
     version: settings.version,
@@ -64,4 +66,5 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
     tookMs,
     nowMs: began + tookMs / 2,
   });
+  return [...examineWatching(system.health, notices), ...network];
 }

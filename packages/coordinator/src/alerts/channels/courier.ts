@@ -14,6 +14,7 @@ import type { SecretBox } from '../../runtime/secret-box.ts';
 import { selectChannel } from '../../store/channels.ts';
 import type { Database } from '../../store/database.ts';
 import {
+  SELF_CHECK_CHANNEL,
   claimOutbox,
   markDelivered,
   markFailed,
@@ -142,6 +143,7 @@ export class Courier {
   }
 
   async #deliver(row: OutboxRow): Promise<void> {
+    if (row.channel === SELF_CHECK_CHANNEL) return markDelivered(this.#database, row.id);
     const delivery = await this.#attempt(row);
     if (delivery.receipts !== undefined) {
       await insertReceipts(this.#database, row.id, delivery.receipts);

@@ -2,6 +2,9 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 
+/** Takes the self-check's messages, which go nowhere. No channel can have this id. */
+export const SELF_CHECK_CHANNEL = '(self-check)';
+
 export interface NewMessage {
   readonly channels: readonly string[];
   /** Empty for messages about the monitoring itself. */

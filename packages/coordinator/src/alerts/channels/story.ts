@@ -58,6 +58,12 @@ export function storyOf(message: Message): Story {
     case 'slo.burning':
     case 'slo.recovered':
       return ofSlo(message);
+    case 'monitoring.gap':
+      return {
+        ...ofTest(message),
+        severity: 'warning',
+        links: linksTo({ Runbook: message.links.runbook }),
+      };
     case 'monitoring.agents_flagged':
       return ofFlags(message);
     case 'monitor.anomalous':

@@ -43,6 +43,7 @@ const LINGER_MS = 300;
 const COSIGN_TIMEOUT_MS = 5_000;
 /** What a witness answers if it cannot read the request or store its state, as on a full disk. */
 const WITNESS_FAILED = 400;
+const NOT_CONSISTENT = 422;
 
 export interface CheckpointerParts extends TaskParts {
   readonly bus: Bus;
@@ -260,11 +261,14 @@ export class Checkpointer {
       { witness: witness.name, status, reason, checkpoint, knows: size },
       'a witness refuses to cosign: the log may have been rolled back or forked',
     );
+    // Only a longer or different history proves that this database lost something.
+    const isProven = size > checkpoint || status === NOT_CONSISTENT;
+    const advice = isProven ? '. Stop the coordinators and restore the newest backup' : '';
     const refused =
       size > checkpoint
         ? `${witness.name} has seen ${size} entries, and this database has ${checkpoint}`
         : `${witness.name} says: ${reason}`;
-    await updateRefused(database, checkpoint, refused).catch((error: unknown) => {
+    await updateRefused(database, checkpoint, refused + advice).catch((error: unknown) => {
       log.warn({ err: error }, 'the refusal of a witness cannot be stored');
     });
   }

@@ -32,11 +32,33 @@ interface Outage {
   readonly sinceMs: number;
   readonly notified: Set<string>;
   triedAtMs: number;
+  /** What is wrong with this machine's disk, if anything. */
+  disk?: string;
 }
 
 export interface NotifiedOutage {
   readonly failing: Failing;
   readonly channels: readonly string[];
+}
+
+/** Bypasses the outbox. A partial delivery counts, so that its recipients get no duplicate. */
+export async function sendDirectly(
+  channel: StoredChannel,
+  message: Message,
+  { secretBox, log }: DirectParts,
+): Promise<boolean> {
+  let delivery: Delivery;
+  try {
+    const signal = AbortSignal.timeout(SEND_TIMEOUT_MS);
+    const opened = unsealChannel(channel, secretBox);
+    delivery = await deliver(opened, message, signal, vapidKeysOf(secretBox));
+  } catch (error) {
+    delivery = failedDelivery('soon', String(error));
+  }
+  if (delivery.ok) return true;
+  const { id } = channel.definition;
+  log.warn({ channel: id, error: delivery.error }, 'cannot notify of the database outage');
+  return delivery.refusedFor !== undefined;
 }
 
 export class DirectNotifier {
@@ -49,11 +71,16 @@ export class DirectNotifier {
     this.#parts = parts;
   }
 
-  /** Called by each check that cannot reach the database. `sinceMs` is the start of the outage. */
-  async notify(sinceMs: number, nowMs: number): Promise<void> {
+  /**
+   * Called by each check that cannot reach the database. `sinceMs` is the start of the outage. A full
+   * or read-only `disk` does not pass like a restart, so it is notified at once.
+   */
+  async notify(sinceMs: number, nowMs: number, disk?: string): Promise<void> {
     this.#outage ??= { id: randomUUID(), sinceMs, notified: new Set(), triedAtMs: -Infinity };
     const outage = this.#outage;
-    if (nowMs - outage.sinceMs < HOLD_MS || nowMs - outage.triedAtMs < RETRY_MS) return;
+    if (disk !== undefined) outage.disk = disk;
+    const isHeld = disk === undefined && nowMs - outage.sinceMs < HOLD_MS;
+    if (isHeld || nowMs - outage.triedAtMs < RETRY_MS) return;
     outage.triedAtMs = nowMs;
     const [payload] = failingMessages([this.#troubleOf(outage)], nowMs, this.#parts.apiUrl);
     if (payload === undefined) return;
@@ -74,32 +101,17 @@ export class DirectNotifier {
   }
 
   async #send(channel: StoredChannel, outage: Outage, payload: NoticeMessage): Promise<void> {
-    const { log } = this.#parts;
-    const { id } = channel.definition;
     const message = { id: outage.id, payload, createdAt: new Date(outage.sinceMs) };
-    const delivery = await this.#deliver(channel, message);
-    // A partial delivery counts, so that the accepted recipients get no duplicate.
-    if (delivery.ok || delivery.refusedFor !== undefined) outage.notified.add(id);
-    if (delivery.ok) return;
-    log.warn({ channel: id, error: delivery.error }, 'cannot notify of the database outage');
+    if (await sendDirectly(channel, message, this.#parts))
+      outage.notified.add(channel.definition.id);
   }
 
-  async #deliver(channel: StoredChannel, message: Message): Promise<Delivery> {
-    try {
-      const { secretBox } = this.#parts;
-      const signal = AbortSignal.timeout(SEND_TIMEOUT_MS);
-      const opened = unsealChannel(channel, secretBox);
-      return await deliver(opened, message, signal, vapidKeysOf(secretBox));
-    } catch (error) {
-      return failedDelivery('soon', String(error));
-    }
-  }
-
-  #troubleOf({ sinceMs, notified }: Outage): Failing {
+  #troubleOf({ sinceMs, notified, disk }: Outage): Failing {
     const { name } = this.#parts;
     const detail =
       `The coordinator ${name} cannot reach the database, and decides nothing until it can. ` +
-      'Others take over if they can reach it';
+      'Others take over if they can reach it' +
+      (disk === undefined ? '' : `. On its machine, ${disk}`);
     const isNotified = notified.size > 0;
     return { topic: 'database.away', subject: name, detail, blinds: false, sinceMs, isNotified };
   }

@@ -46,6 +46,11 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'clock.wrong': 'Clocks agree again',
   'log.refused': 'Witnesses cosign the transparency log again',
   'timestamp.failing': 'Time-stamps work again',
+  'selfcheck.failing': 'The self-check passes again',
+  'monitoring.gap': 'Watching again',
+  'disk.filling': 'The disk is not filling up any more',
+  'resource.exhausted': 'The shortage is over',
+  'outage.unrecorded': 'The outage is over',
   'report.failing': 'Monthly reports are signed and sent again',
 };
 

@@ -15,6 +15,7 @@ import { findLostRegions } from '../../fleet/quarantine/lost-regions.ts';
 import { quarantinedIn, type RegionRecord } from '../../fleet/quarantine/plan.ts';
 import { stepsPassed, type Ending } from '../expiry/endings.ts';
 import { isSame, type Failing, type Trouble } from './notices.ts';
+import { shortageTroubles, type Machine } from './shortage-troubles.ts';
 import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-table.ts';
 import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
 import { listSome } from '../../alerts/channels/text.ts';
@@ -31,7 +32,19 @@ const HELD_FOR_MS = 30_000;
 const REFUSED_FOR_MS = 15_000;
 const ABOUT_REGIONS: readonly Trouble['topic'][] = ['region.lost', 'region.quarantined'];
 
+/** What this coordinator knows about itself and the agents without the database. */
+export interface OwnState {
+  /** Why the self-check fails, or null. */
+  readonly failing: string | null;
+  readonly isOutboxUnwritable: boolean;
+  /** Whether it or an agent has just started. */
+  readonly isSettling: boolean;
+  /** This coordinator first. */
+  readonly machines: readonly [Machine, ...Machine[]];
+}
+
 export interface TroubleParts {
+  readonly own?: OwnState | null;
   readonly database: Queryable;
   readonly bus: Pick<Bus, 'connected'>;
   readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
@@ -65,6 +78,8 @@ export async function findTroubles(
     ...wrongClocks(parts, nowMs),
     ...withheldRegions([...quarantine.values()], nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
+    ...shortageTroubles(parts.own?.machines ?? [], known),
+    ...failingSelfCheck(parts.own?.failing ?? null),
     ...heldFleet(held),
     ...endingSoon(parts.endings?.known ?? [], nowMs),
     ...refusedLog(await selectRefused(database, new Date(nowMs - REFUSED_FOR_MS))),
@@ -192,10 +207,15 @@ function endingSoon(endings: readonly Ending[], nowMs: number): Trouble[] {
 
 function refusedLog(refused: string | null): Trouble[] {
   if (refused === null) return [];
-  const detail =
-    `Witnesses refuse the transparency log: ${refused}. New incidents have no evidence. Stop the ` +
-    'coordinators and restore the newest backup';
+  const detail = `Witnesses refuse the transparency log, so new incidents have no evidence: ${refused}`;
   return [{ topic: 'log.refused', subject: '', detail, blinds: false, isConfirmed: true }];
+}
+
+/** It waits `HOLD_MS` like the causes that have notices of their own, so that those come first. */
+function failingSelfCheck(reason: string | null): Trouble[] {
+  if (reason === null) return [];
+  const detail = `The self-check fails, so outages go unnoticed: ${reason}`;
+  return [{ topic: 'selfcheck.failing', subject: '', detail, blinds: true }];
 }
 
 function overdueRounds(overdue: number): Trouble {

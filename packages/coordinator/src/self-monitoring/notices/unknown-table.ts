@@ -58,10 +58,20 @@ export async function hasUnknown(db: Queryable): Promise<boolean> {
   return rows.length > 0;
 }
 
-/** One problem for all of them. The engine has waited already before it marks a monitor. */
-export function unknownTroubles(size: number): Trouble[] {
+/**
+ * One problem for all of them. The engine has waited already before it marks a monitor, but
+ * not long enough for processes that have just started (`isSettling`).
+ */
+export function unknownTroubles(size: number, isSettling = false): Trouble[] {
   if (size === 0) return [];
   return [
-    { topic: UNKNOWN_MONITORS, subject: '', detail: '', blinds: true, isConfirmed: true, size },
+    {
+      topic: UNKNOWN_MONITORS,
+      subject: '',
+      detail: '',
+      blinds: true,
+      isConfirmed: !isSettling,
+      size,
+    },
   ];
 }

@@ -93,15 +93,18 @@ export class NoticeWatch implements Duty {
 
   /** Runs one check. Never rejects. */
   async look(): Promise<void> {
-    const { clock, log } = this.#parts;
+    const { clock, log, own } = this.#parts;
     const nowMs = clock();
     try {
+      // A database on a full disk can still answer reads.
+      if (own?.isOutboxUnwritable === true) throw new DatabaseTimeout('it cannot be written');
       await this.#exclusively(() => this.#check(nowMs));
       this.#awaySinceMs = null;
     } catch (error) {
       if (isTrustMonitorError(error, 'postgres.unavailable') || error instanceof DatabaseTimeout) {
         this.#awaySinceMs ??= nowMs;
-        await this.#direct.notify(this.#awaySinceMs, clock());
+        const disk = own?.machines[0].shortages?.find(({ kind }) => kind === 'disk');
+        await this.#direct.notify(this.#awaySinceMs, clock(), disk?.detail);
       } else {
         log.error({ err: error }, 'the self-monitoring check failed');
       }
@@ -135,7 +138,7 @@ export class NoticeWatch implements Duty {
     this.#hadUnknown = count > 0;
     const troubles = await findTroubles(this.#parts, stored, nowMs);
     const before = { pending: this.#pending, failing: stored };
-    const preview = evaluate([...troubles, ...unknownTroubles(count)], before, nowMs);
+    const preview = evaluate([...troubles, ...this.#unknown(count)], before, nowMs);
     this.#pending = preview.pending;
     const outage = this.#direct.notified;
     if (outage === null) this.#direct.reset();
@@ -151,11 +154,15 @@ export class NoticeWatch implements Duty {
     }
   }
 
+  #unknown(count: number): Trouble[] {
+    return unknownTroubles(count, this.#parts.own?.isSettling);
+  }
+
   /** Evaluates again under the lock, then stores the state with its notifications. */
   async #commit(tx: Queryable, troubles: readonly Trouble[], nowMs: number) {
     const before = { pending: this.#pending, failing: await lockNotices(tx) };
     const unknown = { ...(await selectUnknown(tx)), ...(await selectUnknownDetail(tx)) };
-    const after = evaluate([...troubles, ...unknownTroubles(unknown.count)], before, nowMs);
+    const after = evaluate([...troubles, ...this.#unknown(unknown.count)], before, nowMs);
     const messages = messagesOf(after, unknown, nowMs, this.#parts.apiUrl);
     for (const message of messages) await enqueueForAll(tx, message);
     await endNotices(tx, after.ended, new Date(nowMs));

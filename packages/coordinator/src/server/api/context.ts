@@ -15,6 +15,7 @@ import type { GateStats } from '../../gate/stats.ts';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
 import type { Transparency } from '../../evidence/log/transparency.ts';
 import type { Endings } from '../../self-monitoring/expiry/endings.ts';
+import type { SelfCheck } from '../../self-monitoring/self-check/self-check.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
@@ -55,6 +56,8 @@ export interface ApiContext {
   readonly endings: Pick<Endings, 'known'>;
   readonly settings: CoordinatorConfig;
   readonly leases: Leases;
+  /** Null in tests that run without it. */
+  readonly selfCheck: Pick<SelfCheck, 'health'> | null;
   /** The baselines of monitors. */
   readonly anomalies: Pick<AnomalyKeeper, 'usualOf' | 'usualFormOf'>;
   readonly metrics: Pick<Metrics, 'text'>;

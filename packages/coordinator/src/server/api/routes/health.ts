@@ -17,25 +17,31 @@ export function healthRoutes(app: Router, context: ApiContext): void {
   api.get('/readyz', {
     scope: 'public',
     summary: 'Check readiness',
+    description:
+      'Fails while an outage would not be notified. With `scope=api` it fails only if requests ' +
+      'cannot be served: use that in load balancers, so that agents can still join.',
+    querystring: Type.Object({ scope: Type.Optional(Type.Enum(['all', 'api'])) }),
     response: { 200: HealthResource, 503: HealthResource },
-    handler: async (_request, reply) => {
-      const health = await healthOf(context);
+    handler: async ({ query }, reply) => {
+      const health = await healthOf(context, query.scope);
       return reply.status(health.status === 'ok' ? 200 : 503).send(health);
     },
   });
 }
 
-export async function healthOf(context: ApiContext): Promise<HealthResource> {
-  const { bus } = context;
+export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
+  const { bus, selfCheck } = context;
   const checks: Check[] = [
     await databaseCheck(context),
     leaseCheck(context),
     { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
-    keyRingCheck(context),
+    keyRingCheck(context, scope),
   ];
+  if (scope === 'all' && selfCheck !== null) checks.push({ name: 'watching', ...selfCheck.health });
   return { status: checks.every(({ ok }) => ok) ? 'ok' : 'failing', checks };
 }
 
+type Scope = 'all' | 'api';
 type Check = HealthResource['checks'][number];
 
 /** A slower database counts as unavailable. */
@@ -58,11 +64,15 @@ function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Chec
 }
 
 /** Records signed under an expired key ring do not verify. */
-function keyRingCheck({ keyRings: { members, ring }, clock }: ApiContext): Check {
+function keyRingCheck({ keyRings: { members, ring }, clock }: ApiContext, scope: Scope): Check {
   const regions = members.filter((member) => !isPush(member)).length;
   if (!ring.inForceAt(clock())) {
     const detail = `version ${ring.version} expired at ${ring.ring.expires}`;
     return { name: 'keyring', ok: false, detail };
   }
-  return { name: 'keyring', ok: regions > 0, detail: `${regions} regions enrolled` };
+  return {
+    name: 'keyring',
+    ok: regions > 0 || scope === 'api',
+    detail: `${regions} regions enrolled`,
+  };
 }

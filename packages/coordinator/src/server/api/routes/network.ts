@@ -123,6 +123,7 @@ function showAgent(
       drain: showAgentDrain(drains.agent.get(agent), roster.isIdle(agent)),
       regionDrained: drains.region.has(region),
       plugins: [...roster.pluginsOf(agent)],
+      shortages: [...(roster.shortagesOf(agent) ?? [])],
     },
   ];
 }

@@ -1,0 +1,20 @@
+/** What this machine is running out of, for keepalives. */
+import type { Beat } from '@trustmonitor/protocol';
+import { ShortageWatch } from '@trustmonitor/tracing';
+
+export function watchShortages(folder: string, spool: { readonly diskError: string | null }) {
+  const watch = new ShortageWatch(folder);
+  watch.start();
+  return {
+    stop: () => watch.stop(),
+    state(): Pick<Beat, 'shortages'> {
+      const shortages = [...watch.current];
+      // A quota or a failing disk refuses writes although there is room.
+      if (spool.diskError !== null && shortages.every(({ kind }) => kind !== 'disk')) {
+        const detail = `results cannot be written to the disk (${spool.diskError}) of ${folder}`;
+        shortages.push({ kind: 'disk', detail: detail.slice(0, 300) });
+      }
+      return shortages.length === 0 ? {} : { shortages };
+    },
+  };
+}

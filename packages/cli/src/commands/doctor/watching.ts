@@ -1,0 +1,23 @@
+/** Findings about whether an outage would be notified. Pure. */
+import type { HealthResource, NoticeResource } from '@trustmonitor/protocol';
+import { fail, ok, warn, type Finding } from './finding.ts';
+
+/** Older coordinators have no self-check. Every open notice is a finding too. */
+export function examineWatching(
+  { checks }: HealthResource,
+  notices: readonly Pick<NoticeResource, 'topic' | 'detail'>[],
+): Finding[] {
+  const runbook = (topic: string): string => `see docs/runbooks/${topic}.md`;
+  return [
+    ...checks
+      .filter(({ name }) => name === 'watching')
+      .map((check) =>
+        check.ok
+          ? ok('watching', check.detail)
+          : fail('watching', check.detail, runbook('selfcheck.failing')),
+      ),
+    ...notices.map(({ topic, detail }) =>
+      (topic === 'resource.exhausted' ? fail : warn)(topic, detail, runbook(topic)),
+    ),
+  ];
+}

@@ -1,0 +1,40 @@
+/** Turns what coordinators and agents run out of into notices that name the machine. */
+import { isForecast, type Shortage } from '@trustmonitor/protocol';
+import { isSame, type Failing, type Trouble } from './notices.ts';
+
+/** A coordinator or an agent. */
+export interface Machine {
+  /** `agent eu-1` */
+  readonly name: string;
+  /** Null while it does not report. */
+  readonly shortages: readonly Shortage[] | null;
+}
+
+/** From mild to severe. */
+const DISK_KINDS = ['disk-week', 'disk-day', 'disk'];
+const LABELS: Readonly<Record<string, string>> = { 'disk-week': '7 days', 'disk-day': '1 day' };
+
+export function shortageTroubles(machines: readonly Machine[], open: readonly Failing[]) {
+  return machines.flatMap(({ name, shortages }): Trouble[] => {
+    const own = open.filter(({ subject }) => subject.startsWith(`${name}, `));
+    if (shortages === null) return own;
+    // An earlier warning stays open as the disk gets fuller: ending it would announce a recovery.
+    const worst = Math.max(-1, ...shortages.map(({ kind }) => DISK_KINDS.indexOf(kind)));
+    const earlier = DISK_KINDS.slice(0, Math.max(0, worst)).map((kind) => keyOf(name, kind));
+    return [
+      ...own.filter((notice) => earlier.some((key) => isSame(key, notice))),
+      ...shortages.map(({ kind, detail }) => ({
+        ...keyOf(name, kind),
+        detail: `On the ${name}, ${detail}`,
+        blinds: false,
+        // Memory and descriptors come and go with load.
+        isConfirmed: kind === 'disk',
+      })),
+    ];
+  });
+}
+
+function keyOf(name: string, kind: string): Pick<Trouble, 'topic' | 'subject'> {
+  const topic = isForecast({ kind }) ? 'disk.filling' : 'resource.exhausted';
+  return { topic, subject: `${name}, ${LABELS[kind] ?? kind}` };
+}

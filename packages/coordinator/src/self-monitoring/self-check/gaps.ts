@@ -1,0 +1,78 @@
+/** Sends one message for each time in which an outage would not have been notified. */
+import { randomUUID } from 'node:crypto';
+import { uptime } from 'node:os';
+import { formatDuration, formatTimestamp, type Timestamp } from '@trustmonitor/protocol';
+import { enqueueForAll } from '../../alerts/channels/enqueue.ts';
+import { formatUtc } from '../../alerts/channels/facts.ts';
+import { pagesOf } from '../../alerts/links.ts';
+import { runbookUrl } from '../../alerts/runbooks.ts';
+import type { Database } from '../../store/database.ts';
+import { endNotices, upsertNotices } from '../notices/notices-table.ts';
+import {
+  countWatched,
+  lockLastWatched,
+  upsertLastWatched,
+  type LastWatched,
+} from './self-check-table.ts';
+
+const THIS_PROCESS = randomUUID();
+const GAP = 'monitoring.gap';
+
+export interface GapMessage {
+  readonly type: typeof GAP;
+  /** The end of the gap. */
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly summary: string;
+  readonly reason: string | null;
+  readonly links: { readonly notices: string; readonly runbook: string };
+}
+
+export interface Watching {
+  readonly nowMs: number;
+  /** A shorter gap is not notified. */
+  readonly gapMs: number;
+  /** What this process saw fail since it last watched. */
+  readonly failure: string | null;
+  readonly apiUrl: string;
+}
+
+/** Stores that monitoring works now. Returns the message that it queued, if this ends a gap. */
+export function recordWatching(database: Database, now: Watching): Promise<GapMessage | null> {
+  const { nowMs, gapMs } = now;
+  return database.transaction(async (tx) => {
+    const last = await lockLastWatched(tx);
+    const uptimeMs = uptime() * 1_000;
+    await upsertLastWatched(tx, { atMs: nowMs, process: THIS_PROCESS, uptimeMs });
+    if (last === null) return null;
+    // Uptime includes a suspend, but not a clock that was set forward.
+    const passedMs = last.process === THIS_PROCESS ? uptimeMs - last.uptimeMs : Infinity;
+    const sinceMs = Math.round(Math.max(last.atMs, nowMs - passedMs));
+    if (nowMs - sinceMs <= gapMs || (await countWatched(tx, 1)) === 0) return null;
+    const message = gapMessage(sinceMs, reasonOf(last, now), now);
+    const notice = { topic: GAP, subject: '', detail: message.summary, blinds: false } as const;
+    await upsertNotices(tx, [{ ...notice, sinceMs, isNotified: true }]);
+    await endNotices(tx, [notice], new Date(nowMs));
+    await enqueueForAll(tx, message);
+    return message;
+  });
+}
+
+function reasonOf({ reason, atMs, process: writer }: LastWatched, now: Watching): string | null {
+  const isLater = writer !== THIS_PROCESS && now.nowMs - performance.now() > atMs;
+  return reason ?? (isLater ? 'the coordinator or its machine stopped unexpectedly' : now.failure);
+}
+
+function gapMessage(sinceMs: number, reason: string | null, now: Watching): GapMessage {
+  const [since, at] = [formatTimestamp(sinceMs), formatTimestamp(now.nowMs)];
+  const length = formatDuration(Math.round((now.nowMs - sinceMs) / 1_000) * 1_000);
+  const why = reason === null ? '' : `: ${reason}`;
+  return {
+    type: GAP,
+    at,
+    since,
+    summary: `Not watching from ${formatUtc(since)} to ${formatUtc(at)} (${length})${why}`,
+    reason,
+    links: { notices: pagesOf(now.apiUrl).overview, runbook: runbookUrl(now.apiUrl, GAP) },
+  };
+}

@@ -1,0 +1,154 @@
+/** One run of the self-check: the path that an outage takes, stage by stage. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { sendJob, type Bus } from '@trustmonitor/bus';
+import { isPush, isTrustMonitorError, type Monitor, type Result } from '@trustmonitor/protocol';
+import { finishesWithin, within } from '@trustmonitor/timeouts';
+import { listSome } from '../../alerts/channels/text.ts';
+import type { AgentRoster } from '../../fleet/agents.ts';
+import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
+import type { DecisionLoop } from '../../loop/decision-loop.ts';
+import { newRoundId } from '../../loop/round-id.ts';
+import { errorText } from '../../runtime/errors.ts';
+import { countOverdue } from '../notices/notices-table.ts';
+import { selectUnknown } from '../notices/unknown-table.ts';
+import {
+  countWatched,
+  deleteStagedMessage,
+  insertStagedMessage,
+  isStagedMessageTaken,
+} from './self-check-table.ts';
+import { StagedOutage } from './staged-outage.ts';
+
+const SAMPLE_SIZE = 50;
+const OUTBOX_POLL_MS = 100;
+
+export interface Failure {
+  readonly stage: 'database' | 'broker' | 'schedule' | 'quorum' | 'outbox' | 'verdicts';
+  readonly detail: string;
+}
+
+export interface StageParts extends TaskParts {
+  readonly bus: Bus;
+  readonly network: string;
+  readonly me: { readonly id: string };
+  readonly keyRings: Pick<KeyRings, 'members'>;
+  readonly roster: Pick<AgentRoster, 'recipientOf'>;
+  readonly loop: () => DecisionLoop;
+  /** Wakes the outbox. */
+  readonly onQueued: () => void;
+}
+
+export class Stages {
+  readonly #parts: StageParts;
+  readonly #limitMs: number;
+  #onResult: ((result: Result) => void) | null = null;
+  #isStopped = false;
+
+  /** Each stage may take `limitMs`. */
+  constructor(parts: StageParts, limitMs: number) {
+    this.#parts = parts;
+    this.#limitMs = limitMs;
+  }
+
+  /** Receives results once they are verified and committed. */
+  noteCommitted(rows: readonly { readonly result: Result }[]): void {
+    if (this.#onResult !== null) for (const { result } of rows) this.#onResult(result);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** The first stage that fails, or null. Never rejects. */
+  async run(): Promise<Failure | null> {
+    const stages = [
+      () => this.#schedule(),
+      () => this.#quorum(),
+      () => this.#outbox(),
+      () => this.#verdicts(),
+    ];
+    try {
+      for (const stage of stages) {
+        if (this.#isStopped) return null;
+        const late = (): Failure => ({ stage: 'database', detail: 'the database does not answer' });
+        const failure = this.#knownCause() ?? (await within(this.#limitMs * 2, stage(), late));
+        if (failure !== null) return this.#knownCause() ?? failure;
+      }
+      return null;
+    } catch (error) {
+      const stage = isTrustMonitorError(error, 'postgres.unavailable') ? 'database' : 'verdicts';
+      return { stage, detail: errorText(error) };
+    }
+  }
+
+  #knownCause(): Failure | null {
+    const { cycle, isFresh } = this.#parts.loop();
+    if (cycle.databaseAway || !isFresh) {
+      return { stage: 'database', detail: 'the database cannot be written' };
+    }
+    const detail = 'the broker cannot be reached';
+    return this.#parts.bus.connected ? null : { stage: 'broker', detail };
+  }
+
+  async #schedule(): Promise<Failure | null> {
+    const isInTime = await finishesWithin(this.#limitMs, this.#parts.loop().cycle.queueUp());
+    return isInTime ? null : { stage: 'schedule', detail: 'the schedule starts no checks in time' };
+  }
+
+  /** Broker, agents, verification, commit and quorum. */
+  async #quorum(): Promise<Failure | null> {
+    const { loop, keyRings, clock, bus, roster, network, me } = this.#parts;
+    const monitors = sampleOf(loop());
+    if (monitors.length === 0) return null;
+    if (keyRings.members.every((member) => isPush(member))) {
+      return { stage: 'quorum', detail: 'no agent has joined yet' };
+    }
+    const outage = new StagedOutage(newRoundId(clock()), monitors, keyRings.members);
+    const confirmed = new Promise<void>((resolve) => {
+      this.#onResult = (result) => {
+        outage.take(result);
+        if (result.failure !== null && outage.isConfirmed) resolve();
+      };
+    });
+    const sender = { network, coordinator: me.id, shard: loop().cycle.firstShard };
+    for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.recipientOf(job));
+    const isConfirmed = await finishesWithin(this.#limitMs, confirmed);
+    this.#onResult = null;
+    const detail = `too few regions vote to confirm an outage; no vote from ${listSome(outage.missing)}`;
+    return isConfirmed ? null : { stage: 'quorum', detail };
+  }
+
+  async #outbox(): Promise<Failure | null> {
+    const { database, onQueued } = this.#parts;
+    const id = await insertStagedMessage(database, { type: 'channel.test', summary: 'Self-check' });
+    try {
+      onQueued();
+      for (const endAt = performance.now() + this.#limitMs; performance.now() < endAt;) {
+        await pause(OUTBOX_POLL_MS);
+        if (this.#isStopped || (await isStagedMessageTaken(database, id))) return null;
+      }
+      return { stage: 'outbox', detail: 'notifications are queued but not sent' };
+    } finally {
+      await deleteStagedMessage(database, id);
+    }
+  }
+
+  /** A few monitors without a verdict have notices of their own. */
+  async #verdicts(): Promise<Failure | null> {
+    const { database, clock } = this.#parts;
+    const { count: unknown } = await selectUnknown(database);
+    const lacking = Math.max(unknown, await countOverdue(database, clock()));
+    if (lacking === 0) return null;
+    const total = await countWatched(database, lacking * 2);
+    if (total >= lacking * 2) return null;
+    return { stage: 'verdicts', detail: `${lacking} of ${total} monitors get no verdict` };
+  }
+}
+
+/** Spread evenly over this coordinator's monitors that agents check. */
+function sampleOf({ monitors }: DecisionLoop): Monitor[] {
+  const all = [...monitors.all()].filter(({ definition }) => definition.check.type !== 'heartbeat');
+  const step = Math.ceil(all.length / SAMPLE_SIZE);
+  return all.filter((_, index) => index % step === 0).map(({ definition }) => definition);
+}

@@ -1,0 +1,73 @@
+/** Composes what a coordinator knows about its own state. */
+import { ShortageWatch } from '@trustmonitor/tracing';
+import type { AgentRoster } from '../fleet/agents.ts';
+import type { KeyRings } from '../fleet/keyrings.ts';
+import type { Closing } from '../runtime/closing.ts';
+import type { Machine } from './notices/shortage-troubles.ts';
+import type { OwnState } from './notices/troubles.ts';
+import { SelfCheck, type SelfCheckParts, type SelfCheckTimes } from './self-check/self-check.ts';
+import { UnrecordedOutages, type UnrecordedParts } from './unrecorded/unrecorded-outages.ts';
+
+type Parts = Omit<SelfCheckParts, 'shortages'> &
+  Omit<UnrecordedParts, 'isUnwritable'> & {
+    readonly roster: AgentRoster;
+    readonly keyRings: KeyRings;
+  };
+
+export class SelfMonitoring implements OwnState {
+  readonly check: SelfCheck;
+  readonly #parts: Parts;
+  readonly #shortages: ShortageWatch;
+  readonly #times: SelfCheckTimes;
+  readonly #startedAt = performance.now();
+
+  constructor(parts: Parts, times: SelfCheckTimes, watchedDisk: string | null = null) {
+    this.#parts = parts;
+    this.#times = times;
+    this.#shortages = new ShortageWatch(watchedDisk);
+    this.check = new SelfCheck({ ...parts, shortages: this.#shortages }, times);
+  }
+
+  /** Call once the loop runs. */
+  start(closing: Closing): void {
+    const isUnwritable = (): boolean => this.isUnwritable;
+    const unrecorded = new UnrecordedOutages({ ...this.#parts, isUnwritable }, this.#times.tickMs);
+    for (const part of [this.#shortages, this.check, unrecorded]) {
+      part.start();
+      closing.add(() => part.stop());
+    }
+  }
+
+  get failing(): string | null {
+    return this.check.failing;
+  }
+
+  get isUnwritable(): boolean {
+    const { cycle, isFresh } = this.#parts.loop();
+    return cycle.databaseAway || !isFresh;
+  }
+
+  get isOutboxUnwritable(): boolean {
+    return this.isUnwritable || this.check.isDatabaseAway;
+  }
+
+  get isSettling(): boolean {
+    const { roster, keyRings, clock, bus } = this.#parts;
+    if (!bus.connected) return false;
+    const { startMs } = this.#times;
+    const isNew = ({ agent }: { readonly agent: string }): boolean =>
+      Math.abs(clock() - (roster.status(agent)?.startedAtMs ?? 0)) < startMs;
+    return performance.now() - this.#startedAt < startMs || keyRings.voters.some(isNew);
+  }
+
+  get machines(): [Machine, ...Machine[]] {
+    const { name, roster, keyRings } = this.#parts;
+    return [
+      { name: `coordinator ${name}`, shortages: this.#shortages.current },
+      ...keyRings.voters.map(({ agent }) => ({
+        name: `agent ${agent}`,
+        shortages: roster.shortagesOf(agent),
+      })),
+    ];
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Runs rounds while nothing can be stored, on copies of the monitors' states and by the same engine.
+ * Agents answer these jobs in a keepalive, which the broker authenticates: a signed batch would need
+ * their disk, and would wait for a receipt that only a commit allows. Nothing here is evidence.
+ */
+import { sendJob, type Bus } from '@trustmonitor/bus';
+import type { Monitor, UnrecordedVote } from '@trustmonitor/protocol';
+import { step, suspend, type EngineEvent, type MonitorState } from '@trustmonitor/quorum';
+import type { AgentRoster } from '../../fleet/agents.ts';
+import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { DecisionLoop } from '../../loop/decision-loop.ts';
+import { jobsOf } from '../../loop/dispatch.ts';
+import { newRoundId } from '../../loop/round-id.ts';
+import { membersOf, type Watched } from '../../loop/watch-list.ts';
+
+const MAX_ROUNDS_PER_TICK = 500;
+
+export interface SpareRoundParts {
+  readonly bus: Bus;
+  readonly network: string;
+  readonly me: { readonly id: string };
+  readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
+  readonly roster: Pick<AgentRoster, 'recipientOf' | 'takesUnrecordedJobs' | 'unable' | 'unaware'>;
+  readonly drains: { readonly regions: ReadonlySet<string> };
+  readonly loop: () => Pick<DecisionLoop, 'monitors' | 'quarantine'>;
+}
+
+export interface SpareOutage {
+  readonly monitor: Monitor;
+  readonly reason: string;
+}
+
+interface Spare {
+  readonly watched: Watched;
+  state: MonitorState;
+  nextAtMs: number;
+  reason: string;
+}
+
+export class SpareRounds {
+  readonly #parts: SpareRoundParts;
+  readonly #spares = new Map<string, Spare>();
+
+  /** Leaves out heartbeats, whose pings need the database, and outages that are already recorded. */
+  constructor(parts: SpareRoundParts) {
+    this.#parts = parts;
+    for (const watched of parts.loop().monitors.all()) {
+      const { definition, state, nextTickAt: nextAtMs } = watched;
+      if (definition.check.type === 'heartbeat' || state.standing === 'down') continue;
+      this.#spares.set(definition.id, { watched, state: suspend(state), nextAtMs, reason: '' });
+    }
+  }
+
+  /** The monitors that a quorum has confirmed as down. */
+  get outages(): SpareOutage[] {
+    return [...this.#spares.values()]
+      .filter(({ state }) => state.standing === 'down')
+      .map(({ watched, reason }) => ({ monitor: watched.definition, reason }));
+  }
+
+  tick(nowMs: number): void {
+    let room = MAX_ROUNDS_PER_TICK;
+    for (const spare of this.#spares.values()) {
+      if (spare.state.round !== null) this.#apply(spare, { type: 'time', at: nowMs });
+      const { round, wantsRoundAt, unknown } = spare.state;
+      const wantedAtMs = unknown === null ? (wantsRoundAt ?? Infinity) : Infinity;
+      if (round !== null || Math.min(spare.nextAtMs, wantedAtMs) > nowMs || room-- <= 0) continue;
+      spare.nextAtMs = nowMs + spare.watched.definition.intervalMs;
+      this.#open(spare, nowMs);
+    }
+  }
+
+  take(agent: string, votes: readonly UnrecordedVote[], at: number): void {
+    // The key ring says where an agent votes.
+    const region = this.#parts.keyRings.ring.voters().find((one) => one.agent === agent)?.region;
+    for (const { monitor, round, vote, reason } of votes) {
+      const spare = this.#spares.get(monitor);
+      if (region === undefined || spare === undefined || spare.state.round?.id !== round) continue;
+      if (vote === 'down') spare.reason = reason;
+      this.#apply(spare, { type: 'vote', at, round, agent, region, vote, slow: false });
+    }
+  }
+
+  #open(spare: Spare, nowMs: number): void {
+    const { keyRings, roster, drains, loop } = this.#parts;
+    const { definition } = spare.watched;
+    const { check } = definition;
+    const unable = new Set([...roster.unable(check), ...roster.unaware(check.type)]);
+    const members = membersOf(definition, keyRings.members).filter((m) => !unable.has(m.region));
+    const out = members
+      .map(({ region }) => region)
+      .filter((region) => drains.regions.has(region) || !roster.takesUnrecordedJobs(region));
+    if (out.length === members.length) return;
+    const at = Math.max(nowMs, spare.state.clock);
+    const quarantined = [...loop().quarantine.regions];
+    const round = newRoundId(at);
+    this.#apply(spare, { type: 'round.due', at, round, members, quarantined, drained: out });
+  }
+
+  #apply(spare: Spare, event: EngineEvent): void {
+    const { bus, roster, network, me } = this.#parts;
+    const { state, effects } = step(spare.state, event);
+    spare.state = state;
+    for (const effect of effects) {
+      if (effect.type !== 'ask') continue;
+      const about = { watched: { ...spare.watched, state }, effect };
+      for (const job of jobsOf(about, { network, coordinator: me.id, recheckCanaries: true })) {
+        sendJob(bus, { ...job, unrecorded: true }, roster.recipientOf(job));
+      }
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import type { Shortage } from '@trustmonitor/protocol';
+import { expect, test } from 'vitest';
+import { evaluate, type Evaluation } from '../../src/self-monitoring/notices/notices.ts';
+import { shortageTroubles } from '../../src/self-monitoring/notices/shortage-troubles.ts';
+
+test('a disk is notified once at each step, and recovers only when there is room', () => {
+  let state: Evaluation = { pending: [], failing: [], notify: [], ended: [] };
+  let nowMs = 0;
+  const report = (kind: string | null | undefined): string[] => {
+    const found: Shortage[] = typeof kind === 'string' ? [{ kind, detail: kind }] : [];
+    const machines = [{ name: 'agent eu-1', shortages: kind === undefined ? null : found }];
+    return [0, 1].flatMap(() => {
+      nowMs += 60_000;
+      state = evaluate(shortageTroubles(machines, state.failing), state, nowMs);
+      const ended = state.ended.map(({ subject }) => `over: ${subject}`);
+      return [...state.notify.map(({ topic, subject }) => `${topic}: ${subject}`), ...ended];
+    });
+  };
+  expect(report('disk-week')).toEqual(['disk.filling: agent eu-1, 7 days']);
+  expect(report('disk-day')).toEqual(['disk.filling: agent eu-1, 1 day']);
+  expect(report('disk')).toEqual(['resource.exhausted: agent eu-1, disk']);
+  expect(report(undefined), 'an agent that does not report has not recovered').toEqual([]);
+  expect(report(null)).toHaveLength(3);
+});

@@ -1,0 +1,130 @@
+/** Finds what this process is running out of: disk space, memory or file descriptors. */
+import { accessSync, constants, readFileSync, readdirSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
+import { freemem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import { DAY_MS, type Shortage } from '@trustmonitor/protocol';
+import { DiskForecast } from './disk-forecast.ts';
+
+const MB = 1024 * 1024;
+const READ_EVERY_MS = 5_000;
+const FULL_BELOW_BYTES = MB;
+/** With less room than both of these, a disk counts as full within a day at any rate. */
+const LOW = { share: 0.05, bytes: 256 * MB };
+const EXHAUSTED_SHARE = 0.9;
+const LOW_MEMORY_BYTES = 32 * MB;
+/** A forecast is withdrawn only when it is this many times too early, so that it does not flap. */
+const HYSTERESIS = 2;
+
+export class ShortageWatch {
+  readonly #folder: string | null;
+  readonly #forecast = new DiskForecast();
+  #current: readonly Shortage[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #isReading = false;
+
+  /** `folder` is on the disk to watch; null for none. */
+  constructor(folder: string | null) {
+    this.#folder = folder;
+  }
+
+  get current(): readonly Shortage[] {
+    return this.#current;
+  }
+
+  start(): void {
+    void this.read();
+    this.#timer = setInterval(() => void this.read(), READ_EVERY_MS).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  /** Updates `current`. Never rejects. */
+  async read(): Promise<void> {
+    // Reads of a disk that hangs must not use up the thread pool.
+    if (this.#isReading) return;
+    this.#isReading = true;
+    const disk = this.#folder === null ? null : await this.#disk(this.#folder);
+    this.#current = [disk, memoryShortage(), descriptorShortage()].filter((one) => one !== null);
+    this.#isReading = false;
+  }
+
+  async #disk(folder: string): Promise<Shortage | null> {
+    const of = (kind: string, what: string) => shortage(kind, `the disk of ${folder} ${what}`);
+    try {
+      const { bavail, blocks, bsize, files, ffree } = await statfs(folder);
+      accessSync(folder, constants.W_OK);
+      const free = bavail * bsize;
+      if (free < FULL_BELOW_BYTES) return of('disk', 'is full');
+      if (files > 0 && ffree === 0) return of('disk', 'is full: it has no inodes left');
+      this.#forecast.note(performance.now(), free);
+      const left = `${Math.round(free / MB)} MB are free`;
+      if (this.#isFullWithin('disk-day', DAY_MS)) {
+        return of('disk-day', `will be full within a day at the present rate: ${left}`);
+      }
+      const slack = this.#has('disk-day') ? HYSTERESIS : 1;
+      if (free < slack * Math.min(LOW.bytes, blocks * bsize * LOW.share)) {
+        return of('disk-day', `is almost full: ${left}`);
+      }
+      if (!this.#isFullWithin('disk-week', 7 * DAY_MS)) return null;
+      return of('disk-week', `will be full within a week at the present rate: ${left}`);
+    } catch (error) {
+      const code = codeOf(error);
+      return of('disk', code === 'EROFS' ? 'is read-only' : `cannot be used (${code})`);
+    }
+  }
+
+  #has(kind: string): boolean {
+    return this.#current.some((one) => one.kind === kind);
+  }
+
+  #isFullWithin(kind: string, limitMs: number): boolean {
+    return this.#forecast.fullInMs <= limitMs * (this.#has(kind) ? HYSTERESIS : 1);
+  }
+}
+
+function memoryShortage(): Shortage | null {
+  const { used_heap_size: used, heap_size_limit: heapLimit } = getHeapStatistics();
+  const of = (what: string) => shortage('memory', `memory is running out: ${what}`);
+  if (used > heapLimit * EXHAUSTED_SHARE) {
+    return of(`the heap is near its limit of ${Math.round(heapLimit / MB)} MB`);
+  }
+  // Zero or undefined without a limit. Resident memory takes a descriptor to read.
+  const limit = process.constrainedMemory() || Infinity;
+  if (attempt(() => process.memoryUsage.rss(), 0) > limit * EXHAUSTED_SHARE) {
+    return of(`the process is near its limit of ${Math.round(limit / MB)} MB`);
+  }
+  // Only Linux counts caches as free, and only while /proc/meminfo can be opened.
+  const isKnown = attempt(() => readFileSync('/proc/meminfo').length > 0, false);
+  return isKnown && freemem() < LOW_MEMORY_BYTES ? of('the machine has almost none left') : null;
+}
+
+function descriptorShortage(): Shortage | null {
+  const of = (what: string) => shortage('descriptors', `file descriptors are running out: ${what}`);
+  try {
+    const limit = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
+    const open = readdirSync('/proc/self/fd').length;
+    return open > Number(limit) * EXHAUSTED_SHARE ? of(`the limit is ${limit}`) : null;
+  } catch (error) {
+    return ['EMFILE', 'ENFILE'].includes(codeOf(error)) ? of('none is left') : null;
+  }
+}
+
+const shortage = (kind: string, detail: string): Shortage => ({
+  kind,
+  detail: detail.slice(0, 300),
+});
+
+function attempt<T>(read: () => T, otherwise: T): T {
+  try {
+    return read();
+  } catch {
+    return otherwise;
+  }
+}
+
+function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
+}
