@@ -1,6 +1,6 @@
 /** The demo target's modes, and the regions that they apply to. */
 
-export const DEMO_MODES = ['ok', 'broken', 'closed', 'slow', 'wrong'] as const;
+export const DEMO_MODES = ['ok', 'broken', 'closed', 'slow', 'wrong', 'limited'] as const;
 
 export type DemoMode = (typeof DEMO_MODES)[number];
 
@@ -19,6 +19,7 @@ const BEHAVIOUR: Readonly<Record<DemoMode, string>> = {
   closed: 'refuses connections',
   slow: 'answers later than its monitor waits',
   wrong: 'takes orders and loses them: 200 OK with wrong data',
+  limited: 'answers 429 Too Many Requests',
 };
 
 export function describeState({ mode, regions }: DemoState): string {

@@ -24,6 +24,9 @@ async function serve(
     case 'broken':
       send(response, { status: 503, body: { error: 'broken by `trustmonitor demo break`' } });
       return;
+    case 'limited':
+      send(response, { status: 429, body: { error: 'limited by `trustmonitor demo warn`' } });
+      return;
     case 'slow': {
       const timer = setTimeout(() => send(response, { status: 200, body: OPEN }), SLOW_MS);
       response.on('close', () => clearTimeout(timer));

@@ -45,11 +45,14 @@ const DEMO: readonly Suggestion[] = [
   ['keys root > root.json', 'save the key that verifiers pin'],
   ['verify bundle.json --root root.json', 'check it, with no network'],
   ['demo restore', 'the recovery is signed too'],
+  ['demo warn', 'the demo target answers 429'],
+  ['warnings', 'a warning opens, and costs no uptime'],
 ];
 
 const OWN_MONITORS: readonly Suggestion[] = [
   ['monitors', 'list monitors and their status'],
   ['incidents --open', 'what is down now'],
+  ['warnings', 'what needs attention soon'],
   ['plan monitors.yaml', 'what a change to the file would do'],
   ['apply monitors.yaml', 'apply the change'],
 ];
