@@ -99,7 +99,7 @@ describe('a channel', () => {
     });
     const labels = Object.fromEntries(fieldsOf('email').map(({ name, label }) => [name, label]));
     expect(labels).toMatchObject({ ca: 'CA (PEM)', from: 'From' });
-    expect(fieldsOf('opsgenie').map(({ label }) => label)).toEqual(['API key', 'API URL', 'Tags']);
+    expect(fieldsOf('opsgenie').map(({ label }) => label)).toEqual(['API key', 'API URL', 'Tags', 'Timezone']);
   });
 });
 

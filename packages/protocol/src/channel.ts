@@ -9,6 +9,7 @@ import { CHANNEL_KINDS } from './channels/index.ts';
 import type { SecretRef, Secrets } from './checks/common.ts';
 import { badField } from './checks/input.ts';
 import { parserOf, type Parser } from './parse.ts';
+import { requireTimezone } from './routing.ts';
 
 /** Node and browsers have it; this package is compiled without the types of either. */
 declare const URL: { canParse(text: string): boolean };
@@ -58,6 +59,7 @@ export const channelParser: Pick<Parser<ChannelInput>, 'parse'> = {
 /** Checks that a schema cannot express: URLs, and combinations of fields. */
 function requireConsistent(input: ChannelInput): void {
   requireAddresses(input);
+  requireTimezone(input.timezone, '/timezone');
   const check = kindOf(input.type).check as (input: ChannelInput) => void;
   check(input);
 }

@@ -116,7 +116,7 @@ export function completeRouting(input: RoutingInput): Routing {
 
 function complete(input: RoutingInput, at: string): Routing {
   const { groupWait, groupInterval, remindEvery, escalate, routes, ...common } = input;
-  requireTimezone(common.quietHours, at);
+  requireTimezone(common.quietHours?.timezone, `${at}/quietHours/timezone`);
   return {
     ...common,
     ...(groupWait !== undefined && { groupWaitMs: short(groupWait, `${at}/groupWait`) }),
@@ -156,12 +156,12 @@ export function reminderAt(value: string | number, pointer: string): number {
   return ms;
 }
 
-function requireTimezone(quietHours: QuietHours | undefined, at: string): void {
-  if (quietHours === undefined) return;
+export function requireTimezone(timeZone: string | undefined, pointer: string): void {
+  if (timeZone === undefined) return;
   try {
-    new Intl.DateTimeFormat('en', { timeZone: quietHours.timezone });
+    new Intl.DateTimeFormat('en', { timeZone });
   } catch {
-    throw badField(`${at}/quietHours/timezone`, 'is not an IANA time zone, such as Europe/Berlin');
+    throw badField(pointer, 'is not an IANA time zone, such as Europe/Berlin');
   }
 }
 

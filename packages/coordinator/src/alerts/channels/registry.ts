@@ -4,6 +4,7 @@ import { outbound } from '@trustmonitor/outbound';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../announce.ts';
 import { storiesOf, storyOf } from './story.ts';
+import { inTimezone } from './timezone.ts';
 
 export type Message = channels.Message<Payload>;
 
@@ -19,10 +20,10 @@ export function deliver(
     ...message,
     // Lazy: webhooks pass on any payload, including those of other releases.
     get story() {
-      return storyOf(message.payload);
+      return inTimezone(storyOf(message.payload), channel.timezone);
     },
     get stories() {
-      return storiesOf(message.payload);
+      return storiesOf(message.payload).map((story) => inTimezone(story, channel.timezone));
     },
   };
   return channels.deliver(channel, outgoing, { signal, vapid, nowMs, client: outbound });
