@@ -99,7 +99,12 @@ describe('a channel', () => {
     });
     const labels = Object.fromEntries(fieldsOf('email').map(({ name, label }) => [name, label]));
     expect(labels).toMatchObject({ ca: 'CA (PEM)', from: 'From' });
-    expect(fieldsOf('opsgenie').map(({ label }) => label)).toEqual(['API key', 'API URL', 'Tags', 'Timezone']);
+    expect(fieldsOf('opsgenie').map(({ label }) => label)).toEqual([
+      'API key',
+      'API URL',
+      'Tags',
+      'Timezone',
+    ]);
   });
 });
 

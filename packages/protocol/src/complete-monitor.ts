@@ -19,6 +19,7 @@ import { requiredVotes } from './quorum-rule.ts';
 import { isEverything } from './selection.ts';
 import { completeMonitorLevel } from './service-level.ts';
 import { completeTraffic, isTrafficAssertion } from './traffic-assertion.ts';
+import { completeWarnings } from './warnings.ts';
 import type { Fields } from './written-fields.ts';
 
 const BACKOFF_MS = 200;
@@ -81,6 +82,7 @@ function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMoni
     ...completeDependencies(input),
     runbook: input.runbook ?? null,
     ...completeLevel(input, settings),
+    ...completeWarnings(input.warnings, defaults.warnings),
     ...completeAnomalies(settings.anomalies),
     ...completeTraffic(settings.assertions, input),
   };

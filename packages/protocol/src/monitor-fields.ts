@@ -18,6 +18,7 @@ import { Dependency } from './selector.ts';
 import { ServiceLevelInput } from './service-level.ts';
 import { writtenText } from './text.ts';
 import { formatTrafficAssertion } from './traffic-assertion.ts';
+import { WarningsInput, writtenWarnings } from './warnings.ts';
 import { writtenAssertion } from './written-fields.ts';
 import { writtenLevel } from './written-slo.ts';
 
@@ -283,6 +284,14 @@ export const MONITOR_FIELDS = {
     inherited: true,
     written: ({ slo }): unknown => slo && writtenLevel(slo),
     meaning: 'see [SLOs](slos.md)',
+  },
+  warnings: {
+    schema: WarningsInput,
+    role: 'schedule',
+    default: 'on',
+    inherited: true,
+    written: ({ warnings }): unknown => writtenWarnings(warnings),
+    meaning: '`off`, or a setting for each kind of [warning](warnings.md#settings)',
   },
   anomalies: {
     schema: AnomaliesInput,

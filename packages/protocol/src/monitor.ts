@@ -8,6 +8,7 @@ import { Nullable, Slug, Strict } from './schema.ts';
 import { Dependency } from './selector.ts';
 import { ServiceLevel } from './service-level.ts';
 import { TrafficAssertion } from './traffic-assertion.ts';
+import { WarningSettings } from './warnings.ts';
 
 /** One revision of a monitor, with all defaults filled in. */
 export const Monitor = Strict({
@@ -53,6 +54,8 @@ export const Monitor = Strict({
   runbook: Nullable(Type.String({ maxLength: 2_048 })),
   /** Absent if the monitor has no SLO. */
   slo: Type.Optional(ServiceLevel),
+  /** Absent for the defaults; see `warningLimitMs`. */
+  warnings: Type.Optional(WarningSettings),
   /** Absent for the defaults; see `anomalyPolicyOf`. */
   anomalies: Type.Optional(AnomalyPolicy),
   /** Assertions on user traffic. */

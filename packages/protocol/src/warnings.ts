@@ -1,7 +1,7 @@
 /** The kinds of warning, and a monitor's settings for them. See docs/warnings.md. */
 import Type, { type Static } from 'typebox';
-import { DurationInput } from './checks/input.ts';
-import { DAY_MS } from './duration.ts';
+import { DurationInput, badField } from './checks/input.ts';
+import { DAY_MS, formatDuration, parseDuration } from './duration.ts';
 import { mapValues } from './objects.ts';
 import { Strict } from './schema.ts';
 
@@ -53,4 +53,42 @@ export function warningLimitMs(
 ): number | null {
   const setting = monitor.warnings?.[name] ?? DEFAULT_LIMITS_MS[name] ?? 0;
   return setting === 'off' ? null : setting;
+}
+
+/** Omits defaults, so that older monitors stay unchanged. A monitor's kinds add to those of `defaults:`. */
+export function completeWarnings(
+  own: WarningsInput | undefined,
+  inherited: WarningsInput | undefined,
+): { warnings?: WarningSettings } {
+  const given = { ...byKind(inherited), ...byKind(own) };
+  const settings = (Object.keys(DEFAULT_LIMITS_MS) as WarningName[]).flatMap((name) => {
+    const value = given[name] ?? 'on';
+    return value === 'on' ? [] : [[name, value === 'off' ? value : limitAt(name, value)] as const];
+  });
+  return settings.length === 0 ? {} : { warnings: Object.fromEntries(settings) };
+}
+
+function byKind(input: WarningsInput = {}): Exclude<WarningsInput, string> {
+  return typeof input === 'string' ? mapValues(DEFAULT_LIMITS_MS, () => input) : input;
+}
+
+function limitAt(name: WarningName, value: string | number): number {
+  const pointer = `/warnings/${name}`;
+  const defaultMs = DEFAULT_LIMITS_MS[name];
+  if (defaultMs === null) throw badField(pointer, 'takes no duration: write on or off');
+  // A bare number is seconds, which would silently turn a warning of expiry off.
+  if (typeof value === 'number' && defaultMs >= DAY_MS) {
+    throw badField(pointer, `needs a unit: write ${value}d`);
+  }
+  const ms = parseDuration(value, pointer);
+  if (ms > LONGEST_LIMIT_MS) throw badField(pointer, 'must be at most 365d');
+  return ms;
+}
+
+/** The input form; null for the defaults. */
+export function writtenWarnings(settings: WarningSettings | undefined): unknown {
+  if (settings === undefined) return null;
+  const names = Object.keys(DEFAULT_LIMITS_MS) as WarningName[];
+  if (names.every((name) => settings[name] === 'off')) return 'off';
+  return mapValues(settings, (value) => (value === 'off' ? value : formatDuration(value)));
 }

@@ -31,7 +31,11 @@ export function command(context: Context): Command {
     .option(...region);
   add('slow', 'make it respond too slowly for its monitor', 'slow').option(...region);
   add('wrong', 'make it lose orders while still returning 200', 'wrong').option(...region);
-  add('warn', 'make it limit the rate of checks, which is a warning and no outage', 'limited').option(...region);
+  add(
+    'warn',
+    'make it limit the rate of checks, which is a warning and no outage',
+    'limited',
+  ).option(...region);
   add('restore', 'restore normal responses', 'ok').alias('mend');
   add('status', 'show the state of the demo target');
   return demo;

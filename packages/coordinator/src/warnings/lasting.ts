@@ -48,7 +48,10 @@ export function judgeLasting(
 ): Judgement<Suspects> {
   if (shown === undefined) return { memory };
   if (memory === undefined && shown.length + seen.open.length === 0) return {};
-  const before = memory ?? seen.open.map((problem) => ({ ...begun(problem, seen), isOpen: true }));
+  // A stored memory may outlive its warning, which a pause resolves.
+  const before =
+    memory?.filter(({ isOpen }) => !isOpen || seen.open.length > 0) ??
+    seen.open.map((problem) => ({ ...begun(problem, seen), isOpen: true }));
   const suspects = [
     ...shown.map((problem) => {
       const known = before.find((one) => one.problem.subject === problem.subject);

@@ -53,7 +53,11 @@ interface Description<F extends TProperties, S extends SecretFields> {
 }
 
 const ChannelTimezone = Type.Optional(
-  Type.String({ minLength: 1, maxLength: 64, description: 'For the times in messages, such as Europe/Berlin. Default: UTC.' }),
+  Type.String({
+    minLength: 1,
+    maxLength: 64,
+    description: 'For the times in messages, such as Europe/Berlin. Default: UTC.',
+  }),
 );
 
 type Common<T extends string, F extends TProperties> = {
@@ -81,7 +85,12 @@ export function channelKind<const T extends string, F extends TProperties, S ext
   type: T,
   { label, fields, secrets, sensitive = [], check }: Description<F, S>,
 ): ChannelKind<T, F, S> {
-  const common: Common<T, F> = { id: Slug, type: Type.Literal(type), ...fields, timezone: ChannelTimezone };
+  const common: Common<T, F> = {
+    id: Slug,
+    type: Type.Literal(type),
+    ...fields,
+    timezone: ChannelTimezone,
+  };
   const inForm = (form: keyof SecretField) => mapValues(secrets, (field) => field[form]);
   return {
     type,

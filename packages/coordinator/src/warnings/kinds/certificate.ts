@@ -75,7 +75,7 @@ function limitFor(
   { monitor, limitMs }: SeenRound,
   isLongLived: boolean,
 ): number {
-  if ('warnings' in monitor) return limitMs;
+  if (monitor.warnings?.certificate !== undefined) return limitMs;
   const guessMs = isLongLived ? SHORTEST_LONG_LIFE_MS : 0;
   const lifetimeMs = notBeforeMs === undefined ? guessMs : notAfterMs - notBeforeMs;
   return Math.min(limitMs, lifetimeMs * LIFETIME_SHARE);
