@@ -52,7 +52,9 @@ async function serveTls(lifeDays: number, leftDays: number) {
   };
   const server = createServer(contextOf(lifeDays, leftDays), WELL).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  closers.push(async () => void (await once(server.close(), 'close')));
+  closers.push(async () => {
+    await once(server.close(), 'close');
+  });
   const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   return {
     settings: { url, http: { tls: { ca: authority.certificate } } },
