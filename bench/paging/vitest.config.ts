@@ -8,7 +8,7 @@ export default defineConfig({
   test: {
     root: '.',
     include: ['bench/paging/paging.ts'],
-    globalSetup: ['test/support/program-setup.ts'],
+    globalSetup: ['packages/testkit/src/servers/global-setup.ts', 'test/support/program-setup.ts'],
     testTimeout: 600_000,
     hookTimeout: 120_000,
     reporters: ['dot'],

@@ -250,7 +250,7 @@ describe('its data', () => {
     await database.query('delete from slo');
   });
 
-  test('latencies come from successful probes in the window', async () => {
+  test('latencies come from all answers in the window', async () => {
     const nowMs = Date.now();
     const round = async (agoMs: number, totalUs: number, outcome: 'up' | 'down' = 'up') => {
       const closedAtMs = nowMs - agoMs;
@@ -268,8 +268,8 @@ describe('its data', () => {
     await round(60_000, 5_000_000);
     const of = async (windowMs: number) =>
       (await selectLatencyDelta(database, ['checkout'], windowMs)).counts.map(({ count }) => count);
-    expect(await of(30_000)).toEqual([2]);
-    expect(await of(120_000)).toEqual([2, 1]);
+    expect(await of(30_000)).toEqual([2, 1]);
+    expect(await of(120_000)).toEqual([2, 1, 1]);
     const { counts, monitors } = await selectLatencyDelta(database, ['other'], 120_000);
     expect([counts, monitors.size]).toEqual([[], 0]);
   });
