@@ -173,7 +173,7 @@ test('a coordinator without the operator’s key warns, and still tracks expirie
   };
   await expect
     .poll(notices, patiently)
-    .toEqual(['API token ci, 30 days', 'API token ci, 7 days', 'credential of leaf-eu, 30 days']);
+    .toEqual(['API token ci, 7 days', 'credential of leaf-eu, 30 days']);
 });
 
 test('a region’s earliest leaf expiry counts, until it is renewed or retired', () => {

@@ -53,3 +53,13 @@ function abortAfter(limitMs: number, parent: AbortSignal) {
   const timer = setTimeout(() => setImmediate(abort), limitMs);
   return { signal: AbortSignal.any([parent, limit.signal]), timer };
 }
+
+export {
+  CLOCK_TOLERANCE_MS,
+  SteadyClock,
+  clocksAgree,
+  holdMs,
+  machineClocks,
+  type ClockAnchor,
+  type MachineClocks,
+} from './steady-clock.ts';

@@ -4,7 +4,7 @@
  */
 import type { Member, Receipt } from '@trustmonitor/protocol';
 import { makeUuid7 } from '@trustmonitor/protocol';
-import { SteadyClock } from '@trustmonitor/timeouts/clock';
+import { SteadyClock } from '@trustmonitor/timeouts';
 import { Backlog } from '../../../packages/coordinator/src/loop/backlog.ts';
 import { FleetBrake } from '../../../packages/coordinator/src/fleet/brake/brake.ts';
 import type { Clock } from '../../../packages/coordinator/src/runtime/clock.ts';

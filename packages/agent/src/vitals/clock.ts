@@ -5,7 +5,7 @@
  * So the offset is measured against the monotonic clock; the wall clock is read only to report
  * skew.
  */
-import { clocksAgree, machineClocks, type MachineClocks } from '@trustmonitor/timeouts/clock';
+import { clocksAgree, machineClocks, type MachineClocks } from '@trustmonitor/timeouts';
 
 export type LocalClocks = Pick<MachineClocks, 'monotonic' | 'wall'>;
 

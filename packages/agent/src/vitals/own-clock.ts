@@ -11,7 +11,7 @@ import {
   clocksAgree,
   machineClocks,
   type ClockAnchor,
-} from '@trustmonitor/timeouts/clock';
+} from '@trustmonitor/timeouts';
 
 /** After a power cut the clock continues from the last anchor, which must still agree. */
 const SAVE_EVERY_MS = 30_000;

@@ -1,7 +1,7 @@
 /** What time it is at a start, when the system clock may be wrong. */
 import { join } from 'node:path';
 import { OwnClock } from '@trustmonitor/agent';
-import { holdMs } from '@trustmonitor/timeouts/clock';
+import { holdMs } from '@trustmonitor/timeouts';
 import { readIfExists, writeAtomically } from './files.ts';
 import type { Member } from './members.ts';
 import type { Runtime } from './runtime.ts';

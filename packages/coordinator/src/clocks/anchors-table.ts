@@ -1,5 +1,5 @@
 /** The stored time of each coordinator. */
-import type { ClockAnchor } from '@trustmonitor/timeouts/clock';
+import type { ClockAnchor } from '@trustmonitor/timeouts';
 import type { Queryable } from '../store/database.ts';
 
 export interface StoredAnchor extends ClockAnchor {

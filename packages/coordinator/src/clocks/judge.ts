@@ -8,7 +8,7 @@
  * (*) and the system clocks of most agents agree with it. Agents on the server's machine always
  * do, which is why real time has to pass as well.
  */
-import { CLOCK_TOLERANCE_MS, clocksAgree, holdMs } from '@trustmonitor/timeouts/clock';
+import { CLOCK_TOLERANCE_MS, clocksAgree, holdMs } from '@trustmonitor/timeouts';
 
 /** Five keepalives. */
 const PROMPT_MS = 10_000;

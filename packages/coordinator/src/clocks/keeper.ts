@@ -1,7 +1,7 @@
 /** Compares all clocks of the network, moves its time when `judge.ts` says so, and stores it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
-import { clocksAgree } from '@trustmonitor/timeouts/clock';
+import { clocksAgree } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import { LOST_AFTER_MS } from '../fleet/lost.ts';

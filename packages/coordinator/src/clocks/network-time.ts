@@ -1,5 +1,5 @@
 /** This coordinator's reading of the network's time, and how much of it is not confirmed. */
-import { SteadyClock, clocksAgree, holdMs, machineClocks } from '@trustmonitor/timeouts/clock';
+import { SteadyClock, clocksAgree, holdMs, machineClocks } from '@trustmonitor/timeouts';
 import type { DatabaseTime } from '../store/network-time.ts';
 import type { StoredAnchor } from './anchors-table.ts';
 import type { Move } from './judge.ts';

@@ -1,6 +1,6 @@
 /** What a notice says about wrong clocks. */
 import { DAY_MS } from '@trustmonitor/protocol';
-import { clocksAgree } from '@trustmonitor/timeouts/clock';
+import { clocksAgree } from '@trustmonitor/timeouts';
 import type { WrongClock } from './keeper.ts';
 
 /** A shorter gap is an ordinary downtime, and is confirmed within a day. */
@@ -34,7 +34,7 @@ export function clockSentences(
   const today = new Date(nowMs).toISOString().slice(0, 10);
   const detail =
     `The server's clock skipped ${span(unconfirmedMs)}, to ${today}. Monitoring goes on, but no ` +
-    'data is dropped and no SLA day is closed by that date. Fix the clock, or if it is right, ' +
+    'data is dropped, SLA day closed or key renewed by that date. Fix the clock, or if it is right, ' +
     `restart with TM_CONFIRM_DATE=${today}`;
   return [...found, { subject: 'server', detail }];
 }

@@ -6,7 +6,7 @@
  * reloaded or been cut off gets it too.
  */
 import { connectionLister, type Bus, type Revoker } from '@trustmonitor/bus';
-import { clocksAgree } from '@trustmonitor/timeouts/clock';
+import { clocksAgree } from '@trustmonitor/timeouts';
 import type { KeyRings } from '../keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../revocations.ts';
 import { BrokerConnections } from './connections.ts';

@@ -81,7 +81,7 @@ export async function findTroubles(
     ...shortageTroubles(parts.own?.machines ?? [], known),
     ...failingSelfCheck(parts.own?.failing ?? null),
     ...heldFleet(held),
-    ...endingSoon(parts.endings?.known ?? [], nowMs),
+    ...endingSoon(parts.endings?.known ?? [], nowMs - (parts.clocks?.unconfirmedMs ?? 0)),
     ...refusedLog(await selectRefused(database, new Date(nowMs - REFUSED_FOR_MS))),
     ...(await findEvidenceTroubles(database, parts.timestampUrls)),
     ...(overdue === 0 ? [] : [overdueRounds(overdue)]),

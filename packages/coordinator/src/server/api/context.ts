@@ -65,6 +65,8 @@ export interface ApiContext {
   readonly directory: PageDirectory;
   readonly gateStats: GateStats;
   readonly clock: Clock;
+  /** Without the jumps that are not confirmed. */
+  readonly settled: Clock;
   readonly log: Logger;
 }
 
