@@ -11,6 +11,7 @@ const PACKAGES = {
   caddy: 'caddy',
   chromium: 'chromium',
   'chromium-headless-shell': 'chromium-headless-shell',
+  gcc: 'gcc',
   'gnutls-bin': 'gnutls-serv',
   'golang-go': 'go',
   iproute2: 'ip',
@@ -42,7 +43,7 @@ export const LONG_PACKAGES = {
 };
 
 /** Libraries that a package only recommends. */
-const LIBRARIES = { 'monitoring-plugins-standard': ['libmariadb3', 'libpq5'] };
+const LIBRARIES = { gcc: ['libc6-dev'], 'monitoring-plugins-standard': ['libmariadb3', 'libpq5'] };
 
 /**
  * Installs missing packages when running as root with apt-get. Otherwise the tests that need them

@@ -30,6 +30,7 @@ const SCENARIOS = ['changes', 'game-day', 'log-archive'].map((name) => `test/e2e
 
 export const LONG_TESTS = [
   'test/causes',
+  'test/e2e/ageing.test.ts',
   'test/e2e/plugins.test.ts',
   'test/e2e/console-tasks.test.ts',
   'test/faults',

@@ -1,5 +1,4 @@
-/** Agents are killed, paused, or get broken DNS or clocks; regions lose packets. */
-import { join } from 'node:path';
+/** Agents are killed, paused, or get broken DNS; regions lose packets. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { because } from '@trustmonitor/testkit';
 import { beforeEach, expect, test } from 'vitest';
@@ -8,24 +7,14 @@ import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { startNames, whyNoOwnNames, type NameServers } from './support/names.ts';
 import { isFull, limitFor, say, scaled } from './support/scale.ts';
-import { DOWN, UP } from './support/truth.ts';
+import { UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch, votesOf } from './support/world.ts';
-
-const CLOCK = join(import.meta.dirname, 'support/turned-clock.cjs');
-const TEN_MINUTES_MS = 600_000;
 
 const noNames = whyNoOwnNames();
 if (noNames !== null) say('fault 12', `skipped: ${noNames}`);
 const names: NameServers | null = noNames === null ? await startNames(REGIONS) : null;
 
 const world = await startWorld({
-  env: (name) => {
-    if (!REGIONS.includes(name)) return {};
-    return {
-      NODE_OPTIONS: `--require ${CLOCK}`,
-      TM_TEST_CLOCK_JUMP_MS: String(name === 'us-east' ? -TEN_MINUTES_MS : TEN_MINUTES_MS),
-    };
-  },
   wrapper: (name) => names?.wrapper(name) ?? [],
 });
 const { network, truth, sql } = world;
@@ -100,37 +89,6 @@ test(
   },
   limitFor(LOSS, 1_000),
 );
-
-test('fault 13: a clock is off by ten minutes, or jumps', async () => {
-  /** Toggles the region's clock offset and waits until the API reports the skew. */
-  const turn = async (region: string, shownMs: number): Promise<void> => {
-    network.agent(region).signal('SIGUSR2');
-    await until(`the clock of ${region} to be shown`, async () => {
-      const { data } = await api.agents();
-      const { skewMs } = data.find((agent) => agent.region === region)!;
-      return Math.abs((skewMs ?? Infinity) - shownMs) < 5_000 ? true : null;
-    });
-  };
-  await turn('eu-west', TEN_MINUTES_MS);
-  const since = Date.now();
-  truth.set('failing', DOWN);
-  // Its results are stored but not counted, because a verifier would reject their times.
-  const incident = await incidentOf(world, 'failing', 'open');
-  expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);
-  expect(await votesOf(world, 'steady', 'eu-west', since)).toEqual([]);
-  await turn('eu-west', 0);
-  await turn('us-east', -TEN_MINUTES_MS);
-  truth.set('failing', UP);
-  await verdict(world, 'failing', 'up');
-  await turn('us-east', 0);
-  const after = Date.now();
-  for (const region of ['eu-west', 'us-east']) {
-    await until(`votes of ${region} to count again`, async () =>
-      (await votesOf(world, 'steady', region, after)).includes('up') ? true : null,
-    );
-  }
-  await expectInvariants(world, 'fault 13', before);
-});
 
 test.skipIf(because('needs namespaces and name servers', names === null))(
   'fault 12: DNS is broken or poisoned for one agent',

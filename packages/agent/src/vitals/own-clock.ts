@@ -6,12 +6,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatTimestamp, parseTimestamp, type Result } from '@trustmonitor/protocol';
-import {
-  SteadyClock,
-  clocksAgree,
-  machineClocks,
-  type ClockAnchor,
-} from '@trustmonitor/timeouts';
+import { SteadyClock, clocksAgree, machineClocks, type ClockAnchor } from '@trustmonitor/timeouts';
 
 /** After a power cut the clock continues from the last anchor, which must still agree. */
 const SAVE_EVERY_MS = 30_000;

@@ -64,7 +64,10 @@ function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Chec
 }
 
 /** Records signed under an expired key ring do not verify. */
-function keyRingCheck({ keyRings: { members, ring }, clock, settled }: ApiContext, scope: Scope): Check {
+function keyRingCheck(
+  { keyRings: { members, ring }, clock, settled }: ApiContext,
+  scope: Scope,
+): Check {
   const regions = members.filter((member) => !isPush(member)).length;
   if (!ring.inForceAt(clock()) && !ring.inForceAt(settled())) {
     const detail = `version ${ring.version} expired at ${ring.ring.expires}`;

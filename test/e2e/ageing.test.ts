@@ -1,0 +1,74 @@
+/** A server gets old. Each era has an outage, and begins with a suspend or with a boot. */
+import { because } from '@trustmonitor/testkit';
+import { describe, expect, test } from 'vitest';
+import { DAY_MS, MACHINES, YEAR_MS, startClockWorld } from '../faults/support/clock-world.ts';
+import { limitFor, scaled } from '../faults/support/scale.ts';
+import { REGIONS } from '../faults/support/world.ts';
+import { showLogsOnFailure } from '../support/network.ts';
+import { canShiftClocks } from '../support/shifted-clock.ts';
+import { until } from '../support/until.ts';
+
+const ERAS = { full: 12, fast: 2, unit: 'eras of three months' };
+const ERA_MS = 92 * DAY_MS;
+
+const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+
+describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('an ageing server', async () => {
+  if (!canShiftClocks) return;
+  const world = await startClockWorld();
+  const { network, machine, sql } = world;
+  const server = machine('coordinator');
+  const none = (table: string, where: string) =>
+    until(`no ${table} with ${where}`, async () =>
+      (await sql.count(table, where)) === 0 ? true : null,
+    );
+
+  async function beginEra(isBoot: boolean): Promise<void> {
+    const age = (): void => MACHINES.forEach((name) => machine(name).age(ERA_MS));
+    if (!isBoot) {
+      age();
+      return;
+    }
+    await world.restart(MACHINES, () => {
+      age();
+      for (const name of MACHINES) machine(name).reboot();
+      world.settings['TM_CONFIRM_DATE'] = dayOf(server.trueMs);
+    });
+  }
+
+  test(
+    'notices an outage in each era, drops what has expired, and keeps the rest',
+    async () => {
+      showLogsOnFailure(network, REGIONS);
+      const eras = scaled('ageing', ERAS);
+      const beganMs = server.trueMs;
+      for (let era = 0; era < eras; era += 1) {
+        const outage = await world.prepareOutage();
+        await beginEra(era % 2 === 1);
+        await outage();
+      }
+      const today = dayOf(server.trueMs - DAY_MS);
+
+      // A wrong year on top of it changes nothing.
+      const outage = await world.prepareOutage();
+      for (const name of MACHINES) machine(name).step(8 * YEAR_MS);
+      await outage();
+      await none('rollup_dirty', `minute < '${today}'`);
+      await none('rollup_due', `at < '${today}'`);
+      await world.restart(['coordinator']);
+      await none('sla', `saved_until < '${today}'`);
+      await world.restart(['coordinator']);
+      await none('round', `opened_at < '${today}'`);
+
+      expect(await sql.count('round', 'true')).toBeGreaterThan(0);
+      expect(await sql.count('incident', 'resolved_at is not null')).toBe(eras + 1);
+      expect(await sql.count('sla', `saved_until > '${dayOf(server.trueMs)}'`)).toBe(0);
+      const days = await sql.rows<{ at: Date }>(
+        "select at from verdict_day where monitor = 'shop'",
+      );
+      const erasKept = new Set(days.map(({ at }) => Math.round((Number(at) - beganMs) / ERA_MS)));
+      expect(erasKept.size).toBe(eras);
+    },
+    limitFor(ERAS, 60_000),
+  );
+});

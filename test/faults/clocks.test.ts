@@ -1,0 +1,128 @@
+/** Wall clocks step, on some machines or all, while processes run or between two runs. */
+import { because } from '@trustmonitor/testkit';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { showLogsOnFailure } from '../support/network.ts';
+import { Outages } from '../support/outages.ts';
+import { canShiftClocks } from '../support/shifted-clock.ts';
+import { until } from '../support/until.ts';
+import { HOUR_MS, MACHINES, YEAR_MS, startClockWorld } from './support/clock-world.ts';
+import { isFull } from './support/scale.ts';
+import { REGIONS, votesOf } from './support/world.ts';
+
+const SERVER = ['coordinator', 'postgres'];
+const AHEAD = 8 * YEAR_MS;
+
+describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('wrong clocks', async () => {
+  if (!canShiftClocks) return;
+  const world = await startClockWorld();
+  const { network, machine, receiver, sql } = world;
+  const firstRounds = await sql.rows<{ id: string }>('select id from round order by id limit 1');
+  beforeEach(() => showLogsOnFailure(network, REGIONS));
+
+  const step = (names: readonly string[], offsetMs: number): void => {
+    for (const name of names) machine(name).step(offsetMs);
+  };
+  const boot = (names: readonly string[], offsetMs: number) =>
+    world.restart(names, () => {
+      step(names, offsetMs);
+      for (const name of names) machine(name).reboot();
+    });
+  const noticed = (text: RegExp) =>
+    until(`a notice like ${text}`, () =>
+      receiver.notifications.find(
+        ({ topic, summary }) => topic === 'clock.wrong' && text.test(summary),
+      ),
+    );
+
+  async function expectRightTime(incident: string): Promise<void> {
+    const [row] = await sql.rows<{ at: Date }>(
+      'select opened_at as at from incident where id = $1',
+      [incident],
+    );
+    expect(Math.abs(Number(row?.at) - Date.now())).toBeLessThan(HOUR_MS / 4);
+    const { evidence } = receiver.notifications.find((one) => one.incident === incident)!.links;
+    const bundle = await until('its evidence', () => network.api.evidence(incident));
+    expect(await new Outages(network).verify(bundle), evidence).toMatchObject({ code: 0 });
+  }
+
+  async function expectNothingLost(): Promise<void> {
+    expect(await sql.count('round', `id = '${firstRounds[0]?.id}'`)).toBe(1);
+    expect(await sql.count('sla_day', `starts_at > '${new Date().toISOString()}'`)).toBe(0);
+    expect(await sql.count('report', 'true')).toBe(0);
+  }
+
+  const STEPS = [
+    {
+      names: MACHINES,
+      offsetMs: -HOUR_MS,
+      notice: /coordinator \S+, PostgreSQL, .* are 1 hour behind/,
+    },
+    {
+      names: SERVER,
+      offsetMs: AHEAD,
+      notice: /of coordinator \S+ and PostgreSQL are 8 years ahead/,
+    },
+    { names: ['postgres'], offsetMs: -AHEAD, notice: /^The clock of PostgreSQL is 8 years behind/ },
+    { names: ['postgres'], offsetMs: AHEAD, notice: /^The clock of PostgreSQL is 8 years ahead/ },
+    { names: MACHINES, offsetMs: AHEAD, notice: /agent us-east-1 are 8 years ahead/ },
+    {
+      names: REGIONS.slice(1),
+      offsetMs: HOUR_MS,
+      notice: /of agent eu-west-1 and agent us-east-1 are 1 hour ahead/,
+    },
+  ];
+  test.each(isFull ? STEPS : STEPS.slice(0, 2))(
+    '$names step by $offsetMs ms: outages are noticed, also after a restart',
+    async ({ names, offsetMs, notice }) => {
+      const [first, second, third] = await Promise.all([1, 2, 3].map(() => world.prepareOutage()));
+      step(names, offsetMs);
+      await expectRightTime(await first!());
+      await noticed(notice);
+      await world.restart(MACHINES);
+      await expectRightTime(await second!());
+      step(names, 0);
+      await expectRightTime(await third!());
+      await until('the notices to end', async () =>
+        (await sql.count('notice', "topic = 'clock.wrong' and ended_at is null")) === 0
+          ? true
+          : null,
+      );
+      await expectNothingLost();
+    },
+  );
+
+  test('fault 13: an agent that boots with a wrong clock has no vote, and is named', async () => {
+    const outage = await world.prepareOutage();
+    await boot(['eu-west'], HOUR_MS);
+    const { regionsDown } = await network.api.incident(await outage());
+    expect(regionsDown).toEqual(['ap-south', 'us-east']);
+    await noticed(/eu-west-1 is 1 hour ahead. Votes of eu-west-1 do not count/);
+    step(['eu-west'], 0);
+    const sinceMs = Date.now();
+    await until('its votes to count again', async () =>
+      (await votesOf(world, 'shop', 'eu-west', sinceMs)).includes('up') ? true : null,
+    );
+  });
+
+  test('a server that boots in the wrong year takes the time of its agents', async () => {
+    const outage = await world.prepareOutage();
+    await boot(SERVER, AHEAD);
+    await expectRightTime(await outage());
+    step(SERVER, 0);
+    await expectNothingLost();
+  });
+
+  test('all machines boot in the wrong year, and are corrected later', async () => {
+    const [during, after] = await Promise.all([world.prepareOutage(), world.prepareOutage()]);
+    await boot(MACHINES, AHEAD);
+    await during();
+    await noticed(/clock skipped 8 years/);
+    await expectNothingLost();
+    step(MACHINES, 0);
+    await until('the time to be right again', async () =>
+      (await sql.count('clock_anchor', `at_ms < ${Date.now() + HOUR_MS}`)) > 0 ? true : null,
+    );
+    await expectRightTime(await after());
+    await expectNothingLost();
+  });
+});
