@@ -17,6 +17,7 @@ import type { AdmittedJob } from './jobs/admit.ts';
 import { Drained } from './jobs/drained.ts';
 import { takeJobs } from './jobs/jobs.ts';
 import { createQueue } from './jobs/queue.ts';
+import { LastResort } from './last-resort/last-resort.ts';
 import { connectLink, type Link } from './link.ts';
 import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
@@ -78,11 +79,15 @@ export async function startAgent(
   const sources = await readSources(config.trafficFile, dataDirectory);
   const keys = await ensureKeys(dataDirectory);
   log.info({ agent, region, ...keys.identity }, 'agent starts');
-  const unlock = await lockDataDirectory(dataDirectory);
+  const unlockFolder = await lockDataDirectory(dataDirectory);
+  let unlock = unlockFolder;
   try {
     const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
     const ca = await readAuthorities(dataDirectory);
     const ownClock = await OwnClock.open(dataDirectory);
+    // First, because with a dead server the next steps never end.
+    const lastResort = await LastResort.start({ config, ca, now: ownClock.now, log });
+    unlock = () => lastResort.stop().then(unlockFolder);
     const credential = await Credential.open({ ...config, ca, keys, now: ownClock.now, log });
     const login = { client: agent, seed: keys.nkeySeed, credential: () => credential.text };
     const link = await connectLink({ ...login, url: config.natsUrl, ca }, log);
@@ -93,7 +98,18 @@ export async function startAgent(
       attributes: { 'trustmonitor.network': config.network, 'service.instance.id': agent },
       log,
     });
-    const parts = { config, keys, spool, credential, link, tracing, log, sources, ownClock };
+    const parts = {
+      config,
+      keys,
+      spool,
+      credential,
+      link,
+      tracing,
+      log,
+      sources,
+      ownClock,
+      lastResort,
+    };
     const stop = await assemble({ ...parts, runCheck, keepaliveMs: KEEPALIVE_MS, ...options });
     let stopped: Promise<void> | null = null;
     // Unlock only once: a second call could remove another agent's lock.
@@ -110,6 +126,7 @@ interface Parts extends Required<AgentOptions> {
   readonly spool: Spool;
   readonly credential: Credential;
   readonly link: Link;
+  readonly lastResort: LastResort;
   readonly tracing: Tracing;
   readonly log: Logger;
   readonly sources: Sources;
@@ -147,13 +164,12 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   const { queue, runner, abstain, investigations } = probing;
   const drained = new Drained(log);
   const keepalives = startKeepalives({
+    ...parts,
     bus,
-    config,
     intervalMs: parts.keepaliveMs,
     unsupported: await findUnsupported(log),
     plugins: [...pluginHost.plugins.keys()],
     clock,
-    ownClock: parts.ownClock,
     state: () => ({ ...load(), ...shortages.state() }),
     credential,
     drained,

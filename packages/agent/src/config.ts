@@ -118,6 +118,12 @@ export const AGENT_SETTINGS = {
     fallback: '',
     parse: canaries,
   },
+  lastResortSeconds: {
+    name: 'TM_LAST_RESORT_SECONDS',
+    what: 'How long no coordinator may answer before an agent that a channel names notifies it.',
+    fallback: '300',
+    parse: integer(10, 86_400),
+  },
   concurrency: {
     name: 'TM_CONCURRENCY',
     what: 'Maximum number of concurrent probes; the same number of jobs may be queued.',

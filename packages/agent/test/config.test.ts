@@ -29,6 +29,7 @@ test('optional settings have defaults', () => {
     agent: 'eu-west-1',
     dataDirectory: '/var/lib/trustmonitor',
     allowTargets: [],
+    lastResortSeconds: 300,
     logKey: null,
     tracesUrl: null,
     witnessAddress: null,

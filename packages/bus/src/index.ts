@@ -46,3 +46,4 @@ export {
   sendWitnessRequest,
   type OnMalformed,
 } from './messages.ts';
+export { machineId } from './machine.ts';

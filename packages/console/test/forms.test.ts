@@ -104,6 +104,7 @@ describe('a channel', () => {
       'API URL',
       'Tags',
       'Timezone',
+      'Last resort',
     ]);
   });
 });

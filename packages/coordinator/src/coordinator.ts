@@ -34,6 +34,7 @@ import { RoundTracer } from './metrics/traces/round-tracer.ts';
 import { TrustKeeper } from './fleet/trust/keeper.ts';
 import { COORDINATOR_VERSION } from './runtime/version.ts';
 import { whyIdle } from './loop/whether-deciding.ts';
+import { LastResortKeeper } from './self-monitoring/last-resort.ts';
 import { DeadMan } from './self-monitoring/dead-man.ts';
 import { NoticeWatch, type NoticeWatchParts } from './self-monitoring/notices/watch.ts';
 import { SELF_CHECK_TIMES, type SelfCheckTimes } from './self-monitoring/self-check/self-check.ts';
@@ -239,8 +240,11 @@ async function serve(
   const metrics = new Metrics({ ...parts, monitors, quarantine, brake, stats: cycle.stats });
   remoteWrite.start(() => metrics.probes(), closing);
 
+  const lastResort = await launch(new LastResortKeeper(running), closing);
+  running.roster.lastResortOrders = (agent, report) => lastResort.answer(agent, report);
+
   const reader = openReader(config.replicaUrl, running, closing);
-  const api = await createApi({ ...parts, cycle, metrics, reader, settings: config });
+  const api = await createApi({ ...parts, cycle, metrics, reader, lastResort, settings: config });
   closing.add(() => api.close());
   const url = await listen(api, httpHost, httpPort);
   if (tls) {

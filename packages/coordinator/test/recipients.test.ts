@@ -2,6 +2,7 @@
 import type { DeliveryResource, PageSubscriber } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { openSecretBox } from '../src/runtime/secret-box.ts';
+import { findFailingPages } from '../src/self-monitoring/notices/subscribers-table.ts';
 import { PageUpdates } from '../src/server/status-page/subscribers/page-updates.ts';
 import { openDatabase } from '../src/store/database.ts';
 import type { List } from './support/api-client.ts';
@@ -93,6 +94,9 @@ test('only a permanent refusal of the recipient suspends a subscriber', async ()
   );
   await retry();
   expect(await subscribers()).toMatchObject([ours, ours]);
+  expect((await findFailingPages(database)).map(({ detail }) => detail)).toEqual([
+    expect.stringMatching(/^The status page shop cannot email .*5\.7\.57/),
+  ]);
 
   Object.assign(refuses, { sender: false, recipient: bob });
   await retry();
@@ -103,6 +107,7 @@ test('only a permanent refusal of the recipient suspends a subscriber', async ()
     lastError: expect.stringContaining('User unknown') as string,
   });
   expect(JSON.stringify(await api.get('/v1/audit'))).toContain('status_page.subscriber_suspended');
+  expect(await findFailingPages(database)).toEqual([]);
   refuses.recipient = '';
   await publish('Second');
   expect(textsFor(bob).join()).not.toContain('Second');

@@ -12,6 +12,7 @@ import type { Logger } from 'pino';
 import { publicAddresses } from './addresses.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Drained } from '../jobs/drained.ts';
+import type { LastResort } from '../last-resort/last-resort.ts';
 import type { Credential } from '../membership/credential.ts';
 import { AGENT_VERSION } from '../version.ts';
 import type { NetworkClock } from './clock.ts';
@@ -30,6 +31,7 @@ export interface KeepaliveOptions {
   readonly plugins: readonly string[];
   readonly credential: Pick<Credential, 'claims' | 'take' | 'noteAnswered'>;
   readonly drained: Pick<Drained, 'now' | 'update'>;
+  readonly lastResort: Pick<LastResort, 'report' | 'noteAnswer'>;
   /** Called when a coordinator answers after none did. */
   readonly onCoordinatorBack: () => void;
   readonly log: Logger;
@@ -63,6 +65,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
       report(true);
       void options.ownClock.compare(parseTimestamp(reply.receivedAt));
       options.credential.noteAnswered();
+      options.lastResort.noteAnswer(reply.receivedAt, reply.lastResort);
       options.drained.update(reply.drained);
       if (reply.credential !== undefined) await options.credential.take(reply.credential);
     } catch {
@@ -102,6 +105,7 @@ function compose(options: KeepaliveOptions, startedAt: string): Beat {
     ...(stepMs === 0 ? {} : { stepMs }),
     ...options.state(),
     drained: options.drained.now,
+    lastResort: options.lastResort.report,
     directJobs: true,
     shortJobs: true,
     unrecorded: [],

@@ -11,6 +11,7 @@ import { readIfExists, writeAtomically } from '../stack/files.ts';
 import { pathsOf } from '../stack/paths.ts';
 import { certificateFiles, ensureCertificate, hostOf } from './certificate.ts';
 import { writeCommand } from './command-file.ts';
+import { lastResortFindings, votingGroupFindings } from '../commands/doctor/survival.ts';
 import { printJoinCommands, waitForRegions } from './first-agents.ts';
 import { placesOf, type Places } from './places.ts';
 import { planOf, requireFreePorts, type Plan, type PlanOptions } from './plan.ts';
@@ -49,6 +50,7 @@ export async function installServer(options: InstallOptions, context: Context): 
   await printNextSteps(places, context);
   const api = new ApiClient({ url, token: await readToken(pathsOf(places.data).adminTokenFile) });
   const invited = await printJoinCommands(plan, api, terminal);
+  await printRisks(plan.regions, api, context);
   terminal.say(
     `\nSign in to the console: ${places.scope === 'system' ? 'sudo ' : ''}trustmonitor console`,
   );
@@ -110,6 +112,21 @@ async function createNetwork(plan: Plan, places: Places): Promise<void> {
     (await readFile(files.authority, 'utf8')) + plan.authorities,
   );
   await writeWithFolder(places.settings, settingsFile(places, plan), 0o600);
+}
+
+/** What `doctor` will warn of, once the planned regions have joined. */
+async function printRisks(
+  planned: readonly { readonly group: string }[],
+  api: ApiClient,
+  { terminal }: Context,
+): Promise<void> {
+  const findings = [
+    ...lastResortFindings(await api.system()),
+    ...votingGroupFindings([...(await api.agents()), ...planned]),
+  ];
+  for (const { level, name, seen, advice } of findings) {
+    if (level !== 'ok') terminal.say(`\nWarning (${name}): ${seen}.\nTo fix it, ${advice}.`);
+  }
 }
 
 async function printNextSteps(places: Places, { terminal }: Context): Promise<void> {

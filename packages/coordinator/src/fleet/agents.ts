@@ -11,6 +11,8 @@ import {
   type Job,
   type Shortage,
   type UnrecordedVote,
+  type LastResortOrders,
+  type LastResortReport,
   fnv1a,
 } from '@trustmonitor/protocol';
 import type { Credentials } from './enrolment/credentials.ts';
@@ -46,6 +48,10 @@ export class AgentRoster {
   onKeepalive: ((beat: Beat, nowMs: number) => void) | null = null;
   /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
   onUnrecordedVotes: ((agent: string, votes: readonly UnrecordedVote[]) => void) | null = null;
+  /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
+  lastResortOrders:
+    | ((agent: string, report: LastResortReport) => LastResortOrders | undefined)
+    | null = null;
   #subscription: { unsubscribe(): void } | null = null;
   #timer: NodeJS.Timeout | null = null;
 
@@ -71,7 +77,15 @@ export class AgentRoster {
         const credential = standing === 'enrolled' ? credentials?.forBeat(beat) : undefined;
         const receivedAt = formatTimestamp(now);
         const drained = standing === 'revoked' || drains.agents.has(beat.agent);
-        const reply = { v: 1 as const, receivedAt, coordinator: me.id, drained };
+        const report = standing === 'enrolled' ? beat.lastResort : undefined;
+        const lastResort = report && this.lastResortOrders?.(beat.agent, report);
+        const reply = {
+          v: 1 as const,
+          receivedAt,
+          coordinator: me.id,
+          drained,
+          ...(lastResort && { lastResort }),
+        };
         return credential === undefined ? reply : { ...reply, credential };
       },
       (subject, error) => log.warn({ subject, err: error }, 'malformed keepalive'),

@@ -22,6 +22,7 @@ export const NOTICE_TOPICS = [
   'disk.filling',
   'resource.exhausted',
   'outage.unrecorded',
+  'subscribers.failing',
 ] as const;
 
 export const NoticeTopic = Type.Enum(NOTICE_TOPICS);

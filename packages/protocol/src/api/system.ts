@@ -1,3 +1,4 @@
+import { LastResortStatus } from '../messages/last-resort.ts';
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { HealthResource } from './network.ts';
@@ -17,6 +18,8 @@ export const SystemResource = Strict({
     lagMs: Count,
   }),
   health: HealthResource,
+  /** Older coordinators omit it. */
+  lastResort: Type.Optional(LastResortStatus),
   broker: Strict({
     connected: Type.Boolean(),
     /** Null if the broker does not respond. */

@@ -60,10 +60,20 @@ const ChannelTimezone = Type.Optional(
   }),
 );
 
+const LastResort = Type.Optional(
+  Type.Array(Slug, {
+    minItems: 1,
+    maxItems: 10,
+    uniqueItems: true,
+    description: 'Agents that notify this channel if the server dies. They get its secrets.',
+  }),
+);
+
 type Common<T extends string, F extends TProperties> = {
   id: typeof Slug;
   type: TLiteral<T>;
   timezone: typeof ChannelTimezone;
+  lastResort: typeof LastResort;
 } & F;
 
 export interface ChannelKind<
@@ -90,6 +100,7 @@ export function channelKind<const T extends string, F extends TProperties, S ext
     type: Type.Literal(type),
     ...fields,
     timezone: ChannelTimezone,
+    lastResort: LastResort,
   };
   const inForm = (form: keyof SecretField) => mapValues(secrets, (field) => field[form]);
   return {

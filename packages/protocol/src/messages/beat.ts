@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nkey } from '../evidence/join.ts';
+import { LastResortOrders, LastResortReport } from './last-resort.ts';
 import { MAX_SHORT_JOBS } from './job.ts';
 import { messageParserOf } from '../parse.ts';
 import {
@@ -70,6 +71,8 @@ export const Beat = Strict({
   shortages: Type.Optional(Type.Array(Shortage, { maxItems: 8 })),
   /** Votes on jobs that are `unrecorded`. Absent from older agents, which take no such jobs. */
   unrecorded: Type.Optional(Type.Array(UnrecordedVote, { maxItems: MAX_UNRECORDED_VOTES })),
+  /** Older agents omit it, and are sent no orders. */
+  lastResort: Type.Optional(LastResortReport),
   /** The agent's current broker credential, if it needs one. */
   credential: Type.Optional(Strict({ nkey: Nkey, expiresAt: Timestamp })),
 });
@@ -85,6 +88,7 @@ export const BeatReply = Strict({
    * it.
    */
   drained: Type.Optional(Type.Boolean()),
+  lastResort: Type.Optional(LastResortOrders),
   /** A newer credential, when the agent's will soon expire. */
   credential: Type.Optional(Type.String({ maxLength: 8_192 })),
 });

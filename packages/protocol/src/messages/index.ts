@@ -7,3 +7,11 @@ export * from './result.ts';
 export * from './retry-after.ts';
 export * from './traffic.ts';
 export * from './witness.ts';
+export {
+  lastResortFileParser,
+  type LastResortFile,
+  type LastResortOrder,
+  type LastResortOrders,
+  type LastResortReport,
+  type LastResortStatus,
+} from './last-resort.ts';

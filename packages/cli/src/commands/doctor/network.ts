@@ -8,6 +8,7 @@ import {
 import { megabytes, plural } from '../../output/words.ts';
 import { credentialFindings } from './credentials.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
+import { lastResortFindings, votingGroupFindings } from './survival.ts';
 
 export interface NetworkSnapshot {
   readonly system: SystemResource;
@@ -45,6 +46,8 @@ export function examineNetwork(seen: NetworkSnapshot): Finding[] {
     brokerFinding(seen.system),
     coordinatorFinding(seen.system),
     ...agentFindings(seen),
+    ...votingGroupFindings(seen.agents),
+    ...lastResortFindings(seen.system),
     keyRingFinding(seen),
     ...delegationFindings(seen),
     ...reportKeyFindings(seen),

@@ -23,7 +23,7 @@ import type { Queryable } from '../../store/database.ts';
 import { isSealedValue } from '../../monitors/monitor-secrets.ts';
 
 /** The fields that determine where a channel's secret is sent. */
-const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca'] as const;
+const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca', 'oauth'] as const;
 
 /**
  * Writes the channel if it has changed. `stored` must be locked. A secret reference keeps its
@@ -109,6 +109,11 @@ function requireSameDestination(
   input: ChannelInput,
   stored: StoredChannel | null,
 ): void {
+  const agent = input.lastResort?.find((one) => !stored?.definition.lastResort?.includes(one));
+  if (agent !== undefined) {
+    const hint = 'Write its value: the agents in lastResort get the channel’s secrets.';
+    throw refused(secret, `/lastResort gains ${agent}, so ${secret.name} cannot be kept`, hint);
+  }
   // Webhook secrets are only used for signing, and never sent.
   if (input.type === 'webhook' && stored?.definition.type === 'webhook') return;
   const now: Readonly<Record<string, unknown>> = input;
@@ -139,7 +144,7 @@ export function unsealChannel(
 
 /** Equal for channels that differ only by id. Reveals nothing about their secrets. */
 function receiverOf(channel: StoredChannel, box: SecretBox): string {
-  const { id: _id, ...receiver } = unsealChannel(channel, box);
+  const { id: _id, lastResort: _agents, ...receiver } = unsealChannel(channel, box);
   return createHmac('sha256', box.deriveKey('receiver'))
     .update(canonicalText(receiver))
     .digest('base64url');

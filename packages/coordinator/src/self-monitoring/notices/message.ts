@@ -51,6 +51,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'disk.filling': 'The disk is not filling up any more',
   'resource.exhausted': 'The shortage is over',
   'outage.unrecorded': 'The outage is over',
+  'subscribers.failing': 'Subscribers are emailed again',
   'report.failing': 'Monthly reports are signed and sent again',
 };
 

@@ -1,4 +1,5 @@
 /** The parts of the coordinator that routes may use. */
+import type { LastResortKeeper } from '../../self-monitoring/last-resort.ts';
 import type { Bus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
@@ -40,6 +41,7 @@ export interface ApiContext {
   readonly bus: Bus;
   readonly cycle: Cycle;
   readonly roster: AgentRoster;
+  readonly lastResort: Pick<LastResortKeeper, 'agents'>;
   /** Drained agents and regions. Refresh after a change. */
   readonly drains: Pick<DrainKeeper, 'look' | 'regions'>;
   readonly keyRings: KeyRings;

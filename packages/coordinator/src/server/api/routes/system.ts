@@ -42,6 +42,10 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
       lagMs: Math.round(cycle.lagMs),
     },
     health,
+    lastResort: {
+      hasDeadManSwitch: context.settings.deadMan !== null,
+      agents: context.lastResort.agents,
+    },
     broker: { connected: bus.connected, rttMs },
     keyring: {
       version,

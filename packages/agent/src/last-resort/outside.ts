@@ -1,0 +1,66 @@
+/** The connections of the last-resort alert. Receivers are guarded like the targets of checks. */
+import type { Delivery, Outgoing } from '@trustmonitor/channels';
+import { OutboundClient } from '@trustmonitor/outbound';
+import { createGuard } from '@trustmonitor/probes';
+import type { LastResortOrder, OpenedChannel } from '@trustmonitor/protocol';
+import type { AgentConfig } from '../config.ts';
+import { messageOf } from '../errors.ts';
+import { canariesOf, createCanaries } from '../vitals/canaries.ts';
+
+const TIMEOUT_MS = 15_000;
+const MAX_ANSWER_BYTES = 16_384;
+
+export class Outside {
+  readonly #config: AgentConfig;
+  readonly #receivers: OutboundClient;
+  readonly #server: OutboundClient;
+
+  /** `ca`: the authorities trusted for the server. */
+  constructor(config: AgentConfig, ca: string | undefined) {
+    this.#config = config;
+    this.#receivers = new OutboundClient({ guard: createGuard({ allow: config.allowTargets }) });
+    this.#server = new OutboundClient({ ca });
+  }
+
+  /** Loads the channel types at first use: most agents never need them. */
+  async send(order: LastResortOrder, message: Outgoing): Promise<Delivery> {
+    const { deliver } = await import('@trustmonitor/channels');
+    return deliver(order.channel as OpenedChannel, message, this.#attempt(order, message));
+  }
+
+  /** Null if the receiver takes connections. */
+  async whyUnreachable(order: LastResortOrder, message: Outgoing): Promise<string | null> {
+    const { whyUnreachable } = await import('@trustmonitor/channels');
+    const channel = order.channel as OpenedChannel;
+    return whyUnreachable(channel, message, this.#attempt(order, message)).catch(messageOf);
+  }
+
+  /** Null if the agent's own network works. The default canary is the broker, which proves nothing now. */
+  async whyOffline(order: LastResortOrder, message: Outgoing): Promise<string | null> {
+    const { canaries, natsUrl } = this.#config;
+    if (canaries.length > 0) {
+      const { state, detail } = await createCanaries(canariesOf(canaries, natsUrl)).ask();
+      if (state === 'failed') return detail;
+    }
+    return this.whyUnreachable(order, message);
+  }
+
+  /** If so, only this agent is cut off from the broker, and the coordinator notifies of that. */
+  async isServerWatching({ apiUrl }: LastResortOrder): Promise<boolean> {
+    try {
+      const url = `${(this.#config.apiUrl ?? apiUrl).replace(/\/+$/, '')}/readyz`;
+      const reply = await this.#server.request(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const health = JSON.parse(String(await reply.start(MAX_ANSWER_BYTES))) as {
+        status?: unknown;
+      };
+      return reply.ok && health.status === 'ok';
+    } catch {
+      return false;
+    }
+  }
+
+  #attempt({ vapid }: LastResortOrder, { createdAt }: Outgoing) {
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    return { signal, vapid, client: this.#receivers, nowMs: createdAt.getTime() };
+  }
+}

@@ -1,0 +1,39 @@
+/** Findings on what the network survives: the loss of its server, and of a voting group. Pure. */
+import type { AgentResource, SystemResource } from '@trustmonitor/protocol';
+import { ok, warn, type Finding } from './finding.ts';
+
+const NAME = 'last resort';
+const REPAIR =
+  'correct the channel’s lastResort, or let the agent reach the receiver; a private one needs TM_ALLOW_TARGETS';
+const SET_UP =
+  'add `lastResort: [AGENT]` to a channel, with an agent on another machine, or set TM_DEADMAN_URL';
+
+/** Older coordinators do not report this. */
+export function lastResortFindings({ lastResort }: SystemResource): Finding[] {
+  if (lastResort === undefined) return [];
+  const { hasDeadManSwitch, agents } = lastResort;
+  const problems = agents.flatMap(({ agent, channel, problem }) =>
+    problem === undefined
+      ? []
+      : [warn(NAME, `${agent} cannot notify ${channel}: ${problem}`, REPAIR)],
+  );
+  const ready = agents.filter(({ problem }) => problem === undefined);
+  const sender = ready.find(({ isOnServer }) => !isOnServer);
+  if (sender !== undefined) {
+    return [ok(NAME, `${sender.agent} notifies ${sender.channel} if the server dies`), ...problems];
+  }
+  if (hasDeadManSwitch) return [ok(NAME, 'the dead man’s switch is set up'), ...problems];
+  const seen =
+    ready.length === 0
+      ? 'nobody is notified if the server dies'
+      : 'nobody is notified if the server’s machine dies: the chosen agents run on it';
+  return [warn(NAME, seen, SET_UP), ...problems];
+}
+
+/** Both of two groups must agree, so either one's loss leaves no verdict. */
+export function votingGroupFindings(agents: readonly Pick<AgentResource, 'group'>[]): Finding[] {
+  const groups = [...new Set(agents.map(({ group }) => group))].toSorted();
+  if (groups.length !== 2) return [];
+  const seen = `only two (${groups.join(', ')}): if either is lost, no outage can be confirmed`;
+  return [warn('voting groups', seen, 'add an agent in a third: `trustmonitor agents invite`')];
+}

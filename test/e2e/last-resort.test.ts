@@ -1,0 +1,80 @@
+/** Real agents notify a marked channel when the server is lost. */
+import { existsSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { freePort } from '@trustmonitor/testkit/targets';
+import { afterAll, expect, test } from 'vitest';
+import { startNetwork } from '../support/network.ts';
+import { startReceiver } from '../support/receiver.ts';
+
+const REGIONS = ['eu', 'us', 'ap'];
+const SECRET = `whsec_${'A'.repeat(40)}`;
+
+/** Stands for the sender's own network. */
+const canaryPort = await freePort();
+const canary = createServer((socket) => socket.destroy());
+const network = await startNetwork({
+  members: REGIONS.map((region) => ({ region, group: region })),
+  env: (name) => ({
+    TM_LAST_RESORT_SECONDS: '10',
+    ...(name === 'eu' && { TM_CANARIES: `tcp://127.0.0.1:${canaryPort}` }),
+  }),
+});
+const { api } = network;
+const receiver = await startReceiver();
+afterAll(async () => {
+  canary.close();
+  await receiver.close();
+});
+
+const fileOf = (region: string) => join(network.dataDirectory(region), 'last-resort.json');
+const put = async (channel: object) => (await api.call('PUT', '/v1/channels/ops', channel)).status;
+const sentBy = (agent: string) =>
+  receiver.received.filter(({ body }) => 'agent' in body && body.agent === agent);
+
+test('one agent notifies once its own network works, and resolves when the server is back', async () => {
+  const { data: agents } = await api.agents();
+  const [eu = '', us = '', ap = ''] = REGIONS.map(
+    (name) => agents.find(({ region }) => region === name)?.agent,
+  );
+  const channel = { id: 'ops', type: 'webhook', url: receiver.url, secrets: [SECRET] };
+  expect(await put({ ...channel, lastResort: [eu, us] })).toBe(200);
+  const ready = [eu, us].map((agent) => ({ agent, channel: 'ops', isOnServer: true }));
+  await expect
+    .poll(async () => (await api.call('GET', '/v1/system')).body)
+    .toHaveProperty('lastResort.agents', ready);
+  await expect.poll(() => readFile(fileOf('eu'), 'utf8')).toContain(SECRET);
+  expect((await stat(fileOf('eu'))).mode & 0o777).toBe(0o600);
+  expect(existsSync(fileOf('ap'))).toBe(false);
+
+  // Whoever does not know the secret cannot have it sent to another agent.
+  const kept = { ...channel, secrets: [{ secretRef: 'secrets.0' }] };
+  expect(await put({ ...kept, lastResort: [eu, ap] })).toBe(422);
+
+  await network.coordinator.end('SIGKILL');
+  // Its orders survive a restart without the server.
+  await network.agent('eu').end('SIGKILL');
+  network.startAgent('eu');
+  await expect
+    .poll(() => network.agent('eu').log.split('own network fails').length)
+    .toBeGreaterThan(9);
+  expect(sentBy(eu)).toEqual([]);
+
+  canary.listen(canaryPort, '127.0.0.1');
+  await expect.poll(() => sentBy(eu)).toHaveLength(1);
+  expect(sentBy(eu)[0]?.headers['webhook-signature']).toMatch(/^v1,/);
+
+  await network.startCoordinator();
+  await expect
+    .poll(() => sentBy(eu).map(({ body }) => body))
+    .toMatchObject([
+      { type: 'monitoring.failing', topic: 'server.lost' },
+      { type: 'monitoring.recovered', topic: 'server.lost' },
+    ]);
+  // A starved machine may take long enough for the standby's reminder.
+  expect(sentBy(us).filter(({ body }) => !/still|again/.test(body.summary))).toEqual([]);
+
+  expect(await put({ ...kept, lastResort: [eu] })).toBe(200);
+  await expect.poll(() => existsSync(fileOf('us'))).toBe(false);
+});
