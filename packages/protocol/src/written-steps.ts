@@ -2,7 +2,7 @@
 import { completeHttp, writtenHttp } from './checks/http.ts';
 import { defaultAlwaysMs } from './checks/complete-journey.ts';
 import { SecretCollector } from './checks/input.ts';
-import type { JourneyCheck, JourneyStep } from './checks/journey.ts';
+import type { JourneyCheck, JourneyStep } from './checks/journey-schema.ts';
 import { formatSaved } from './checks/saved-values.ts';
 import { writtenContent } from './checks/step-content.ts';
 import { formatDuration } from './duration.ts';

@@ -5,7 +5,7 @@ import { isTrustMonitorError } from '../errors.ts';
 import { slugOf } from '../slug.ts';
 import { completeHttp, HTTP } from './http.ts';
 import { durationAt, badField, missing, refuseFields, type TargetInput } from './input.ts';
-import type { JourneyCheck, JourneyStep, StepInput } from './journey.ts';
+import type { JourneyCheck, JourneyStep, StepInput } from './journey-schema.ts';
 import { contentOf } from './step-content.ts';
 import { requireSaved } from './step-references.ts';
 import { putAside } from './step-secrets.ts';

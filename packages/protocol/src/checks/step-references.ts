@@ -2,7 +2,7 @@
 import { TrustMonitorError, type FieldError } from '../errors.ts';
 import { nearest } from '../nearest.ts';
 import { escapePointer } from '../pointer.ts';
-import type { StepInput } from './journey.ts';
+import type { StepInput } from './journey-schema.ts';
 import { isSavedName, referencesTo } from './saved-values.ts';
 
 /** These control how a request is sent, and are taken literally. */
