@@ -141,10 +141,14 @@ module.exports = {
     },
     {
       name: 'rooms-server-on-top',
-      comment: 'What speaks HTTP uses the other rooms; only the composition root uses it',
+      comment: "Only a feature's routes use what speaks HTTP; its errors are for all",
       severity: 'error',
-      from: { path: '^packages/coordinator/src/(?!server/)[^/]+/' },
-      to: { path: '^packages/coordinator/src/server/' },
+      from: {
+        path: '^packages/coordinator/src/(?!server/)[^/]+/',
+        pathNot: '/routes(/|\\.ts$)',
+      },
+      // status-page/ is a feature, and speaks no HTTP.
+      to: { path: '^packages/coordinator/src/server/(?!errors\\.ts$|status-page/)' },
     },
     {
       name: 'rooms-loop-without-channels',
