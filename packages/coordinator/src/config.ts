@@ -1,4 +1,5 @@
 /** The coordinator's settings, with their variables and defaults. */
+import { readBootstrapUrl } from './domains/settings.ts';
 import type { TrustSettings } from './server/tls-settings.ts';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -62,6 +63,8 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly witnessUrls: ReadonlyMap<string, string>;
   /** RFC 3161 authorities that time-stamp the log. */
   readonly timestampUrls: readonly string[];
+  /** The list of RDAP registries (RFC 9224); null: domains are not looked up. */
+  readonly rdapBootstrapUrl: string | null;
   /** Private key of role `agent-vote` for heartbeat monitors; null: there are none. */
   readonly pushKeyFile: string | null;
   /** Private key that the key ring delegates enrolment to; null: agents cannot join here. */
@@ -134,6 +137,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     logKeyFile: () => env['TM_LOG_KEY_FILE'] ?? null,
     witnessUrls: () => namedUrls(env, 'TM_WITNESS_URLS'),
     timestampUrls: () => authorityUrls(env),
+    rdapBootstrapUrl: () => readBootstrapUrl(env),
     pushKeyFile: () => given(env, 'TM_PUSH_KEY_FILE') ?? null,
     enrolmentKeyFile: () => given(env, 'TM_ENROLMENT_KEY_FILE') ?? null,
     httpHost: () => http()[0],

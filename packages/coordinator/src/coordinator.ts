@@ -43,6 +43,7 @@ import { SloWatch } from './slo/watch.ts';
 import { takeTraffic } from './traffic/intake.ts';
 import { TrafficRoller } from './traffic/roller.ts';
 import { TrafficWatch } from './traffic/watch.ts';
+import { DomainWatch } from './domains/watch.ts';
 import { WarningReview } from './warnings/review.ts';
 import { selectAgentStatuses } from './store/agents.ts';
 import { openReader } from './store/read-replica.ts';
@@ -258,7 +259,7 @@ async function serve(
 /** Duties that send notifications other than those of incidents. */
 function notifyingDuties(
   parts: Common & NoticeWatchParts,
-  { subscriberNetworks, timestampUrls }: CoordinatorConfig,
+  { subscriberNetworks, timestampUrls, rdapBootstrapUrl }: CoordinatorConfig,
   closing: Closing,
 ): Duty[] {
   const notices = new NoticeWatch({ ...parts, timestampUrls });
@@ -270,6 +271,7 @@ function notifyingDuties(
     new SloWatch(parts),
     new TrafficWatch(parts),
     new WarningReview(parts),
+    new DomainWatch({ ...parts, rdapBootstrapUrl }),
     ...senders,
   ];
 }

@@ -133,8 +133,13 @@ export const Assertion = Type.Union([
 ]);
 export type Assertion = Static<typeof Assertion>;
 
+const AssertionInput = Type.Union([Type.String({ maxLength: 70_000 }), Assertion]);
+
+/** Has a name because, spelled out, the table of fields is more than the compiler can declare. */
+export interface AssertionList extends Type.TArray<typeof AssertionInput> {
+  readonly type: 'array';
+}
+
 /** As users write them: text, or the object form. */
-export const AssertionsInput = Type.Array(
-  Type.Union([Type.String({ maxLength: 70_000 }), Assertion]),
-  { maxItems: 64 },
-);
+export const AssertionsInput: AssertionList = Type.Array(AssertionInput, { maxItems: 64 });
+export const WarnInput: AssertionList = Type.Array(AssertionInput, { maxItems: 16 });

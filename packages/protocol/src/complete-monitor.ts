@@ -20,6 +20,7 @@ import { isEverything } from './selection.ts';
 import { completeMonitorLevel } from './service-level.ts';
 import { completeTraffic, isTrafficAssertion } from './traffic-assertion.ts';
 import { completeWarnings } from './warnings.ts';
+import { completeWarn } from './warn-lines.ts';
 import type { Fields } from './written-fields.ts';
 
 const BACKOFF_MS = 200;
@@ -84,6 +85,7 @@ function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMoni
     ...completeLevel(input, settings),
     ...completeWarnings(input.warnings, defaults.warnings),
     ...completeAnomalies(settings.anomalies),
+    ...completeWarn(input, settings),
     ...completeTraffic(settings.assertions, input),
   };
   return { monitor, secrets: secrets.values };

@@ -50,6 +50,7 @@ export { AnomalyPolicy, anomalyModeOf, anomalyPolicyOf } from './anomalies.ts';
 export {
   Assertion,
   Comparison,
+  type AssertionList,
   LATENCY_PHASES,
   LatencyPhase,
   TextOperator,

@@ -4,7 +4,7 @@
  */
 import Type, { type TSchema } from 'typebox';
 import { AnomaliesInput, anomalyPolicyOf } from './anomalies.ts';
-import { AssertionsInput } from './assertion.ts';
+import { AssertionsInput, WarnInput } from './assertion.ts';
 import { DEFAULT_CHECK_TYPE } from './check.ts';
 import { IpFamily, Port } from './checks/common.ts';
 import { CHECK_KINDS } from './checks/index.ts';
@@ -53,21 +53,21 @@ export const MONITOR_FIELDS = {
   id: {
     schema: Slug,
     role: 'describe',
-    written: ({ id }): unknown => id,
+    written: ({ id }: Monitor): unknown => id,
     meaning: 'lower-case letters, digits and dashes; permanent',
     defaultText: 'from the name',
   },
   name: {
     schema: writtenText(Type.String({ minLength: 1, maxLength: 200 })),
     role: 'describe',
-    written: ({ name }): unknown => name,
+    written: ({ name }: Monitor): unknown => name,
     meaning: 'display name; required without `url` or `host`',
     defaultText: 'the address',
   },
   group: {
     schema: writtenText(Type.String({ maxLength: 200 })),
     role: 'describe',
-    written: ({ group }): unknown => group,
+    written: ({ group }: Monitor): unknown => group,
     meaning: 'for display and routing',
   },
   labels: {
@@ -76,40 +76,40 @@ export const MONITOR_FIELDS = {
       writtenText(Type.String({ maxLength: 200 })),
     ),
     role: 'describe',
-    written: ({ labels }): unknown => labels,
+    written: ({ labels }: Monitor): unknown => labels,
     meaning: 'for selection and routing',
   },
   enabled: {
     schema: Type.Boolean(),
     role: 'schedule',
     default: true,
-    written: ({ enabled }): unknown => enabled,
+    written: ({ enabled }: Monitor): unknown => enabled,
     meaning: '`false` pauses it',
   },
   type: {
     schema: Type.Enum(CHECK_KINDS.map(({ type }) => type) as Types<typeof CHECK_KINDS>),
     role: 'probe',
     default: DEFAULT_CHECK_TYPE,
-    written: ({ check }): unknown => check.type,
+    written: ({ check }: Monitor): unknown => check.type,
     meaning: 'see [types](#types)',
   },
   url: {
     schema: Type.String({ maxLength: 2_048 }),
     role: 'probe',
     secondName: 'endpoint',
-    written: ({ check }): unknown => ('url' in check ? check.url : null),
+    written: ({ check }: Monitor): unknown => ('url' in check ? check.url : null),
     meaning: 'the target, for types that take a URL',
   },
   host: {
     schema: Type.String({ maxLength: 255 }),
     role: 'probe',
-    written: ({ check }): unknown => ('host' in check ? check.host : null),
+    written: ({ check }: Monitor): unknown => ('host' in check ? check.host : null),
     meaning: 'the target, for types that take a name or an address',
   },
   port: {
     schema: Port,
     role: 'probe',
-    written: ({ check }): unknown => ('port' in check ? check.port : null),
+    written: ({ check }: Monitor): unknown => ('port' in check ? check.port : null),
     meaning: 'the port of `host`',
     defaultText: 'by type',
   },
@@ -118,7 +118,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: '30s',
     inherited: true,
-    written: ({ intervalMs }): unknown => formatDuration(intervalMs),
+    written: ({ intervalMs }: Monitor): unknown => formatDuration(intervalMs),
     meaning: 'time between rounds, from `1s` to `1d`',
   },
   timeout: {
@@ -126,7 +126,7 @@ export const MONITOR_FIELDS = {
     role: 'probe',
     default: '10s',
     inherited: true,
-    written: ({ check }): unknown => formatDuration(check.timeoutMs),
+    written: ({ check }: Monitor): unknown => formatDuration(check.timeoutMs),
     meaning: 'covers all attempts; at most the interval',
   },
   retries: {
@@ -134,14 +134,14 @@ export const MONITOR_FIELDS = {
     role: 'probe',
     default: 1,
     inherited: true,
-    written: ({ check }): unknown => check.retries.count,
+    written: ({ check }: Monitor): unknown => check.retries.count,
     meaning: 'extra attempts after transient network failures',
   },
   degradedAfter: {
     schema: DurationInput,
     role: 'probe',
     inherited: true,
-    written: ({ check: { degradedAfterMs: ms } }): unknown =>
+    written: ({ check: { degradedAfterMs: ms } }: Monitor): unknown =>
       ms === null ? null : formatDuration(ms),
     meaning: 'slower responses count as degraded',
     defaultText: 'never',
@@ -164,7 +164,7 @@ export const MONITOR_FIELDS = {
     default: 'any',
     inherited: true,
     only: 'listed',
-    written: ({ check }): unknown => check.addresses,
+    written: ({ check }: Monitor): unknown => check.addresses,
     meaning: 'see [addresses](#addresses)',
   },
   expect: {
@@ -174,19 +174,27 @@ export const MONITOR_FIELDS = {
     role: 'probe',
     default: 'up',
     only: 'listed',
-    written: ({ check }): unknown => check.expect,
+    written: ({ check }: Monitor): unknown => check.expect,
     meaning: 'see [addresses](#addresses)',
   },
   assertions: {
     schema: AssertionsInput,
     role: 'probe',
     inherited: true,
-    written: ({ check, traffic = [] }): unknown => [
+    written: ({ check, traffic = [] }: Monitor): unknown => [
       ...check.assertions.map(writtenAssertion),
       ...traffic.map(formatTrafficAssertion),
     ],
     meaning: 'see [assertions](assertions.md)',
     defaultText: '`status < 400`',
+  },
+  warn: {
+    schema: WarnInput,
+    role: 'probe',
+    inherited: true,
+    only: 'probed',
+    written: ({ warn = [] }: Monitor): unknown => warn.map(writtenAssertion),
+    meaning: '[assertions that only warn](assertions.md#warn)',
   },
   expected_status: {
     schema: Type.Integer({ minimum: 100, maximum: 599 }),
@@ -200,7 +208,7 @@ export const MONITOR_FIELDS = {
     default: 'any',
     inherited: true,
     only: 'listed',
-    written: ({ pingMethod }): unknown => pingMethod ?? 'any',
+    written: ({ pingMethod }: Monitor): unknown => pingMethod ?? 'any',
     meaning: '`POST`: a [heartbeat](#heartbeats) refuses pings by GET and HEAD',
   },
   mode: {
@@ -208,7 +216,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: 'rotate',
     inherited: true,
-    written: ({ mode }): unknown => mode,
+    written: ({ mode }: Monitor): unknown => mode,
     meaning: 'regions take turns until one sees a failure; `all` always uses every region',
   },
   regions: {
@@ -217,7 +225,7 @@ export const MONITOR_FIELDS = {
     default: ['*'],
     inherited: true,
     only: 'probed',
-    written: ({ regions }): unknown => regions,
+    written: ({ regions }: Monitor): unknown => regions,
     meaning: 'names or patterns such as `eu-*`',
   },
   quorum: {
@@ -226,7 +234,7 @@ export const MONITOR_FIELDS = {
     default: 'majority',
     inherited: true,
     only: 'probed',
-    written: ({ policy }): unknown => policy.quorum,
+    written: ({ policy }: Monitor): unknown => policy.quorum,
     meaning: '`majority`, `all`, `any`, `2`, `2/3`, `60%` of the voting groups',
   },
   confirm: {
@@ -234,7 +242,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: { rounds: 2, after: '5s' },
     inherited: true,
-    written: ({ policy }): unknown => ({
+    written: ({ policy }: Monitor): unknown => ({
       rounds: policy.confirmRounds,
       after: formatDuration(policy.confirmAfterMs),
     }),
@@ -245,7 +253,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: { rounds: 2 },
     inherited: true,
-    written: ({ policy }): unknown => ({ rounds: policy.recoverRounds }),
+    written: ({ policy }: Monitor): unknown => ({ rounds: policy.recoverRounds }),
     meaning: 'the same for recovery',
   },
   partial: {
@@ -255,34 +263,34 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: 'show',
     inherited: true,
-    written: ({ policy }): unknown => (policy.partialOpens ? 'incident' : 'show'),
+    written: ({ policy }: Monitor): unknown => (policy.partialOpens ? 'incident' : 'show'),
     meaning: '`incident` opens an incident when only some regions fail',
   },
   alerts: {
     schema: AlertsInput,
     role: 'schedule',
     inherited: true,
-    written: ({ alerts }): unknown => alerts?.map(writtenAlert),
+    written: ({ alerts }: Monitor): unknown => alerts?.map(writtenAlert),
     meaning: 'see [per-monitor alerts](alerts.md#per-monitor-alerts)',
     defaultText: 'the routes',
   },
   dependsOn: {
     schema: Type.Array(Dependency, { maxItems: 32, uniqueItems: true }),
     role: 'schedule',
-    written: ({ dependsOn }): unknown => dependsOn,
+    written: ({ dependsOn }: Monitor): unknown => dependsOn,
     meaning: 'see [dependencies](alerts.md#dependencies)',
   },
   runbook: {
     schema: writtenText(Type.String({ maxLength: 2_048 }), 'lines'),
     role: 'describe',
-    written: ({ runbook }): unknown => runbook,
+    written: ({ runbook }: Monitor): unknown => runbook,
     meaning: 'a link or a note for those who are notified',
   },
   slo: {
     schema: Nullable(ServiceLevelInput),
     role: 'schedule',
     inherited: true,
-    written: ({ slo }): unknown => slo && writtenLevel(slo),
+    written: ({ slo }: Monitor): unknown => slo && writtenLevel(slo),
     meaning: 'see [SLOs](slos.md)',
   },
   warnings: {
@@ -290,7 +298,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: 'on',
     inherited: true,
-    written: ({ warnings }): unknown => writtenWarnings(warnings),
+    written: ({ warnings }: Monitor): unknown => writtenWarnings(warnings),
     meaning: '`off`, or a setting for each kind of [warning](warnings.md#settings)',
   },
   anomalies: {
@@ -299,7 +307,7 @@ export const MONITOR_FIELDS = {
     default: anomalyPolicyOf({}).mode,
     inherited: true,
     only: 'probed',
-    written: (monitor): unknown => anomalyPolicyOf(monitor),
+    written: (monitor: Monitor): unknown => anomalyPolicyOf(monitor),
     meaning: 'see [anomalies](anomalies.md)',
   },
   evidence: {

@@ -1,6 +1,7 @@
 /** Complete monitors, as the engine uses them. `monitor-input.ts` has the input form. */
 import Type, { type Static } from 'typebox';
 import { AnomalyPolicy } from './anomalies.ts';
+import { Assertion } from './assertion.ts';
 import { CheckDefinition } from './check.ts';
 import { DecisionPolicy } from './evidence/record.ts';
 import { parserOf } from './parse.ts';
@@ -58,6 +59,8 @@ export const Monitor = Strict({
   warnings: Type.Optional(WarningSettings),
   /** Absent for the defaults; see `anomalyPolicyOf`. */
   anomalies: Type.Optional(AnomalyPolicy),
+  /** Assertions that warn instead of failing the check; absent: none. */
+  warn: Type.Optional(Type.Array(Assertion, { minItems: 1, maxItems: 16 })),
   /** Assertions on user traffic. */
   traffic: Type.Optional(Type.Array(TrafficAssertion, { minItems: 1, maxItems: 16 })),
 });

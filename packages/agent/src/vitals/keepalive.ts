@@ -1,7 +1,7 @@
 /** Sends the coordinator keepalives, which also measure its clock. */
 import { requestBeat, type Bus } from '@trustmonitor/bus';
 import {
-  LATER_CHECK_TYPES,
+  AGENT_ABILITIES,
   formatTimestamp,
   parseTimestamp,
   type Beat,
@@ -109,7 +109,7 @@ function compose(options: KeepaliveOptions, startedAt: string): Beat {
     directJobs: true,
     shortJobs: true,
     unrecorded: [],
-    laterChecks: [...LATER_CHECK_TYPES],
+    laterChecks: [...AGENT_ABILITIES],
     ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
     plugins: [...options.plugins],
     addresses: publicAddresses(options.bus.address),

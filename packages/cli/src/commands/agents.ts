@@ -112,5 +112,6 @@ function printAgents(agents: readonly AgentResource[], { terminal }: Context): v
       align: 'right',
     },
     { title: 'VERSION', cell: ({ version }) => version ?? '-' },
+    { title: 'ADDRESSES', cell: ({ addresses = [] }) => addresses.join(' ') || '-' },
   ]);
 }

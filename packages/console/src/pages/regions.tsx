@@ -92,7 +92,7 @@ function Agents({ agents, mayWrite, reload }: AgentsProps) {
   return (
     <Table
       frame={{ tabIndex: 0, role: 'region', 'aria-label': 'Table of agents' }}
-      columns={['Agent', 'Region', 'Last seen', 'Version', ...figures, ...actions]}
+      columns={['Agent', 'Region', 'Addresses', 'Last seen', 'Version', ...figures, ...actions]}
     >
       {agents.map((agent) => (
         <AgentRow key={agent.agent} agent={agent} mayWrite={mayWrite} reload={reload} />
@@ -115,6 +115,7 @@ function AgentRow({ agent, mayWrite, reload }: AgentRowProps) {
         <AgentDrainMark agent={agent} />
       </th>
       <td>{agent.region}</td>
+      <td>{agent.addresses?.join(', ') || '–'}</td>
       <td>{lastSeenAt === null ? 'never' : <Ago at={lastSeenAt} />}</td>
       <td>{version ?? '–'}</td>
       <td className="figure">{skewMs === null ? '–' : duration(skewMs)}</td>

@@ -4,10 +4,10 @@ import {
   formatTimestamp,
   isTrustMonitorError,
   parseTimestamp,
-  LATER_CHECK_TYPES,
+  abilitiesFor,
+  WARN_ABILITY,
   type Beat,
   type CheckDefinition,
-  type CheckType,
   type Job,
   type Shortage,
   type UnrecordedVote,
@@ -188,14 +188,28 @@ export class AgentRoster {
   }
 
   /**
-   * Regions with an agent too old for this check type. It would drop such jobs silently, and the
+   * Regions with an agent too old for this check. It would drop or misjudge such jobs, and the
    * broker may give it any of the region's jobs.
    */
-  unaware(kind: CheckType): ReadonlySet<string> {
+  unaware(check: CheckDefinition): ReadonlySet<string> {
+    return this.#lacking(abilitiesFor(check));
+  }
+
+  /** Whether all of a region's agents take `Job.warn`. */
+  takesWarn(region: string): boolean {
+    return !this.#lacking([WARN_ABILITY]).has(region);
+  }
+
+  addressesOf(agent: string): readonly string[] {
+    return this.#beats.get(agent)?.addresses ?? [];
+  }
+
+  #lacking(abilities: readonly string[]): ReadonlySet<string> {
+    if (abilities.length === 0) return NONE;
     const regions = new Set<string>();
-    if (!LATER_CHECK_TYPES.includes(kind)) return regions;
     for (const [agent, { region }] of this.#statuses) {
-      const knows = this.#beats.get(agent)?.laterChecks?.includes(kind) === true;
+      const announced = this.#beats.get(agent)?.laterChecks ?? [];
+      const knows = abilities.every((ability) => announced.includes(ability));
       if (!knows && this.isAlive(agent) && !this.isIdle(agent)) regions.add(region);
     }
     return regions;

@@ -12,7 +12,6 @@ import {
 import {
   isOneOff,
   type CheckDefinition,
-  type CheckType,
   type Member,
   type Result,
   type Uuid7,
@@ -84,8 +83,8 @@ export interface Guard {
   readonly drained: ReadonlySet<string>;
   /** Regions whose agents report that they cannot run this check. They are not members. */
   unable?(check: CheckDefinition): ReadonlySet<string>;
-  /** Regions whose agents are too old for this check type. They are not members and get no jobs. */
-  unaware?(kind: CheckType): ReadonlySet<string>;
+  /** Regions whose agents are too old for this check. They are not members and get no jobs. */
+  unaware?(check: CheckDefinition): ReadonlySet<string>;
   /** Whether this is a probation round, which decides nothing. */
   isProbation(round: Uuid7): boolean;
 }
@@ -211,7 +210,7 @@ export class Decisions {
     const members = this.#ableMembers(watched);
     // The engine's time may be ahead of a clock that was set back; the id must match it.
     const at = Math.max(nowMs, this.#current(watched).state.clock);
-    const unaware = this.#guard.unaware?.(watched.definition.check.type) ?? [];
+    const unaware = this.#guard.unaware?.(watched.definition.check) ?? [];
     const out = {
       quarantined: [...this.#guard.regions],
       drained: [...this.#guard.drained, ...unaware],
@@ -226,7 +225,7 @@ export class Decisions {
     const { check } = definition;
     const unable = new Set([
       ...(this.#guard.unable?.(check) ?? []),
-      ...(this.#guard.unaware?.(check.type) ?? []),
+      ...(this.#guard.unaware?.(check) ?? []),
     ]);
     if (unable.size === 0) return members;
     const able = members.filter(({ region }) => !unable.has(region));

@@ -23,7 +23,7 @@ export interface Sender {
 
 export interface DispatchContext extends Sender {
   readonly bus: Bus;
-  readonly roster: Pick<AgentRoster, 'recipientOf'>;
+  readonly roster: Pick<AgentRoster, 'recipientOf' | 'takesWarn'>;
   readonly log: Logger;
   /** Whether agents must recheck their canaries before reporting a failure. */
   readonly recheckCanaries?: boolean;
@@ -63,7 +63,8 @@ export function holdMs(intervalMs: number, expiresInMs: number): number {
 
 export function jobsOf(
   { watched, effect }: About<Ask>,
-  context: Omit<DispatchContext, 'bus' | 'log' | 'roster'>,
+  context: Omit<DispatchContext, 'bus' | 'log' | 'roster'> &
+    Partial<Pick<DispatchContext, 'roster'>>,
 ): Job[] {
   const { network, coordinator, recheckCanaries = false, held, results } = context;
   const isFirst = results !== undefined && isWell(watched.state) && effect.early !== 'ahead';
@@ -73,6 +74,7 @@ export function jobsOf(
     watched.state.round !== null &&
     (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
+  const { warn } = watched.definition;
   return effect.regions.map((region) => ({
     v: 1,
     network,
@@ -89,6 +91,7 @@ export function jobsOf(
       : {}),
     check: { digest: watched.checkDigest, definition: watched.definition.check },
     secrets: watched.secrets,
+    ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),
     ...(tracePath ? { tracePath } : {}),

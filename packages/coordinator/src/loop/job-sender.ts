@@ -10,7 +10,10 @@ import type { WatchList } from './watch-list.ts';
 
 export interface JobSenderParts extends Pick<DispatchContext, 'bus' | 'log'> {
   readonly sender: Sender;
-  readonly roster: Pick<AgentRoster, 'recipientOf' | 'keepsChecksSince' | 'onMissingChecks'>;
+  readonly roster: Pick<
+    AgentRoster,
+    'recipientOf' | 'takesWarn' | 'keepsChecksSince' | 'onMissingChecks'
+  >;
   readonly watchList: Pick<WatchList, 'get'>;
   readonly tenancy: Pick<Tenancy, 'held'>;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;

@@ -194,6 +194,7 @@ export async function testNetwork(
       natsAdvertise: 'nats://broker.example:4222',
       witnessUrls: new Map(),
       timestampUrls: [],
+      rdapBootstrapUrl: null,
       httpHost: '127.0.0.1',
       httpPort: 0,
       trustedProxies: [],

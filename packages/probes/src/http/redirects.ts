@@ -1,11 +1,17 @@
 /** Follows redirects and answers digest challenges. */
-import { DEFAULT_MAX_REDIRECTS, redirectLimitOf, type HttpCheck } from '@trustmonitor/protocol';
+import {
+  bypassesCache,
+  DEFAULT_MAX_REDIRECTS,
+  redirectLimitOf,
+  type HttpCheck,
+} from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { reveal } from '../secrets.ts';
 import { percentDecoded } from './charset.ts';
 import { Cookies } from './cookies.ts';
 import { answerDigest, challengesIn } from './digest.ts';
+import { uncachedUrl } from './past-caches.ts';
 import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization, firstHop, headersFor, type Hop } from './request.ts';
 
@@ -81,7 +87,11 @@ export class Redirects {
     if (url.username !== '') headers.set('authorization', credentialsIn(run, url));
     run.seen.redirects.push(publicUrl(url));
     this.answered = 0;
-    return { method: isToGet ? 'GET' : hop.method, url, headers, body, isTrusted };
+    // A server that redirects to the same page wants the parameter gone.
+    const bypasses =
+      isTrusted && bypassesCache(check.http) && publicUrl(url) !== publicUrl(hop.url);
+    const method = isToGet ? 'GET' : hop.method;
+    return { method, url: bypasses ? uncachedUrl(url) : url, headers, body, isTrusted };
   }
 
   private countRedirect(): void {

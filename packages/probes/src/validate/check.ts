@@ -67,7 +67,7 @@ function refuseUnless(compile: () => unknown, pointer: string, what: string): vo
   }
 }
 
-function validateAssertion(assertion: Assertion, pointer: string): void {
+export function validateAssertion(assertion: Assertion, pointer: string): void {
   const compile = (what: string, make: () => unknown): void => {
     try {
       make();

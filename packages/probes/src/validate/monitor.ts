@@ -10,7 +10,7 @@ import {
   type MonitorDefaults,
   type MonitorInput,
 } from '@trustmonitor/protocol';
-import { validateCheck } from './check.ts';
+import { validateAssertion, validateCheck } from './check.ts';
 import { writtenAt } from './written-at.ts';
 
 /** Half of the broker's default message limit, leaving room for escaping and the rest of the job. */
@@ -27,6 +27,7 @@ function validate(input: MonitorInput, defaults: MonitorDefaults): CompletedMoni
     // Agents validate against this schema too.
     monitorParser.parse(completed.monitor, 'the monitor');
     validateCheck(completed.monitor.check);
+    completed.monitor.warn?.forEach((line, i) => validateAssertion(line, `/warn/${i}`));
   } catch (error) {
     throw isTrustMonitorError(error) ? asWritten(error, input, defaults) : error;
   }
@@ -51,7 +52,7 @@ function asWritten(
 }
 
 function requireSendable({ monitor, secrets }: CompletedMonitor): void {
-  const bytes = Buffer.byteLength(JSON.stringify([monitor.check, secrets]));
+  const bytes = Buffer.byteLength(JSON.stringify([monitor.check, monitor.warn, secrets]));
   if (bytes <= MAX_DEFINITION_BYTES) return;
   throw new TrustMonitorError(
     'input.too_large',

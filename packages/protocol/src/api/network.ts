@@ -38,6 +38,8 @@ export const AgentResource = Strict({
   plugins: Type.Optional(Type.Array(Slug)),
   /** What its machine is running out of. Older coordinators omit it. */
   shortages: Type.Optional(Type.Array(Shortage)),
+  /** The public addresses that its checks come from, as far as it can tell. */
+  addresses: Type.Optional(Type.Array(Type.String())),
 });
 export type AgentResource = Static<typeof AgentResource>;
 

@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
+import { cacheHeaders, writtenCache } from './cache.ts';
 import { CheckCommon, IpFamily, SecretRef, SentHeaders, SentText, TlsSettings } from './common.ts';
 import {
   completeHeaders,
@@ -96,6 +97,11 @@ export const HttpInput = Strict({
   ipFamily: IpFamilyInput,
   tls: Type.Optional(TlsInput),
   traceparent: Type.Optional(Type.Boolean()),
+  cache: Type.Optional(
+    Type.Enum(['allow', 'bypass'], {
+      description: '`bypass` gets past caches to the origin, with a new URL for each request.',
+    }),
+  ),
   query: Type.Optional(SecretQueryInput),
   proxy: Type.Optional(HttpProxyInput),
 });
@@ -116,7 +122,10 @@ export function completeHttp(
     ...common,
     http: {
       method: input.method ?? 'GET',
-      headers: completeHeaders(input.headers ?? {}, 'http', secrets),
+      headers: {
+        ...completeHeaders(input.headers ?? {}, 'http', secrets),
+        ...cacheHeaders(input.cache),
+      },
       body: input.body === undefined ? null : secrets.publish(input.body, 'http.body'),
       auth: completeAuth(input.auth ?? (credentials && { basic: credentials }), secrets),
       version: input.version ?? '1.1',
@@ -158,6 +167,7 @@ function completeAuth(input: AuthInput | undefined, secrets: SecretCollector): H
 export const writtenHttp = ({ http, retries }: Pick<HttpCheck, 'http' | 'retries'>): Fields =>
   withoutNull({
     ...http,
+    ...writtenCache(http),
     auth: writtenAuth(http.auth),
     maxRedirects: writtenLimit({ http, retries }),
     captureBody: null,

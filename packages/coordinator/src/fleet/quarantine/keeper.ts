@@ -7,7 +7,6 @@ import {
   formatTimestamp,
   isPush,
   type CheckDefinition,
-  type CheckType,
   type LiveEvent,
   type Member,
   type Uuid7,
@@ -51,7 +50,7 @@ export interface QuarantineParts extends TaskParts {
   /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
   /** The agents' capabilities. */
-  readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'recipientOf'>;
+  readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'recipientOf' | 'takesWarn'>;
   /** Whether this coordinator's leases are valid. */
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;
@@ -97,8 +96,8 @@ export class QuarantineKeeper {
   }
 
   /** Regions with agents too old for this check type. */
-  unaware(kind: CheckType): ReadonlySet<string> {
-    return this.#parts.roster.unaware(kind);
+  unaware(check: CheckDefinition): ReadonlySet<string> {
+    return this.#parts.roster.unaware(check);
   }
 
   /** Probation rounds belong to no monitor's state, and their votes do not count. */

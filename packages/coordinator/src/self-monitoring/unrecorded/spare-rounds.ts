@@ -85,7 +85,7 @@ export class SpareRounds {
     const { keyRings, roster, drains, loop } = this.#parts;
     const { definition } = spare.watched;
     const { check } = definition;
-    const unable = new Set([...roster.unable(check), ...roster.unaware(check.type)]);
+    const unable = new Set([...roster.unable(check), ...roster.unaware(check)]);
     const members = membersOf(definition, keyRings.members).filter((m) => !unable.has(m.region));
     const out = members
       .map(({ region }) => region)

@@ -11,6 +11,8 @@ import { WARN } from './warn.ts';
 
 export const WARNING_KINDS: readonly WarningKind[] = [
   CERTIFICATE,
+  // Reported by `domains/watch.ts`.
+  { name: 'domain' },
   SLOW,
   INTERMITTENT,
   REGION,

@@ -124,6 +124,7 @@ function showAgent(
       regionDrained: drains.region.has(region),
       plugins: [...roster.pluginsOf(agent)],
       shortages: [...(roster.shortagesOf(agent) ?? [])],
+      addresses: [...roster.addressesOf(agent)],
     },
   ];
 }

@@ -62,7 +62,7 @@ export function showMonitor(
 ): MonitorResource {
   const { definition } = stored;
   const members = membersOf(definition, keyRings.members);
-  const unaware = roster.unaware(definition.check.type);
+  const unaware = roster.unaware(definition.check);
   const lacking = new Set([...roster.unable(definition.check), ...unaware]);
   const able = members.filter(({ region }) => !lacking.has(region));
   const groups = new Set(able.map(({ group }) => group));

@@ -113,6 +113,7 @@ export class CheckRun {
 
   #jobs(): Job[] {
     const { id, definition, asked, secrets } = this.#check;
+    const { warn } = definition;
     return asked.map(({ region }) => ({
       v: 1,
       network: this.#parts.keyRings.ring.network,
@@ -125,6 +126,7 @@ export class CheckRun {
       expiresInMs: definition.check.timeoutMs,
       check: { digest: this.#digest, definition: definition.check },
       secrets,
+      ...(warn !== undefined && this.#parts.roster.takesWarn(region) ? { warn } : {}),
       resultFormat: RESULT_FORMAT,
     }));
   }
