@@ -43,6 +43,7 @@ export const LONG_TESTS = [
   'packages/coordinator/test/alerts-soak.test.ts',
   'test/e2e/outsider.test.ts',
   'test/second-verifier',
+  'test/sim/intermittent.test.ts',
   'packages/coordinator/test/api-limits.test.ts',
   'packages/coordinator/test/document.test.ts',
   'packages/coordinator/test/intake.test.ts',

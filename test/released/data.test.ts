@@ -3,13 +3,13 @@
  * evidence verifies, and both CLIs work.
  */
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
-import { freePort, isFree } from '@trustmonitor/testkit/targets';
+import { closedPort, freePort, isFree } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
@@ -39,8 +39,11 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
   const DEMO_PORT = Number(
     /port: (\d+)/.exec(await readFile(join(DATA, 'monitors.yaml'), 'utf8'))?.[1],
   );
+  const hook = `127.0.0.1:${await closedPort()}/`;
+  /** The recorded channel's port may belong to somebody on this machine. */
+  const withOwnHook = (recorded: Buffer) => recorded.toString().replaceAll('127.0.0.1:9/', hook);
   const answers = JSON.parse(
-    await readFile(join(DATA, 'answers.json'), 'utf8'),
+    withOwnHook(await readFile(join(DATA, 'answers.json'))),
     (key, value: unknown) => (LIVE.has(key) ? undefined : value),
   ) as Record<string, object>;
 
@@ -75,13 +78,14 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
 
   /** Restores the database dump and the data folder. */
   async function restore(): Promise<void> {
-    const sql = gunzipSync(await readFile(join(DATA, 'database.sql.gz'))).toString();
+    const sql = withOwnHook(gunzipSync(await readFile(join(DATA, 'database.sql.gz'))));
     const client = new pg.Client(databaseUrl);
     await client.connect();
     // Strip psql meta-commands.
     await client.query(sql.replaceAll(/^\\.*$/gm, ''));
     await client.end();
     await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
+    await writeFile(join(folder, 'monitors.yaml'), withOwnHook(await readFile(join(DATA, 'monitors.yaml'))));
   }
 
   test.each(Object.entries(answers))(
@@ -104,7 +108,7 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
 
     test('verifies evidence of the release, and plans no change', async () => {
       await command('verify', BUNDLE, '--root', join(env.TM_DATA_DIR, 'root.json'));
-      const plan = await command('plan', join(DATA, 'monitors.yaml'));
+      const plan = await command('plan', join(folder, 'monitors.yaml'));
       expect(plan).toContain('unchanged');
       expect(plan).not.toMatch(/create|update|delete/);
     });
