@@ -48,6 +48,9 @@ describe('the demo target', () => {
     await tm(['demo', 'wrong', '--data', data]);
     expect(await (await fetch(url)).json()).toEqual({ shop: 'open', itemsInStock: 128 });
 
+    await tm(['demo', 'warn', '--data', data]);
+    expect((await fetch(url)).status).toBe(429);
+
     await tm(['demo', 'slow', '--data', data]);
     const slow = fetch(url, { signal: AbortSignal.timeout(200) });
     await expect(slow).rejects.toMatchObject({ name: 'TimeoutError' });

@@ -137,7 +137,9 @@ test('converts every endpoint type to a valid monitor, and lists the rest', asyn
     monitors: MONITORS,
   });
   const messages = stderr.replaceAll(/\S*gatus\.yaml/g, 'gatus.yaml').split('\n');
-  expect(messages).toEqual([
+  const isAboutWarn = (line: string): boolean => line.endsWith('move that to warn');
+  expect(messages.filter(isAboutWarn)).toHaveLength(4);
+  expect(messages.filter((line) => !isAboutWarn(line))).toEqual([
     expect.stringMatching(
       /^gatus\.yaml:8:5 Front page: "\[BODY\]\.user\.name != pat\(jo\*n\)" is not quite the same/,
     ),
@@ -155,7 +157,7 @@ test('converts every endpoint type to a valid monitor, and lists the rest', asyn
     expect.stringMatching(/^conditions about DNS answers: look at the last answer/),
     expect.stringMatching(/^conditions about \[RESPONSE_TIME\]: end with the headers/),
     expect.stringMatching(/ nowhere: was left out: .*not an http or https URL/),
-    'Imported 11 monitors; 15 notes above.',
+    'Imported 11 monitors; 19 notes above.',
     '',
   ]);
   expect(stderr).not.toContain('secret-token');

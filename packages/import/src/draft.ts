@@ -1,5 +1,6 @@
 /** Validates imported drafts and assembles them into a monitors file. */
 import {
+  betterAsWarnings,
   channelParser,
   completeMaintenance,
   completeMonitor,
@@ -166,6 +167,9 @@ function settleOne(
     return wrong === null;
   });
   const texts = [...new Set(valid.map(({ text }) => text))];
+  for (const text of betterAsWarnings(texts)) {
+    allNotes.push({ where, what: `is down unless ${text}: to be warned instead, move that to warn` });
+  }
   const whole = texts.some((text) => /^(?:body|json)\b/.test(text)) ? READ_WHOLE : {};
   const isHttp = (written['type'] ?? 'http') === 'http';
   return {

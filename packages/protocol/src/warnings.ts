@@ -92,3 +92,10 @@ export function writtenWarnings(settings: WarningSettings | undefined): unknown 
   if (names.every((name) => settings[name] === 'off')) return 'off';
   return mapValues(settings, (value) => (value === 'off' ? value : formatDuration(value)));
 }
+
+/** The written assertions that make an outage of a service that users can still use. */
+export function betterAsWarnings(assertions: readonly unknown[] = []): string[] {
+  return assertions.filter(
+    (one): one is string => typeof one === 'string' && /^\s*(?:cert\.daysLeft|latency)\b/.test(one),
+  );
+}

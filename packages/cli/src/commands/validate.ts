@@ -1,4 +1,5 @@
 /** `trustmonitor validate PATH` */
+import { betterAsWarnings } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
@@ -26,11 +27,22 @@ export function command(context: Context): Command {
       const result = await loadMonitors(path, settings.environment, { allowUnset: true });
       const faults = result.ok ? [] : result.faults;
       const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
-      if (options.json === true) terminal.json({ valid: result.ok, faults, unsetSecrets });
+      const hints = result.ok ? hintsFor(result.loaded) : [];
+      if (options.json === true) terminal.json({ valid: result.ok, faults, unsetSecrets, ...(hints.length > 0 && { hints }) });
       else if (result.ok) printValid(path, result.loaded, context);
       else reportFaults(faults, terminal);
+      if (options.json !== true) for (const hint of hints) terminal.say(hint);
       if (!result.ok) context.exitCode = EXIT.usage;
     });
+}
+
+function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
+  const texts = [defaults, ...monitors].flatMap(({ assertions }) => betterAsWarnings(assertions));
+  return [...new Set(texts)].map(
+    (text) =>
+      `Hint: under assertions, "${text}" opens an incident and costs uptime. ` +
+      'To be warned instead, move it to warn (docs/warnings.md).',
+  );
 }
 
 function printValid(

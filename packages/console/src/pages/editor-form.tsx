@@ -214,8 +214,7 @@ export function Assertions({ rows, ...props }: AssertionsProps) {
       rows={rows}
       hint={
         <>
-          such as <code>status == 200</code>, <code>latency &lt; 800ms</code>,{' '}
-          <code>body contains "ok"</code>
+          such as <code>status == 200</code>, <code>body contains "ok"</code>. A failing one is an outage: put limits on latency and certificates under <code>warn</code>, in the YAML view.
         </>
       }
     />

@@ -81,10 +81,9 @@ function timeoutOf(monitor: Fields): number {
 }
 
 function noteExpiryAlerts(monitor: Fields, note: AddNote): void {
-  const days = numberOf(monitor['ssl_expiration']) ?? -1;
-  if (days > 0) note(`does not alert on an expiring certificate: add cert.daysLeft >= ${days}`);
-  if ((numberOf(monitor['domain_expiration']) ?? -1) > 0) {
-    note('does not alert on an expiring domain: domain registration is not checked');
+  for (const [kind, field] of [['certificate', 'ssl_expiration'], ['domain', 'domain_expiration']] as const) {
+    const days = numberOf(monitor[field]) ?? -1;
+    if (days > 0) note(`warns 21 days before its ${kind} expires: for ${days}, add warnings: { ${kind}: ${days}d }`);
   }
 }
 

@@ -39,7 +39,7 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
   const drafts = source.monitors.flatMap((monitor) => draftMonitor(monitor, tree, channels, notes));
   const watched = source.monitors.filter((one) => isTrue(one['expiry_notification'])).length;
   if (watched > 0) {
-    const what = `warnings of ${watched} monitors are not translated: add the assertion cert.daysLeft > 14`;
+    const what = `warnings of ${watched} monitors are not translated: every monitor warns 21 days ahead, unless it sets warnings: { certificate: 14d }`;
     notes.push({ where: 'certificate expiry', what });
   }
   const settled = settle(drafts, notes, { defaults: DEFAULTS, channels: channels.channels });
