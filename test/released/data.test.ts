@@ -85,7 +85,10 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     await client.query(sql.replaceAll(/^\\.*$/gm, ''));
     await client.end();
     await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
-    await writeFile(join(folder, 'monitors.yaml'), withOwnHook(await readFile(join(DATA, 'monitors.yaml'))));
+    await writeFile(
+      join(folder, 'monitors.yaml'),
+      withOwnHook(await readFile(join(DATA, 'monitors.yaml'))),
+    );
   }
 
   test.each(Object.entries(answers))(

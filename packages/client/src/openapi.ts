@@ -24,7 +24,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Check readiness */
+        /**
+         * Check readiness
+         * @description Fails while an outage would not be notified. With `scope=api` it fails only if requests cannot be served: use that in load balancers, so that agents can still join.
+         */
         get: operations["getReadyz"];
         put?: never;
         post?: never;
@@ -282,7 +285,7 @@ export interface paths {
         put?: never;
         /**
          * Preview the changes that an apply would make
-         * @description For a token without `monitors:write`, a monitor with a secret value is always an `update`: whether the value is the stored one is not revealed. Send large plans as application/x-ndjson: first the plan without `monitors`, then one monitor per line.
+         * @description For a token that may not write a resource, one with a secret value is always an `update`: whether the value is the stored one is not revealed. Send large plans as application/x-ndjson: first the plan without `monitors`, then one monitor per line.
          */
         post: operations["plan"];
         delete?: never;
@@ -301,7 +304,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Apply monitors and channels atomically
+         * Apply a monitors file atomically
          * @description Send large plans as application/x-ndjson: first the plan without `monitors`, then one monitor per line. With `Accept: application/x-ndjson` the response streams progress: `apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.
          */
         post: operations["apply"];
@@ -637,6 +640,74 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/warnings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List warnings, newest first */
+        get: operations["listWarnings"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/warnings/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Show a warning, and who was notified */
+        get: operations["getWarning"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/warnings/{id}/ack": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Acknowledge a warning, which stops its reminders until it gets worse */
+        post: operations["ackWarning"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/domains": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the registered domains that monitors use, with what their registries report */
+        get: operations["listDomains"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/incidents/{id}/proof-link": {
         parameters: {
             query?: never;
@@ -950,7 +1021,7 @@ export interface paths {
         /** List silences, newest first, including ended ones */
         get: operations["listSilences"];
         put?: never;
-        /** Silence matching monitors; if none matches, the error suggests similar ones */
+        /** Silence matching monitors; if none matches, a warning suggests similar ones */
         post: operations["createSilence"];
         delete?: never;
         options?: never;
@@ -1294,6 +1365,24 @@ export interface paths {
         put?: never;
         /** Report that a job started */
         post: operations["startPing"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/ping/{monitor}/{secret}/log": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Keep the body as output, without changing the state */
+        get: operations["getPingLog"];
+        put?: never;
+        /** Keep the body as output, without changing the state */
+        post: operations["logPing"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1690,6 +1779,8 @@ export interface components {
             drain: components["schemas"]["AgentDrainResource"] | null;
             regionDrained: boolean;
             plugins?: components["schemas"]["Slug"][];
+            shortages?: components["schemas"]["Shortage"][];
+            addresses?: string[];
         };
         AnomalyPolicy: {
             /** @enum {unknown} */
@@ -1719,6 +1810,30 @@ export interface components {
             type: "apply.done";
             owner: components["schemas"]["OwnerName"];
             slos?: components["schemas"]["SloChange"][];
+            resources?: {
+                /**
+                 * @example channel
+                 * @example routing
+                 * @example maintenance
+                 * @example status_page
+                 */
+                kind: string;
+                id: components["schemas"]["Slug"];
+                /** @enum {unknown} */
+                action: "create" | "update" | "unchanged" | "delete";
+                previousOwner: components["schemas"]["OwnerName"] | null;
+                /** @description The fields that change. */
+                fields: {
+                    /** @example http.maxRedirects */
+                    field: string;
+                    /** @description Absent if the field is added. */
+                    before?: unknown;
+                    /** @description Absent if the field is removed. */
+                    after?: unknown;
+                    /** @description The values may be secret, and are left out. */
+                    hidden?: boolean;
+                }[];
+            }[];
         };
         ApplyEventApplyFailed: {
             /** @enum {string} */
@@ -1951,6 +2066,10 @@ export interface components {
                 [key: string]: string;
             };
             username?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             password?: components["schemas"]["SecretRef"];
             token?: components["schemas"]["SecretRef"];
         };
@@ -1960,6 +2079,10 @@ export interface components {
             type: "apprise";
             url: string;
             tag?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             key?: components["schemas"]["SecretRef"];
             urls?: components["schemas"]["SecretRef"][];
         };
@@ -1967,6 +2090,10 @@ export interface components {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "discord";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: components["schemas"]["SecretRef"];
         };
         ChannelEmail: {
@@ -1982,12 +2109,35 @@ export interface components {
             /** @description An address, such as alerts@example.com. */
             from: string;
             to: string[];
+            cc?: string[];
+            bcc?: string[];
+            /** @description The name in the greeting (EHLO). */
+            clientName?: string;
+            /**
+             * @description Signs in with OAuth 2, not a password.
+             * @enum {unknown}
+             */
+            oauth?: "microsoft" | "google";
+            /** @description For OAuth with Microsoft. */
+            tenantId?: string;
+            clientId?: string;
+            apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             password?: components["schemas"]["SecretRef"];
+            clientSecret?: components["schemas"]["SecretRef"];
+            refreshToken?: components["schemas"]["SecretRef"];
         };
         ChannelGooglechat: {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "googlechat";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: components["schemas"]["SecretRef"];
         };
         ChannelGotify: {
@@ -1995,6 +2145,10 @@ export interface components {
             /** @enum {string} */
             type: "gotify";
             url: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             token: components["schemas"]["SecretRef"];
         };
         ChannelInput: components["schemas"]["ChannelInputWebhook"] | components["schemas"]["ChannelInputTemplate"] | components["schemas"]["ChannelInputWebpush"] | components["schemas"]["ChannelInputSlack"] | components["schemas"]["ChannelInputEmail"] | components["schemas"]["ChannelInputPagerduty"] | components["schemas"]["ChannelInputTeams"] | components["schemas"]["ChannelInputDiscord"] | components["schemas"]["ChannelInputTelegram"] | components["schemas"]["ChannelInputGooglechat"] | components["schemas"]["ChannelInputMatrix"] | components["schemas"]["ChannelInputTwilio"] | components["schemas"]["ChannelInputJsm"] | components["schemas"]["ChannelInputOpsgenie"] | components["schemas"]["ChannelInputPushover"] | components["schemas"]["ChannelInputNtfy"] | components["schemas"]["ChannelInputGotify"] | components["schemas"]["ChannelInputAlertmanager"] | components["schemas"]["ChannelInputApprise"];
@@ -2007,6 +2161,10 @@ export interface components {
                 [key: string]: string;
             };
             username?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             password?: string | components["schemas"]["SecretRef"];
             token?: string | components["schemas"]["SecretRef"];
         };
@@ -2016,6 +2174,10 @@ export interface components {
             type: "apprise";
             url: string;
             tag?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             key?: string | components["schemas"]["SecretRef"];
             urls?: (string | components["schemas"]["SecretRef"])[];
         };
@@ -2023,6 +2185,10 @@ export interface components {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "discord";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: string | components["schemas"]["SecretRef"];
         };
         ChannelInputEmail: {
@@ -2038,12 +2204,35 @@ export interface components {
             /** @description An address, such as alerts@example.com. */
             from: string;
             to: string[];
+            cc?: string[];
+            bcc?: string[];
+            /** @description The name in the greeting (EHLO). */
+            clientName?: string;
+            /**
+             * @description Signs in with OAuth 2, not a password.
+             * @enum {unknown}
+             */
+            oauth?: "microsoft" | "google";
+            /** @description For OAuth with Microsoft. */
+            tenantId?: string;
+            clientId?: string;
+            apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             password?: string | components["schemas"]["SecretRef"];
+            clientSecret?: string | components["schemas"]["SecretRef"];
+            refreshToken?: string | components["schemas"]["SecretRef"];
         };
         ChannelInputGooglechat: {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "googlechat";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: string | components["schemas"]["SecretRef"];
         };
         ChannelInputGotify: {
@@ -2051,6 +2240,10 @@ export interface components {
             /** @enum {string} */
             type: "gotify";
             url: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             token: string | components["schemas"]["SecretRef"];
         };
         ChannelInputJsm: {
@@ -2059,6 +2252,10 @@ export interface components {
             type: "jsm";
             tags?: string[];
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             apiKey: string | components["schemas"]["SecretRef"];
         };
         ChannelInputMatrix: {
@@ -2068,6 +2265,10 @@ export interface components {
             url: string;
             /** @description Internal room ID, such as !abc:example.com; an #alias does not work. */
             roomId: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             accessToken: string | components["schemas"]["SecretRef"];
         };
         ChannelInputNtfy: {
@@ -2075,6 +2276,10 @@ export interface components {
             /** @enum {string} */
             type: "ntfy";
             url?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             topic: string | components["schemas"]["SecretRef"];
             token?: string | components["schemas"]["SecretRef"];
         };
@@ -2084,6 +2289,10 @@ export interface components {
             type: "opsgenie";
             apiUrl?: string;
             tags?: string[];
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             apiKey: string | components["schemas"]["SecretRef"];
         };
         ChannelInputPagerduty: {
@@ -2091,6 +2300,10 @@ export interface components {
             /** @enum {string} */
             type: "pagerduty";
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             routingKey: string | components["schemas"]["SecretRef"];
         };
         ChannelInputPushover: {
@@ -2101,6 +2314,10 @@ export interface components {
             critical?: "high" | "emergency";
             device?: string;
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             token: string | components["schemas"]["SecretRef"];
             user: string | components["schemas"]["SecretRef"];
         };
@@ -2108,12 +2325,20 @@ export interface components {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "slack";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: string | components["schemas"]["SecretRef"];
         };
         ChannelInputTeams: {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "teams";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: string | components["schemas"]["SecretRef"];
         };
         ChannelInputTelegram: {
@@ -2124,6 +2349,10 @@ export interface components {
             chatId: string;
             threadId?: number;
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             botToken: string | components["schemas"]["SecretRef"];
         };
         ChannelInputTemplate: {
@@ -2137,6 +2366,10 @@ export interface components {
             headers?: {
                 [key: string]: string;
             };
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: string | components["schemas"]["SecretRef"];
             token?: string | components["schemas"]["SecretRef"];
         };
@@ -2152,6 +2385,10 @@ export interface components {
             by?: "sms" | "call";
             apiKeySid?: string;
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             authToken: string | components["schemas"]["SecretRef"];
         };
         ChannelInputWebhook: {
@@ -2159,6 +2396,10 @@ export interface components {
             /** @enum {string} */
             type: "webhook";
             url: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             secrets?: (string | components["schemas"]["SecretRef"])[];
         };
         ChannelInputWebpush: {
@@ -2166,7 +2407,13 @@ export interface components {
             /** @enum {string} */
             type: "webpush";
             site: string;
+            /** @description Where the push service can reach you. Apple needs a public domain. */
+            contact?: string;
             device?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: string | components["schemas"]["SecretRef"];
             p256dh: string | components["schemas"]["SecretRef"];
             auth: string | components["schemas"]["SecretRef"];
@@ -2177,6 +2424,10 @@ export interface components {
             type: "jsm";
             tags?: string[];
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             apiKey: components["schemas"]["SecretRef"];
         };
         ChannelMatrix: {
@@ -2186,6 +2437,10 @@ export interface components {
             url: string;
             /** @description Internal room ID, such as !abc:example.com; an #alias does not work. */
             roomId: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             accessToken: components["schemas"]["SecretRef"];
         };
         ChannelNtfy: {
@@ -2193,6 +2448,10 @@ export interface components {
             /** @enum {string} */
             type: "ntfy";
             url?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             topic: components["schemas"]["SecretRef"];
             token?: components["schemas"]["SecretRef"];
         };
@@ -2202,6 +2461,10 @@ export interface components {
             type: "opsgenie";
             apiUrl?: string;
             tags?: string[];
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             apiKey: components["schemas"]["SecretRef"];
         };
         ChannelPagerduty: {
@@ -2209,6 +2472,10 @@ export interface components {
             /** @enum {string} */
             type: "pagerduty";
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             routingKey: components["schemas"]["SecretRef"];
         };
         ChannelPushover: {
@@ -2219,6 +2486,10 @@ export interface components {
             critical?: "high" | "emergency";
             device?: string;
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             token: components["schemas"]["SecretRef"];
             user: components["schemas"]["SecretRef"];
         };
@@ -2226,12 +2497,20 @@ export interface components {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "slack";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: components["schemas"]["SecretRef"];
         };
         ChannelTeams: {
             id: components["schemas"]["Slug"];
             /** @enum {string} */
             type: "teams";
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: components["schemas"]["SecretRef"];
         };
         ChannelTelegram: {
@@ -2242,6 +2521,10 @@ export interface components {
             chatId: string;
             threadId?: number;
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             botToken: components["schemas"]["SecretRef"];
         };
         ChannelTemplate: {
@@ -2255,6 +2538,10 @@ export interface components {
             headers?: {
                 [key: string]: string;
             };
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: components["schemas"]["SecretRef"];
             token?: components["schemas"]["SecretRef"];
         };
@@ -2270,6 +2557,10 @@ export interface components {
             by?: "sms" | "call";
             apiKeySid?: string;
             apiUrl?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             authToken: components["schemas"]["SecretRef"];
         };
         ChannelWebhook: {
@@ -2277,6 +2568,10 @@ export interface components {
             /** @enum {string} */
             type: "webhook";
             url: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             secrets?: components["schemas"]["SecretRef"][];
         };
         ChannelWebpush: {
@@ -2284,7 +2579,13 @@ export interface components {
             /** @enum {string} */
             type: "webpush";
             site: string;
+            /** @description Where the push service can reach you. Apple needs a public domain. */
+            contact?: string;
             device?: string;
+            /** @description For the times in messages, such as Europe/Berlin. Default: UTC. */
+            timezone?: string;
+            /** @description Agents that notify this channel if the server dies. They get its secrets. */
+            lastResort?: components["schemas"]["Slug"][];
             url: components["schemas"]["SecretRef"];
             p256dh: components["schemas"]["SecretRef"];
             auth: components["schemas"]["SecretRef"];
@@ -2332,8 +2633,36 @@ export interface components {
             /** @enum {unknown} */
             type?: "http" | "tcp" | "tls" | "dns" | "icmp" | "grpc" | "websocket" | "smtp" | "plugin" | "journey";
             url?: string;
+            endpoint?: string;
             host?: string;
             port?: number;
+            timeout?: components["schemas"]["DurationInput"];
+            retries?: number;
+            degradedAfter?: components["schemas"]["DurationInput"];
+            /** @enum {unknown} */
+            ipFamily?: "any" | "ipv4" | "ipv6";
+            /**
+             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
+             * @enum {unknown}
+             */
+            addresses?: "any" | "all";
+            /**
+             * @description `down`: nothing may answer there, such as a port that must be closed.
+             * @enum {unknown}
+             */
+            expect?: "up" | "down";
+            assertions?: (string | components["schemas"]["Assertion"])[];
+            warn?: (string | components["schemas"]["Assertion"])[];
+            expected_status?: number;
+            regions?: string[];
+            quorum?: string | number;
+            evidence?: {
+                /**
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
+                 * @enum {unknown}
+                 */
+                captureBody?: "none" | "hash" | "excerpt";
+            };
             http?: components["schemas"]["HttpInput"];
             tcp?: components["schemas"]["TcpInput"];
             tls?: components["schemas"]["TlsCheckInput"];
@@ -2346,7 +2675,6 @@ export interface components {
             grpc?: components["schemas"]["GrpcInput"];
             websocket?: components["schemas"]["WebsocketInput"];
             smtp?: components["schemas"]["SmtpInput"];
-            steps?: components["schemas"]["StepInput"][];
             /** @description Name of a plugin, as the operators of the agents have listed it. */
             plugin?: string;
             /** @description Plugin arguments, by the names that agent operators allow. */
@@ -2355,13 +2683,7 @@ export interface components {
                     secret: string;
                 } | components["schemas"]["SecretRef"];
             };
-            expected_status?: number;
-            timeout?: components["schemas"]["DurationInput"];
-            retries?: number;
-            degradedAfter?: components["schemas"]["DurationInput"];
-            assertions?: (string | components["schemas"]["Assertion"])[];
-            regions?: string[];
-            quorum?: string | number;
+            steps?: components["schemas"]["StepInput"][];
             /** @description A monitor whose stored secrets the check refers to. Also requires `monitors:write`. */
             secretsOf?: string;
         };
@@ -2489,6 +2811,15 @@ export interface components {
             transport?: "auto" | "udp" | "tcp";
             /** @enum {unknown} */
             ipFamily?: "any" | "ipv4" | "ipv6";
+        };
+        DomainResource: {
+            domain: string;
+            /** @enum {unknown} */
+            state: "pending" | "registered" | "not_found" | "no_rdap";
+            expiresAt: components["schemas"]["Timestamp"] | null;
+            holds: string[];
+            checkedAt: components["schemas"]["Timestamp"] | null;
+            error: string | null;
         };
         DoraMetrics: {
             service: components["schemas"]["ServiceName"];
@@ -2735,7 +3066,7 @@ export interface components {
             status: "ok" | "failing";
             checks: {
                 /** @enum {unknown} */
-                name: "database" | "broker" | "keyring" | "lease";
+                name: "database" | "broker" | "keyring" | "lease" | "watching";
                 ok: boolean;
                 detail: string;
             }[];
@@ -2862,6 +3193,11 @@ export interface components {
             ipFamily?: "any" | "ipv4" | "ipv6";
             tls?: components["schemas"]["TlsInput"];
             traceparent?: boolean;
+            /**
+             * @description `bypass` gets past caches to the origin, with a new URL for each request.
+             * @enum {unknown}
+             */
+            cache?: "allow" | "bypass";
             query?: components["schemas"]["HeadersInput"];
             /** @description http://proxy.example:3128, or { url, username, password }. */
             proxy?: string | {
@@ -3349,10 +3685,25 @@ export interface components {
                 afterMs?: number;
                 remindEveryMs?: number;
             }[] | null;
+            /** @enum {string} */
+            pingMethod?: "POST";
             dependsOn?: components["schemas"]["Dependency"][];
             runbook: string | null;
             slo?: components["schemas"]["ServiceLevel"];
+            warnings?: {
+                certificate?: "off" | number;
+                domain?: "off" | number;
+                slow?: "off" | number;
+                intermittent?: "off" | number;
+                region?: "off" | number;
+                unconfirmed?: "off" | number;
+                moved?: "off" | number;
+                warn?: "off" | number;
+                blocked?: "off" | number;
+                rateLimited?: "off" | number;
+            };
             anomalies?: components["schemas"]["AnomalyPolicy"];
+            warn?: components["schemas"]["Assertion"][];
             traffic?: components["schemas"]["TrafficAssertion"][];
         };
         MonitorChange: {
@@ -3360,11 +3711,34 @@ export interface components {
             /** @enum {unknown} */
             action: "create" | "update" | "unchanged" | "delete";
             previousOwner: components["schemas"]["OwnerName"] | null;
+            /** @description The fields that change. */
+            fields?: {
+                /** @example http.maxRedirects */
+                field: string;
+                /** @description Absent if the field is added. */
+                before?: unknown;
+                /** @description Absent if the field is removed. */
+                after?: unknown;
+                /** @description The values may be secret, and are left out. */
+                hidden?: boolean;
+            }[];
         };
         MonitorDefaults: {
             interval?: components["schemas"]["DurationInput"];
             timeout?: components["schemas"]["DurationInput"];
             retries?: number;
+            degradedAfter?: components["schemas"]["DurationInput"];
+            /** @enum {unknown} */
+            ipFamily?: "any" | "ipv4" | "ipv6";
+            /**
+             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
+             * @enum {unknown}
+             */
+            addresses?: "any" | "all";
+            assertions?: (string | components["schemas"]["Assertion"])[];
+            warn?: (string | components["schemas"]["Assertion"])[];
+            /** @enum {unknown} */
+            pingMethod?: "any" | "POST";
             /** @enum {unknown} */
             mode?: "rotate" | "all";
             regions?: string[];
@@ -3381,32 +3755,12 @@ export interface components {
              * @enum {unknown}
              */
             partial?: "show" | "incident";
-            degradedAfter?: components["schemas"]["DurationInput"];
-            /** @enum {unknown} */
-            ipFamily?: "any" | "ipv4" | "ipv6";
-            /**
-             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
-             * @enum {unknown}
-             */
-            addresses?: "any" | "all";
-            evidence?: {
-                /**
-                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
-                 * @enum {unknown}
-                 */
-                captureBody?: "none" | "hash" | "excerpt";
-            };
-            /** @description How to handle anomalous responses; see docs/anomalies.md. */
-            anomalies?: ("off" | "show" | "alert") | {
-                /** @enum {unknown} */
-                mode?: "off" | "show" | "alert";
-                z?: number;
-                times?: number;
-                rounds?: number;
-                /** @enum {unknown} */
-                shape?: "off" | "show" | "alert";
-            };
-            assertions?: (string | components["schemas"]["Assertion"])[];
+            alerts?: {
+                notify: components["schemas"]["Slug"];
+                after?: components["schemas"]["DurationInput"];
+                remindEvery?: components["schemas"]["DurationInput"];
+                onResolve?: boolean;
+            }[];
             slo?: {
                 /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
                 target: number | string;
@@ -3426,16 +3780,40 @@ export interface components {
                     target: number | string;
                 };
             } | null;
-            alerts?: {
-                notify: components["schemas"]["Slug"];
-                after?: components["schemas"]["DurationInput"];
-                remindEvery?: components["schemas"]["DurationInput"];
-                onResolve?: boolean;
-            }[];
+            /** @description Turns kinds of warning off, or sets their limits; see docs/warnings.md. */
+            warnings?: ("on" | "off") | {
+                certificate?: ("on" | "off") | components["schemas"]["DurationInput"];
+                domain?: ("on" | "off") | components["schemas"]["DurationInput"];
+                slow?: ("on" | "off") | components["schemas"]["DurationInput"];
+                intermittent?: ("on" | "off") | components["schemas"]["DurationInput"];
+                region?: ("on" | "off") | components["schemas"]["DurationInput"];
+                unconfirmed?: ("on" | "off") | components["schemas"]["DurationInput"];
+                moved?: ("on" | "off") | components["schemas"]["DurationInput"];
+                warn?: ("on" | "off") | components["schemas"]["DurationInput"];
+                blocked?: ("on" | "off") | components["schemas"]["DurationInput"];
+                rateLimited?: ("on" | "off") | components["schemas"]["DurationInput"];
+            };
+            /** @description How to handle anomalous responses; see docs/anomalies.md. */
+            anomalies?: ("off" | "show" | "alert") | {
+                /** @enum {unknown} */
+                mode?: "off" | "show" | "alert";
+                z?: number;
+                times?: number;
+                rounds?: number;
+                /** @enum {unknown} */
+                shape?: "off" | "show" | "alert";
+            };
+            evidence?: {
+                /**
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
+                 * @enum {unknown}
+                 */
+                captureBody?: "none" | "hash" | "excerpt";
+            };
         };
         MonitorInput: {
             id?: components["schemas"]["Slug"];
-            name: string;
+            name?: string;
             group?: string;
             labels?: {
                 [key: string]: string;
@@ -3444,8 +3822,103 @@ export interface components {
             /** @enum {unknown} */
             type?: "http" | "tcp" | "tls" | "dns" | "icmp" | "grpc" | "websocket" | "smtp" | "plugin" | "heartbeat" | "journey";
             url?: string;
+            endpoint?: string;
             host?: string;
             port?: number;
+            interval?: components["schemas"]["DurationInput"];
+            timeout?: components["schemas"]["DurationInput"];
+            retries?: number;
+            degradedAfter?: components["schemas"]["DurationInput"];
+            /** @enum {unknown} */
+            ipFamily?: "any" | "ipv4" | "ipv6";
+            /**
+             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
+             * @enum {unknown}
+             */
+            addresses?: "any" | "all";
+            /**
+             * @description `down`: nothing may answer there, such as a port that must be closed.
+             * @enum {unknown}
+             */
+            expect?: "up" | "down";
+            assertions?: (string | components["schemas"]["Assertion"])[];
+            warn?: (string | components["schemas"]["Assertion"])[];
+            expected_status?: number;
+            /** @enum {unknown} */
+            pingMethod?: "any" | "POST";
+            /** @enum {unknown} */
+            mode?: "rotate" | "all";
+            regions?: string[];
+            quorum?: string | number;
+            confirm?: {
+                rounds?: number;
+                after?: components["schemas"]["DurationInput"];
+            };
+            recover?: {
+                rounds?: number;
+            };
+            /**
+             * @description Whether a confirmed `partial` is only shown or opens an incident.
+             * @enum {unknown}
+             */
+            partial?: "show" | "incident";
+            alerts?: {
+                notify: components["schemas"]["Slug"];
+                after?: components["schemas"]["DurationInput"];
+                remindEvery?: components["schemas"]["DurationInput"];
+                onResolve?: boolean;
+            }[];
+            dependsOn?: components["schemas"]["Dependency"][];
+            runbook?: string;
+            slo?: {
+                /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
+                target: number | string;
+                window?: components["schemas"]["DurationInput"];
+                /**
+                 * @description What is counted: checks (default), or users’ requests to the service.
+                 * @enum {unknown}
+                 */
+                source?: "checks" | "traffic";
+                /** @enum {unknown} */
+                degraded?: "good" | "bad";
+                /** @enum {unknown} */
+                partial?: "good" | "bad";
+                latency?: {
+                    threshold: components["schemas"]["DurationInput"];
+                    /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
+                    target: number | string;
+                };
+            } | null;
+            /** @description Turns kinds of warning off, or sets their limits; see docs/warnings.md. */
+            warnings?: ("on" | "off") | {
+                certificate?: ("on" | "off") | components["schemas"]["DurationInput"];
+                domain?: ("on" | "off") | components["schemas"]["DurationInput"];
+                slow?: ("on" | "off") | components["schemas"]["DurationInput"];
+                intermittent?: ("on" | "off") | components["schemas"]["DurationInput"];
+                region?: ("on" | "off") | components["schemas"]["DurationInput"];
+                unconfirmed?: ("on" | "off") | components["schemas"]["DurationInput"];
+                moved?: ("on" | "off") | components["schemas"]["DurationInput"];
+                warn?: ("on" | "off") | components["schemas"]["DurationInput"];
+                blocked?: ("on" | "off") | components["schemas"]["DurationInput"];
+                rateLimited?: ("on" | "off") | components["schemas"]["DurationInput"];
+            };
+            /** @description How to handle anomalous responses; see docs/anomalies.md. */
+            anomalies?: ("off" | "show" | "alert") | {
+                /** @enum {unknown} */
+                mode?: "off" | "show" | "alert";
+                z?: number;
+                times?: number;
+                rounds?: number;
+                /** @enum {unknown} */
+                shape?: "off" | "show" | "alert";
+            };
+            evidence?: {
+                /**
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
+                 * @enum {unknown}
+                 */
+                captureBody?: "none" | "hash" | "excerpt";
+            };
             http?: components["schemas"]["HttpInput"];
             tcp?: components["schemas"]["TcpInput"];
             tls?: components["schemas"]["TlsCheckInput"];
@@ -3482,84 +3955,6 @@ export interface components {
                 maxRuntime?: components["schemas"]["DurationInput"];
             };
             steps?: components["schemas"]["StepInput"][];
-            /**
-             * @description `down`: nothing may answer there, such as a port that must be closed.
-             * @enum {unknown}
-             */
-            expect?: "up" | "down";
-            expected_status?: number;
-            dependsOn?: components["schemas"]["Dependency"][];
-            runbook?: string;
-            interval?: components["schemas"]["DurationInput"];
-            timeout?: components["schemas"]["DurationInput"];
-            retries?: number;
-            /** @enum {unknown} */
-            mode?: "rotate" | "all";
-            regions?: string[];
-            quorum?: string | number;
-            confirm?: {
-                rounds?: number;
-                after?: components["schemas"]["DurationInput"];
-            };
-            recover?: {
-                rounds?: number;
-            };
-            /**
-             * @description Whether a confirmed `partial` is only shown or opens an incident.
-             * @enum {unknown}
-             */
-            partial?: "show" | "incident";
-            degradedAfter?: components["schemas"]["DurationInput"];
-            /** @enum {unknown} */
-            ipFamily?: "any" | "ipv4" | "ipv6";
-            /**
-             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
-             * @enum {unknown}
-             */
-            addresses?: "any" | "all";
-            evidence?: {
-                /**
-                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
-                 * @enum {unknown}
-                 */
-                captureBody?: "none" | "hash" | "excerpt";
-            };
-            /** @description How to handle anomalous responses; see docs/anomalies.md. */
-            anomalies?: ("off" | "show" | "alert") | {
-                /** @enum {unknown} */
-                mode?: "off" | "show" | "alert";
-                z?: number;
-                times?: number;
-                rounds?: number;
-                /** @enum {unknown} */
-                shape?: "off" | "show" | "alert";
-            };
-            assertions?: (string | components["schemas"]["Assertion"])[];
-            slo?: {
-                /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
-                target: number | string;
-                window?: components["schemas"]["DurationInput"];
-                /**
-                 * @description What is counted: checks (default), or users’ requests to the service.
-                 * @enum {unknown}
-                 */
-                source?: "checks" | "traffic";
-                /** @enum {unknown} */
-                degraded?: "good" | "bad";
-                /** @enum {unknown} */
-                partial?: "good" | "bad";
-                latency?: {
-                    threshold: components["schemas"]["DurationInput"];
-                    /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
-                    target: number | string;
-                };
-            } | null;
-            alerts?: {
-                notify: components["schemas"]["Slug"];
-                after?: components["schemas"]["DurationInput"];
-                remindEvery?: components["schemas"]["DurationInput"];
-                onResolve?: boolean;
-            }[];
         };
         MonitorLogResource: {
             /** @description Finds the monitor's markers in the log. */
@@ -3579,8 +3974,86 @@ export interface components {
             enabled?: boolean | null;
             type?: ("http" | "tcp" | "tls" | "dns" | "icmp" | "grpc" | "websocket" | "smtp" | "plugin" | "heartbeat" | "journey") | null;
             url?: string | null;
+            endpoint?: string | null;
             host?: string | null;
             port?: number | null;
+            interval?: components["schemas"]["DurationInput"] | null;
+            timeout?: components["schemas"]["DurationInput"] | null;
+            retries?: number | null;
+            degradedAfter?: components["schemas"]["DurationInput"] | null;
+            ipFamily?: ("any" | "ipv4" | "ipv6") | null;
+            addresses?: ("any" | "all") | null;
+            expect?: ("up" | "down") | null;
+            assertions?: (string | components["schemas"]["Assertion"])[] | null;
+            warn?: (string | components["schemas"]["Assertion"])[] | null;
+            expected_status?: number | null;
+            pingMethod?: ("any" | "POST") | null;
+            mode?: ("rotate" | "all") | null;
+            regions?: string[] | null;
+            quorum?: (string | number) | null;
+            confirm?: {
+                rounds?: number;
+                after?: components["schemas"]["DurationInput"];
+            } | null;
+            recover?: {
+                rounds?: number;
+            } | null;
+            partial?: ("show" | "incident") | null;
+            alerts?: {
+                notify: components["schemas"]["Slug"];
+                after?: components["schemas"]["DurationInput"];
+                remindEvery?: components["schemas"]["DurationInput"];
+                onResolve?: boolean;
+            }[] | null;
+            dependsOn?: components["schemas"]["Dependency"][] | null;
+            runbook?: string | null;
+            slo?: ({
+                /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
+                target: number | string;
+                window?: components["schemas"]["DurationInput"];
+                /**
+                 * @description What is counted: checks (default), or users’ requests to the service.
+                 * @enum {unknown}
+                 */
+                source?: "checks" | "traffic";
+                /** @enum {unknown} */
+                degraded?: "good" | "bad";
+                /** @enum {unknown} */
+                partial?: "good" | "bad";
+                latency?: {
+                    threshold: components["schemas"]["DurationInput"];
+                    /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
+                    target: number | string;
+                };
+            } | null) | null;
+            warnings?: (("on" | "off") | {
+                certificate?: ("on" | "off") | components["schemas"]["DurationInput"];
+                domain?: ("on" | "off") | components["schemas"]["DurationInput"];
+                slow?: ("on" | "off") | components["schemas"]["DurationInput"];
+                intermittent?: ("on" | "off") | components["schemas"]["DurationInput"];
+                region?: ("on" | "off") | components["schemas"]["DurationInput"];
+                unconfirmed?: ("on" | "off") | components["schemas"]["DurationInput"];
+                moved?: ("on" | "off") | components["schemas"]["DurationInput"];
+                warn?: ("on" | "off") | components["schemas"]["DurationInput"];
+                blocked?: ("on" | "off") | components["schemas"]["DurationInput"];
+                rateLimited?: ("on" | "off") | components["schemas"]["DurationInput"];
+            }) | null;
+            anomalies?: (("off" | "show" | "alert") | {
+                /** @enum {unknown} */
+                mode?: "off" | "show" | "alert";
+                z?: number;
+                times?: number;
+                rounds?: number;
+                /** @enum {unknown} */
+                shape?: "off" | "show" | "alert";
+            }) | null;
+            evidence?: {
+                /**
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
+                 * @enum {unknown}
+                 */
+                captureBody?: "none" | "hash" | "excerpt";
+            } | null;
             http?: components["schemas"]["HttpInput"] | null;
             tcp?: components["schemas"]["TcpInput"] | null;
             tls?: components["schemas"]["TlsCheckInput"] | null;
@@ -3615,69 +4088,6 @@ export interface components {
                 maxRuntime?: components["schemas"]["DurationInput"];
             } | null;
             steps?: components["schemas"]["StepInput"][] | null;
-            expect?: ("up" | "down") | null;
-            expected_status?: number | null;
-            dependsOn?: components["schemas"]["Dependency"][] | null;
-            runbook?: string | null;
-            interval?: components["schemas"]["DurationInput"] | null;
-            timeout?: components["schemas"]["DurationInput"] | null;
-            retries?: number | null;
-            mode?: ("rotate" | "all") | null;
-            regions?: string[] | null;
-            quorum?: (string | number) | null;
-            confirm?: {
-                rounds?: number;
-                after?: components["schemas"]["DurationInput"];
-            } | null;
-            recover?: {
-                rounds?: number;
-            } | null;
-            partial?: ("show" | "incident") | null;
-            degradedAfter?: components["schemas"]["DurationInput"] | null;
-            ipFamily?: ("any" | "ipv4" | "ipv6") | null;
-            addresses?: ("any" | "all") | null;
-            evidence?: {
-                /**
-                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
-                 * @enum {unknown}
-                 */
-                captureBody?: "none" | "hash" | "excerpt";
-            } | null;
-            anomalies?: (("off" | "show" | "alert") | {
-                /** @enum {unknown} */
-                mode?: "off" | "show" | "alert";
-                z?: number;
-                times?: number;
-                rounds?: number;
-                /** @enum {unknown} */
-                shape?: "off" | "show" | "alert";
-            }) | null;
-            assertions?: (string | components["schemas"]["Assertion"])[] | null;
-            slo?: ({
-                /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
-                target: number | string;
-                window?: components["schemas"]["DurationInput"];
-                /**
-                 * @description What is counted: checks (default), or users’ requests to the service.
-                 * @enum {unknown}
-                 */
-                source?: "checks" | "traffic";
-                /** @enum {unknown} */
-                degraded?: "good" | "bad";
-                /** @enum {unknown} */
-                partial?: "good" | "bad";
-                latency?: {
-                    threshold: components["schemas"]["DurationInput"];
-                    /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
-                    target: number | string;
-                };
-            } | null) | null;
-            alerts?: {
-                notify: components["schemas"]["Slug"];
-                after?: components["schemas"]["DurationInput"];
-                remindEvery?: components["schemas"]["DurationInput"];
-                onResolve?: boolean;
-            }[] | null;
         };
         MonitorResource: {
             id: components["schemas"]["Slug"];
@@ -3699,12 +4109,27 @@ export interface components {
                 afterMs?: number;
                 remindEveryMs?: number;
             }[] | null;
+            /** @enum {string} */
+            pingMethod?: "POST";
             dependsOn?: components["schemas"]["Dependency"][];
             runbook: string | null;
             slo?: components["schemas"]["ServiceLevel"];
+            warnings?: {
+                certificate?: "off" | number;
+                domain?: "off" | number;
+                slow?: "off" | number;
+                intermittent?: "off" | number;
+                region?: "off" | number;
+                unconfirmed?: "off" | number;
+                moved?: "off" | number;
+                warn?: "off" | number;
+                blocked?: "off" | number;
+                rateLimited?: "off" | number;
+            };
             anomalies?: components["schemas"]["AnomalyPolicy"];
+            warn?: components["schemas"]["Assertion"][];
             traffic?: components["schemas"]["TrafficAssertion"][];
-            spec: components["schemas"]["MonitorInput"];
+            spec: components["schemas"]["MonitorSpec"];
             revision: number;
             checkDigest: string;
             verdict: ("up" | "degraded" | "partial" | "down" | "unknown") | null;
@@ -3732,7 +4157,7 @@ export interface components {
             checkDigest: string;
             createdAt: components["schemas"]["Timestamp"];
             definition: components["schemas"]["Monitor"];
-            spec: components["schemas"]["MonitorInput"];
+            spec: components["schemas"]["MonitorSpec"];
         };
         MonitorSchedule: {
             monitor: components["schemas"]["Slug"];
@@ -3747,6 +4172,151 @@ export interface components {
                 medianMs: number;
                 maxMs: number;
             } | null;
+        };
+        MonitorSpec: {
+            id?: components["schemas"]["Slug"];
+            name: string;
+            group?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            enabled?: boolean;
+            /** @enum {unknown} */
+            type?: "http" | "tcp" | "tls" | "dns" | "icmp" | "grpc" | "websocket" | "smtp" | "plugin" | "heartbeat" | "journey";
+            url?: string;
+            endpoint?: string;
+            host?: string;
+            port?: number;
+            interval?: components["schemas"]["DurationInput"];
+            timeout?: components["schemas"]["DurationInput"];
+            retries?: number;
+            degradedAfter?: components["schemas"]["DurationInput"];
+            /** @enum {unknown} */
+            ipFamily?: "any" | "ipv4" | "ipv6";
+            /**
+             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
+             * @enum {unknown}
+             */
+            addresses?: "any" | "all";
+            /**
+             * @description `down`: nothing may answer there, such as a port that must be closed.
+             * @enum {unknown}
+             */
+            expect?: "up" | "down";
+            assertions?: (string | components["schemas"]["Assertion"])[];
+            warn?: (string | components["schemas"]["Assertion"])[];
+            expected_status?: number;
+            /** @enum {unknown} */
+            pingMethod?: "any" | "POST";
+            /** @enum {unknown} */
+            mode?: "rotate" | "all";
+            regions?: string[];
+            quorum?: string | number;
+            confirm?: {
+                rounds?: number;
+                after?: components["schemas"]["DurationInput"];
+            };
+            recover?: {
+                rounds?: number;
+            };
+            /**
+             * @description Whether a confirmed `partial` is only shown or opens an incident.
+             * @enum {unknown}
+             */
+            partial?: "show" | "incident";
+            alerts?: {
+                notify: components["schemas"]["Slug"];
+                after?: components["schemas"]["DurationInput"];
+                remindEvery?: components["schemas"]["DurationInput"];
+                onResolve?: boolean;
+            }[];
+            dependsOn?: components["schemas"]["Dependency"][];
+            runbook?: string;
+            slo?: {
+                /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
+                target: number | string;
+                window?: components["schemas"]["DurationInput"];
+                /**
+                 * @description What is counted: checks (default), or users’ requests to the service.
+                 * @enum {unknown}
+                 */
+                source?: "checks" | "traffic";
+                /** @enum {unknown} */
+                degraded?: "good" | "bad";
+                /** @enum {unknown} */
+                partial?: "good" | "bad";
+                latency?: {
+                    threshold: components["schemas"]["DurationInput"];
+                    /** @description Per cent, from 50 to 99.9999: 99.9 or "99.9%". */
+                    target: number | string;
+                };
+            } | null;
+            /** @description Turns kinds of warning off, or sets their limits; see docs/warnings.md. */
+            warnings?: ("on" | "off") | {
+                certificate?: ("on" | "off") | components["schemas"]["DurationInput"];
+                domain?: ("on" | "off") | components["schemas"]["DurationInput"];
+                slow?: ("on" | "off") | components["schemas"]["DurationInput"];
+                intermittent?: ("on" | "off") | components["schemas"]["DurationInput"];
+                region?: ("on" | "off") | components["schemas"]["DurationInput"];
+                unconfirmed?: ("on" | "off") | components["schemas"]["DurationInput"];
+                moved?: ("on" | "off") | components["schemas"]["DurationInput"];
+                warn?: ("on" | "off") | components["schemas"]["DurationInput"];
+                blocked?: ("on" | "off") | components["schemas"]["DurationInput"];
+                rateLimited?: ("on" | "off") | components["schemas"]["DurationInput"];
+            };
+            /** @description How to handle anomalous responses; see docs/anomalies.md. */
+            anomalies?: ("off" | "show" | "alert") | {
+                /** @enum {unknown} */
+                mode?: "off" | "show" | "alert";
+                z?: number;
+                times?: number;
+                rounds?: number;
+                /** @enum {unknown} */
+                shape?: "off" | "show" | "alert";
+            };
+            evidence?: {
+                /**
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
+                 * @enum {unknown}
+                 */
+                captureBody?: "none" | "hash" | "excerpt";
+            };
+            http?: components["schemas"]["HttpInput"];
+            tcp?: components["schemas"]["TcpInput"];
+            tls?: components["schemas"]["TlsCheckInput"];
+            dns?: components["schemas"]["DnsInput"];
+            icmp?: {
+                count?: number;
+                /** @enum {unknown} */
+                ipFamily?: "any" | "ipv4" | "ipv6";
+            };
+            grpc?: components["schemas"]["GrpcInput"];
+            websocket?: components["schemas"]["WebsocketInput"];
+            smtp?: components["schemas"]["SmtpInput"];
+            /** @description Name of a plugin, as the operators of the agents have listed it. */
+            plugin?: string;
+            /** @description Plugin arguments, by the names that agent operators allow. */
+            arguments?: {
+                [key: string]: string | number | boolean | {
+                    secret: string;
+                } | components["schemas"]["SecretRef"];
+            };
+            heartbeat?: {
+                period?: components["schemas"]["DurationInput"];
+                /**
+                 * @description Five fields: minute, hour, day of the month, month, day of the week.
+                 * @example *\/15 9-17 * * 1-5
+                 */
+                cron?: string;
+                /**
+                 * @description An IANA time zone; daylight saving time is observed.
+                 * @example Europe/Berlin
+                 */
+                timezone?: string;
+                grace?: components["schemas"]["DurationInput"];
+                maxRuntime?: components["schemas"]["DurationInput"];
+            };
+            steps?: components["schemas"]["StepInput"][];
         };
         MonitorUptime: {
             monitor: components["schemas"]["Slug"];
@@ -3775,7 +4345,7 @@ export interface components {
             endedAt: components["schemas"]["Timestamp"] | null;
         };
         /** @enum {unknown} */
-        NoticeTopic: "rounds.overdue" | "outbox.growing" | "outbox.given_up" | "region.lost" | "broker.away" | "database.away" | "region.quarantined" | "quarantine.withheld" | "fleet.held" | "credential.ending" | "log.refused" | "timestamp.failing" | "report.failing";
+        NoticeTopic: "rounds.overdue" | "outbox.growing" | "outbox.given_up" | "region.lost" | "broker.away" | "database.away" | "region.quarantined" | "quarantine.withheld" | "fleet.held" | "credential.ending" | "clock.wrong" | "log.refused" | "timestamp.failing" | "report.failing" | "selfcheck.failing" | "monitoring.gap" | "disk.filling" | "resource.exhausted" | "outage.unrecorded" | "subscribers.failing";
         Observation: {
             address: string | null;
             addresses: string[];
@@ -3829,6 +4399,8 @@ export interface components {
             /** @description An email address, or the host of a webhook. */
             address: string;
             confirmedAt: components["schemas"]["Timestamp"] | null;
+            suspendedAt: components["schemas"]["Timestamp"] | null;
+            lastError: string | null;
         };
         Phases: {
             resolveUs: number | null;
@@ -3841,7 +4413,8 @@ export interface components {
         PingResource: {
             at: components["schemas"]["Timestamp"];
             /** @enum {unknown} */
-            kind: "ok" | "fail" | "start";
+            kind: "ok" | "fail" | "start" | "log";
+            rid: string | null;
             exitCode: number | null;
             runMs: number | null;
             output: string | null;
@@ -3850,7 +4423,9 @@ export interface components {
             owner?: components["schemas"]["OwnerName"];
             /** @description Delete what this owner applied earlier and is missing here. Needs `owner`. */
             prune?: boolean;
-            /** @description Also write monitors that another owner has applied. */
+            /** @description The same for channels, which `prune` leaves. Needs `owner`. */
+            pruneChannels?: boolean;
+            /** @description Also write what another owner has applied. */
             takeOver?: boolean;
             defaults?: components["schemas"]["MonitorDefaults"];
             channels?: components["schemas"]["ChannelInput"][];
@@ -3859,12 +4434,38 @@ export interface components {
             slos?: components["schemas"]["SloInput"][];
             /** @description Maintenance windows. Omit to leave them unchanged. */
             maintenance?: components["schemas"]["MaintenanceInput"][];
+            /** @description Status pages. Omit to leave them unchanged. */
+            statusPages?: components["schemas"]["StatusPage"][];
             monitors: components["schemas"]["MonitorInput"][];
         };
         PlanResult: {
             owner: components["schemas"]["OwnerName"];
             changes: components["schemas"]["MonitorChange"][];
             slos?: components["schemas"]["SloChange"][];
+            resources?: {
+                /**
+                 * @example channel
+                 * @example routing
+                 * @example maintenance
+                 * @example status_page
+                 */
+                kind: string;
+                id: components["schemas"]["Slug"];
+                /** @enum {unknown} */
+                action: "create" | "update" | "unchanged" | "delete";
+                previousOwner: components["schemas"]["OwnerName"] | null;
+                /** @description The fields that change. */
+                fields: {
+                    /** @example http.maxRedirects */
+                    field: string;
+                    /** @description Absent if the field is added. */
+                    before?: unknown;
+                    /** @description Absent if the field is removed. */
+                    after?: unknown;
+                    /** @description The values may be secret, and are left out. */
+                    hidden?: boolean;
+                }[];
+            }[];
         };
         PluginCheck: {
             /** @enum {string} */
@@ -3932,6 +4533,7 @@ export interface components {
             unknownShare: number;
             uptime: number | null;
             latency: components["schemas"]["LatencySummary"] | null;
+            timeouts?: number;
         };
         RawVote: {
             result: components["schemas"]["Result"];
@@ -3951,6 +4553,7 @@ export interface components {
             uptime: number | null;
             unknownShare: number;
             latency: components["schemas"]["LatencySummary"] | null;
+            timeouts?: number;
             measurements?: {
                 [key: string]: {
                     unit: string;
@@ -4276,6 +4879,10 @@ export interface components {
             network: components["schemas"]["Slug"];
             expiresAt: components["schemas"]["Timestamp"] | null;
         };
+        Shortage: {
+            kind: components["schemas"]["Slug"];
+            detail: string;
+        };
         SignInCode: {
             code: string;
             expiresAt: components["schemas"]["Timestamp"];
@@ -4290,7 +4897,7 @@ export interface components {
         };
         SilenceInput: {
             match: components["schemas"]["Selector"];
-            /** @description Required with an empty `match`, which silences every monitor. */
+            /** @description Confirms an empty `match`, which silences every monitor. */
             all?: boolean;
             /** @description Default: now. */
             from?: components["schemas"]["Timestamp"];
@@ -4309,6 +4916,8 @@ export interface components {
             createdBy: string;
             endedAt: components["schemas"]["Timestamp"] | null;
             endedBy: string | null;
+            /** @description When it is created: says so if it matches no monitor, or every one without `all`. */
+            warnings?: string[];
         };
         Sla: {
             credits: {
@@ -4397,6 +5006,18 @@ export interface components {
             id: components["schemas"]["Slug"];
             /** @enum {unknown} */
             action: "create" | "update" | "unchanged" | "delete";
+            previousOwner?: components["schemas"]["OwnerName"] | null;
+            /** @description The fields that change. */
+            fields?: {
+                /** @example http.maxRedirects */
+                field: string;
+                /** @description Absent if the field is added. */
+                before?: unknown;
+                /** @description Absent if the field is removed. */
+                after?: unknown;
+                /** @description The values may be secret, and are left out. */
+                hidden?: boolean;
+            }[];
         };
         SloDetail: {
             id: components["schemas"]["SloId"];
@@ -4650,6 +5271,11 @@ export interface components {
                 ipFamily?: "any" | "ipv4" | "ipv6";
                 tls?: components["schemas"]["TlsInput"];
                 traceparent?: boolean;
+                /**
+                 * @description `bypass` gets past caches to the origin, with a new URL for each request.
+                 * @enum {unknown}
+                 */
+                cache?: "allow" | "bypass";
                 query?: components["schemas"]["HeadersInput"];
                 /** @description http://proxy.example:3128, or { url, username, password }. */
                 proxy?: string | {
@@ -4701,6 +5327,15 @@ export interface components {
                 lagMs: number;
             };
             health: components["schemas"]["HealthResource"];
+            lastResort?: {
+                hasDeadManSwitch: boolean;
+                agents: {
+                    channel: components["schemas"]["Slug"];
+                    agent: components["schemas"]["Slug"];
+                    problem?: string;
+                    isOnServer: boolean;
+                }[];
+            };
             broker: {
                 connected: boolean;
                 rttMs: number | null;
@@ -5000,6 +5635,59 @@ export interface components {
             code: string;
             detail: string;
         };
+        WarningDetail: {
+            id: components["schemas"]["Uuid7"];
+            /**
+             * @description See docs/warnings.md.
+             * @example certificate
+             */
+            kind: string;
+            /** @enum {unknown} */
+            severity: "critical" | "error" | "warning" | "info";
+            /** @enum {unknown} */
+            state: "open" | "resolved";
+            summary: string;
+            reason: string;
+            advice: string | null;
+            monitors: components["schemas"]["Slug"][];
+            monitorCount: number;
+            regions: string[];
+            openedAt: components["schemas"]["Timestamp"];
+            resolvedAt: components["schemas"]["Timestamp"] | null;
+            resolution: string | null;
+            acknowledged: {
+                by: string;
+                at: components["schemas"]["Timestamp"];
+                note: string | null;
+            } | null;
+            alerts: components["schemas"]["IncidentAlert"][];
+        };
+        WarningResource: {
+            id: components["schemas"]["Uuid7"];
+            /**
+             * @description See docs/warnings.md.
+             * @example certificate
+             */
+            kind: string;
+            /** @enum {unknown} */
+            severity: "critical" | "error" | "warning" | "info";
+            /** @enum {unknown} */
+            state: "open" | "resolved";
+            summary: string;
+            reason: string;
+            advice: string | null;
+            monitors: components["schemas"]["Slug"][];
+            monitorCount: number;
+            regions: string[];
+            openedAt: components["schemas"]["Timestamp"];
+            resolvedAt: components["schemas"]["Timestamp"] | null;
+            resolution: string | null;
+            acknowledged: {
+                by: string;
+                at: components["schemas"]["Timestamp"];
+                note: string | null;
+            } | null;
+        };
         WebPushKey: {
             publicKey: string;
         };
@@ -5141,7 +5829,9 @@ export interface operations {
     };
     getReadyz: {
         parameters: {
-            query?: never;
+            query?: {
+                scope?: "all" | "api";
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -7991,6 +8681,253 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listWarnings: {
+        parameters: {
+            query?: {
+                limit?: number;
+                cursor?: string;
+                state?: "open" | "resolved";
+                /** @example certificate */
+                kind?: string;
+                monitor?: components["schemas"]["Slug"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17",
+                     *           "kind": "certificate",
+                     *           "severity": "critical",
+                     *           "state": "open",
+                     *           "summary": "example",
+                     *           "reason": "the connection was refused (203.0.113.9:443)",
+                     *           "advice": "example",
+                     *           "monitors": [
+                     *             "checkout"
+                     *           ],
+                     *           "monitorCount": 1,
+                     *           "regions": [
+                     *             "eu-west",
+                     *             "us-east"
+                     *           ],
+                     *           "openedAt": "2026-01-31T12:00:00.000Z",
+                     *           "resolvedAt": "2026-01-31T12:00:00.000Z",
+                     *           "resolution": "example",
+                     *           "acknowledged": {
+                     *             "by": "example",
+                     *             "at": "2026-01-31T12:00:00.000Z",
+                     *             "note": "The database was full; we are making room."
+                     *           }
+                     *         }
+                     *       ],
+                     *       "nextCursor": "example"
+                     *     }
+                     */
+                    "application/json": {
+                        data: components["schemas"]["WarningResource"][];
+                        nextCursor: string | null;
+                        total?: number;
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getWarning: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: components["schemas"]["Uuid7"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17",
+                     *       "kind": "certificate",
+                     *       "severity": "critical",
+                     *       "state": "open",
+                     *       "summary": "example",
+                     *       "reason": "the connection was refused (203.0.113.9:443)",
+                     *       "advice": "example",
+                     *       "monitors": [
+                     *         "checkout"
+                     *       ],
+                     *       "monitorCount": 1,
+                     *       "regions": [
+                     *         "eu-west",
+                     *         "us-east"
+                     *       ],
+                     *       "openedAt": "2026-01-31T12:00:00.000Z",
+                     *       "resolvedAt": "2026-01-31T12:00:00.000Z",
+                     *       "resolution": "example",
+                     *       "acknowledged": {
+                     *         "by": "example",
+                     *         "at": "2026-01-31T12:00:00.000Z",
+                     *         "note": "The database was full; we are making room."
+                     *       },
+                     *       "alerts": [
+                     *         {
+                     *           "channel": "ops",
+                     *           "firstToldAt": "2026-01-31T12:00:00.000Z",
+                     *           "lastToldAt": "2026-01-31T12:00:00.000Z",
+                     *           "held": {
+                     *             "kind": "maintenance",
+                     *             "why": "example",
+                     *             "by": "example",
+                     *             "until": "2026-12-01T03:00:00.000Z"
+                     *           }
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["WarningDetail"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    ackWarning: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A request repeated with the same key runs once and gets the same response. */
+                "idempotency-key"?: string;
+            };
+            path: {
+                id: components["schemas"]["Uuid7"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "note": "The database was full; we are making room."
+                 *     }
+                 */
+                "application/json": components["schemas"]["IncidentAckInput"];
+            };
+        };
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "Idempotency-Replayed": components["headers"]["Idempotency-Replayed"];
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17",
+                     *       "kind": "certificate",
+                     *       "severity": "critical",
+                     *       "state": "open",
+                     *       "summary": "example",
+                     *       "reason": "the connection was refused (203.0.113.9:443)",
+                     *       "advice": "example",
+                     *       "monitors": [
+                     *         "checkout"
+                     *       ],
+                     *       "monitorCount": 1,
+                     *       "regions": [
+                     *         "eu-west",
+                     *         "us-east"
+                     *       ],
+                     *       "openedAt": "2026-01-31T12:00:00.000Z",
+                     *       "resolvedAt": "2026-01-31T12:00:00.000Z",
+                     *       "resolution": "example",
+                     *       "acknowledged": {
+                     *         "by": "example",
+                     *         "at": "2026-01-31T12:00:00.000Z",
+                     *         "note": "The database was full; we are making room."
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["WarningResource"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDomains: {
+        parameters: {
+            query?: {
+                limit?: number;
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "domain": "example",
+                     *           "state": "pending",
+                     *           "expiresAt": "2026-01-31T12:00:00.000Z",
+                     *           "holds": [
+                     *             "example"
+                     *           ],
+                     *           "checkedAt": "2026-01-31T12:00:00.000Z",
+                     *           "error": "example"
+                     *         }
+                     *       ],
+                     *       "nextCursor": "example"
+                     *     }
+                     */
+                    "application/json": {
+                        data: components["schemas"]["DomainResource"][];
+                        nextCursor: string | null;
+                        total?: number;
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     replaceIncidentProofLink: {
         parameters: {
             query?: never;
@@ -10475,6 +11412,7 @@ export interface operations {
                      *         {
                      *           "at": "2026-01-31T12:00:00.000Z",
                      *           "kind": "ok",
+                     *           "rid": "example",
                      *           "exitCode": 1,
                      *           "runMs": 1,
                      *           "output": "example"
@@ -10492,7 +11430,18 @@ export interface operations {
     };
     getPing: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10518,7 +11467,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10527,7 +11476,18 @@ export interface operations {
     };
     ping: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10554,7 +11514,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10563,7 +11523,18 @@ export interface operations {
     };
     getPingFail: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10589,7 +11560,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10598,7 +11569,18 @@ export interface operations {
     };
     failPing: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10625,7 +11607,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10634,7 +11616,18 @@ export interface operations {
     };
     getPingStart: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10660,7 +11653,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10669,7 +11662,18 @@ export interface operations {
     };
     startPing: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10696,7 +11700,100 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getPingLog: {
+        parameters: {
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
+            header?: never;
+            path: {
+                monitor: string;
+                secret: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "recorded": "ok"
+                     *     }
+                     */
+                    "application/json": {
+                        /** @enum {unknown} */
+                        recorded: "ok" | "fail" | "start" | "log";
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    logPing: {
+        parameters: {
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
+            header?: never;
+            path: {
+                monitor: string;
+                secret: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "Idempotency-Replayed": components["headers"]["Idempotency-Replayed"];
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "recorded": "ok"
+                     *     }
+                     */
+                    "application/json": {
+                        /** @enum {unknown} */
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10705,7 +11802,18 @@ export interface operations {
     };
     getPingExit: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10733,7 +11841,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -10742,7 +11850,18 @@ export interface operations {
     };
     exitPing: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `up` or `down`, as in Uptime Kuma. */
+                status?: string;
+                /** @description The reason for a failure, as in Uptime Kuma. */
+                msg?: string;
+                /** @description `true` or `false`, as in Gatus. */
+                success?: string;
+                /** @description The reason for a failure, as in Gatus. */
+                error?: string;
+                /** @description An id that pairs the start of a run with its end, as in Healthchecks. */
+                rid?: string;
+            };
             header?: never;
             path: {
                 monitor: string;
@@ -10771,7 +11890,7 @@ export interface operations {
                      */
                     "application/json": {
                         /** @enum {unknown} */
-                        recorded: "ok" | "fail" | "start";
+                        recorded: "ok" | "fail" | "start" | "log";
                     };
                 };
             };
@@ -11834,6 +12953,11 @@ export interface operations {
             query?: {
                 limit?: number;
                 cursor?: string;
+                /**
+                 * @description The owner under which monitors are applied, usually their repository.
+                 * @example acme/shop
+                 */
+                owner?: string;
             };
             header?: never;
             path?: never;
@@ -12079,7 +13203,9 @@ export interface operations {
                      *           "id": "01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17",
                      *           "kind": "email",
                      *           "address": "203.0.113.9",
-                     *           "confirmedAt": "2026-01-31T12:00:00.000Z"
+                     *           "confirmedAt": "2026-01-31T12:00:00.000Z",
+                     *           "suspendedAt": "2026-01-31T12:00:00.000Z",
+                     *           "lastError": "example"
                      *         }
                      *       ],
                      *       "nextCursor": "example"

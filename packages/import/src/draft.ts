@@ -168,7 +168,10 @@ function settleOne(
   });
   const texts = [...new Set(valid.map(({ text }) => text))];
   for (const text of betterAsWarnings(texts)) {
-    allNotes.push({ where, what: `is down unless ${text}: to be warned instead, move that to warn` });
+    allNotes.push({
+      where,
+      what: `is down unless ${text}: to be warned instead, move that to warn`,
+    });
   }
   const whole = texts.some((text) => /^(?:body|json)\b/.test(text)) ? READ_WHOLE : {};
   const isHttp = (written['type'] ?? 'http') === 'http';

@@ -28,7 +28,13 @@ export function command(context: Context): Command {
       const faults = result.ok ? [] : result.faults;
       const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
       const hints = result.ok ? hintsFor(result.loaded) : [];
-      if (options.json === true) terminal.json({ valid: result.ok, faults, unsetSecrets, ...(hints.length > 0 && { hints }) });
+      if (options.json === true)
+        terminal.json({
+          valid: result.ok,
+          faults,
+          unsetSecrets,
+          ...(hints.length > 0 && { hints }),
+        });
       else if (result.ok) printValid(path, result.loaded, context);
       else reportFaults(faults, terminal);
       if (options.json !== true) for (const hint of hints) terminal.say(hint);

@@ -214,7 +214,8 @@ export function Assertions({ rows, ...props }: AssertionsProps) {
       rows={rows}
       hint={
         <>
-          such as <code>status == 200</code>, <code>body contains "ok"</code>. A failing one is an outage: put limits on latency and certificates under <code>warn</code>, in the YAML view.
+          such as <code>status == 200</code>, <code>body contains "ok"</code>. A failing one is an
+          outage: put limits on latency and certificates under <code>warn</code>, in the YAML view.
         </>
       }
     />

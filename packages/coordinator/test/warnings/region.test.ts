@@ -18,9 +18,20 @@ function openAfter(failing: readonly string[]): Known['open'][] {
   return failing.map((failed, i) => {
     const [at, round] = [T0 + i * 30_000, `r${i}`];
     const results = members.map(({ region }) =>
-      resultOf({ region, agent: region, outcome: 'up', failure: null, ...(region === failed && { outcome: 'down', failure }) }),
+      resultOf({
+        region,
+        agent: region,
+        outcome: 'up',
+        failure: null,
+        ...(region === failed && { outcome: 'down', failure }),
+      }),
     );
-    const votes = results.map(({ agent, region, outcome }) => ({ agent, region, vote: outcome, slow: false }));
+    const votes = results.map(({ agent, region, outcome }) => ({
+      agent,
+      region,
+      vote: outcome,
+      slow: false,
+    }));
     const asked = step(state, { type: 'round.due', at, round, members });
     const decided = step(asked.state, { type: 'votes', at, round, votes });
     state = decided.state;
@@ -30,7 +41,8 @@ function openAfter(failing: readonly string[]): Known['open'][] {
   });
 }
 
-const times = (count: number, ...rounds: string[]): string[] => Array.from({ length: count }, () => rounds).flat();
+const times = (count: number, ...rounds: string[]): string[] =>
+  Array.from({ length: count }, () => rounds).flat();
 
 test('it opens after three minutes, says what the region sees, and resolves', () => {
   const open = openAfter([...times(9, 'eu'), ...times(2, 'none')]);

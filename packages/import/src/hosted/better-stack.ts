@@ -81,9 +81,15 @@ function timeoutOf(monitor: Fields): number {
 }
 
 function noteExpiryAlerts(monitor: Fields, note: AddNote): void {
-  for (const [kind, field] of [['certificate', 'ssl_expiration'], ['domain', 'domain_expiration']] as const) {
+  for (const [kind, field] of [
+    ['certificate', 'ssl_expiration'],
+    ['domain', 'domain_expiration'],
+  ] as const) {
     const days = numberOf(monitor[field]) ?? -1;
-    if (days > 0) note(`warns 21 days before its ${kind} expires: for ${days}, add warnings: { ${kind}: ${days}d }`);
+    if (days > 0)
+      note(
+        `warns 21 days before its ${kind} expires: for ${days}, add warnings: { ${kind}: ${days}d }`,
+      );
   }
 }
 
