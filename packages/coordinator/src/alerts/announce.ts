@@ -20,7 +20,7 @@ import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import type { SloMessage } from '../slo/message.ts';
 import type { IncidentNote } from './incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../store/incidents.ts';
-import type { GapMessage } from '../self-monitoring/self-check/gaps.ts';
+import type { GapMessage } from '../self-monitoring/self-check/gap-message.ts';
 import type { FlagMessage } from '../fleet/trust/message.ts';
 import type { WarningMessage } from '../warnings/message.ts';
 import type { StoredResult } from '../store/results.ts';

@@ -17,6 +17,7 @@ import type { LinkSettings } from '../alerts/links.ts';
 import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keeper.ts';
 import { JobSender, type JobSenderParts } from './job-sender.ts';
 import { newRoundId } from './round-id.ts';
+import type { DecisionLoop } from './running-loop.ts';
 import { notify } from '../store/notifications.ts';
 import { WarningKeeper, type WarningKeeperParts } from '../warnings/keeper.ts';
 import { WatchList } from './watch-list.ts';
@@ -41,23 +42,6 @@ export interface LoopParts extends Pick<
   /** The shard count that the network grows to. */
   readonly shards: number;
   readonly leaseTimes: LeaseTimes | undefined;
-}
-
-export interface DecisionLoop {
-  readonly anomalies: AnomalyKeeper;
-  readonly cycle: Cycle;
-  readonly quarantine: Pick<QuarantineKeeper, 'regions'>;
-  /** Whether incidents are held back. */
-  readonly brake: Pick<FleetBrake, 'sinceMs'>;
-  /** The monitors of the shards that are held. */
-  readonly monitors: Pick<WatchList, 'all'>;
-  /** Resolves once the first shards are loaded, or none is available. */
-  start(): Promise<void>;
-  /** Whether the leases are known to be valid. */
-  readonly isFresh: boolean;
-  /** Number of shards held. */
-  readonly held: number;
-  readonly shardCount: number;
 }
 
 /** Closing stops the loop first, then releases the shards. */

@@ -40,7 +40,7 @@ export type HeartbeatCheck = Static<typeof HeartbeatCheck>;
 const MAX_MS = 400 * 86_400_000;
 
 /** `period`, or `cron`. */
-export const HeartbeatInput = Strict({
+const HeartbeatInput = Strict({
   period: Type.Optional(DurationInput),
   cron: Type.Optional(Cron),
   timezone: Type.Optional(Timezone),

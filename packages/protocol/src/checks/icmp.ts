@@ -16,7 +16,7 @@ export const IcmpCheck = Strict({
 });
 export type IcmpCheck = Static<typeof IcmpCheck>;
 
-export const IcmpInput = Strict({
+const IcmpInput = Strict({
   count: Type.Optional(PacketCount),
   ipFamily: IpFamilyInput,
 });

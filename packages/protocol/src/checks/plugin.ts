@@ -46,7 +46,7 @@ export const PluginCheck = Strict({
 export type PluginCheck = Static<typeof PluginCheck>;
 
 /** The plugin's name; its arguments are a sibling field. */
-export const PluginInput = Type.String({
+const PluginInput = Type.String({
   ...Slug,
   description: 'Name of a plugin, as the operators of the agents have listed it.',
 });

@@ -1,13 +1,14 @@
 /** Sends one message for each time in which an outage would not have been notified. */
 import { randomUUID } from 'node:crypto';
 import { uptime } from 'node:os';
-import { formatDuration, formatTimestamp, type Timestamp } from '@trustmonitor/protocol';
+import { formatDuration, formatTimestamp } from '@trustmonitor/protocol';
 import { enqueueForAll } from '../../alerts/channels/enqueue.ts';
 import { formatUtc } from '../../alerts/channels/facts.ts';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
 import type { Database } from '../../store/database.ts';
 import { endNotices, upsertNotices } from '../notices/notices-table.ts';
+import { GAP, type GapMessage } from './gap-message.ts';
 import {
   countWatched,
   lockLastWatched,
@@ -16,17 +17,6 @@ import {
 } from './self-check-table.ts';
 
 const THIS_PROCESS = randomUUID();
-const GAP = 'monitoring.gap';
-
-export interface GapMessage {
-  readonly type: typeof GAP;
-  /** The end of the gap. */
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  readonly summary: string;
-  readonly reason: string | null;
-  readonly links: { readonly notices: string; readonly runbook: string };
-}
 
 export interface Watching {
   readonly nowMs: number;

@@ -7,7 +7,7 @@ import { listSome } from '../../alerts/channels/text.ts';
 import type { AgentRoster } from '../../fleet/agents.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
-import type { DecisionLoop } from '../../loop/decision-loop.ts';
+import type { DecisionLoop } from '../../loop/running-loop.ts';
 import { newRoundId } from '../../loop/round-id.ts';
 import { errorText } from '../../runtime/errors.ts';
 import { countOverdue } from '../notices/notices-table.ts';

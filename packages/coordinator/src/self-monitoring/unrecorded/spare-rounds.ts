@@ -8,7 +8,7 @@ import type { Monitor, UnrecordedVote } from '@trustmonitor/protocol';
 import { step, suspend, type EngineEvent, type MonitorState } from '@trustmonitor/quorum';
 import type { AgentRoster } from '../../fleet/agents.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import type { DecisionLoop } from '../../loop/decision-loop.ts';
+import type { DecisionLoop } from '../../loop/running-loop.ts';
 import { jobsOf } from '../../loop/dispatch.ts';
 import { newRoundId } from '../../loop/round-id.ts';
 import { membersOf, type Watched } from '../../loop/watch-list.ts';
