@@ -10,15 +10,15 @@ const SHOWN: ReadonlySet<string> = new Set([
   'rounds.overdue',
 ]);
 
-/** A 503 has the same body, and neither needs the database. */
-async function readHealth(signal: AbortSignal): Promise<HealthResource> {
-  return (await (await fetch('/readyz', { signal })).json()) as HealthResource;
+/** A 503 has the same body, and neither needs the database. A proxy may answer with another. */
+async function readHealth(signal: AbortSignal): Promise<Partial<HealthResource>> {
+  return (await (await fetch('/readyz', { signal })).json()) as Partial<HealthResource>;
 }
 
 export function OwnProblems() {
   const health = useRead('/readyz', readHealth, REFRESH).data;
   const notices = useFirstPage<NoticeResource>('/v1/notices?state=open', REFRESH).data ?? [];
-  const blind = health?.checks.find(({ name, ok }) => name === 'watching' && !ok);
+  const blind = health?.checks?.find(({ name, ok }) => name === 'watching' && !ok);
   const shown = notices.filter(({ topic }) => SHOWN.has(topic));
   if (blind === undefined && shown.length === 0) return null;
   return (
