@@ -113,7 +113,10 @@ test('every coordinator and agent setting is either set or configurable', () => 
   const ofTracing = namesIn('../tracing/src/tracing.ts');
   const known = {
     coordinator: new Set([
-      ...['src/config.ts', 'src/server/oidc/settings.ts'].flatMap(namesIn),
+      ...[
+        'src/config.ts',
+        ...['server/oidc', 'clocks', 'domains'].map((at) => `src/${at}/settings.ts`),
+      ].flatMap(namesIn),
       ...ofTracing,
     ]),
     agent: new Set([...Object.values(AGENT_SETTINGS).map(({ name }) => name), ...ofTracing]),
