@@ -20,7 +20,16 @@ import { NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const run = promisify(execFile);
 /** Fields that keep changing or depend on the stack's address. */
-const LIVE = new Set(['indicators', 'lastRoundAt', 'lastUsedAt', 'pingUrl', 'verdict']);
+const LIVE = new Set([
+  'attempts',
+  'lastError',
+  'shown',
+  'indicators',
+  'lastRoundAt',
+  'lastUsedAt',
+  'pingUrl',
+  'verdict',
+]);
 
 interface Monitors {
   readonly data: readonly { readonly id: string }[];
@@ -142,7 +151,12 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
       ];
       const ask = async (command: string): Promise<string> => {
         const args = [released?.cli ?? '', ...command.split(' '), '--json'];
-        const { stdout } = await run(process.execPath, args, { env });
+        const { stdout } = await run(process.execPath, args, { env }).catch((error: unknown) => {
+          // The recorded messages were never delivered, which `doctor` rightly reports.
+          const answered = error as { code: unknown; stdout: string };
+          if (command === 'doctor' && answered.code === 1) return answered;
+          throw error;
+        });
         return typeof JSON.parse(stdout) === 'object' ? 'JSON' : stdout;
       };
       const said = await Promise.all(

@@ -72,7 +72,7 @@ describe('the API client', () => {
 
   test('validates plan responses', async () => {
     const client = await clientWith({
-      body: { owner: 'default', changes: [{ id: 'a', action: 'explode', previousOwner: null }] },
+      body: { owner: 'default', changes: [{ id: 'a', action: 7, previousOwner: null }] },
     });
     const body = { monitors: [], defaults: {}, channels: [] };
     await expect(client.plan(body)).rejects.toMatchObject({ code: 'message.malformed' });

@@ -153,6 +153,7 @@ test('the export validates without secrets, and round-trips with them', async ()
   expect(JSON.parse(valid.stdout)).toEqual({
     valid: true,
     faults: [],
+    hints: [expect.stringContaining('"cert.daysLeft > 14" opens an incident')],
     unsetSecrets: expect.toSatisfy(
       (names: string[]) => names.toSorted().join() === Object.keys(SECRETS).toSorted().join(),
     ),

@@ -69,7 +69,7 @@ class World {
 
   async begin(): Promise<void> {
     await sql.rows(
-      'truncate outbox, outbox_turn, event, alert_event, alert, alert_group, alert_monitor, routing, silence',
+      'truncate outbox, outbox_turn, event, alert_event, alert, alert_group, alert_monitor, routing, silence cascade',
     );
     await sql.rows('delete from channel');
     await sql.rows(`insert into routing (definition) values ('{}')`);

@@ -39,7 +39,7 @@ await insertMonitor(database, 'checkout');
 
 beforeEach(async () => {
   await sql.rows(
-    'truncate outbox, outbox_turn, event, alert_event, alert, alert_group, alert_monitor, routing',
+    'truncate outbox, outbox_turn, event, alert_event, alert, alert_group, alert_monitor, routing cascade',
   );
   await sql.rows('delete from channel');
   await sql.rows(

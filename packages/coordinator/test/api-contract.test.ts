@@ -154,7 +154,8 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
       yield { ...base, what: `${name}=${text.slice(0, 20)}`, path };
     }
   }
-  if (names.length === 0) return;
+  // Other tools call these with parameters of their own, which every release has ignored.
+  if (names.length === 0 || /^\/(?:readyz|ping\/)/.test(base.path)) return;
   yield { ...base, what: 'an unknown parameter', path: `${base.path}?nonsense=1`, status: 422 };
 }
 

@@ -124,13 +124,16 @@ test('a failing message blocks only messages with the same key', async () => {
     'slo.burning',
     'monitor.flapping',
     'alerts.grouped',
+    'monitoring.gap',
     'monitor.anomalous',
+    'warning.opened',
     'channel.test',
   ]);
 });
 
 test('messages from the previous release get the same ordering keys', async () => {
-  const messages = [...PAYLOADS, incidentMessage({ type: 'incident.updated' })];
+  const released = PAYLOADS.filter(({ type }) => !type.startsWith('warning.'));
+  const messages = [...released, incidentMessage({ type: 'incident.updated' })];
   for (const message of messages) await enqueue(database, ['now'], message);
   for (const message of messages) {
     await sql.rows('insert into outbox (channel, payload) values ($1, $2)', ['before', message]);
