@@ -80,12 +80,12 @@ describe('docs/evidence.md', () => {
     expect(report.bundleDigest).toBe(blocks['bundle-digest']);
   });
 
-  it('names the commit that each format of results began with, and the changelog lists the newest', () => {
+  it('names the release that each format of results began with, and the changelog lists the newest', () => {
     const changelog = readFileSync(new URL('../../../CHANGELOG.md', import.meta.url), 'utf8');
-    const formats = /`v` says its format: 1 since commit (\w+), 2 since (\w+)\./.exec(
+    const formats = /`v` says its format: 1 since release ([\d.]+), 2 since ([\d.]+)\./.exec(
       squeezed(readFileSync(PAGE, 'utf8')),
     );
-    expect(formats?.slice(1)).toEqual(['9439c5b', 'f5c55e6']);
+    expect(formats?.slice(1)).toEqual(['0.1.0', '0.2.0']);
     expect(changelog).toContain('- Format 2 of signed results:');
   });
 

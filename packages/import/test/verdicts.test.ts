@@ -31,7 +31,9 @@ async function verdictOf(monitor: FiledMonitor): Promise<string> {
   compared += 1;
   for (;;) {
     // A check may abstain on a busy machine: retry.
-    const { outcome } = await probeAt(monitor);
+    const { outcome, failure } = await probeAt(monitor);
+    // A 429 that the monitor does not accept is not up here either, but it opens no incident.
+    if (failure?.class === 'rate_limited') return '0';
     if (outcome !== 'abstain') return outcome === 'up' ? '1' : '0';
   }
 }

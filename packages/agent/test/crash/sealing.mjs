@@ -70,6 +70,7 @@ const attest = new Attest({
   network: 'test-net',
   agent: 'eu-1',
   signer: loadOrCreateSigner(keyFile),
+  now: Date.now,
   keeper: spool,
   seen: () => null,
   inBacklog: () => false,
