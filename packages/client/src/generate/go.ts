@@ -21,6 +21,10 @@ const SCALARS = {
   any: 'any',
 };
 
+// Programs written for 0.2.0 write back a monitor's `spec`, and set its name as a plain string.
+const ALIASES: Readonly<Record<string, string | undefined>> = { MonitorSpec: 'MonitorInput' };
+const PLAIN_FIELDS = new Set(['MonitorInput.name']);
+
 export function goOf(model: Model): string {
   const types = new GoTypes(model);
   types.of(model.problem);
@@ -58,20 +62,25 @@ class GoTypes {
       case 'union':
         return this.#union(type.members, type.name);
       case 'struct':
-        if (!this.declared.has(type.name)) {
-          const fields = type.fields.map((field) => `\t${this.#field(field)}\n`);
-          this.declared.set(type.name, `type ${type.name} struct {\n${fields.join('')}}`);
-        }
+        if (!this.declared.has(type.name)) this.declared.set(type.name, this.#struct(type));
         return type.name;
       default:
         return SCALARS[type.kind];
     }
   }
 
-  #field({ name, type, isRequired }: Field): string {
+  #struct({ name, fields }: Struct): string {
+    const alias = ALIASES[name];
+    if (alias !== undefined) return `type ${name} = ${alias}`;
+    const lines = fields.map((field) => `\t${this.#field(field, name)}\n`);
+    return `type ${name} struct {\n${lines.join('')}}`;
+  }
+
+  #field({ name, type, isRequired }: Field, struct: string): string {
     if (isRequired) return `${exported(name)} ${this.of(type)} \`json:"${name}"\``;
     const value = this.#notNull(type);
-    const optional = isNullable(type) ? `Nullable[${value}]` : pointerTo(value);
+    const given = PLAIN_FIELDS.has(`${struct}.${name}`) ? value : pointerTo(value);
+    const optional = isNullable(type) ? `Nullable[${value}]` : given;
     return `${exported(name)} ${optional} \`json:"${name},omitempty"\``;
   }
 
