@@ -12,8 +12,10 @@ export async function runVitest(args, observers = []) {
   const { parseCLI, startVitest } = await import('vitest/node');
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
   const summary = new TestSummary();
-  const reporters = [...(options.reporters ?? ['default']), summary, ...observers];
-  const vitest = await startVitest('test', filter, { ...options, root: ROOT, reporters });
+  // `--reporter` would replace all reporters, and the totals would count no test.
+  const { reporter = 'default', ...others } = options;
+  const reporters = [...[reporter].flat(), summary, ...observers];
+  const vitest = await startVitest('test', filter, { ...others, root: ROOT, reporters });
   await vitest.close();
   return summary;
 }
