@@ -42,7 +42,7 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('a stack', asyn
     const token = await readFile(stack.at('stack', 'admin.token'), 'utf8');
     const api = new ApiClient(stack.url, token.trim());
     await until(`a verdict\n${running.log}`, async () => {
-      const { verdict, lastRoundAt } = await api.monitor('demo');
+      const { verdict, lastRoundAt } = await api.monitor('demo-shop');
       const laterMs = Date.parse(lastRoundAt ?? '') - sinceMs;
       return (verdict === 'up' && laterMs > 0 && laterMs < HOUR_MS / 4) || null;
     });
