@@ -1,52 +1,22 @@
-/**
- * Composition root of the agent: job -> probe -> results -> batch -> spool -> report. Each stage is
- * a folder, and the stages are wired together only here.
- */
-import { machineId } from '@trustmonitor/bus';
+/** Opens the agent's data folder, keys and link to the broker, then starts the stages of `pipeline.ts`. */
 import { join } from 'node:path';
-import { createGuard, runCheck, whyNoPing } from '@trustmonitor/probes';
-import { SELF_CHECK_HOST, type Beat, type CheckType, type Result } from '@trustmonitor/protocol';
-import { openTracing, type Tracing } from '@trustmonitor/tracing';
+import { runCheck } from '@trustmonitor/probes';
+import { openTracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
-import { finishesWithin } from '@trustmonitor/timeouts';
-import { Attest } from './attest/attest.ts';
-import { heldUntil } from './attest/gather.ts';
-import { openBrowser } from './browser.ts';
 import type { AgentConfig } from './config.ts';
 import { lockDataDirectory } from './data-directory.ts';
-import { ensureKeys, type AgentIdentity, type AgentKeys } from './identity.ts';
-import type { AdmittedJob } from './jobs/admit.ts';
-import { Drained } from './jobs/drained.ts';
-import { takeJobs } from './jobs/jobs.ts';
-import { createQueue } from './jobs/queue.ts';
+import { ensureKeys, type AgentIdentity } from './identity.ts';
 import { LastResort } from './last-resort/last-resort.ts';
-import { connectLink, type Link } from './link.ts';
+import { connectLink } from './link.ts';
 import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
 import { followMoves } from './membership/move.ts';
-import { AgentMetrics } from './metrics/metrics.ts';
-import { findPlugins } from './plugins.ts';
-import { captureSender } from './report/captures.ts';
-import { collectUnrecorded } from './report/unrecorded.ts';
-import { Report } from './report/report.ts';
-import { logResults, namesOf } from './run/log.ts';
-import { abstention } from './run/results.ts';
-import { Investigations } from './run/investigations.ts';
-import { createRunner, type CheckRunner, type RunnerOptions } from './run/run.ts';
+import type { CheckRunner } from './run/run.ts';
 import { Spool } from './spool/spool.ts';
-import { readSources, type Sources } from './traffic/settings.ts';
-import { Traffic } from './traffic/traffic.ts';
+import { readSources } from './traffic/settings.ts';
 import { AGENT_VERSION } from './version.ts';
-import { canariesOf, createCanaries } from './vitals/canaries.ts';
 import { OwnClock } from './vitals/own-clock.ts';
-import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
-import { startKeepalives, type Keepalives } from './vitals/keepalive.ts';
-import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
-import { nameServerCanary } from './vitals/name-servers.ts';
-import { watchShortages } from './vitals/shortages.ts';
-import { createVitals } from './vitals/vitals.ts';
-import { logLeafHashOf } from './witness/leaf.ts';
-import { startWitness, type RunningWitness } from './witness/start.ts';
+import { startPipeline } from './pipeline.ts';
 
 export interface RunningAgent {
   readonly identity: AgentIdentity;
@@ -66,10 +36,6 @@ export interface AgentOptions {
   readonly onMoved?: () => void;
 }
 
-/** How long running probes may take at shutdown before they are abandoned. */
-const PROBE_GRACE_MS = 3_000;
-/** How long to wait for the last receipts. */
-const DRAIN_MS = 2_000;
 const KEEPALIVE_MS = 2_000;
 
 /**
@@ -118,7 +84,7 @@ export async function startAgent(
     };
     const { onMoved = () => undefined } = options;
     const onMove = followMoves({ config, login: { ...login, ca }, onMoved, log });
-    const stop = await assemble({
+    const stop = await startPipeline({
       ...parts,
       onMove,
       runCheck,
@@ -132,234 +98,4 @@ export async function startAgent(
     await unlock();
     throw error;
   }
-}
-
-interface Parts extends Required<Omit<AgentOptions, 'onMoved'>> {
-  readonly onMove: ReturnType<typeof followMoves>;
-  readonly config: AgentConfig;
-  readonly keys: AgentKeys;
-  readonly spool: Spool;
-  readonly credential: Credential;
-  readonly link: Link;
-  readonly lastResort: LastResort;
-  readonly tracing: Tracing;
-  readonly log: Logger;
-  readonly sources: Sources;
-  readonly ownClock: OwnClock;
-}
-
-/** Wires and starts the stages. The returned function stops them in data-flow order. */
-async function assemble(parts: Parts): Promise<() => Promise<void>> {
-  const { config, credential, link, log } = parts;
-  const { bus } = link;
-  const clock = createNetworkClock();
-  const loopDelay = watchLoopDelay();
-
-  const witness = await assembleWitness(parts);
-  const { attest, report } = assembleReporting(parts, witness);
-  const load = (): Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'> => ({
-    queued: queue.waiting,
-    spooledBatches: report.waiting,
-    loopDelayUs: loopDelay.worstUs(),
-  });
-  const metrics = new AgentMetrics(() => ({
-    ...load(),
-    probing: queue.running,
-    spoolBytes: parts.spool.bytes,
-    receiptLagMs: report.lagMs,
-    witnessSize: witness === null ? null : (witness.seen.newest?.size ?? 0),
-  }));
-  const metricsServer =
-    config.metricsAddress === null ? null : await metrics.serve(config.metricsAddress, log);
-  const onResults = resultsTo(metrics, attest, log, (votes) => keepalives.sendVotes(votes));
-  const shortages = watchShortages(config.dataDirectory, attest);
-  const pluginHost = await findPlugins(config, log);
-  const { browsers, noBrowser } = await openBrowser(config, log);
-  const sinks = { onResults, onFound: attest.add.bind(attest) };
-  const probing = assembleProbing(parts, sinks, loopDelay, { pluginHost, browsers });
-  const { queue, runner, abstain, investigations } = probing;
-  const drained = new Drained(log);
-  const keepalives = startKeepalives({
-    ...parts,
-    bus,
-    intervalMs: parts.keepaliveMs,
-    unsupported: await findUnsupported(log),
-    plugins: [...pluginHost.plugins.keys()],
-    noBrowser,
-    clock,
-    state: () => ({ ...load(), ...shortages.state() }),
-    credential,
-    drained,
-    onCoordinatorBack: () => report.resend(),
-    log,
-  });
-  credential.start(() => void link.renew());
-  // Without the coordinator's time the first jobs would be judged by a clock that may be off.
-  await keepalives.first;
-  const traffic = await assembleTraffic(parts, clock);
-  const canReport = () => !attest.blocked;
-  const intake = { ...config, bus, clock, queue, canReport, abstain, drained, log };
-  const jobs = takeJobs({ ...intake, requestChecks: keepalives.requestChecks });
-  // Wait until the broker has the subscriptions. If it is down, reconnecting restores them.
-  await bus.flush().catch(() => undefined);
-
-  return async () => {
-    jobs.stop();
-    queue.close();
-    await finishesWithin(PROBE_GRACE_MS, queue.idle());
-    runner.abandon();
-    await queue.idle();
-    browsers?.close();
-    await investigations.close();
-    await attest.close();
-    await traffic?.stop();
-    await report.drained(DRAIN_MS);
-    for (const part of [keepalives, credential, report, shortages]) part.stop();
-    await witness?.stop();
-    await metricsServer?.close();
-    loopDelay.stop();
-    await bus.close();
-    await parts.tracing.close();
-    log.info({ spooledBatches: report.waiting }, 'agent stopped');
-  };
-}
-
-/** Check types that other regions must run instead. */
-async function findUnsupported(log: Logger): Promise<readonly CheckType[]> {
-  const reason = await whyNoPing();
-  if (reason === null) return [];
-  log.warn(
-    { reason },
-    'icmp checks cannot be run here, and other regions are asked for them: see "Ping" in docs/own-servers.md',
-  );
-  return ['icmp'];
-}
-
-/** access logs, metrics -> sums -> coordinator; null if no source is configured. */
-async function assembleTraffic(
-  { config, keys, link, log, sources }: Parts,
-  clock: NetworkClock,
-): Promise<Traffic | null> {
-  if (sources.logs.length + sources.metrics.length === 0) return null;
-  const signer = keys.voteSigner;
-  return Traffic.start({
-    ...config,
-    sources,
-    signer,
-    bus: link.bus,
-    clock: trafficClock(clock),
-    log,
-  });
-}
-
-/** checkpoint -> judgement -> cosignature; null if the network has no log. */
-async function assembleWitness(parts: Parts): Promise<RunningWitness | null> {
-  const { config, keys, link, log, ownClock } = parts;
-  const { logKey } = config;
-  if (logKey === null) return null;
-  return startWitness({
-    ...config,
-    logKey,
-    bus: link.bus,
-    signer: keys.witnessSigner,
-    now: ownClock.now,
-    log,
-  });
-}
-
-/** results -> batch -> spool -> report */
-function assembleReporting(
-  { config, keys, spool, link, log, ownClock }: Parts,
-  witness: RunningWitness | null,
-) {
-  const { network, agent } = config;
-  const report = new Report({
-    bus: link.bus,
-    agent,
-    spool,
-    onCommitted:
-      witness === null
-        ? null
-        : (batch, message) =>
-            witness.witness.owe(batch.digest, logLeafHashOf(message, keys.voteSigner.publicKey)),
-    log,
-  });
-  link.onBack(() => report.resend());
-  if (witness !== null) witness.witness.keeper = report;
-  const attest = new Attest({
-    network,
-    agent,
-    signer: keys.voteSigner,
-    now: ownClock.now,
-    keeper: spool,
-    seen: () => witness?.seen.before(ownClock.now()) ?? null,
-    inBacklog: (shard) => report.inBacklog(shard),
-    isWindowFull: (shard) => report.isWindowFull(shard),
-    onKept: (batches) => report.add(batches),
-    log,
-  });
-  return { report, attest };
-}
-
-type OnResults = (job: AdmittedJob, results: readonly Result[]) => void;
-
-/** Findings-only results are signed, but not counted or logged as attempts. */
-function resultsTo(
-  metrics: AgentMetrics,
-  attest: Attest,
-  log: Logger,
-  sendVotes: Keepalives['sendVotes'],
-): OnResults {
-  const addUnrecorded = collectUnrecorded(sendVotes);
-  return (job, results) => {
-    const attempts = results.filter(({ final, failure }) => final || failure !== null);
-    const { definition } = job.check;
-    // The self-check's failure is staged, and must not look like trouble.
-    if (!('host' in definition && definition.host === SELF_CHECK_HOST)) metrics.count(attempts);
-    logResults(log, job, attempts);
-    if (job.unrecorded === true) addUnrecorded(results);
-    else attest.add(job, results, heldUntil(job, results));
-  };
-}
-
-/** job -> queue -> probe -> results, followed by the investigation of failures */
-function assembleProbing(
-  { config, link, tracing, log, runCheck, ownClock }: Parts,
-  sinks: { readonly onResults: OnResults; readonly onFound: OnResults },
-  loopDelay: LoopDelay,
-  programs: Pick<RunnerOptions, 'pluginHost' | 'browsers'>,
-) {
-  const { network, agent, region, concurrency } = config;
-  const reporter = { network, agent, region, machine: machineId() };
-  const onResults: OnResults = (job, results) => sinks.onResults(job, ownClock.correct(results));
-  const onFound: OnResults = (job, results) => sinks.onFound(job, ownClock.correct(results));
-  const guard = createGuard({ allow: config.allowTargets });
-  const investigations = new Investigations({ guard, reporter, onFound, log });
-  const vitals = createVitals({
-    canaries: createCanaries(canariesOf(config.canaries, config.natsUrl)),
-    nameServers: createCanaries([nameServerCanary()]),
-    loopDelay,
-    loopDelayLimitMs: config.loopDelayLimitMs,
-    queued: () => queue.waiting,
-  });
-  const runner = createRunner({
-    runCheck,
-    guard,
-    ...programs,
-    onCapture: captureSender(link.bus, agent, log),
-    vitals,
-    reporter,
-    tracing,
-    investigations,
-  });
-  const queue = createQueue<AdmittedJob>(
-    { concurrency, capacity: concurrency },
-    async (job) => onResults(job, await loopDelay.during(() => runner.run(job))),
-    (job, error) => log.error({ err: error, ...namesOf(job) }, 'job failed with an internal error'),
-  );
-  const abstain = (job: AdmittedJob): void => {
-    const fitness = vitals.overloaded(`${queue.waiting} jobs are already queued`);
-    onResults(job, [abstention(job, fitness, reporter)]);
-  };
-  return { queue, runner, abstain, investigations };
 }
