@@ -1,5 +1,6 @@
 /** The working state of one `step` call. The states in it are never mutated. */
-import type { Effect, MonitorState } from './types.ts';
+import type { Effect } from './events.ts';
+import type { MonitorState } from './types.ts';
 
 export interface Draft {
   state: MonitorState;

@@ -6,27 +6,6 @@ export { LONGEST_HOLD_MS } from './pace.ts';
 export { regionsOutside } from './lan.ts';
 export { isHeldBack } from './second-opinion.ts';
 export { replay } from './replay.ts';
-export type {
-  Borrowed,
-  ClosedRound,
-  CountedVote,
-  Effect,
-  EngineConfig,
-  EngineEvent,
-  Grey,
-  IncidentStep,
-  MonitorState,
-  OpenIncident,
-  OpenRound,
-  Opinion,
-  SecondOpinion,
-  Phase,
-  RefusalReason,
-  ReplayClaim,
-  ReplayRound,
-  Replayed,
-  Standing,
-  Stepped,
-  Streak,
-  UnknownEpisode,
-} from './types.ts';
+export type { Effect, EngineEvent, IncidentStep, RefusalReason, Stepped } from './events.ts';
+export type { ReplayClaim, ReplayRound, Replayed } from './replay.ts';
+export type { Borrowed, ClosedRound, CountedVote, EngineConfig, Grey, MonitorState, OpenIncident, OpenRound, Opinion, SecondOpinion, Phase, Standing, Streak, UnknownEpisode } from './types.ts';

@@ -10,7 +10,8 @@ import { change, type Draft } from './draft.ts';
 import { isOnTrial, learn, showsOutside } from './lan.ts';
 import { roundOf } from './overlap.ts';
 import { requiredOf } from './tally.ts';
-import type { ClosedRound, CountedVote, EngineEvent, MonitorState, OpenRound } from './types.ts';
+import type { EngineEvent } from './events.ts';
+import type { ClosedRound, CountedVote, MonitorState, OpenRound } from './types.ts';
 
 type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
 

@@ -5,15 +5,40 @@
  * recorded duration, and its votes arrive together at its close. Early closes and timeouts are then reproduced, in
  * any order of votes.
  */
+import type { DecisionPolicy, Member, Uuid7, Verdict } from '@trustmonitor/protocol';
 import { initialState, step } from './step.ts';
-import type {
-  Effect,
-  EngineConfig,
-  MonitorState,
-  ReplayClaim,
-  ReplayRound,
-  Replayed,
-} from './types.ts';
+import type { Effect, IncidentStep } from './events.ts';
+import type { EngineConfig, MonitorState, CountedVote } from './types.ts';
+
+/** A round rebuilt from a record and its signed votes. */
+export interface ReplayRound {
+  readonly round: Uuid7;
+  readonly openedAt: number;
+  readonly closedAt: number;
+  readonly votes: readonly CountedVote[];
+}
+
+/** What a record claims about one incident step. */
+export interface ReplayClaim {
+  readonly policy: DecisionPolicy;
+  readonly members: readonly Member[];
+  /** Oldest first: exactly the rounds of the `incident` effect. */
+  readonly rounds: readonly ReplayRound[];
+  readonly step: IncidentStep;
+  /** The verdict the step led to: `up` for `resolve`. */
+  readonly verdict: Verdict;
+  /** The standing before the step: the incident's kind, or null for `open`. */
+  readonly standing: 'down' | 'partial' | null;
+}
+
+export interface Replayed {
+  /** Whether step and verdict follow from the rounds. */
+  readonly follows: boolean;
+  /** Why not, in a sentence; null when it follows. */
+  readonly reason: string | null;
+  /** Each round's own verdict, in input order. */
+  readonly rounds: readonly { readonly round: Uuid7; readonly verdict: Verdict }[];
+}
 
 type IncidentEffect = Extract<Effect, { type: 'incident' }>;
 

@@ -15,53 +15,25 @@
  *
  * Before it closes with a failure or a recovery, a round may ask borrowed places: see `second-opinion.ts`.
  *
+ * `whom-to-ask.ts` picks the regions, `count-vote.ts` admits their votes, and `close-round.ts` ends the round.
+ *
  * A quarantined or drained region is a member that is never asked or waited for: it abstains.
  *
  * A phase lasts `jobMs + settleMs`. A vote exactly at the deadline still counts. An `up` that is slow,
  * or for only some addresses, is not plain and needs verification. An abstention is passed on to one
  * region, not to all, so that overloaded agents do not get even more jobs.
  */
-import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
+import type { Uuid7 } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
-import { weighFailures } from './intermittent.ts';
-import { awaitsOwn } from './lan.ts';
-import { leaveOutSilent, leaves, membersInside } from './outside.ts';
-import {
-  OPENS_WITHIN_MS,
-  hasAskedAll,
-  heldUntil,
-  roundOf,
-  slowSince,
-  spareIdAt,
-} from './overlap.ts';
-import { paceAfter } from './pace.ts';
-import { followReason } from './reason.ts';
-import {
-  NO_ANSWER,
-  forgetOverruled,
-  isHeldBack,
-  planFor,
-  settleHeldBack,
-  weighOpinion,
-} from './second-opinion.ts';
-import { settle } from './settle.ts';
-import { decideRound, requiredOf } from './tally.ts';
-import { holdsBack, isRateLimited, pauseAfter } from './turned-away.ts';
-import type {
-  ClosedRound,
-  CountedVote,
-  EngineEvent,
-  MonitorState,
-  OpenRound,
-  Opinion,
-  Phase,
-  RefusalReason,
-} from './types.ts';
-
-type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
-
-/** Enough to name a round whose jobs may still be running: a job never outlives a few rounds. */
-const PAST_ROUNDS = 8;
+import { leaves, membersInside } from './outside.ts';
+import { hasAskedAll, spareIdAt } from './overlap.ts';
+import { NO_ANSWER } from './second-opinion.ts';
+import { requiredOf } from './tally.ts';
+import { holdsBack, isRateLimited } from './turned-away.ts';
+import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
+import { close, closeIfDecided, takeOpinion } from './close-round.ts';
+import { countVote } from './count-vote.ts';
+import { inOrder, nextPrimary, rotates, unaskedOf, type RoundDue } from './whom-to-ask.ts';
 
 /** Opens a round, unless one is open. The membership and k are fixed here. */
 export function openRound(draft: Draft, due: RoundDue): void {
@@ -133,15 +105,6 @@ export function endOverduePhase(draft: Draft, { inclusive }: { inclusive: boolea
   else ask(draft, round, 'verify');
 }
 
-/** Closes a round that waits for borrowed places. */
-export function takeOpinion(draft: Draft, opinion: Opinion): void {
-  const { state } = draft;
-  const { round } = state;
-  if (round?.borrowing === undefined) return;
-  const { own, members } = round.borrowing;
-  conclude(draft, round, weighOpinion(state, closedAs(state, round, own), members, opinion));
-}
-
 /** Lets a late round ask the other regions or, if it has, ask the next round ahead under the id `spare`. */
 export function askEarly(draft: Draft, spare: Uuid7 | undefined): void {
   const { round, clock: at, config } = draft.state;
@@ -180,57 +143,6 @@ export function resendWhenDue(draft: Draft): void {
   emit(draft, { type: 'ask', round: round.id, phase: 'verify', regions, at, expiresInMs });
 }
 
-/** Remembers that a round is over, so that its votes are known to be late. */
-export function withPastRound(state: MonitorState, round: OpenRound): readonly string[] {
-  const ahead = round.ahead?.map(({ id }) => id).toReversed() ?? [];
-  return [...new Set([...ahead, round.id, ...state.pastRounds])].slice(0, PAST_ROUNDS);
-}
-
-/** Sorts and deduplicates by region: one listed under two groups would vote twice. */
-function inOrder(members: readonly Member[]): Member[] {
-  return members
-    .filter(({ region }, i) => members.findIndex((other) => other.region === region) === i)
-    .toSorted((a, b) => (a.region < b.region ? -1 : 1));
-}
-
-/** Drained regions, plus quarantined ones unless that would leave fewer than k groups. */
-function unaskedOf(
-  members: readonly Member[],
-  { quarantined = [], drained = [] }: RoundDue,
-  required: number,
-): string[] {
-  if (quarantined.length + drained.length === 0) return [];
-  const out = new Set([...quarantined, ...drained]);
-  const left = members.filter(({ region }) => !out.has(region));
-  const canSpare = new Set(left.map(({ group }) => group)).size >= required;
-  const regions = members.map(({ region }) => region);
-  return regions.filter((region) => (canSpare ? out.has(region) : drained.includes(region)));
-}
-
-/** The first in turn that may be asked. */
-function nextPrimary(
-  members: readonly Member[],
-  unasked: readonly string[],
-  rotation: number,
-): Member | undefined {
-  const first = rotation % members.length;
-  const inTurn = [...members.slice(first), ...members.slice(0, first)];
-  return inTurn.find(({ region }) => !unasked.includes(region));
-}
-
-/** One region's vote is enough only while the monitor is fully healthy. */
-function rotates(state: MonitorState): boolean {
-  const { config, verdict, standing, streak, unknown, grey, intermittent } = state;
-  // A target that turns regions away must not get more requests than a healthy one.
-  const isWell =
-    unknown === null
-      ? verdict === 'up'
-      : unknown.turnedAway === true && (standing ?? 'up') === 'up';
-  const isSuspect =
-    streak !== null || grey.score > 0 || (intermittent !== undefined && unknown === null);
-  return config.mode === 'rotate' && isWell && !isSuspect;
-}
-
 /** Starts a phase: `regions`, or all that were not asked yet, get a job. */
 function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly string[]): void {
   const { clock: at, config } = draft.state;
@@ -254,134 +166,7 @@ function timesOf(
   return { askedAt: at, resendAt, deadlineAt: at + lastsMs };
 }
 
-function countVote(draft: Draft, id: Uuid7, vote: CountedVote): boolean {
-  const { round: open, clock: at, pastRounds } = draft.state;
-  const seen = { round: id, agent: vote.agent, region: vote.region, vote: vote.vote, at };
-  const round = roundOf(draft.state, id);
-  const reason = refusal(round, vote.region, pastRounds.includes(id));
-  if (open === null || round === undefined || reason !== null) {
-    emit(draft, { type: 'vote.refused', ...seen, reason: reason ?? 'foreign' });
-    return false;
-  }
-  // A function that abstains is no member of the round.
-  if (round.borrowing !== undefined && vote.vote === 'abstain') return false;
-  const counted = withVote(round, vote, at);
-  const ahead = open.ahead?.map((next) => (next === round ? counted : next)) ?? [];
-  change(draft, { round: round === open ? counted : { ...open, ahead } });
-  emit(draft, { type: 'vote.counted', ...seen });
-  return true;
-}
-
-function withVote(round: OpenRound, vote: CountedVote, at: number): OpenRound {
-  const votes = [...round.votes, vote];
-  if (vote.vote !== 'up' || round.answeredInMs !== undefined) return { ...round, votes };
-  const isFirstAsked = vote.region === round.asked[0];
-  const askedAt = isFirstAsked ? Math.min(round.openedAt, round.askedAt) : round.askedAt;
-  return { ...round, votes, answeredInMs: at - askedAt };
-}
-
-function refusal(
-  round: OpenRound | undefined,
-  region: string,
-  isPast: boolean,
-): RefusalReason | null {
-  if (round === undefined) return isPast ? 'late' : 'foreign';
-  const asked = round.borrowing?.members.map((member) => member.region) ?? round.asked;
-  if (!asked.includes(region)) return round.asked.includes(region) ? 'late' : 'not_a_member';
-  return round.votes.some((vote) => vote.region === region) ? 'duplicate' : null;
-}
-
 function isPlainUp({ vote, slow, partly }: CountedVote): boolean {
   return vote === 'up' && !slow && partly !== true;
 }
 
-function closeIfDecided(draft: Draft, round: OpenRound, { final } = { final: false }): boolean {
-  const { members, votes, required, unasked } = round;
-  const verdict = decideRound(members, votes, required, { final, unasked });
-  if (verdict === 'pending' || (!final && awaitsOwn(draft.state, round))) return false;
-  const { lingerMs, overlaps = false } = draft.state.config;
-  // The only region that can measure may be waiting for a target that hangs.
-  if (verdict === 'unknown' && overlaps && !final && hasSilent(round)) return false;
-  const deadlineAt = heldUntil(draft.state, round, verdict);
-  if (!final && lingerMs > 0 && hasSilent(round)) linger(draft, round, lingerMs);
-  else if (deadlineAt > draft.state.clock)
-    change(draft, { round: { ...round, resendAt: null, deadlineAt } });
-  else close(draft, round, verdict);
-  return true;
-}
-
-/**
- * The verdict is certain, but waits briefly for outstanding votes: a record without slower dissenters would look
- * unanimous.
- */
-function linger(draft: Draft, round: OpenRound, lingerMs: number): void {
-  const deadlineAt = Math.min(round.deadlineAt, draft.state.clock + lingerMs);
-  change(draft, { round: { ...round, resendAt: null, deadlineAt } });
-}
-
-function hasSilent({ asked, votes }: OpenRound): boolean {
-  return asked.some((region) => !votes.some((vote) => vote.region === region));
-}
-
-/** Closes the round, unless borrowed places must verify its verdict first. */
-function close(draft: Draft, round: OpenRound, verdict: Verdict): void {
-  const own = closedAs(draft.state, round, verdict);
-  const { borrowed } = round;
-  const plan = borrowed === undefined ? own : planFor(draft, own, borrowed);
-  if ('verdict' in plan) {
-    conclude(draft, round, plan);
-    return;
-  }
-  const at = draft.state.clock;
-  const expiresInMs = borrowed?.waitMs ?? 0;
-  const waiting = { borrowing: plan, patient: true, resendAt: null, deadlineAt: at + expiresInMs };
-  change(draft, { round: { ...round, ...waiting } });
-  emit(draft, { type: 'borrow', round: round.id, at, expiresInMs, ...plan });
-}
-
-function closedAs(state: MonitorState, round: OpenRound, verdict: Verdict): ClosedRound {
-  const { id, openedAt, required, members, votes, phase } = round;
-  const since = isUp(verdict) ? {} : slowSince(state, round);
-  return {
-    id,
-    openedAt,
-    closedAt: state.clock,
-    verdict,
-    required,
-    members,
-    votes,
-    phase,
-    ...since,
-  };
-}
-
-const isUp = (verdict: Verdict): boolean => verdict === 'up' || verdict === 'degraded';
-
-function conclude(draft: Draft, round: OpenRound, closed: ClosedRound): void {
-  const { state } = draft;
-  const pace =
-    isUp(closed.verdict) && state.config.overlaps === true ? paceAfter(state, round) : state.pace;
-  change(draft, { round: null, pastRounds: withPastRound(state, round), pace });
-  emit(draft, { type: 'round.closed', round: closed });
-  if (closed.second !== undefined && isHeldBack(closed)) {
-    settleHeldBack(draft, closed, closed.second);
-    return;
-  }
-  settle(draft, closed);
-  leaveOutSilent(draft, closed);
-  forgetOverruled(draft, closed);
-  followReason(draft, closed);
-  weighFailures(draft, closed);
-  pauseAfter(draft, closed);
-  if (round.ahead !== undefined) openAhead(draft, round.ahead);
-}
-
-/** Opens the round that was asked ahead, if a confirmation is wanted and its id fits the time. */
-function openAhead(draft: Draft, [next, ...ahead]: readonly OpenRound[]): void {
-  const { clock: at, streak, pausedUntil = 0 } = draft.state;
-  if (next === undefined || streak === null || pausedUntil > at) return;
-  if (at < next.openedAt || at > next.openedAt + OPENS_WITHIN_MS) return;
-  const round = { ...next, openedAt: at, ahead };
-  change(draft, { round, wantsRoundAt: null });
-  closeIfDecided(draft, round, { final: at > round.deadlineAt });
-}

@@ -13,16 +13,10 @@ import { change, type Draft } from './draft.ts';
 import { NO_GREY } from './grey.ts';
 import { learnFrom } from './outside.ts';
 import { lateAt } from './overlap.ts';
-import {
-  askEarly,
-  castVotes,
-  endOverduePhase,
-  openRound,
-  resendWhenDue,
-  takeOpinion,
-  withPastRound,
-} from './round.ts';
-import type { CountedVote, EngineConfig, EngineEvent, MonitorState, Stepped } from './types.ts';
+import { takeOpinion, withPastRound } from './close-round.ts';
+import { askEarly, castVotes, endOverduePhase, openRound, resendWhenDue } from './round.ts';
+import type { EngineEvent, Stepped } from './events.ts';
+import type { CountedVote, EngineConfig, MonitorState } from './types.ts';
 
 export function initialState(revision: number, config: EngineConfig): MonitorState {
   return {

@@ -1,0 +1,112 @@
+/** What the engine takes and emits: plain data, with times as in `types.ts`. */
+import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
+import type { Borrowed, Borrowing, ClosedRound, CountedVote, EngineConfig, MonitorState, OpenIncident, Opinion, Phase, Standing } from './types.ts';
+
+export type EngineEvent =
+  | {
+      readonly type: 'round.due';
+      readonly at: number;
+      readonly round: Uuid7;
+      readonly members: readonly Member[];
+      /** Not asked unless needed to reach k. They remain members, so k is unchanged. */
+      readonly quarantined?: readonly string[];
+      /** Never asked, but they remain members too. */
+      readonly drained?: readonly string[];
+      readonly borrowed?: Borrowed | undefined;
+    }
+  /** All borrowed places have answered, and the functions' votes are cast. */
+  | ({ readonly type: 'opinion'; readonly at: number; readonly round: Uuid7 } & Opinion)
+  /** A region's final vote, verified. `region` comes from the signing key. */
+  | ({ readonly type: 'vote'; readonly at: number; readonly round: Uuid7 } & CountedVote)
+  | {
+      /** Votes of one round that arrive together: all are counted before any can decide. */
+      readonly type: 'votes';
+      readonly at: number;
+      readonly round: Uuid7;
+      readonly votes: readonly CountedVote[];
+    }
+  | {
+      readonly type: 'time';
+      readonly at: number;
+      /** Lets a late round ask for more. An unused id, dated by `spareIdAt`. */
+      readonly spare?: Uuid7;
+    }
+  | {
+      readonly type: 'revised';
+      readonly at: number;
+      readonly revision: number;
+      readonly config: EngineConfig;
+      /** Absent if that is not known. */
+      readonly isSameHost?: boolean | undefined;
+    };
+
+/**
+ * `late`: its round is over. `foreign`: no such round is known. `duplicate`: its region has
+ * voted. `not_a_member`: its region was not asked in the round.
+ */
+export type RefusalReason = 'late' | 'foreign' | 'duplicate' | 'not_a_member';
+
+export type IncidentStep = 'open' | 'update' | 'resolve';
+
+interface ReceivedVote extends Pick<CountedVote, 'agent' | 'region' | 'vote'> {
+  readonly round: Uuid7;
+  readonly at: number;
+}
+
+export type Effect =
+  | {
+      /** Send one job to each of `regions`. */
+      readonly type: 'ask';
+      readonly round: Uuid7;
+      readonly phase: Phase;
+      readonly regions: readonly string[];
+      readonly at: number;
+      readonly expiresInMs: number;
+      /** `hedge`: the primary is late. `ahead`: the round has not opened yet. */
+      readonly early?: 'hedge' | 'ahead';
+    }
+  /** Ask the borrowed places, and answer with `opinion` within `expiresInMs`. */
+  | ({
+      readonly type: 'borrow';
+      readonly round: Uuid7;
+      readonly at: number;
+      readonly expiresInMs: number;
+    } & Borrowing)
+  | ({ readonly type: 'vote.counted' } & ReceivedVote)
+  | ({ readonly type: 'vote.refused'; readonly reason: RefusalReason } & ReceivedVote)
+  | {
+      /** A round fell due while another was open. */
+      readonly type: 'round.skipped';
+      readonly round: Uuid7;
+      readonly open: Uuid7;
+      readonly at: number;
+    }
+  | { readonly type: 'round.closed'; readonly round: ClosedRound }
+  | {
+      readonly type: 'verdict.changed';
+      readonly from: Verdict | null;
+      readonly to: Verdict;
+      readonly at: number;
+      /** The round that settled it. */
+      readonly round: Uuid7;
+    }
+  | {
+      readonly type: 'incident';
+      readonly step: IncidentStep;
+      /** As it is after the step. */
+      readonly incident: OpenIncident;
+      readonly verdict: Standing;
+      /** The agreeing rounds that decided it, oldest first: exactly what a record needs. */
+      readonly rounds: readonly ClosedRound[];
+      readonly at: number;
+      /** An update that repeats the verdict: its round shows another kind of reason. */
+      readonly isNewReason?: true;
+    }
+  | { readonly type: 'monitoring.unknown'; readonly since: number; readonly at: number }
+  | { readonly type: 'monitoring.restored'; readonly at: number };
+
+export interface Stepped {
+  readonly state: MonitorState;
+  /** In order of occurrence. */
+  readonly effects: readonly Effect[];
+}

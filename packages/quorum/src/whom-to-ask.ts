@@ -1,0 +1,52 @@
+/** Which of a round's members are asked, and which one first. */
+import type { Member } from '@trustmonitor/protocol';
+import type { EngineEvent } from './events.ts';
+import type { MonitorState } from './types.ts';
+
+export type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
+
+/** Sorts and deduplicates by region: one listed under two groups would vote twice. */
+export function inOrder(members: readonly Member[]): Member[] {
+  return members
+    .filter(({ region }, i) => members.findIndex((other) => other.region === region) === i)
+    .toSorted((a, b) => (a.region < b.region ? -1 : 1));
+}
+
+/** Drained regions, plus quarantined ones unless that would leave fewer than k groups. */
+export function unaskedOf(
+  members: readonly Member[],
+  { quarantined = [], drained = [] }: RoundDue,
+  required: number,
+): string[] {
+  if (quarantined.length + drained.length === 0) return [];
+  const out = new Set([...quarantined, ...drained]);
+  const left = members.filter(({ region }) => !out.has(region));
+  const canSpare = new Set(left.map(({ group }) => group)).size >= required;
+  const regions = members.map(({ region }) => region);
+  return regions.filter((region) => (canSpare ? out.has(region) : drained.includes(region)));
+}
+
+/** The first in turn that may be asked. */
+export function nextPrimary(
+  members: readonly Member[],
+  unasked: readonly string[],
+  rotation: number,
+): Member | undefined {
+  const first = rotation % members.length;
+  const inTurn = [...members.slice(first), ...members.slice(0, first)];
+  return inTurn.find(({ region }) => !unasked.includes(region));
+}
+
+/** One region's vote is enough only while the monitor is fully healthy. */
+export function rotates(state: MonitorState): boolean {
+  const { config, verdict, standing, streak, unknown, grey, intermittent } = state;
+  // A target that turns regions away must not get more requests than a healthy one.
+  const isWell =
+    unknown === null
+      ? verdict === 'up'
+      : unknown.turnedAway === true && (standing ?? 'up') === 'up';
+  const isSuspect =
+    streak !== null || grey.score > 0 || (intermittent !== undefined && unknown === null);
+  return config.mode === 'rotate' && isWell && !isSuspect;
+}
+
