@@ -13,6 +13,7 @@ import { randomBytes } from 'node:crypto';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { AnomalyKeeper } from '../src/anomalies/keeper.ts';
+import { ending } from '../src/anomalies/changes.ts';
 import { AnomalyTracker } from '../src/anomalies/tracker.ts';
 import { openDatabase, type Database } from '../src/store/database.ts';
 import { selectMonitor } from '../src/store/monitors.ts';
@@ -364,8 +365,8 @@ test('a changed check ends its anomaly, and nothing is written for shards that a
 
   await database.query(insert, stored.with(2, watched.checkDigest));
   const lost = coordinatorOf(watched, 'not-the-owner');
-  lost.tracker.end(watched, 'latency', NOW, 'usual');
+  lost.tracker.changes.add(ending(watched, 'latency', NOW, 'usual'));
   await lost.keeper.look();
-  expect(lost.tracker.takeChanges()).toEqual([]);
+  expect(lost.tracker.changes.take()).toEqual([]);
   expect((await show(id)).openAnomalies).toHaveLength(1);
 });

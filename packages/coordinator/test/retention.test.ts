@@ -5,13 +5,11 @@ import { applyRetention } from '../src/history/retention.ts';
 import { openDatabase } from '../src/store/database.ts';
 import {
   insertCheckpoint,
-  insertLogEntries,
-  selectAgentBatchIndexes,
   selectCosignedPlaces,
   selectNotes,
   updateCosigned,
-  type LogKind,
-} from '../src/store/log.ts';
+} from '../src/store/checkpoints.ts';
+import { insertLogEntries, selectAgentBatchIndexes, type LogKind } from '../src/store/log.ts';
 import { migrate } from '../src/store/migrate.ts';
 import { DAY_MS, ensurePartitionsBetween } from '../src/store/partitions.ts';
 import { insertBatches, insertResults, selectResults } from '../src/store/results.ts';

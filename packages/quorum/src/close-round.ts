@@ -7,7 +7,13 @@ import { leaveOutSilent } from './outside.ts';
 import { OPENS_WITHIN_MS, heldUntil, slowSince } from './overlap.ts';
 import { paceAfter } from './pace.ts';
 import { followReason } from './reason.ts';
-import { forgetOverruled, isHeldBack, planFor, settleHeldBack, weighOpinion } from './second-opinion.ts';
+import {
+  forgetOverruled,
+  isHeldBack,
+  planFor,
+  settleHeldBack,
+  weighOpinion,
+} from './second-opinion.ts';
 import { settle } from './settle.ts';
 import { decideRound } from './tally.ts';
 import { pauseAfter } from './turned-away.ts';
@@ -16,7 +22,11 @@ import type { ClosedRound, MonitorState, OpenRound, Opinion } from './types.ts';
 /** Enough to name a round whose jobs may still be running: a job never outlives a few rounds. */
 const PAST_ROUNDS = 8;
 
-export function closeIfDecided(draft: Draft, round: OpenRound, { final } = { final: false }): boolean {
+export function closeIfDecided(
+  draft: Draft,
+  round: OpenRound,
+  { final } = { final: false },
+): boolean {
   const { members, votes, required, unasked } = round;
   const verdict = decideRound(members, votes, required, { final, unasked });
   if (verdict === 'pending' || (!final && awaitsOwn(draft.state, round))) return false;
@@ -121,4 +131,3 @@ export function withPastRound(state: MonitorState, round: OpenRound): readonly s
   const ahead = round.ahead?.map(({ id }) => id).toReversed() ?? [];
   return [...new Set([...ahead, round.id, ...state.pastRounds])].slice(0, PAST_ROUNDS);
 }
-

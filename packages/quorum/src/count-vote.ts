@@ -41,4 +41,3 @@ function refusal(
   if (!asked.includes(region)) return round.asked.includes(region) ? 'late' : 'not_a_member';
   return round.votes.some((vote) => vote.region === region) ? 'duplicate' : null;
 }
-

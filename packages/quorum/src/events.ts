@@ -1,6 +1,17 @@
 /** What the engine takes and emits: plain data, with times as in `types.ts`. */
 import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
-import type { Borrowed, Borrowing, ClosedRound, CountedVote, EngineConfig, MonitorState, OpenIncident, Opinion, Phase, Standing } from './types.ts';
+import type {
+  Borrowed,
+  Borrowing,
+  ClosedRound,
+  CountedVote,
+  EngineConfig,
+  MonitorState,
+  OpenIncident,
+  Opinion,
+  Phase,
+  Standing,
+} from './types.ts';
 
 export type EngineEvent =
   | {

@@ -8,4 +8,19 @@ export { isHeldBack } from './second-opinion.ts';
 export { replay } from './replay.ts';
 export type { Effect, EngineEvent, IncidentStep, RefusalReason, Stepped } from './events.ts';
 export type { ReplayClaim, ReplayRound, Replayed } from './replay.ts';
-export type { Borrowed, ClosedRound, CountedVote, EngineConfig, Grey, MonitorState, OpenIncident, OpenRound, Opinion, SecondOpinion, Phase, Standing, Streak, UnknownEpisode } from './types.ts';
+export type {
+  Borrowed,
+  ClosedRound,
+  CountedVote,
+  EngineConfig,
+  Grey,
+  MonitorState,
+  OpenIncident,
+  OpenRound,
+  Opinion,
+  SecondOpinion,
+  Phase,
+  Standing,
+  Streak,
+  UnknownEpisode,
+} from './types.ts';

@@ -169,4 +169,3 @@ function timesOf(
 function isPlainUp({ vote, slow, partly }: CountedVote): boolean {
   return vote === 'up' && !slow && partly !== true;
 }
-

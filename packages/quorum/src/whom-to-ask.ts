@@ -49,4 +49,3 @@ export function rotates(state: MonitorState): boolean {
     streak !== null || grey.score > 0 || (intermittent !== undefined && unknown === null);
   return config.mode === 'rotate' && isWell && !isSuspect;
 }
-

@@ -3,7 +3,8 @@
  * `quarantine/keeper.ts`.
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
-import type { About, Ask, Decisions } from '../../../packages/coordinator/src/loop/decide.ts';
+import type { Decisions } from '../../../packages/coordinator/src/loop/decide.ts';
+import type { About, Ask } from '../../../packages/coordinator/src/loop/effects.ts';
 import { settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
   ASK_EVERY_MS,

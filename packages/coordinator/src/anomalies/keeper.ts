@@ -34,7 +34,8 @@ import { Repeater } from '../runtime/repeater.ts';
 import { yieldToChecks } from '../runtime/yield.ts';
 import type { Watched, WatchList } from '../loop/watch-list.ts';
 import { loadHours, loadLatencies, type Learner } from './load.ts';
-import { AnomalyTracker, isLookedFor, type AnomalyChange } from './tracker.ts';
+import { ending, type AnomalyChange } from './changes.ts';
+import { AnomalyTracker, isLookedFor } from './tracker.ts';
 import { writeChanges } from './write.ts';
 
 const LOOK_EVERY_MS = 1_000;
@@ -155,7 +156,7 @@ export class AnomalyKeeper {
     const nowMs = clock();
     for (const { kind, watched, isChanged } of await selectOrphanedAnomalies(database)) {
       if (!tenancy.held.has(watched.shard)) continue;
-      this.#tracker.end(watched, kind, nowMs, isChanged ? 'changed' : 'unwatched');
+      this.#tracker.changes.add(ending(watched, kind, nowMs, isChanged ? 'changed' : 'unwatched'));
     }
     this.#sweptAtMs = nowMs;
   }
@@ -200,12 +201,12 @@ export class AnomalyKeeper {
   async #write(): Promise<void> {
     const { database, log } = this.#parts;
     const tracker = this.#tracker;
-    const changes = tracker.takeChanges();
+    const changes = tracker.changes.take();
     if (changes.length === 0) return;
     try {
       await database.transaction((tx) => this.#writeChanges(tx, changes));
     } catch (error) {
-      tracker.giveBack(changes);
+      tracker.changes.giveBack(changes);
       throw error;
     }
     for (const { end, kind, watched, reason } of changes) {

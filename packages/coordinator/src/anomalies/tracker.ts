@@ -15,27 +15,16 @@
  */
 import {
   formOf,
-  latencyWords,
-  middleOf,
-  observeForms,
-  observeRound,
-  oddFormsOf,
-  outliersOf,
   UNKNOWN_SHAPE,
-  shapeWords,
   withHourly,
-  type Estimate,
   type Facets,
-  type FormSample,
   type HourlyEstimate,
-  type LatencySample,
   type LatencyState,
   type ShapeState,
 } from '@trustmonitor/alerting';
 import {
   checkKindOf,
   anomalyModeOf,
-  anomalyPolicyOf,
   uuid7Time,
   isProbed,
   type AnomalyKind,
@@ -44,21 +33,9 @@ import {
 } from '@trustmonitor/protocol';
 import type { Decisions } from '../loop/decide.ts';
 import type { Watched, WatchList } from '../loop/watch-list.ts';
-import { endReason, type AnomalyEnd } from './message.ts';
 import { Packed, type Baselines } from './packed.ts';
-
-/** The start or end of an anomaly, waiting to be stored and published. */
-export interface AnomalyChange {
-  /** Why the anomaly ended; null when it starts. */
-  readonly end: AnomalyEnd | null;
-  readonly kind: AnomalyKind;
-  readonly watched: Pick<Watched, 'definition' | 'checkDigest' | 'shard'>;
-  readonly atMs: number;
-  readonly reason: string;
-  readonly z: number | null;
-  /** The baseline of each affected region. */
-  readonly regions: Readonly<Record<string, Estimate | null>>;
-}
+import { PendingChanges } from './changes.ts';
+import { judgeLatency, judgeShape, type RoundSamples } from './judge.ts';
 
 /** A monitor's baselines as restored from history. */
 export interface Learnt {
@@ -73,18 +50,12 @@ interface Followed {
   /** Null until the history is loaded. */
   baselines: Packed | null;
   /** Votes of the open or most recent round. */
-  round: OpenRound | null;
+  round: RoundSamples | null;
   /** The last hour with a loaded baseline, in hours since the epoch. */
   hour: number;
   /** How many times the learnt shapes have changed. */
   formChanges: number;
   formsStoredAtMs: number;
-}
-
-interface OpenRound {
-  readonly id: Uuid7;
-  readonly latencies: LatencySample[];
-  readonly forms: FormSample[];
 }
 
 /** Shapes that have changed since they were last saved. */
@@ -105,7 +76,7 @@ export class AnomalyTracker {
   #hour = -Infinity;
   /** Monitors whose shapes may have unsaved changes. */
   readonly #unsaved = new Set<string>();
-  readonly #changes = new Map<string, AnomalyChange>();
+  readonly changes = new PendingChanges();
 
   constructor(watchList: Pick<WatchList, 'get'>) {
     this.#watchList = watchList;
@@ -217,25 +188,6 @@ export class AnomalyTracker {
     }
   }
 
-  end(watched: AnomalyChange['watched'], kind: AnomalyKind, atMs: number, end: AnomalyEnd): void {
-    const reason = endReason(kind, end);
-    this.#note({ end, kind, watched, atMs, reason, z: null, regions: {} });
-  }
-
-  /** Removes and returns the pending changes: the latest per monitor and kind. */
-  takeChanges(): AnomalyChange[] {
-    const changes = [...this.#changes.values()];
-    this.#changes.clear();
-    return changes;
-  }
-
-  /** Requeues changes after a failed write, unless newer ones have replaced them. */
-  giveBack(changes: readonly AnomalyChange[]): void {
-    for (const change of changes) {
-      if (!this.#changes.has(keyOf(change))) this.#note(change);
-    }
-  }
-
   #some(
     ids: Iterable<string>,
     limit: number,
@@ -299,54 +251,14 @@ export class AnomalyTracker {
     const atMs = uuid7Time(id);
     update(followed, (known) => {
       const { facets } = known.shape;
-      if (isLookedFor(definition, 'latency')) this.#judgeLatency(watched, known, round, atMs);
-      if (isLookedFor(definition, 'shape')) this.#judgeShape(watched, known, round, atMs);
+      if (isLookedFor(definition, 'latency'))
+        this.changes.add(judgeLatency(watched, known, round, atMs));
+      if (isLookedFor(definition, 'shape'))
+        this.changes.add(judgeShape(watched, known, round, atMs));
       if (known.shape.facets === facets) return;
       followed.formChanges += 1;
       this.#unsaved.add(definition.id);
     });
-  }
-
-  #judgeLatency(watched: Watched, known: Baselines, { latencies }: OpenRound, atMs: number): void {
-    if (known.latency === null) return;
-    const rules = anomalyPolicyOf(watched.definition);
-    const { state, change } = observeRound(known.latency, atMs, latencies, rules);
-    known.latency = state;
-    if (change === 'ended') this.end(watched, 'latency', atMs, 'usual');
-    if (change !== 'began') return;
-    const seen = outliersOf(state);
-    this.#note({
-      end: null,
-      kind: 'latency',
-      watched,
-      atMs,
-      reason: latencyWords(seen),
-      z: middleOf(seen)?.z ?? null,
-      regions: Object.fromEntries(seen.map(({ region, reading }) => [region, reading.usual])),
-    });
-  }
-
-  #judgeShape(watched: Watched, known: Baselines, { forms }: OpenRound, atMs: number): void {
-    const rules = anomalyPolicyOf(watched.definition);
-    const { state, change } = observeForms(known.shape, atMs, forms, rules);
-    known.shape = state;
-    if (change === 'ended') this.end(watched, 'shape', atMs, 'usual');
-    if (change === 'accepted') this.end(watched, 'shape', atMs, 'accepted');
-    if (change !== 'began') return;
-    const seen = oddFormsOf(state);
-    this.#note({
-      end: null,
-      kind: 'shape',
-      watched,
-      atMs,
-      reason: shapeWords(seen, state.facets),
-      z: null,
-      regions: Object.fromEntries(seen.map(({ region }) => [region, null])),
-    });
-  }
-
-  #note(change: AnomalyChange): void {
-    this.#changes.set(keyOf(change), change);
   }
 }
 
@@ -357,8 +269,6 @@ function update({ baselines }: Followed, change: (known: Baselines) => void): vo
   change(known);
   baselines.write(known);
 }
-
-const keyOf = ({ kind, watched }: AnomalyChange): string => `${kind}/${watched.definition.id}`;
 
 /** Whether any anomaly kind is enabled. Heartbeats have neither latency nor shape. */
 function isFollowed(definition: Monitor): boolean {

@@ -6,7 +6,7 @@ import type { Queryable } from '../store/database.ts';
 import { insertEvents } from '../store/events.ts';
 import { reportAnomaly } from '../warnings/index.ts';
 import { anomalyMessageOf, type AnomalyMessage } from './message.ts';
-import type { AnomalyChange } from './tracker.ts';
+import type { AnomalyChange } from './changes.ts';
 
 export async function writeChanges(
   tx: Queryable,

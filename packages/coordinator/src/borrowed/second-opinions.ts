@@ -6,7 +6,8 @@ import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@tru
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { TaskParts } from '../lease/periodic-task.ts';
-import type { About, Borrow, Decisions } from '../loop/decide.ts';
+import type { Decisions } from '../loop/decide.ts';
+import type { About, Borrow } from '../loop/effects.ts';
 import { selectLastGood } from '../loop/last-good-table.ts';
 import { selectResults } from '../store/results.ts';
 import { exposureOf, suspectIn, type Exposure } from './exposure.ts';

@@ -47,7 +47,7 @@ import type { Transparency } from './log/transparency.ts';
 import { selectRules, type StoredRule } from './rules/rules-table.ts';
 import { timestampsOf } from './timestamps/proofs.ts';
 import { selectRecords, type StoredRecord } from '../store/incidents.ts';
-import { selectNotes } from '../store/log.ts';
+import { selectNotes } from '../store/checkpoints.ts';
 import { selectRevision } from '../store/revisions.ts';
 import { selectBatches, selectResults } from '../store/results.ts';
 import { grouped } from '../history/rollup/summary.ts';

@@ -11,7 +11,7 @@ import {
   type RecordedVote,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, IncidentEffect } from '../loop/decide.ts';
+import type { About, IncidentEffect } from '../loop/effects.ts';
 import type { StoredRecord } from '../store/incidents.ts';
 import type { BatchRow, StoredResult } from '../store/results.ts';
 

@@ -7,7 +7,8 @@ import { TrustMonitorError, isTrustMonitorError, type Result } from '@trustmonit
 import type { Clock } from '../runtime/clock.ts';
 import { incidentFacts } from '../alerts/facts.ts';
 import { announcementOf, summarise } from '../alerts/announce.ts';
-import type { About, Decisions, IncidentEffect } from './decide.ts';
+import type { Decisions } from './decide.ts';
+import type { About, IncidentEffect } from './effects.ts';
 import type { Lost } from '../lease/tenancy.ts';
 import { eventsOf } from './live-events.ts';
 import { lookAround, type Around } from '../causes/around.ts';

@@ -9,52 +9,32 @@ import {
   type OpenedBatch,
   type OpenedLeaf,
 } from '@trustmonitor/evidence';
-import {
-  isProbed,
-  isOneOff,
-  type CheckDefinition,
-  type Member,
-  type Monitor,
-  type Result,
-  type Uuid7,
-} from '@trustmonitor/protocol';
+import { isProbed, isOneOff, type Member, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import {
   roundOf,
   spareIdAt,
   step,
-  type Borrowed,
   type Effect,
   type EngineEvent,
   type MonitorState,
 } from '@trustmonitor/quorum';
 import type { Loggable } from '../evidence/log/append.ts';
 import { castOf, isTimely } from './cast.ts';
+import type {
+  About,
+  Ask,
+  Borrow,
+  ClosedRoundEffect,
+  IncidentEffect,
+  MonitoringEffect,
+  VerdictEffect,
+  VoteEffect,
+} from './effects.ts';
+import { refusalOf, withLastRoundOnly } from './past-rounds.ts';
+import { regionsFor, type Guard, type Lender } from './round-members.ts';
 import { missedTicks, nextTick } from './schedule.ts';
 import type { BatchRow, ResultRow } from '../store/results.ts';
-import {
-  NONE_HEARD,
-  hasAskedEarly,
-  membersOf,
-  type Watched,
-  type WatchList,
-} from './watch-list.ts';
-
-export type Ask = Extract<Effect, { type: 'ask' }>;
-export type Borrow = Extract<Effect, { type: 'borrow' }>;
-export type ClosedRoundEffect = Extract<Effect, { type: 'round.closed' }>;
-export type VoteEffect = Extract<Effect, { type: 'vote.counted' }>;
-export type VerdictEffect = Extract<Effect, { type: 'verdict.changed' }>;
-export type IncidentEffect = Extract<Effect, { type: 'incident' }>;
-export type MonitoringEffect = Extract<
-  Effect,
-  { type: 'monitoring.unknown' } | { type: 'monitoring.restored' }
->;
-
-/** An effect with a snapshot of its monitor at decision time. */
-export interface About<E> {
-  readonly watched: Watched;
-  readonly effect: E;
-}
+import { NONE_HEARD, hasAskedEarly, type Watched, type WatchList } from './watch-list.ts';
 
 export interface DecisionCounts {
   late: number;
@@ -77,25 +57,6 @@ export interface Decided {
 export interface BatchPart {
   readonly monitor: string | null;
   readonly counts: boolean;
-}
-
-/** Excludes regions from rounds and votes from counting. */
-export interface Guard {
-  /** Quarantined regions, used only if a round cannot do without them. */
-  readonly regions: ReadonlySet<string>;
-  /** Drained regions, never used however few others remain. */
-  readonly drained: ReadonlySet<string>;
-  /** Regions whose agents report that they cannot run this check. They are not members. */
-  unable?(check: CheckDefinition): ReadonlySet<string>;
-  /** Regions whose agents are too old for this check. They are not members and get no jobs. */
-  unaware?(check: CheckDefinition): ReadonlySet<string>;
-  /** Whether this is a probation round, which decides nothing. */
-  isProbation(round: Uuid7): boolean;
-}
-
-export interface Lender {
-  /** The places that may verify the monitor's failures and recoveries. */
-  borrowedFor(monitor: Monitor): Borrowed | undefined;
 }
 
 const WHOLE_BATCH: BatchPart = { monitor: null, counts: true };
@@ -221,30 +182,13 @@ export class Decisions {
   }
 
   #openRound(watched: Watched, nowMs: number): void {
-    const members = this.#ableMembers(watched);
+    const { definition } = watched;
+    const regions = regionsFor(definition, this.#enrolled, this.#guard);
     // The engine's time may be ahead of a clock that was set back; the id must match it.
     const at = Math.max(nowMs, this.#current(watched).state.clock);
-    const unaware = this.#guard.unaware?.(watched.definition.check) ?? [];
-    const out = {
-      quarantined: [...this.#guard.regions],
-      drained: [...this.#guard.drained, ...unaware],
-    };
     const round = this.#newRoundId(at);
-    const borrowed = this.#lender?.borrowedFor(watched.definition);
-    this.#apply(watched, { type: 'round.due', at, round, members, borrowed, ...out });
-  }
-
-  /** If no region can run the check, all are asked so that they report why. */
-  #ableMembers({ definition }: Watched): Member[] {
-    const members = membersOf(definition, this.#enrolled);
-    const { check } = definition;
-    const unable = new Set([
-      ...(this.#guard.unable?.(check) ?? []),
-      ...(this.#guard.unaware?.(check) ?? []),
-    ]);
-    if (unable.size === 0) return members;
-    const able = members.filter(({ region }) => !unable.has(region));
-    return able.length > 0 ? able : members;
+    const borrowed = this.#lender?.borrowedFor(definition);
+    this.#apply(watched, { type: 'round.due', at, round, borrowed, ...regions });
   }
 
   #advanceTick(watched: Watched, nowMs: number): void {
@@ -358,21 +302,4 @@ export class Decisions {
         return;
     }
   }
-}
-
-/**
- * The engine remembers past rounds only to tell late votes from foreign ones, and they take a third of a
- * monitor's memory. Round ids sort by time, so the last one is enough: see `refusalOf`.
- */
-function withLastRoundOnly(state: MonitorState): MonitorState {
-  const { pastRounds } = state;
-  return pastRounds.length > 1 ? { ...state, pastRounds: pastRounds.slice(0, 1) } : state;
-}
-
-export function refusalOf(
-  { reason, round }: Pick<Extract<Effect, { type: 'vote.refused' }>, 'reason' | 'round'>,
-  { pastRounds: [last = ''] }: Pick<MonitorState, 'pastRounds'>,
-): 'late' | 'duplicate' | 'foreign' {
-  if (reason === 'late' || reason === 'duplicate') return reason;
-  return reason === 'foreign' && round < last ? 'late' : 'foreign';
 }

@@ -4,7 +4,8 @@ import type { FleetBrake } from '../fleet/brake/brake.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { Tenancy } from '../lease/tenancy.ts';
 import type { Clock } from '../runtime/clock.ts';
-import type { About, Ask, Decisions } from './decide.ts';
+import type { Decisions } from './decide.ts';
+import type { About, Ask } from './effects.ts';
 import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';
 import type { WatchList } from './watch-list.ts';
 

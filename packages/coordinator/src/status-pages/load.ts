@@ -7,7 +7,7 @@ import type { Clock } from '../runtime/clock.ts';
 import { bundleOf } from '../evidence/evidence.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { Database } from '../store/database.ts';
-import { selectCosignedPlaces } from '../store/log.ts';
+import { selectCosignedPlaces } from '../store/checkpoints.ts';
 import { selectAnnounced, selectPast } from '../maintenance/occurrences-table.ts';
 import { loadIncidents, publicWindow } from './load-view.ts';
 import { selectResponseTimes } from './response-times-table.ts';

@@ -1,7 +1,8 @@
 import { sealBatch, signerFromSeed, type openBatch } from '@trustmonitor/evidence';
 import { TrustMonitorError, receiptParser, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { Decisions, refusalOf } from '../../src/loop/decide.ts';
+import { Decisions } from '../../src/loop/decide.ts';
+import { refusalOf } from '../../src/loop/past-rounds.ts';
 import { newRoundId } from '../../src/loop/round-id.ts';
 import { committed, refused, refusedUnopened } from '../../src/loop/receipts.ts';
 

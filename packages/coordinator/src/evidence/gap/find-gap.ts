@@ -25,7 +25,8 @@ import {
   type TreeHead,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import { selectCheckpointPage, selectLogIndexes, selectLogTree } from '../../store/log.ts';
+import { selectCheckpointPage } from '../../store/checkpoints.ts';
+import { selectLogIndexes, selectLogTree } from '../../store/log.ts';
 import { consistencyPath } from '../log/proofs.ts';
 import type { Transparency } from '../log/transparency.ts';
 import { isEnough, nameOfKey } from '../log/witnesses.ts';

@@ -22,11 +22,11 @@ import { onWitnessReply, sendSeen, sendWitnessRequest, type Bus } from '@trustmo
 import type { WitnessReply } from '@trustmonitor/protocol';
 import {
   insertCheckpoint,
-  selectLogTree,
   selectNewestCheckpoint,
   updateCosigned,
   updateRefused,
-} from '../../store/log.ts';
+} from '../../store/checkpoints.ts';
+import { selectLogTree } from '../../store/log.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import type { TailSender } from '../gap/tail-sender.ts';
 import { HttpWitnesses } from './http-witnesses.ts';

@@ -13,11 +13,8 @@ import {
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type LogPlace, type WitnessRequest } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import {
-  selectCosignedPlaces,
-  selectLogIndexes,
-  selectAgentBatchIndexes,
-} from '../../store/log.ts';
+import { selectCosignedPlaces } from '../../store/checkpoints.ts';
+import { selectLogIndexes, selectAgentBatchIndexes } from '../../store/log.ts';
 import { loadTiles } from './tile-cache.ts';
 
 const { sha256 } = nodeVerifier;

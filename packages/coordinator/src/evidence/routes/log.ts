@@ -11,12 +11,11 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { selectCheckpointPage, selectNewestCheckpoint } from '../../store/checkpoints.ts';
 import {
-  selectCheckpointPage,
   selectLogEntries,
   selectLogIndexes,
   selectLoggedEnvelope,
-  selectNewestCheckpoint,
   selectTiles,
   tileKey,
 } from '../../store/log.ts';

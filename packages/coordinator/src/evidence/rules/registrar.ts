@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/evidence';
 import { formatTimestamp, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import { underNewestRing, requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
-import { selectCosignedPlaces } from '../../store/log.ts';
+import { selectCosignedPlaces } from '../../store/checkpoints.ts';
 import type { ReportKey } from '../report-key.ts';
 import { hasUnmarked, insertMarkers, selectUnmarked } from './markers-table.ts';
 import {

@@ -9,7 +9,7 @@ import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Duty } from '../../lease/duties.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import { selectNewestCheckpoint } from '../../store/log.ts';
+import { selectNewestCheckpoint } from '../../store/checkpoints.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';

@@ -19,7 +19,7 @@ import {
 } from '@trustmonitor/protocol';
 import { pending, proofOf } from '../evidence.ts';
 import type { Queryable } from '../../store/database.ts';
-import { selectCosignedPlaces } from '../../store/log.ts';
+import { selectCosignedPlaces } from '../../store/checkpoints.ts';
 import {
   selectOccurrencesWithin,
   selectStatements,

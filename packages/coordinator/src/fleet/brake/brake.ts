@@ -2,7 +2,7 @@
 import { isProbed } from '@trustmonitor/protocol';
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../runtime/clock.ts';
-import type { About, ClosedRoundEffect } from '../../loop/decide.ts';
+import type { About, ClosedRoundEffect } from '../../loop/effects.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
 import { countFlip, isFleetWide, nextHold, type Flip } from './flip.ts';
 

@@ -9,7 +9,7 @@ import {
   type Member,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../loop/decide.ts';
+import type { About, Ask } from '../../loop/effects.ts';
 import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
 import type { ResultRow } from '../../store/results.ts';
 

@@ -13,7 +13,7 @@ import {
 import { selectDeliveriesOf, type StoredDelivery } from '../../alerts/deliveries-table.ts';
 import { selectIncidentNotes, type IncidentNote } from '../../alerts/incident-notes-table.ts';
 import { selectRecords, type StoredIncident, type StoredRecord } from '../../store/incidents.ts';
-import { selectCosignedPlaces, type CosignedPlace } from '../../store/log.ts';
+import { selectCosignedPlaces, type CosignedPlace } from '../../store/checkpoints.ts';
 import { selectWarnings, type StoredWarnings } from '../../store/results.ts';
 import { selectProofLink, type ProofLink } from '../../evidence/proof-links-table.ts';
 import { showPlace } from '../../evidence/routes/show-checkpoint.ts';

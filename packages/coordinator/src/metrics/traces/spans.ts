@@ -1,7 +1,8 @@
 /** Builds the spans of a closed round. */
 import { traceIdOf, type Vote } from '@trustmonitor/protocol';
 import { jobSpanId, roundSpanId, spanIdOf, type Span, type SpanEvent } from '@trustmonitor/tracing';
-import type { About, ClosedRoundEffect, Decisions } from '../../loop/decide.ts';
+import type { Decisions } from '../../loop/decide.ts';
+import type { About, ClosedRoundEffect } from '../../loop/effects.ts';
 
 /** The per-region state of an open round. */
 export interface RoundTrace {

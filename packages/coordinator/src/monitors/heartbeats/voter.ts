@@ -28,11 +28,11 @@ import {
   type ResultV1,
   type SeenCheckpoint,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../loop/decide.ts';
+import type { About, Ask } from '../../loop/effects.ts';
 import type { ReceivedBatch } from '../../loop/intake.ts';
 import type { Database } from '../../store/database.ts';
 import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
-import { selectNewestCheckpoint } from '../../store/log.ts';
+import { selectNewestCheckpoint } from '../../store/checkpoints.ts';
 import { selectNewestBatch } from '../../store/results.ts';
 import { judge } from './judge.ts';
 import type { PingAvailability } from './ping-availability.ts';

@@ -6,7 +6,7 @@ import type { KeyRings } from '../../fleet/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../fleet/lost.ts';
 import type { Queryable } from '../../store/database.ts';
 import { selectBrokerStates } from '../../lease/coordinators-table.ts';
-import { selectRefused } from '../../store/log.ts';
+import { selectRefused } from '../../store/checkpoints.ts';
 import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
 import { countOverdue, selectGivenUp, selectStuckChannels, type GivenUp } from './notices-table.ts';

@@ -6,7 +6,7 @@ import { within } from '@trustmonitor/timeouts';
 import { selectBackupStatus } from '../../backups/backup-table.ts';
 import { networkGrade } from '../../fleet/grade.ts';
 import { selectGauges } from '../../metrics/gauges-table.ts';
-import { selectNewestCheckpoint } from '../../store/log.ts';
+import { selectNewestCheckpoint } from '../../store/checkpoints.ts';
 import { shownSettings } from '../shown-settings.ts';
 import { selectSystem } from '../system-table.ts';
 import { COORDINATOR_VERSION } from '../../runtime/version.ts';

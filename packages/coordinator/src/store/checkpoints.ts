@@ -1,0 +1,167 @@
+/** Storage of the transparency log's signed heads, and of their cosignatures. */
+import type { Queryable } from './database.ts';
+
+export interface StoredCheckpoint {
+  readonly size: number;
+  /** The note as the log signed it. */
+  readonly note: string;
+  /** The note with the cosignatures that the policy requires; null until they arrive. */
+  readonly cosigned: string | null;
+}
+
+interface CheckpointRow {
+  size: string;
+  note: string;
+  cosigned: string | null;
+}
+
+const toCheckpoint = (row: CheckpointRow): StoredCheckpoint => ({
+  ...row,
+  size: Number(row.size),
+});
+
+export interface CosignedCheckpoint {
+  readonly size: number;
+  readonly cosigned: string;
+  readonly signedAtMs: number;
+  /** When enough witnesses had cosigned; null if an older release published it. */
+  readonly cosignedAtMs: number | null;
+}
+
+interface CosignedRow {
+  size: string;
+  cosigned: string;
+  created_at: Date;
+  cosigned_at: Date | null;
+}
+
+const toCosigned = (row: CosignedRow): CosignedCheckpoint => ({
+  size: Number(row.size),
+  cosigned: row.cosigned,
+  signedAtMs: row.created_at.getTime(),
+  cosignedAtMs: row.cosigned_at?.getTime() ?? null,
+});
+
+/** Stores a signed head. The first for each size wins, so the log never signs two. */
+export async function insertCheckpoint(
+  tx: Queryable,
+  checkpoint: { size: number; root: Uint8Array; note: string },
+): Promise<void> {
+  await tx.query(
+    `insert into checkpoint (size, root, note) values ($1, $2, $3) on conflict do nothing`,
+    [checkpoint.size, Buffer.from(checkpoint.root), checkpoint.note],
+  );
+}
+
+/** Records why a witness refused to cosign the head of this size. */
+export async function updateRefused(db: Queryable, size: number, refused: string): Promise<void> {
+  await db.query('update checkpoint set refused = $2 where size = $1', [size, refused]);
+}
+
+/** The latest witness refusal since the last cosigned head, or null. */
+export async function selectRefused(db: Queryable, before: Date): Promise<string | null> {
+  const { rows } = await db.query<{ refused: string }>(
+    `select refused from checkpoint
+      where refused is not null
+        and size > (select coalesce(max(size), -1) from checkpoint where cosigned is not null)
+        and exists (select 1 from checkpoint where refused is not null and created_at < $1)
+      order by size desc limit 1`,
+    [before],
+  );
+  return rows[0]?.refused ?? null;
+}
+
+export interface Cosigned {
+  readonly size: number;
+  /** The note with its witnesses, and its SHA-256 in hex. */
+  readonly cosigned: string;
+  readonly noteDigest: string;
+  /** When enough witnesses had cosigned. */
+  readonly cosignedAtMs: number;
+}
+
+/** Stores only the first cosigned note per size, since agents may cite it. False for later ones. */
+export async function updateCosigned(
+  db: Queryable,
+  { size, cosigned, noteDigest, cosignedAtMs }: Cosigned,
+): Promise<boolean> {
+  const { rowCount } = await db.query(
+    `update checkpoint set cosigned = $2, note_digest = decode($3, 'hex'), cosigned_at = $4
+      where size = $1 and cosigned is null`,
+    [size, cosigned, noteDigest, new Date(cosignedAtMs)],
+  );
+  return rowCount === 1;
+}
+
+export async function selectNewestCheckpoint(
+  db: Queryable,
+  { cosigned }: { cosigned: boolean },
+): Promise<StoredCheckpoint | null> {
+  const { rows } = await db.query<CheckpointRow>(
+    `select size, note, cosigned from checkpoint
+      where cosigned is not null or not $1 order by size desc limit 1`,
+    [cosigned],
+  );
+  return rows[0] === undefined ? null : toCheckpoint(rows[0]);
+}
+
+export interface CosignedPlace {
+  readonly index: number;
+  /** The smallest cosigned checkpoint that covers it; null while there is none. */
+  readonly checkpoint: CosignedCheckpoint | null;
+}
+
+type PlaceRow = { digest: string; idx: string } & {
+  [Column in keyof CosignedRow]: CosignedRow[Column] | null;
+};
+
+/** Log positions by hex payload digest. Payloads that are not logged are omitted. */
+export async function selectCosignedPlaces(
+  db: Queryable,
+  digests: readonly string[],
+): Promise<Map<string, CosignedPlace>> {
+  const { rows } = await db.query<PlaceRow>(
+    `select encode(e.digest, 'hex') as digest, e.idx, c.size, c.cosigned, c.created_at, c.cosigned_at
+       from log_entry e
+       left join lateral (select size, cosigned, created_at, cosigned_at from checkpoint
+                           where cosigned is not null and size > e.idx
+                           order by size limit 1) c on true
+      where e.digest = any (select decode(d, 'hex') from unnest($1::text[]) as d)`,
+    [digests],
+  );
+  return new Map(
+    rows.map(({ digest, idx, size, cosigned, created_at, cosigned_at }) => {
+      const isCovered = size !== null && cosigned !== null && created_at !== null;
+      const checkpoint = isCovered ? toCosigned({ size, cosigned, created_at, cosigned_at }) : null;
+      return [digest, { index: Number(idx), checkpoint }];
+    }),
+  );
+}
+
+/** One page of cosigned checkpoints, the newest first, beginning below size `before`. */
+export async function selectCheckpointPage(
+  db: Queryable,
+  before: number | null,
+  limit: number,
+): Promise<CosignedCheckpoint[]> {
+  const { rows } = await db.query<CosignedRow>(
+    `select size, cosigned, created_at, cosigned_at from checkpoint
+      where cosigned is not null and ($1::bigint is null or size < $1)
+      order by size desc limit $2`,
+    [before, limit],
+  );
+  return rows.map(toCosigned);
+}
+
+/** Cosigned notes by their digests in hex. */
+export async function selectNotes(
+  db: Queryable,
+  digests: readonly string[],
+): Promise<Map<string, string>> {
+  const { rows } = await db.query<{ digest: string; cosigned: string }>(
+    `select encode(note_digest, 'hex') as digest, cosigned from checkpoint
+      where note_digest = any (select decode(d, 'hex') from unnest($1::text[]) as d)`,
+    [digests],
+  );
+  return new Map(rows.map(({ digest, cosigned }) => [digest, cosigned]));
+}
