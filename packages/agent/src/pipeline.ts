@@ -3,7 +3,7 @@
  * and the stages are wired together only here.
  */
 import { machineId } from '@trustmonitor/bus';
-import { createGuard, runCheck, whyNoPing } from '@trustmonitor/probes';
+import { createGuard, whyNoPing } from '@trustmonitor/probes';
 import { SELF_CHECK_HOST, type Beat, type CheckType, type Result } from '@trustmonitor/protocol';
 import type { Tracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
