@@ -1,6 +1,6 @@
 // Compiles the packages, and any further projects that are named: `node scripts/compile.mjs [PROJECT...]`.
 // The client's types are generated from the coordinator's routes, so the coordinator comes first.
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isFresh } from './freshness.mjs';
@@ -26,8 +26,15 @@ export async function compile(projects = []) {
     if (!generated.ok) return generated;
   }
   const built = await tsc('tsconfig.build.json', ...projects);
-  if (built.ok) await writeFile(COMMIT_FILE, commitSuffix());
+  if (built.ok) await noteCommit();
   return built;
+}
+
+/** An unchanged file keeps its time, or every run of the tests would bundle the program again. */
+async function noteCommit() {
+  const commit = commitSuffix();
+  const noted = await readFile(COMMIT_FILE, 'utf8').catch(() => null);
+  if (noted !== commit) await writeFile(COMMIT_FILE, commit);
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
