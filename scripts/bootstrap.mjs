@@ -59,17 +59,16 @@ function npm(args) {
 }
 
 async function build() {
-  // The console builds from source, in parallel. If both fail, the compiler's error is clearer.
-  const site = buildConsole();
+  // The console and the pages build from source, in parallel. If both fail, the compiler's error is clearer.
+  const sites = buildConsole().then(buildPage);
   const [result] = await Promise.all([
     withSeconds('building (tsc -b)', compile),
-    site.catch(() => undefined),
+    sites.catch(() => undefined),
   ]);
   if (result.ok) {
-    await buildPage();
+    await sites;
     await buildVerifier();
     await buildFunctions();
-    await site;
     return;
   }
   throw new StepFailed(
