@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
+import { isLongRun } from './test/support/long-run.ts';
 
 const SOURCE = /^(.*\/packages\/(?!console\/)[^/]+)\/src\/(.+)\.ts$/;
 const BUILT = /\/packages\/[^/]+\/dist\//;
@@ -32,13 +33,19 @@ const built = {
 const server = { deps: { external: [BUILT] } };
 // Tests wait for conditions, so limits are far above what anything takes: a starved machine fails none.
 const patience = {
-  testTimeout: 300_000,
+  testTimeout: isLongRun ? 1_800_000 : 300_000,
   hookTimeout: 300_000,
   expect: { poll: { timeout: 120_000 } },
 };
 
-// What tests import is loaded once a worker, not once a file: half of their time else.
-const shared = { isolate: false, setupFiles: ['test/support/property-seed.ts'] };
+const shared = {
+  // What tests import is loaded once a worker, not once a file: half of their time else.
+  isolate: false,
+  setupFiles: ['test/support/property-seed.ts'],
+  tags: [{ name: 'long', description: 'Runs only in npm run test:long.', skip: !isLongRun }],
+  // V8 optimizes much that a test never calls again, for a fifth of a worker's CPU time. Only Node 20 has this flag.
+  execArgv: process.version.startsWith('v20.') ? ['--ticks-before-optimization=60'] : [],
+};
 
 /** Runs with the unit tests, so that `npm run check` fails when something released is gone. */
 const SURFACE = 'test/released/surface.test.ts';
@@ -51,7 +58,7 @@ export default defineConfig({
     server,
     // Tests wait for processes, intervals and receipts more than they compute; but each has several
     // processes, and more workers starve rounds that have a second.
-    maxWorkers: availableParallelism() + 2,
+    maxWorkers: availableParallelism() + 3,
     projects: [
       {
         ...built,

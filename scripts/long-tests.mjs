@@ -1,5 +1,5 @@
 // Inherently slow tests. `npm test` runs a sample, and `npm run test:long` runs them all.
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from './steps.mjs';
 
@@ -16,6 +16,7 @@ export const LONG_RUN = {
   TM_FLOODS: '1',
   TM_FUZZ_CASES: '10000',
   TM_FUZZ_MESSAGES: '30000',
+  TM_LONG: '1',
   TM_PROPERTY_SEED: 'random',
   TM_SOAK_HOURS: '50',
   TM_REPLICA: '1',
@@ -26,81 +27,78 @@ export const LONG_RUN = {
   TM_TEST_RELEASE: 'full',
 };
 
-/** Each takes a minute or more, mostly with a network of its own, as the fault tests do. */
+/** Each starts many processes, mostly a network of its own, as the fault tests do. */
 const SCENARIOS = [
   ...[
     'ageing',
+    'browser',
     'browser-install',
     'changes',
-    'console-views',
+    'console-faults',
+    'console-reports',
     'discover-docker',
     'everyday-forms',
     'game-day',
+    'join',
+    'last-resort',
     'log',
     'log-archive',
     'log-gap',
+    'npm-package',
     'on-call',
+    'one-machine',
     'one-machine-restore',
+    'outsider',
     'own-network',
     'people',
     'restore',
     'secrets',
     'server-rename',
     'several',
+    'shared-history',
+    'sub-path',
     'telling-customers',
+    'toy-type',
+    'verifier-package',
     'warnings',
   ].map((name) => `test/e2e/${name}.test.ts`),
+  'test/borrowed/agreement.test.ts',
+  'test/borrowed/functions.test.ts',
   'test/borrowed/own-link.test.ts',
+  'test/deploy/stack.test.ts',
   'test/deploy/standalone.test.ts',
+  'test/deploy/systemd.test.ts',
   'test/released/backup.test.ts',
   'test/released/gap.test.ts',
+  'test/released/overlap.test.ts',
 ];
 
-/** Those that are no scenarios also run in `npm test`, in a short form or skipped. */
-export const LONG_TESTS = [
-  'test/borrowed',
-  'test/causes',
-  'test/e2e/browser.test.ts',
-  'test/e2e/one-machine.test.ts',
-  'test/e2e/plugins.test.ts',
-  'test/e2e/console-tasks.test.ts',
-  'test/faults',
-  'test/floods',
-  'test/machines',
+/** In full, these wait for minutes on end, and keep their limits on time beside each other. */
+export const WAITING = [
+  ...[
+    'agents',
+    'broker',
+    'canaries',
+    'clocks',
+    'coordinators',
+    'database',
+    'packets',
+    'stack-clock',
+  ].map((name) => `test/faults/${name}.test.ts`),
   'test/e2e/database-failover.test.ts',
-  ...SCENARIOS,
-  'test/e2e/backup-s3.test.ts',
-  'test/e2e/discover-kubernetes.test.ts',
-  'test/e2e/shared-history.test.ts',
-  'test/released',
-  'packages/coordinator/test/alerts-soak.test.ts',
-  'test/e2e/outsider.test.ts',
-  'test/second-verifier',
-  'test/sim/intermittent.test.ts',
-  'packages/coordinator/test/api-limits.test.ts',
-  'packages/coordinator/test/borrowed-globalping.test.ts',
-  'packages/coordinator/test/document.test.ts',
-  'packages/coordinator/test/intake.test.ts',
-  'packages/coordinator/test/read-replica.test.ts',
-  'packages/evidence/test/bundle-tamper.test.ts',
-  'packages/evidence/test/fuzz.test.ts',
-  'packages/probes/test/browser/healthy.test.ts',
-  'packages/probes/test/browser/hostile.test.ts',
-  'packages/probes/test/differential',
-  'packages/probes/test/checks/dnssec.test.ts',
-  'packages/probes/test/real-logins.test.ts',
+  'test/e2e/several.test.ts',
+  'test/e2e/warnings.test.ts',
 ];
 
-/** The packages' files with property tests. */
-export async function propertyTests() {
-  const found = [];
-  for (const name of await readdir(join(ROOT, 'packages'), { recursive: true })) {
-    if (!/^[^/]+\/test\/.+\.test\.ts$/.test(name)) continue;
-    const source = await readFile(join(ROOT, 'packages', name), 'utf8');
-    if (source.includes("from 'fast-check'")) found.push(`packages/${name}`);
-  }
-  return found;
-}
+/** In full, these fill the machine and have limits on time, or judge by latencies. */
+export const ALONE = [
+  'packages/coordinator/test/api-limits.test.ts',
+  'test/causes/staged.test.ts',
+  'test/faults/disks.test.ts',
+  'test/faults/targets.test.ts',
+  'test/floods/proxies.test.ts',
+  'test/floods/whole.test.ts',
+];
 
 /**
  * The scenario files outside today's sample, which moves on by one file each day.

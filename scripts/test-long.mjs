@@ -1,26 +1,100 @@
-// `npm run test:long [-- vitest arguments]`: runs the slow tests at full scale, one file at a time,
-// and the simulator over a thousand seeds. It takes hours.
-import { spawnSync } from 'node:child_process';
+// `npm run test:long`: every test at its full size, and the simulator over a thousand seeds.
+//   -- --continue   leaves out what has passed since the last start
+//   -- FILES...     only those, one at a time; other arguments go to vitest
+import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
 import { installCondaPackages, LONG_CONDA_PACKAGES } from './conda-packages.mjs';
 import { installDebianPackages, LONG_PACKAGES } from './debian-packages.mjs';
-import { LONG_RUN, LONG_TESTS, propertyTests } from './long-tests.mjs';
+import { ALONE, LONG_RUN, WAITING } from './long-tests.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
-import { ROOT, runMain } from './steps.mjs';
+import { lastLines, ROOT, runMain, runQuietly } from './steps.mjs';
+import { TestSummary } from './test-summary.mjs';
+
+/** What has passed, a line each. */
+const RECORD = join(ROOT, '.cache/long-run.txt');
+const SEEDS = 1_000;
+/** A process for each file, so that hours of accumulated state cannot affect the next. */
+const ONE_AT_A_TIME = ['--no-file-parallelism', '--isolate'];
 
 await runMain(async () => {
   await bootstrap();
   await installDebianPackages(LONG_PACKAGES);
   await installCondaPackages(LONG_CONDA_PACKAGES);
   for (const [name, value] of Object.entries(LONG_RUN)) process.env[name] ??= value;
-  const given = process.argv.slice(2);
+  const isContinued = process.argv.includes('--continue');
+  const given = process.argv.slice(2).filter((argument) => argument !== '--continue');
   const isAll = given.every((argument) => argument.startsWith('-'));
-  const files = isAll ? [...LONG_TESTS, ...(await propertyTests())] : [];
-  // Run each file in a new process, so that hours of accumulated state cannot affect the next.
-  const tests = await runVitest(['--no-file-parallelism', '--isolate', ...files, ...given]);
-  const simulated = isAll
-    ? spawnSync(process.execPath, ['scripts/sim.mjs', '--long'], { cwd: ROOT, stdio: 'inherit' })
-    : { status: 0 };
-  const [passed, failed] = !isAll ? [0, 0] : simulated.status === 0 ? [1, 0] : [0, 1];
-  return conclude(tests, { passed, failed });
+  if (!isAll) return conclude(await runVitest([...ONE_AT_A_TIME, ...given]));
+
+  await mkdir(dirname(RECORD), { recursive: true });
+  await writeFile(RECORD, '', { flag: isContinued ? 'a' : 'w' });
+  return runAll(given, new Set((await readFile(RECORD, 'utf8')).split('\n')));
 });
+
+async function runAll(options, passed) {
+  const files = await testFiles();
+  const isDue = (name) => !passed.has(name);
+  const tests = new TestSummary();
+  const runPart = async (title, names, flags) => {
+    const due = names.filter(isDue);
+    say(`${title}: ${due.length} of ${names.length} files to run`);
+    if (due.length > 0) tests.add(await runVitest([...flags, ...options, ...due], [recorder()]));
+  };
+  const simulating = simulate(isDue);
+  await runPart('Tests that mostly wait', WAITING, ['--maxWorkers=4', '--isolate']);
+  const others = files.filter((name) => ![...WAITING, ...ALONE].includes(name));
+  await runPart('Tests without limits on time', others, []);
+  const simulated = await simulating;
+  await runPart('Tests that need a quiet machine', ALONE, ONE_AT_A_TIME);
+
+  const code = conclude(tests, simulated);
+  if (code !== 0) say('To run only what has not passed: npm run test:long -- --continue');
+  return code;
+}
+
+async function testFiles() {
+  const { createVitest } = await import('vitest/node');
+  const vitest = await createVitest('test', { root: ROOT, watch: false });
+  const found = await vitest.globTestSpecifications();
+  await vitest.close();
+  return found.map(({ moduleId }) => relative(ROOT, moduleId));
+}
+
+/** A reporter that records each file as it passes, and shows a failure before its part has ended. */
+function recorder() {
+  return {
+    async onTestModuleEnd(module) {
+      const name = module.relativeModuleId;
+      if (module.ok()) return appendFile(RECORD, `${name}\n`);
+      const errors = [...module.children.allTests('failed')].map((test) => test.result().errors);
+      const details = [...module.errors(), ...errors.flat()].map((one) => one.stack ?? one.message);
+      say(`FAILED ${name}\n${details.join('\n')}`);
+    },
+  };
+}
+
+/** Two scenarios at a time, at the lowest priority: they take the CPU time that tests leave. */
+async function simulate(isDue) {
+  const listed = await runQuietly(process.execPath, ['scripts/sim.mjs', '--list']);
+  if (!listed.ok) say(`FAILED the simulator\n${lastLines(listed.output)}`);
+  const queue = (listed.ok ? listed.output.trim().split('\n') : []).values();
+  const tally = { passed: 0, failed: listed.ok ? 0 : 1 };
+  const lane = async () => {
+    for (const scenario of queue) {
+      const name = `simulator ${scenario}`;
+      if (!isDue(name)) continue;
+      const command = ['scripts/sim.mjs', '--scenario', scenario, '--rounds', `${SEEDS}`];
+      const { ok, output } = await runQuietly('nice', ['-n', '19', process.execPath, ...command]);
+      say(`${ok ? 'ok' : 'FAILED'} ${name}\n${lastLines(output)}`);
+      tally[ok ? 'passed' : 'failed'] += 1;
+      if (ok) await appendFile(RECORD, `${name}\n`);
+    }
+  };
+  await Promise.all([lane(), lane()]);
+  return tally;
+}
+
+function say(text) {
+  process.stdout.write(`\n[${Math.round(process.uptime() / 60)} min] ${text}\n`);
+}

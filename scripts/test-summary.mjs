@@ -36,11 +36,21 @@ export class TestSummary {
     if (this.failed === 0 && isBad) this.failed = 1;
   }
 
-  /** A test gives its reason to `skip`, or its file does with testkit's `because`. */
+  /** Includes the results of another run. */
+  add(other) {
+    for (const count of ['passed', 'failed', 'skipped']) this[count] += other[count];
+    this.files.push(...other.files);
+    for (const [reason, count] of other.#reasons) {
+      this.#reasons.set(reason, (this.#reasons.get(reason) ?? 0) + count);
+    }
+  }
+
+  /** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
   #countSkipped(test, module) {
     const ofFile = [...new Set(module.meta().skipReasons)].join(', or ');
-    const reason =
-      test.result().note ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
+    const isLeftToLongRun = test.tags.includes('long') && process.env.TM_LONG !== '1';
+    const given = isLeftToLongRun ? 'runs in npm run test:long' : test.result().note;
+    const reason = given ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
     this.#reasons.set(reason, (this.#reasons.get(reason) ?? 0) + 1);
   }
 

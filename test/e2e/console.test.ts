@@ -8,6 +8,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { violationsIn } from '../support/axe.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { fillPages, pagesOf } from '../support/console-pages.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
 import { until } from '../support/until.ts';
@@ -30,6 +31,12 @@ const PAUSE_ENDLESS_ANIMATIONS = `addEventListener('animationstart', () => {
     if (one.effect.getTiming().iterations === Infinity) one.pause();
 })`;
 const IS_AT_REST = `document.getAnimations().every((one) => one.playState !== 'running')`;
+
+/** Every page is opened. Inspecting one costs three times as much, so `npm test` takes three. */
+const isInspected = (name: string): boolean =>
+  isLongRun ||
+  process.env['TM_SCREENSHOTS'] !== undefined ||
+  ['overview', 'editor', 'incident'].includes(name);
 
 async function inspect(page: Page, name: string, colorScheme: 'light' | 'dark'): Promise<void> {
   await page.setViewportSize(DESKTOP);
@@ -341,6 +348,7 @@ describe('the console', async () => {
       await until(`${name} to be read`, async () =>
         (await looked.locator('.loading').count()) === 0 ? true : null,
       );
+      if (!isInspected(name)) continue;
       for (const scheme of ['light', 'dark'] as const) await inspect(looked, name, scheme);
     }
     await own.close();

@@ -156,7 +156,7 @@ async function compare(kind: Kind, count: number) {
   return { differences: differences.toSorted().join('\n'), reached };
 }
 
-test(`they agree on ${REPORTS} seeded mutations of reports`, { timeout: 3_600_000 }, async () => {
+test(`they agree on ${REPORTS} seeded mutations of reports`, { timeout: 10_800_000 }, async () => {
   const { differences, reached } = await compare('report', REPORTS);
   expect(differences).toBe('');
   const own = Object.keys(REPORT_CHECKS).filter((code) => code.startsWith('report.'));
@@ -164,7 +164,7 @@ test(`they agree on ${REPORTS} seeded mutations of reports`, { timeout: 3_600_00
   expect(wanted.filter((code) => !reached.has(code))).toEqual([]);
 });
 
-test(`they agree on ${CASES} seeded mutations`, { timeout: 3_600_000 }, async () => {
+test(`they agree on ${CASES} seeded mutations`, { tags: 'long', timeout: 10_800_000 }, async () => {
   const { differences, reached } = await compare('bundle', CASES);
   expect(differences).toBe('');
   // The mutations get past the signatures: in the long run each check refuses some.

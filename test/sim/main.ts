@@ -21,6 +21,7 @@ const USAGE = `npm run sim -- [--scenario ${Object.keys(SCENARIOS).join('|')}] [
 --rounds M  how many seeds, from N on (default 100; 1 replays one); with --stats, how many rounds
             of the engine (default ${DEFAULT_ROUNDS})
 --monitors  one run with so many monitors on four coordinators, whose shards are split on the way
+--list      the names of the scenarios
 --long      every scenario over 1,000 seeds, each run twice, and every experiment over 10^8 rounds`;
 
 export function main(args: readonly string[]): number {
@@ -33,11 +34,12 @@ export function main(args: readonly string[]): number {
       monitors: { type: 'string' },
       stats: { type: 'string' },
       long: { type: 'boolean', default: false },
+      list: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   });
-  if (values.help) {
-    print(USAGE);
+  if (values.help || values.list) {
+    print(values.help ? USAGE : scenarioNames().join('\n'));
     return 0;
   }
   const seed = Number(values.seed);

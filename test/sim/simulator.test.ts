@@ -1,5 +1,6 @@
 /** The simulator over a few seeds; `npm run sim` is for many. */
 import { expect, test } from 'vitest';
+import { isLongRun } from '../support/long-run.ts';
 import type { Invariant } from './check/breach.ts';
 import { runPlan, type Outcome } from './run.ts';
 import { ALL_RULES, type Rules } from './rules.ts';
@@ -73,9 +74,10 @@ test('an outage while the broker is down is covered by the message about the gap
 });
 
 test('the same seed gives the same log', () => {
-  const [first, again] = [1, 2].map(() => seeds(20, 6).map((seed) => shortRun(seed).hash));
+  const count = isLongRun ? 100 : 3;
+  const [first, again] = [1, 2].map(() => seeds(20, count).map((seed) => shortRun(seed).hash));
   expect(again).toEqual(first);
-  expect(new Set(first).size).toBe(6);
+  expect(new Set(first).size).toBe(count);
 });
 
 /** The rules to disable, the faults to inject, and the invariants that may fail first. */
@@ -134,7 +136,7 @@ function planOf({ scenario, faults, spells = [] }: (typeof BROKEN)[number]): Pla
   return { ...plan, noise: QUIET, monitors, faults: faults ?? [] };
 }
 
-test.each(BROKEN)('without $rules a breach is found', (row) => {
+test.each(BROKEN)('without $rules a breach is found', { tags: 'long' }, (row) => {
   const { rules, invariants } = row;
   const plan = planOf(row);
   expect(breachOf(runPlan(plan, 1))).toBeNull();

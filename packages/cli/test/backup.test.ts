@@ -11,8 +11,7 @@ import { generateX25519Identity } from 'age-encryption';
 import { expect, onTestFinished, test } from 'vitest';
 import { selectBackupStatus } from '../../coordinator/src/backups/backup-table.ts';
 import { openDatabase } from '../../coordinator/src/store/database.ts';
-import { migrate } from '../../coordinator/src/store/migrate.ts';
-import { ensurePartitions } from '../../coordinator/src/store/partitions.ts';
+import { template } from '../../coordinator/test/support/database.ts';
 import { readArchive, writeArchive, type Piece } from '../src/backup/archive.ts';
 import { inPieces } from '../src/backup/in-pieces.ts';
 import { placesOf } from '../src/server/places.ts';
@@ -22,8 +21,8 @@ import { scratchFolder, tm } from './harness.ts';
 const lacks = (program: string) =>
   because(`${program} is not installed`, spawnSync(program, ['--version']).status !== 0);
 
-async function emptyDatabase() {
-  const { url } = await createTestDatabase();
+async function newDatabase(options: Parameters<typeof createTestDatabase>[0] = {}) {
+  const { url } = await createTestDatabase(options);
   const database = await openDatabase({ url });
   onTestFinished(() => database.close());
   return { url, database };
@@ -31,9 +30,7 @@ async function emptyDatabase() {
 
 /** The data of `up`, with a key ring, a token, and a table that is not TrustMonitor's. */
 async function stack(ring = 'a') {
-  const [{ url, database }, folder] = [await emptyDatabase(), await scratchFolder()];
-  await migrate(database);
-  await ensurePartitions(database, Date.now());
+  const [{ url, database }, folder] = [await newDatabase({ template }), await scratchFolder()];
   await database.query(`
     insert into keyring values (1, sha256('${ring}'), '{"é": "\\n"}');
     insert into token (name, hash, scopes) values ('first', sha256('t'), '{admin}');
@@ -66,7 +63,7 @@ const EVERYTHING = `
   order by 1`;
 
 test('a restored database has the same schema, rows and sequences', async () => {
-  const [from, to] = [await stack(), await emptyDatabase()];
+  const [from, to] = [await stack(), await newDatabase()];
   const file = (await from.backUp()).stdout.trim();
   const data = join(from.folder, 'new');
   expect(await restore(file, from.key, data, to.url)).toMatchObject({ code: 0 });
@@ -162,35 +159,39 @@ test('a database that survived is kept, unless it is to be replaced; another net
   expect(await names()).toEqual([{ name: 'first', secret: 'kept' }]);
 });
 
-test('a week of daily backups is kept, and a failure lasts until one is made', async () => {
-  const { backUp, data, database } = await stack();
-  const first = basename((await backUp(['--daily'])).stdout.trim());
-  const days = [1, 2, 3, 4, 5, 6, 7].map((day) => first.replace(/\d{8}T/, `2020010${day}T`));
-  const others = [
-    first.replace('daily', 'manual'),
-    first.replace(/-\w{8}-/, '-00000000-'),
-    'notes',
-  ];
-  const folder = join(data, '../elsewhere');
-  for (const name of [...days, ...others]) await writeWithFolder(join(folder, name), '');
+test(
+  'a week of daily backups is kept, and a failure lasts until one is made',
+  { tags: 'long' },
+  async () => {
+    const { backUp, data, database } = await stack();
+    const first = basename((await backUp(['--daily'])).stdout.trim());
+    const days = [1, 2, 3, 4, 5, 6, 7].map((day) => first.replace(/\d{8}T/, `2020010${day}T`));
+    const others = [
+      first.replace('daily', 'manual'),
+      first.replace(/-\w{8}-/, '-00000000-'),
+      'notes',
+    ];
+    const folder = join(data, '../elsewhere');
+    for (const name of [...days, ...others]) await writeWithFolder(join(folder, name), '');
 
-  expect((await backUp(['--daily'], { TM_BACKUP_TO: join(folder, 'notes') })).code).toBe(1);
-  await backUp([join(data, '../once')]);
-  expect((await selectBackupStatus(database))?.failure).toContain('notes');
+    expect((await backUp(['--daily'], { TM_BACKUP_TO: join(folder, 'notes') })).code).toBe(1);
+    await backUp([join(data, '../once')]);
+    expect((await selectBackupStatus(database))?.failure).toContain('notes');
 
-  const place = (await backUp(['--daily'], { TM_BACKUP_TO: folder })).stdout.trim();
-  expect(new Set(await readdir(folder))).toEqual(
-    new Set([basename(place), ...days.slice(1), ...others]),
-  );
-  expect(await selectBackupStatus(database)).toMatchObject({
-    last: { place, isReadBack: true, isOnSameDisk: true },
-    failure: null,
-  });
-  await database.query("update backup set trying_since = now() - interval '7 hours'");
-  expect((await selectBackupStatus(database))?.failure).toContain('none has finished');
-  await backUp(['--daily'], { TM_BACKUP_TO: 'off' });
-  expect(await selectBackupStatus(database)).toBeNull();
-});
+    const place = (await backUp(['--daily'], { TM_BACKUP_TO: folder })).stdout.trim();
+    expect(new Set(await readdir(folder))).toEqual(
+      new Set([basename(place), ...days.slice(1), ...others]),
+    );
+    expect(await selectBackupStatus(database)).toMatchObject({
+      last: { place, isReadBack: true, isOnSameDisk: true },
+      failure: null,
+    });
+    await database.query("update backup set trying_since = now() - interval '7 hours'");
+    expect((await selectBackupStatus(database))?.failure).toContain('none has finished');
+    await backUp(['--daily'], { TM_BACKUP_TO: 'off' });
+    expect(await selectBackupStatus(database)).toBeNull();
+  },
+);
 
 test.each(['local', 'own'])(
   'an install that finds keys without their %s database stops',
@@ -214,22 +215,26 @@ test.each(['local', 'own'])(
   },
 );
 
-test('a restore from a folder never takes the copy that an earlier restore made', async () => {
-  const { backUp, database, data, key, url } = await stack();
-  await backUp();
-  // Names have whole seconds, so the copy gets a later one by hand.
-  const folder = join(data, 'backups');
-  const [first = ''] = await readdir(folder);
-  await database.query("update token set name = 'later'");
-  const later = await readFile((await backUp([join(data, '..', 'other')])).stdout.trim());
-  await writeFile(
-    join(folder, first.replace(/\d{8}T.*/, '20990101T000000Z-before-restore.tar.age')),
-    later,
-  );
+test(
+  'a restore from a folder never takes the copy that an earlier restore made',
+  { tags: 'long' },
+  async () => {
+    const { backUp, database, data, key, url } = await stack();
+    await backUp();
+    // Names have whole seconds, so the copy gets a later one by hand.
+    const folder = join(data, 'backups');
+    const [first = ''] = await readdir(folder);
+    await database.query("update token set name = 'later'");
+    const later = await readFile((await backUp([join(data, '..', 'other')])).stdout.trim());
+    await writeFile(
+      join(folder, first.replace(/\d{8}T.*/, '20990101T000000Z-before-restore.tar.age')),
+      later,
+    );
 
-  expect(await restore(folder, key, data, url, '--replace')).toMatchObject({ code: 0 });
-  expect((await database.query('select name from token')).rows).toEqual([{ name: 'first' }]);
-});
+    expect(await restore(folder, key, data, url, '--replace')).toMatchObject({ code: 0 });
+    expect((await database.query('select name from token')).rows).toEqual([{ name: 'first' }]);
+  },
+);
 
 test('a database whose copy cannot be stored is not replaced', async () => {
   const { backUp, database, data, folder, key, url } = await stack();

@@ -15,6 +15,7 @@ import {
 import { TrustMonitorError, type Batch, type IncidentPredicate } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { readFile } from 'node:fs/promises';
+import { isLongRun } from '../../../test/support/long-run.ts';
 import { BatchChains } from '../src/commands/log/audit/batch-chains.ts';
 import { IncidentChains, LoggedRings } from '../src/commands/log/audit/chains.ts';
 import { Documents } from '../src/commands/log/audit/documents.ts';
@@ -42,7 +43,9 @@ async function audited(size: number) {
 }
 
 describe('the tree', () => {
-  test.each([0, 1, 2, 3, 255, 256, 257, 511, 512, 513, 1_000, 65_535, 65_536, 65_537, 66_049])(
+  const large = isLongRun ? [65_535, 65_536, 65_537, 66_049] : [65_537];
+
+  test.each([0, 1, 2, 3, 255, 256, 257, 511, 512, 513, 1_000, ...large])(
     'of %i leaves matches the log, including all tiles',
     async (size) => {
       const hashes = Array.from({ length: size }, (_, i) => leafHashOfLog(bodyOf(i)));

@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
+import { isLongRun } from '../../../test/support/long-run.ts';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
 import { joined } from '../../coordinator/test/support/people.ts';
 import { scratchFolder, tm } from './harness.ts';
@@ -161,7 +162,7 @@ test('a plan names all that export then shows as changed, and is empty after app
     await run('export', '--all', '--owner', 'shop', '-o', `${path}.exported.yaml`);
     expect(await changes('plan', `${path}.exported.yaml`)).toEqual({});
   });
-  await fc.assert(holds, { numRuns: 12 });
+  await fc.assert(holds, { numRuns: isLongRun ? 12 : 4 });
 });
 
 test('a plan prints each changed field below its resource', async () => {

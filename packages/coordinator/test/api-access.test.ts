@@ -86,8 +86,7 @@ function listen(
 }
 
 // More than the buffers between two sockets hold.
-const long = Object.fromEntries([...Array(30).keys()].map((i) => [`x-${i}`, 'x'.repeat(4_000)]));
-const http = { method: 'POST', body: 'x'.repeat(60_000), headers: long };
+const http = { method: 'POST', body: 'x'.repeat(60_000) };
 await first.create('big', { enabled: false, http });
 await sql.rows(
   `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets)

@@ -14,6 +14,7 @@ import type { TSchema } from 'typebox';
 import { Value } from 'typebox/value';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { isLongRun } from '../../../test/support/long-run.ts';
 import { DEFAULT_LIMITS } from '../src/server/api/limits.ts';
 import { testNetwork } from './support/network.ts';
 import { readDocument } from './support/openapi-document.ts';
@@ -242,13 +243,19 @@ async function ask({ method, path, raw, headers, token = admin }: Call) {
   return { status: response.status, type, body: await response.json() };
 }
 
-let called = 0;
+/** `npm test` makes the calls that lack a permission, and one in so many of the others. */
+const ONE_IN = isLongRun ? 1 : 7;
+const isOfAccess = ({ status }: Call): boolean => status === 401 || status === 403;
+
+let [generated, called] = [0, 0];
 describe('invalid calls', () => {
   test.each(operations)('$name', async (operation) => {
     const caller = { name: 'caller', scopes: ['admin'] };
     admin = (await api.call<CreatedToken>('POST', '/v1/tokens', { body: caller })).body.token;
     let before = await stored();
     for (const call of callsOf(operation)) {
+      generated += 1;
+      if (!isOfAccess(call) && generated % ONE_IN !== 0) continue;
       called += 1;
       const { status, type, body } = await ask(call);
       const label = `${call.what}: ${JSON.stringify(body)}`;

@@ -287,32 +287,36 @@ test('a member of a team gets the first answer again for a repeated Idempotency-
   expect([await send(), await send()]).toEqual([201, 201]);
 });
 
-test('the limits of an account hold when each attempt claims another client', async () => {
-  const email = 'target@example.com';
-  await withPassword(email);
-  await network.start({ trustedProxies: ['127.0.0.0/8'] });
-  let clients = 0;
-  const send = async (path: string, body: object) => {
-    const headers = { 'x-forwarded-for': `203.0.113.${++clients}` };
-    return (await new Browser(network.api).call('POST', path, { body, headers })).status;
-  };
-  const many = async (length: number, path: string, more: object) => {
-    const spelt = (i: number) => (i % 2 === 0 ? email : email.toUpperCase());
-    const sent = Array.from({ length }, (_, i) => send(path, { email: spelt(i), ...more }));
-    return (await Promise.all(sent)).toSorted((a, b) => a - b);
-  };
-  const path = '/v1/session/password';
-  expect(await send(path, { email, password: PASSWORD })).toBe(201);
-  const seen = await api.get<List<ListedSession>>(`/v1/sessions?user=${email}`);
-  expect(seen.data.map(({ address }) => address)).toContain('203.0.113.1');
+test(
+  'the limits of an account hold when each attempt claims another client',
+  { tags: 'long' },
+  async () => {
+    const email = 'target@example.com';
+    await withPassword(email);
+    await network.start({ trustedProxies: ['127.0.0.0/8'] });
+    let clients = 0;
+    const send = async (path: string, body: object) => {
+      const headers = { 'x-forwarded-for': `203.0.113.${++clients}` };
+      return (await new Browser(network.api).call('POST', path, { body, headers })).status;
+    };
+    const many = async (length: number, path: string, more: object) => {
+      const spelt = (i: number) => (i % 2 === 0 ? email : email.toUpperCase());
+      const sent = Array.from({ length }, (_, i) => send(path, { email: spelt(i), ...more }));
+      return (await Promise.all(sent)).toSorted((a, b) => a - b);
+    };
+    const path = '/v1/session/password';
+    expect(await send(path, { email, password: PASSWORD })).toBe(201);
+    const seen = await api.get<List<ListedSession>>(`/v1/sessions?user=${email}`);
+    expect(seen.data.map(({ address }) => address)).toContain('203.0.113.1');
 
-  const refused = Array.from({ length: 10 }, () => 401);
-  expect(await many(12, path, { password: 'wrong' })).toEqual([...refused, 429, 429]);
-  expect(await send(path, { email, password: PASSWORD })).toBe(429);
-  // The id names the account too, and must not have attempts of its own.
-  const [account] = await sql.rows<{ id: string }>('select id from account where email = $1', [
-    email,
-  ]);
-  expect(await send(path, { email: account!.id, password: PASSWORD })).toBe(422);
-  expect(await many(5, '/v1/session/reset', {})).toEqual([202, 202, 202, 429, 429]);
-});
+    const refused = Array.from({ length: 10 }, () => 401);
+    expect(await many(12, path, { password: 'wrong' })).toEqual([...refused, 429, 429]);
+    expect(await send(path, { email, password: PASSWORD })).toBe(429);
+    // The id names the account too, and must not have attempts of its own.
+    const [account] = await sql.rows<{ id: string }>('select id from account where email = $1', [
+      email,
+    ]);
+    expect(await send(path, { email: account!.id, password: PASSWORD })).toBe(422);
+    expect(await many(5, '/v1/session/reset', {})).toEqual([202, 202, 202, 429, 429]);
+  },
+);

@@ -269,24 +269,28 @@ test('a place that refuses the connection is no sign of a cut link', async () =>
   await network.start({ borrowed });
 });
 
-test('a hundred outages at once are all notified, and leave most of the allowance', async () => {
-  globalping.used = 0;
-  const ids = Array.from({ length: 100 }, (_, i) => `many-${i}`);
-  for (const id of ids) {
-    broken.add(id);
-    await fails(id, { interval: '1m', timeout: '5s' });
-  }
-  await until(
-    'all incidents',
-    async () => (await network.sql.count('incident', "monitor like 'many-%'")) === 100,
-  );
-  const confirmed = await network.sql.count(
-    'incident',
-    "monitor like 'many-%' and summary::text like '%3 of 3%'",
-  );
-  expect(confirmed).toBeGreaterThanOrEqual(30);
-  expect(globalping.used).toBeLessThanOrEqual(80);
-});
+test(
+  'a hundred outages at once are all notified, and leave most of the allowance',
+  { tags: 'long' },
+  async () => {
+    globalping.used = 0;
+    const ids = Array.from({ length: 100 }, (_, i) => `many-${i}`);
+    for (const id of ids) {
+      broken.add(id);
+      await fails(id, { interval: '1m', timeout: '5s' });
+    }
+    await until(
+      'all incidents',
+      async () => (await network.sql.count('incident', "monitor like 'many-%'")) === 100,
+    );
+    const confirmed = await network.sql.count(
+      'incident',
+      "monitor like 'many-%' and summary::text like '%3 of 3%'",
+    );
+    expect(confirmed).toBeGreaterThanOrEqual(30);
+    expect(globalping.used).toBeLessThanOrEqual(80);
+  },
+);
 
 test('a 429 is an abstention, and nothing more is sent before the reset', async () => {
   await network.stop();

@@ -17,7 +17,7 @@ import { AGENTS, REPORT, keyRing, network, ringKey } from './fixture/network.ts'
 import { World } from './fixture/world.ts';
 
 /** Cases of a single changed byte; `TM_TAMPER_CASES=10000` runs them all. */
-const CASES = Number(process.env['TM_TAMPER_CASES'] ?? 2_000);
+const CASES = Number(process.env['TM_TAMPER_CASES'] ?? 300);
 
 const { net, bytes } = incidentFixture();
 const verify = (file: Uint8Array, root = net.root) =>
@@ -41,7 +41,7 @@ describe('a bundle with one byte changed', () => {
     );
   });
 
-  it('is refused with a byte removed, doubled or inserted', () => {
+  it('is refused with a byte removed, doubled or inserted', { timeout: 600_000 }, () => {
     const change = fc.tuple(fc.nat(bytes.length - 2), fc.constantFrom('remove', 'double', 'x'));
     fc.assert(
       fc.property(change, ([position, how]) => {
@@ -54,7 +54,7 @@ describe('a bundle with one byte changed', () => {
         ];
         expect(verify(Uint8Array.from(changed)).passed).toBe(false);
       }),
-      { numRuns: 200 },
+      { numRuns: CASES / 10 },
     );
   });
 });

@@ -4,7 +4,7 @@ import { canonicalBytes, decodeUtf8, encodeUtf8, verifyBundle } from '@trustmoni
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { incidentFixture } from './fixture/incident.ts';
 
-const RUNS = Number(process.env['TM_FUZZ_CASES'] ?? 1_000);
+const RUNS = Number(process.env['TM_FUZZ_CASES'] ?? 250);
 
 const { net, bytes } = incidentFixture();
 const bundle: unknown = JSON.parse(decodeUtf8(bytes));

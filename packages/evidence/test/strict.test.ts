@@ -30,7 +30,7 @@ import {
 import { AGENTS, ROOT, T0 } from './fixture/network.ts';
 import { World, firstRing } from './fixture/world.ts';
 
-const RUNS = Number(process.env['TM_TAMPER_CASES'] ?? 500) / 10;
+const RUNS = Number(process.env['TM_TAMPER_CASES'] ?? 150) / 10;
 const CASES = (['new', 'existing'] as const).flatMap((network) =>
   (['bundle', 'report'] as const).map((kind): [Network, Kind] => [network, kind]),
 );

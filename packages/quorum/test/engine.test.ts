@@ -1,6 +1,7 @@
 /** Invariants of the engine over generated runs. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { isLongRun } from '../../../test/support/long-run.ts';
 import type { Effect, MonitorState } from '../src/index.ts';
 import { step } from '../src/index.ts';
 import { requiredOf } from '../src/tally.ts';
@@ -9,7 +10,7 @@ import { live, world, type Trace, type World } from './live.ts';
 function inEveryRun(check: (trace: Trace[], world: World) => void, numRuns = 150): void {
   fc.assert(
     fc.property(world, (one) => check(live(one), one)),
-    { numRuns },
+    { numRuns: isLongRun ? numRuns : Math.ceil(numRuns / 4) },
   );
 }
 

@@ -2,6 +2,7 @@
 import { requiredVotes } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { isLongRun } from '../../../test/support/long-run.ts';
 import type { ClosedRound, Effect, ReplayClaim } from '../src/index.ts';
 import { replay } from '../src/index.ts';
 import { live, world, type World } from './live.ts';
@@ -40,7 +41,7 @@ function recorded({ id, openedAt, closedAt, votes }: ClosedRound): ReplayClaim['
 function everyClaim(check: (claim: ReplayClaim) => void, numRuns = 150): void {
   fc.assert(
     fc.property(world, (one) => claimsOf(one).forEach(check)),
-    { numRuns },
+    { numRuns: isLongRun ? numRuns : Math.ceil(numRuns / 4) },
   );
 }
 
@@ -66,7 +67,7 @@ describe('replay', () => {
           );
         }
       }),
-      { numRuns: 500 },
+      { numRuns: isLongRun ? 500 : 100 },
     );
   });
 

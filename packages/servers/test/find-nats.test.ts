@@ -99,7 +99,7 @@ const haveMirror = await canDownloadPackage();
 describe.skipIf(because('needs apt and a mirror', !haveMirror))(
   'the Debian package (needs apt and a mirror in reach)',
   () => {
-    test('many processes may fetch it at once', async () => {
+    test('many processes may fetch it at once', { tags: 'long' }, async () => {
       const cacheDir = await scratchFolder();
       const env = await withoutNatsServer();
       const searches = [1, 2].map(() => findNatsServer({ env, cacheDir, log: () => {} }));
@@ -109,21 +109,25 @@ describe.skipIf(because('needs apt and a mirror', !haveMirror))(
       expect(await readdir(cacheDir)).toEqual(['nats-server-debian']);
     });
 
-    test('fetches package lists into a private folder where there are none', async () => {
-      const cacheDir = await scratchFolder();
-      const empty = await scratchFolder();
-      const config = join(empty, 'apt.conf');
-      await mkdir(join(empty, 'lists/partial'), { recursive: true });
-      await writeFile(config, `Dir::State::lists "${empty}/lists";\n`);
-      const { lines, log } = lineLog();
-      const env = { ...(await withoutNatsServer()), APT_CONFIG: config };
-      const found = await findNatsServer({ env, cacheDir, log });
-      expect(found.source).toBe('the Debian or Ubuntu package');
-      expect(lines).toContainEqual(expect.stringContaining('apt-get update'));
-      expect((await readdir(join(empty, 'lists'))).filter((name) => name !== 'partial')).toEqual(
-        [],
-      );
-    });
+    test(
+      'fetches package lists into a private folder where there are none',
+      { tags: 'long' },
+      async () => {
+        const cacheDir = await scratchFolder();
+        const empty = await scratchFolder();
+        const config = join(empty, 'apt.conf');
+        await mkdir(join(empty, 'lists/partial'), { recursive: true });
+        await writeFile(config, `Dir::State::lists "${empty}/lists";\n`);
+        const { lines, log } = lineLog();
+        const env = { ...(await withoutNatsServer()), APT_CONFIG: config };
+        const found = await findNatsServer({ env, cacheDir, log });
+        expect(found.source).toBe('the Debian or Ubuntu package');
+        expect(lines).toContainEqual(expect.stringContaining('apt-get update'));
+        expect((await readdir(join(empty, 'lists'))).filter((name) => name !== 'partial')).toEqual(
+          [],
+        );
+      },
+    );
   },
 );
 

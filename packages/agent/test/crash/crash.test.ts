@@ -106,7 +106,7 @@ test('after a kill at any step, the chain has no gaps or reused numbers', async 
   expectOneChain(batches);
 });
 
-test('the same holds after a kill at an arbitrary time', async () => {
+test('the same holds after a kill at an arbitrary time', { tags: 'long' }, async () => {
   const runs: ProcessRun[] = [];
   for (const delayMs of [20, 55, 90, 130]) {
     const run = await runProcess('none', 0, (child) =>

@@ -39,7 +39,7 @@ describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
     ['reloads for ever', '<script>location.reload()</script>'],
     ['asks without end', '<script>for (;;) alert(1)</script>'],
     ['opens pop-ups without end', '<script>setInterval(() => open("/"), 20)</script>'],
-  ])('that %s ends in time, and leaves no browser', async (_what, page) => {
+  ])('that %s ends in time, and leaves no browser', { tags: 'long' }, async (_what, page) => {
     const url = await serve({ '/': page });
     const startedAt = performance.now();
     const attempt = await browse(browsers, {
@@ -54,20 +54,24 @@ describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
     await expect.poll(renderers).toEqual([]);
   });
 
-  test('that takes all memory is ended, the agent abstains, and the next check runs', async () => {
-    const site = await serve({
-      '/': '<script>const all = []; setInterval(() => all.length < 24 && all.push(new Uint8Array(2 ** 26).fill(1)), 30)</script>',
-      '/well': 'Done',
-    });
-    const { outcome, failure } = await browse(browsers, {
-      url: site,
-      steps: NEVER,
-      browser: { stepTimeout: '1m' },
-    });
-    expect([outcome, failure?.class]).toEqual(['abstain', 'browser_failed']);
-    expect(failure?.detail).toContain('needs more than 512 MiB');
-    expect((await vote(browsers, { url: `${site}/well`, steps: DONE })).outcome).toBe('up');
-  });
+  test(
+    'that takes all memory is ended, the agent abstains, and the next check runs',
+    { tags: 'long' },
+    async () => {
+      const site = await serve({
+        '/': '<script>const all = []; setInterval(() => all.length < 24 && all.push(new Uint8Array(2 ** 26).fill(1)), 30)</script>',
+        '/well': 'Done',
+      });
+      const { outcome, failure } = await browse(browsers, {
+        url: site,
+        steps: NEVER,
+        browser: { stepTimeout: '1m' },
+      });
+      expect([outcome, failure?.class]).toEqual(['abstain', 'browser_failed']);
+      expect(failure?.detail).toContain('needs more than 512 MiB');
+      expect((await vote(browsers, { url: `${site}/well`, steps: DONE })).outcome).toBe('up');
+    },
+  );
 
   test('that downloads without end is cut off, and a file is not saved', async () => {
     let sentBytes = 0;
@@ -174,7 +178,7 @@ describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
     release();
   });
 
-  test('abstains if the machine stalls while a step waits', async () => {
+  test('abstains if the machine stalls while a step waits', { tags: 'long' }, async () => {
     let isAsked = (): void => undefined;
     const asked = new Promise<void>((resolve) => (isAsked = resolve));
     const site = await serve({ '/': () => isAsked() });

@@ -69,73 +69,80 @@ const CASES: readonly (readonly [string, Type, Verdict, string, RegExp])[] = [
 
 const lacksTools = ['nsd', 'unbound', 'ldns-signzone', 'delv'].some((one) => !debianProgram(one));
 
-describe.skipIf(because('needs nsd, unbound, ldnsutils and delv', lacksTools))('real zones', () => {
-  let tree: Awaited<ReturnType<typeof startSignedZones>>;
-  beforeAll(async () => void (tree = await startSignedZones(ZONES)), 120_000);
-  afterAll(() => tree.close());
+describe.skipIf(because('needs nsd, unbound, ldnsutils and delv', lacksTools))(
+  'real zones',
+  { tags: 'long' },
+  () => {
+    let tree: Awaited<ReturnType<typeof startSignedZones>>;
+    beforeAll(async () => void (tree = await startSignedZones(ZONES)), 120_000);
+    afterAll(() => tree.close());
 
-  const probe = (host: string, dnssec: Monitored['dnssec'] = {}) =>
-    probeAt(
-      { type: 'dnssec', host, dnssec: { trustAnchors: [tree.anchors.get('.')!], ...dnssec } },
-      { resolver: { servers: [`127.0.0.1:${tree.resolver}`] } },
-    );
+    const probe = (host: string, dnssec: Monitored['dnssec'] = {}) =>
+      probeAt(
+        { type: 'dnssec', host, dnssec: { trustAnchors: [tree.anchors.get('.')!], ...dnssec } },
+        { resolver: { servers: [`127.0.0.1:${tree.resolver}`] } },
+      );
 
-  async function judges(host: string, type: string): Promise<Record<string, Verdict>> {
-    const ask = (program: string, ...args: string[]) =>
-      promisify(execFile)(program, ['@127.0.0.1', '-p', `${tree.resolver}`, ...args, host, type]);
-    const unbound = (await ask('dig', '+dnssec')).stdout;
-    const delv = (await ask('delv', '-a', tree.delvAnchors, '+cdflag')).stdout;
-    const verdict = (isAnswered: boolean, isSecure: boolean): Verdict =>
-      isAnswered ? (isSecure ? 'secure' : 'insecure') : 'bogus';
-    return {
-      unbound: verdict(unbound.includes('NOERROR'), /flags:[^;]* ad/.test(unbound)),
-      delv: verdict(
-        new RegExp(`\\sIN\\s+${type}\\s`).test(delv),
-        !delv.includes('unsigned answer'),
-      ),
-    };
-  }
+    async function judges(host: string, type: string): Promise<Record<string, Verdict>> {
+      const ask = (program: string, ...args: string[]) =>
+        promisify(execFile)(program, ['@127.0.0.1', '-p', `${tree.resolver}`, ...args, host, type]);
+      const unbound = (await ask('dig', '+dnssec')).stdout;
+      const delv = (await ask('delv', '-a', tree.delvAnchors, '+cdflag')).stdout;
+      const verdict = (isAnswered: boolean, isSecure: boolean): Verdict =>
+        isAnswered ? (isSecure ? 'secure' : 'insecure') : 'bogus';
+      return {
+        unbound: verdict(unbound.includes('NOERROR'), /flags:[^;]* ad/.test(unbound)),
+        delv: verdict(
+          new RegExp(`\\sIN\\s+${type}\\s`).test(delv),
+          !delv.includes('unsigned answer'),
+        ),
+      };
+    }
 
-  it.each(CASES)('%s %s is %s', async (host, recordType, verdict, word, detail) => {
-    const attempt = await probe(host, { recordType });
-    expect(attempt.failure?.detail ?? '').toMatch(detail);
-    expect([wordFor(attempt), attempt.outcome]).toEqual([word, word === 'up' ? 'up' : 'down']);
-    expect(await judges(host, recordType)).toEqual({ unbound: verdict, delv: verdict });
-  });
+    it.each(CASES)('%s %s is %s', async (host, recordType, verdict, word, detail) => {
+      const attempt = await probe(host, { recordType });
+      expect(attempt.failure?.detail ?? '').toMatch(detail);
+      expect([wordFor(attempt), attempt.outcome]).toEqual([word, word === 'up' ? 'up' : 'down']);
+      expect(await judges(host, recordType)).toEqual({ unbound: verdict, delv: verdict });
+    });
 
-  it('is down for a name or records that do not exist', async () => {
-    expect(wordFor(await probe('none.good.lab'))).toBe('dns_nxdomain');
-    expect(wordFor(await probe('soon.lab', { recordType: 'MX' }))).toBe('dns_failure');
-  });
+    it('is down for a name or records that do not exist', async () => {
+      expect(wordFor(await probe('none.good.lab'))).toBe('dns_nxdomain');
+      expect(wordFor(await probe('soon.lab', { recordType: 'MX' }))).toBe('dns_failure');
+    });
 
-  it("reports when the zone's own signatures end", async () => {
-    const { findings = [] } = await probe('soon.lab');
-    const ends = findings.map(({ values: { zone = [], until = [] } }) => [
-      zone.join(),
-      Math.round((Date.parse(until.join()) - Date.now()) / DAY_MS),
-    ]);
-    expect(ends).toEqual([
-      ['soon.lab', 2],
-      ['soon.lab', 2],
-    ]);
-  });
+    it("reports when the zone's own signatures end", async () => {
+      const { findings = [] } = await probe('soon.lab');
+      const ends = findings.map(({ values: { zone = [], until = [] } }) => [
+        zone.join(),
+        Math.round((Date.parse(until.join()) - Date.now()) / DAY_MS),
+      ]);
+      expect(ends).toEqual([
+        ['soon.lab', 2],
+        ['soon.lab', 2],
+      ]);
+    });
 
-  it('validates a private zone at its own server', async () => {
-    const server = `127.0.0.1:${tree.authority}`;
-    const at = (zone: string) => probe(zone, { server, trustAnchors: [tree.anchors.get(zone)!] });
-    expect(wordFor(await at('island.lab.'))).toBe('up');
-    expect(wordFor(await at('expired.lab.'))).toBe('dnssec_bogus');
-  });
+    it('validates a private zone at its own server', async () => {
+      const server = `127.0.0.1:${tree.authority}`;
+      const at = (zone: string) => probe(zone, { server, trustAnchors: [tree.anchors.get(zone)!] });
+      expect(wordFor(await at('island.lab.'))).toBe('up');
+      expect(wordFor(await at('expired.lab.'))).toBe('dnssec_bogus');
+    });
 
-  it('abstains if the root is not the one that it knows', async () => {
-    const resolver = { servers: [`127.0.0.1:${tree.resolver}`] };
-    const { outcome, failure } = await probeAt({ type: 'dnssec', host: 'good.lab' }, { resolver });
-    expect([outcome, failure?.detail]).toEqual([
-      'abstain',
-      expect.stringContaining('20326, 38696'),
-    ]);
-  });
-});
+    it('abstains if the root is not the one that it knows', async () => {
+      const resolver = { servers: [`127.0.0.1:${tree.resolver}`] };
+      const { outcome, failure } = await probeAt(
+        { type: 'dnssec', host: 'good.lab' },
+        { resolver },
+      );
+      expect([outcome, failure?.detail]).toEqual([
+        'abstain',
+        expect.stringContaining('20326, 38696'),
+      ]);
+    });
+  },
+);
 
 it('abstains behind a resolver that drops DNSSEC records, and guards a named one', async () => {
   const { address } = await using(startDnsServer(() => ({})));

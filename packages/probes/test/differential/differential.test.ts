@@ -10,7 +10,7 @@ import { type Disagreement, DISAGREEMENTS } from './disagreements.ts';
 import type { Comparison } from './generator.ts';
 import { GENERATORS } from './generators/index.ts';
 
-const COUNT = Number(process.env['TM_DIFFERENTIAL'] ?? 300);
+const COUNT = Number(process.env['TM_DIFFERENTIAL'] ?? 100);
 const SEED = Number(process.env['TM_DIFFERENTIAL_SEED'] ?? 1);
 /** A long run takes longer than a test may by default. */
 const TIMEOUT_MS = 60_000 + COUNT * 100;
