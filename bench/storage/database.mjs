@@ -55,6 +55,12 @@ export async function withDatabase(server, work) {
   }
 }
 
+/** SQL: a table's bytes with its indexes, less the pages that a small sample has as many of as a large table. */
+const growingBytes = (name) => `
+  with heap as (select unnest(array[oid, reltoastrelid]) as id from pg_class where oid = '${name}'::regclass)
+  select ((select sum(pg_relation_size(id)) from heap) +
+          (select sum(pg_relation_size(indexrelid) - 8192) from pg_index join heap on id = indrelid))::float8`;
+
 /** Bytes of each table with its indexes; `compact`: without the space of deleted rows. */
 export async function sizesOf(database, tables, { compact = true } = {}) {
   const found = {};
@@ -68,7 +74,7 @@ export async function sizesOf(database, tables, { compact = true } = {}) {
     for (const { name } of parts) {
       if (!(await valueOf(database, `exists (select from ${name})`))) continue;
       if (compact) await database.query(`vacuum (full, analyze) ${name}`);
-      found[table] += await valueOf(database, `pg_total_relation_size('${name}')::float8`);
+      found[table] += await valueOf(database, growingBytes(name));
     }
   }
   return found;

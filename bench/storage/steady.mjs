@@ -18,7 +18,8 @@ export const RAW_TABLES = [
   'log_tile',
   'checkpoint',
 ];
-const SAMPLED = 96;
+/** Their batches just fill three tiles of the log: the leaves of a partial tile would stay rows. */
+const SAMPLED = 118;
 const HOURS = 3;
 
 /** Bytes a round by table. */

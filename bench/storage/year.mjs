@@ -1,4 +1,5 @@
 // All that 1,000 monitors keep after a year at default retention, from the sizes of its parts.
+import { PACKED_AFTER_MS } from '../../packages/coordinator/dist/history/partition-keeper.js';
 import { IN_ROWS_MS } from '../../packages/coordinator/dist/store/blocks/rollup-block.js';
 import { DAY_MS, HOUR_MS, RETENTION, total, withServer } from './database.mjs';
 import { measurePermanent } from './permanent.mjs';
@@ -12,6 +13,28 @@ const UNPACKED_DAYS = 125 / 1_440;
 /** Retention keeps one in 300, and those over the oldest tile that still has batches: fewer than one in 100. */
 const CHECKPOINTS_KEPT = 0.01;
 
+const MINUTE_ROWS_DAYS = (IN_ROWS_MS.minute + HOUR_MS) / DAY_MS;
+const HOUR_ROWS_DAYS = IN_ROWS_MS.hour / DAY_MS + 1;
+
+/** Retention drops whole days, and batches a day after their results. */
+function pastRetention(packed, rollups) {
+  const log = total(packed) - packed.round_block;
+  const raw = (total(packed) / 2 + log) * ROUNDS_A_DAY;
+  return raw + (rollups.minute.packed + rollups.hour.packed) / 2;
+}
+
+/** A past partition keeps its size until it is rewritten, while the next one fills. */
+function emptied(raw, rollups) {
+  const rewrittenAfterMs = Object.fromEntries(PACKED_AFTER_MS);
+  const mean = (table, bytesADay, inRows, partitionDays) =>
+    (bytesADay * inRows * (rewrittenAfterMs[table] / DAY_MS - inRows / 2)) / partitionDays;
+  return (
+    mean('result', raw.rows, UNPACKED_DAYS, 1) +
+    mean('rollup_minute', rollups.minute.rows, MINUTE_ROWS_DAYS, 1) +
+    mean('rollup_hour', rollups.hour.rows, HOUR_ROWS_DAYS, 30)
+  );
+}
+
 /** Prints and returns the bytes of each part. */
 export function sumYear({ steady: { fresh, packed }, permanent, rollups }) {
   const { rawDays, minuteDays, hourDays } = RETENTION;
@@ -22,14 +45,16 @@ export function sumYear({ steady: { fresh, packed }, permanent, rollups }) {
     raw: [`raw data of ${rawDays} days, with its log`, kept(raw, rawDays, UNPACKED_DAYS)],
     minute: [
       `minute rollups of ${minuteDays} days`,
-      kept(rollups.minute, minuteDays, (IN_ROWS_MS.minute + HOUR_MS) / DAY_MS),
+      kept(rollups.minute, minuteDays, MINUTE_ROWS_DAYS),
     ],
     hour: [
       `hour rollups of ${hourDays} days`,
-      kept(rollups.hour, hourDays, IN_ROWS_MS.hour / DAY_MS + 1),
+      kept(rollups.hour, hourDays, HOUR_ROWS_DAYS),
     ],
     day: ['daily rollups', rollups.day.rows * 365],
-    log: ['the rest of the log', log * (365 - rawDays)],
+    log: ['the rest of the log', log * (365 - rawDays - 1.5)],
+    expired: ['expired, not yet dropped (mean)', pastRetention(packed, rollups)],
+    emptied: ['emptied partitions (mean)', emptied(raw, rollups)],
   };
   const rows = Object.values(parts);
   const all = total(rows.map(([, bytes]) => bytes));

@@ -18,7 +18,7 @@ const EVERY_MS = 3_600_000;
 
 /** A rewrite locks its partition, so it waits until packing has had hours to empty it. */
 const MARGIN_MS = 4 * HOUR_MS;
-const PACKED_AFTER_MS = [
+export const PACKED_AFTER_MS = [
   ['result', 2 * HOUR_MS + MARGIN_MS],
   ['round', 2 * HOUR_MS + MARGIN_MS],
   ['rollup_minute', IN_ROWS_MS.minute + MARGIN_MS],

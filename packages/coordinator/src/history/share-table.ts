@@ -34,11 +34,11 @@ export interface Share {
 /** The holder of the duties also takes the shards that nobody else works on. */
 export async function selectShare(db: Queryable, held: readonly number[]): Promise<Share> {
   const { rows } = await db.query<Share>(
-    `with live as (select id, shares_history from coordinator where expires_at > clock_timestamp())
+    `with live as (select * from coordinator where expires_at > clock_timestamp())
      select array(select id from shard s
                    where id = any ($1::smallint[]) or ${DUTY_SHARD} = any ($1) and not exists (
                      select from live where live.id = s.owner and shares_history)) as shards,
-            not exists (select from live where not shares_history) as "isUpgraded"`,
+            not exists (select from live where not (shares_history and reads_binary)) as "isUpgraded"`,
     [held],
   );
   return rows[0] ?? { shards: held, isUpgraded: false };

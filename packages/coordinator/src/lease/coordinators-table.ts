@@ -21,8 +21,8 @@ export async function register(
   ttlSeconds: number,
 ): Promise<void> {
   await db.query(
-    `insert into coordinator (id, name, broker, reads_archive, shares_history, expires_at)
-     values ($1, $2, $3, true, true, clock_timestamp() + make_interval(secs => $4))
+    `insert into coordinator (id, name, broker, reads_archive, shares_history, reads_binary, expires_at)
+     values ($1, $2, $3, true, true, true, clock_timestamp() + make_interval(secs => $4))
      on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at`,
     [id, name, broker, ttlSeconds],
   );

@@ -16,13 +16,19 @@ const hex = (bytes: number) =>
   fc
     .uint8Array({ minLength: bytes, maxLength: bytes })
     .map((some) => `"${Buffer.from(some).toString('hex')}"`);
+const base64 = (bytes: number) =>
+  fc
+    .uint8Array({ minLength: bytes, maxLength: bytes })
+    .map((some) => `"${Buffer.from(some).toString('base64')}"`);
 const odd = fc.constantFrom(
   ...['-0', '007', '1e3', '1.0', '99999999999999', '-99999999999999', '9007199254740993'],
   ...['null', '"ABCDEF01"', '"\\u0002[]"', '"é😀"', '0'],
+  // As long as 32 bytes in Base64, but not how those are written.
+  ...['_=', 'B=', '==', 'AA', ' ='].map((end) => `"${'A'.repeat(42)}${end}"`),
 );
 const usual = fc.constantFrom(
   ...[integers(0, 9), integers(-500, 500), integers(20_000, 25_000), integers(0, 2 ** 40)],
-  ...[hex(4), hex(32), fc.constant('"same"')],
+  ...[hex(4), hex(32), base64(32), base64(64), fc.constant('"same"')],
 );
 const column = usual.chain((values) =>
   fc.array(fc.oneof({ arbitrary: values, weight: 60 }, { arbitrary: odd, weight: 1 }), {

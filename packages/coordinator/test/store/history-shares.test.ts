@@ -111,6 +111,15 @@ test('in its first hour, a coordinator writes nothing that a rollback could not 
   expect([await legacyBlocks(), await writes('rollup_block')]).toEqual([monitors.length, []]);
 });
 
+test('nor beside a release that shares the work, but reads no binary log', async () => {
+  await coordinator('earlier', []);
+  await sql.rows('update coordinator set reads_binary = false');
+  await (
+    await coordinator('new', ALL)
+  )();
+  expect(await legacyBlocks()).toBe(monitors.length);
+});
+
 test('nor in the hour after it last saw an earlier release, which may return', async () => {
   await coordinator('earlier', ODD);
   await sql.rows('update coordinator set shares_history = false');

@@ -31,7 +31,7 @@ interface BatchRow {
 }
 
 /** Returns false if the next tile is not yet full and old enough. */
-export async function packNextTile(tx: Queryable, nowMs: number): Promise<boolean> {
+export async function packNextTile(tx: Queryable, nowMs: number, isLegacy: boolean): Promise<boolean> {
   const { rows: next } = await tx.query<{ tile: string }>(
     'select coalesce(max(tile) + 1, 0) as tile from log_leaves',
   );
@@ -66,7 +66,9 @@ export async function packNextTile(tx: Queryable, nowMs: number): Promise<boolea
   await tx.query(
     `insert into log_leaves (tile, bodies, batches, received_at, seen) values ($1, $2, $3, $4, $5)`,
     [
-      ...[tile, await packLeaves(bodies), isEmpty ? null : await packBatches(bodies, packed)],
+      tile,
+      await packLeaves(bodies, isLegacy),
+      isEmpty ? null : await packBatches(bodies, packed, isLegacy),
       isEmpty ? null : new Date(Math.max(...packed.map(({ receivedAtMs }) => receivedAtMs))),
       isEmpty ? null : [...seen.values()],
     ],

@@ -56,7 +56,8 @@ export async function packDue(
 ): Promise<void> {
   await repeatStep(database, pace, async (tx) => {
     const hours = await packSome(tx, nowMs, shards, isLegacy);
-    return hours + Number((await tryLock(tx, 'tiles')) && (await packNextTile(tx, nowMs)));
+    const hasTile = (await tryLock(tx, 'tiles')) && (await packNextTile(tx, nowMs, isLegacy));
+    return hours + Number(hasTile);
   });
 }
 

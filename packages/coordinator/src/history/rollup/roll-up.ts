@@ -60,7 +60,7 @@ export async function rollUp(
   nowMs: number,
 ): Promise<number> {
   const minutes = await rollUpMinutes(database, kept, nowMs, FULL_SPEED);
-  return minutes + (await rollUpCoarse(database, nowMs, FULL_SPEED));
+  return minutes + (await rollUpCoarse(database, nowMs));
 }
 
 /**
@@ -93,14 +93,15 @@ export async function rollUpMinutes(
   }
 }
 
+/** `isLegacy`: in a form that earlier releases read. */
 export async function rollUpCoarse(
   database: Database,
   nowMs: number,
-  pace: Pace,
-  shards: Shards = null,
+  { pace = FULL_SPEED, shards = null as Shards, isLegacy = false } = {},
 ): Promise<number> {
-  const hours = await repeatStep(database, pace, (tx) => rollCoarse(tx, 'hour', nowMs, shards));
-  return hours + (await repeatStep(database, pace, (tx) => rollCoarse(tx, 'day', nowMs, shards)));
+  const roll = (level: CoarseLevel): Promise<number> =>
+    repeatStep(database, pace, (tx) => rollCoarse(tx, level, nowMs, shards, isLegacy));
+  return (await roll('hour')) + (await roll('day'));
 }
 
 async function rollMinutes(
@@ -124,6 +125,7 @@ async function rollCoarse(
   level: CoarseLevel,
   nowMs: number,
   shards: Shards,
+  isLegacy: boolean,
 ): Promise<number> {
   const lastStart = new Date(nowMs - WIDTH_MS[level] - COARSE_SETTLES_MS[level]);
   const due = await selectDueBuckets(tx, level, { lastStart, limit: COARSE_AT_ONCE, shards });
@@ -138,7 +140,7 @@ async function rollCoarse(
     tx,
     buckets.map((bucket) => ({ ...bucket, level })),
   );
-  await rollUpByRegion(tx, level, buckets);
+  await rollUpByRegion(tx, level, buckets, level === 'day' && !isLegacy);
   await rollUpByMeasurement(tx, level, buckets);
   await rollUpByVerdict(tx, level, buckets);
   if (level === 'hour') {

@@ -23,6 +23,10 @@ const MARK_DUE = `
 const REGION_COLUMNS =
   'monitor, region, at, up, down, abstain, slow, failures, total_us, buckets, counts';
 
+const merged = (column: string): string =>
+  `coalesce(array_agg(${column} order by bucket) filter (where bucket is not null), '{}')`;
+const MERGED_ARRAYS = `${merged('bucket')}, ${merged('n')}`;
+
 const REPLACE_REGION = `
   on conflict (monitor, at, region) do update
      set up = excluded.up, down = excluded.down, abstain = excluded.abstain,
@@ -71,8 +75,7 @@ export async function rollMinutesByRegion(
        select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
               jsonb_object_agg(failure, n) filter (where failure is not null),
               coalesce(sum(total_us) filter (where bucket is not null), 0),
-              coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
-              coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
+              ${MERGED_ARRAYS}
          from part group by monitor, at, region
        ${REPLACE_REGION}
        returning monitor, at)
@@ -200,11 +203,15 @@ export function partsOf(table: 'rollup' | 'verdict', level: CoarseLevel): string
                       and at < d.at + ${width} and at >= $3 and at < $4 offset 0) as p`;
 }
 
-/** A coarse bucket's regions from its parts: counts added, histograms merged. */
+/**
+ * A coarse bucket's regions from its parts: counts added, histograms merged. `asBytes`: a day keeps
+ * its histogram without the arrays (migration 0126).
+ */
 export async function rollUpByRegion(
   tx: Queryable,
   level: CoarseLevel,
   buckets: readonly MonitorBucket[],
+  asBytes: boolean,
 ): Promise<void> {
   const { widthMs } = LEVELS[level];
   await tx.query(
@@ -225,13 +232,12 @@ export async function rollUpByRegion(
        union all
        select monitor, at, region, null, class, sum(n::int)::int, 0, 0, 0, 0, 0
          from part, jsonb_each_text(failures) as f (class, n) group by 1, 2, 3, 5)
-     insert into rollup_${level} (${REGION_COLUMNS})
+     insert into rollup_${level} (${REGION_COLUMNS}${asBytes ? ', histogram' : ''})
      select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
             jsonb_object_agg(class, n) filter (where class is not null), sum(total_us),
-            coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
-            coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
+            ${asBytes ? `null, null, histogram_bytes(${MERGED_ARRAYS})` : MERGED_ARRAYS}
        from fact group by monitor, at, region
-     ${REPLACE_REGION}`,
+     ${REPLACE_REGION}${asBytes ? ', histogram = excluded.histogram' : ''}`,
     [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
   );
 }

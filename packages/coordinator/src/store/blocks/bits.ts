@@ -17,6 +17,10 @@ export class BitWriter {
     this.#pending &= (1 << this.#count) - 1;
   }
 
+  writeBytes(bytes: Uint8Array): void {
+    for (const byte of bytes) this.write(byte, 8);
+  }
+
   bytes(): Buffer {
     const last = this.#count === 0 ? [] : [this.#pending << (8 - this.#count)];
     return Buffer.from(this.#bytes.concat(last));
@@ -43,5 +47,11 @@ export class BitReader {
     const value = this.#pending >>> this.#count;
     this.#pending &= (1 << this.#count) - 1;
     return value;
+  }
+
+  readBytes(count: number): Buffer {
+    const bytes = Buffer.allocUnsafe(count);
+    for (let i = 0; i < count; i += 1) bytes[i] = this.read(8);
+    return bytes;
   }
 }

@@ -7,15 +7,13 @@
  * Texts are arranged by `columns.ts`, then compressed with brotli, which every supported Node.js
  * has. Steady rounds differ only in their ids, their times and the target's response.
  *
- * Each of the two is `WITH_BITS`, the length of the compressed text in four bytes, that text, and the bits of
- * its coded columns. Earlier releases know only the compressed text alone.
+ * Each of the two is a frame (`frame.ts`) with the bits of its coded columns.
  */
-import { promisify } from 'node:util';
-import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
 import { formatTimestamp, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import type { StoredRound } from '../stored-round.ts';
-import { BitReader, BitWriter } from './bits.ts';
+import type { BitWriter } from './bits.ts';
 import { fromColumns, toColumns, type Shorthand } from './columns.ts';
+import { packColumns, unpackColumns } from './frame.ts';
 
 export interface PackedResult {
   readonly round: Uuid7;
@@ -33,36 +31,9 @@ export interface PackedHour {
   readonly results: Buffer;
 }
 
-const compress = promisify(brotliCompress);
-const decompress = promisify(brotliDecompress);
-/**
- * 8 us per result. Quality 10 takes 90 us to save an eighth; a larger window, 850 us for no gain.
- */
-export const BROTLI = {
-  params: { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 16 },
-};
 /** A separator that cannot occur in JSON text. */
 const BETWEEN = '\u0001';
 const HOUR_MS = 3_600_000;
-/** No brotli stream starts with this byte (RFC 7932 section 9.1). */
-const WITH_BITS = 0x11;
-const HEAD_BYTES = 5;
-
-async function pack(write: (bits?: BitWriter) => string, isLegacy: boolean): Promise<Buffer> {
-  if (isLegacy) return compress(write(), BROTLI);
-  const bits = new BitWriter();
-  const text = await compress(write(bits), BROTLI);
-  const head = Buffer.alloc(HEAD_BYTES, WITH_BITS);
-  head.writeUInt32BE(text.length, 1);
-  return Buffer.concat([head, text, bits.bytes()]);
-}
-
-async function unpack(packed: Buffer): Promise<{ text: string; bits?: BitReader }> {
-  if (packed[0] !== WITH_BITS) return { text: (await decompress(packed)).toString() };
-  const end = HEAD_BYTES + packed.readUInt32BE(1);
-  const text = (await decompress(packed.subarray(HEAD_BYTES, end))).toString();
-  return { text, bits: new BitReader(packed.subarray(end)) };
-}
 
 /** `rounds` must be sorted by id, and `results` must follow the same order. `isLegacy`: for earlier releases. */
 export async function packHour(
@@ -71,8 +42,8 @@ export async function packHour(
   isLegacy = false,
 ): Promise<PackedHour> {
   const [packedRounds, packedResults] = await Promise.all([
-    pack((bits) => toColumns(roundTexts(rounds), [], bits), isLegacy),
-    pack((bits) => resultsText(rounds, results, bits), isLegacy),
+    packColumns((bits) => toColumns(roundTexts(rounds), [], bits), isLegacy),
+    packColumns((bits) => resultsText(rounds, results, bits), isLegacy),
   ]);
   return { rounds: packedRounds, results: packedResults };
 }
@@ -110,7 +81,7 @@ function roundTexts(rounds: readonly StoredRound[]): string[] {
 
 export async function unpackRounds(monitor: string, packed: Buffer): Promise<StoredRound[]> {
   let bornAt = 0;
-  const { text: columns, bits } = await unpack(packed);
+  const { text: columns, bits } = await unpackColumns(packed);
   return fromColumns(columns, [], bits).map((text) => {
     const { after, rest, opened, closed, ...same } = JSON.parse(text) as RoundText;
     bornAt += after;
@@ -174,7 +145,7 @@ export async function unpackResults(
   rounds: readonly StoredRound[],
   packed: Buffer,
 ): Promise<PackedResult[]> {
-  const { text: both, bits } = await unpack(packed);
+  const { text: both, bits } = await unpackColumns(packed);
   const [arrived = '', columns = ''] = both.split(BETWEEN);
   const arrivals = fromColumns(arrived, [], bits).map((text) => JSON.parse(text) as Arrival);
   const ids = arrivals.map(([place]) => rounds[place]?.id ?? '');

@@ -4,6 +4,7 @@
  *
  *     ["same", value]                            all values are equal
  *     ["hex", digits]                            strings of random bytes, which follow as they are
+ *     ["base64", bytes]                          likewise
  *     ["rice", prefix, isDelta, base, k, ...far] integers less `base`, in the Rice code with parameter `k`
  *
  * An integer far from the others is an escape in the bits, and one of `far`.
@@ -14,11 +15,13 @@ import type { BitReader, BitWriter } from './bits.ts';
 export const CODED = '\u0002';
 
 type Rice = ['rice', prefix: string, isDelta: 0 | 1, base: number, k: number, ...far: number[]];
-type Code = ['same', value: string] | ['hex', digits: number] | Rice;
+type Code = ['same', value: string] | ['hex', digits: number] | ['base64', bytes: number] | Rice;
 
 const FEWEST_VALUES = 8;
 /** Text is better for a few large values that repeat. */
 const FEWEST_DISTINCT = 6;
+/** Shorter texts are more often words than digests. */
+const FEWEST_BASE64_BYTES = 16;
 const ESCAPE = 16;
 /** About what a value in `far` takes. */
 const FAR_BITS = 48;
@@ -47,12 +50,23 @@ function chooseAndWrite(values: readonly string[], bits: BitWriter): Code | null
       bits,
     );
   }
-  const isHex = values.every((value) => value.length === first.length && HEX.test(value));
-  if (!isHex || distinct < values.length) return null;
-  for (const value of values) {
-    for (const byte of Buffer.from(value.slice(1, -1), 'hex')) bits.write(byte, 8);
+  if (distinct < values.length || values.some(({ length }) => length !== first.length)) return null;
+  if (values.every((value) => HEX.test(value))) {
+    for (const value of values) bits.writeBytes(Buffer.from(value.slice(1, -1), 'hex'));
+    return ['hex', first.length - 2];
   }
-  return ['hex', first.length - 2];
+  return writeBase64(values, bits);
+}
+
+/** Only what encodes to the same text again: the decoder of Node.js accepts much else. */
+function writeBase64(values: readonly string[], bits: BitWriter): Code | null {
+  const decoded = values.map((value) => Buffer.from(value.slice(1, -1), 'base64'));
+  const length = decoded[0]?.length ?? 0;
+  const isExact = (bytes: Buffer, i: number): boolean =>
+    bytes.length === length && `"${bytes.toString('base64')}"` === values[i];
+  if (length < FEWEST_BASE64_BYTES || !decoded.every(isExact)) return null;
+  for (const bytes of decoded) bits.writeBytes(bytes);
+  return ['base64', length];
 }
 
 function writeIntegers(prefix: string, integers: readonly number[], bits: BitWriter): Rice {
@@ -102,11 +116,9 @@ export function decodeColumn(line: string, count: number, bits: BitReader): stri
   const code = JSON.parse(line.slice(CODED.length)) as Code;
   if (code[0] === 'same') return Array.from({ length: count }, () => code[1]);
   if (code[0] === 'rice') return readIntegers(code, count, bits);
-  return Array.from({ length: count }, () => {
-    const bytes = Buffer.allocUnsafe(code[1] / 2);
-    for (let i = 0; i < bytes.length; i += 1) bytes[i] = bits.read(8);
-    return `"${bytes.toString('hex')}"`;
-  });
+  const [encoding, size] = code;
+  const bytes = encoding === 'hex' ? size / 2 : size;
+  return Array.from({ length: count }, () => `"${bits.readBytes(bytes).toString(encoding)}"`);
 }
 
 function readIntegers([, prefix, isDelta, base, k, ...far]: Rice, count: number, bits: BitReader) {

@@ -1,16 +1,14 @@
 /**
- * Packs 256 log leaves and their batches into two compressed texts. Leaves are kept permanently,
+ * Packs 256 log leaves and their batches into two frames (`frame.ts`). Leaves are kept permanently,
  * batches for the retention period.
  *
  *     leaves   their JSON texts, via `columns.ts`: a digest and a signature remain of each
- *     batches  three JSON texts each: sender and leaf hashes, envelope, and payload
+ *     batches  three JSON texts each: sender, envelope and payload; then all leaf hashes as bytes
  *
  * Derivable values are abbreviated: `#` is the envelope's payload, `!` its signature (stored in the
  * leaf), `%` the tree head over the leaf hashes, and `@7` the digest of leaf 7's document, usually
  * the previous batch in the agent's chain.
  */
-import { promisify } from 'node:util';
-import { brotliCompress, brotliDecompress } from 'node:zlib';
 import {
   decodeBase64,
   decodeHex,
@@ -23,8 +21,8 @@ import {
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope } from '@trustmonitor/protocol';
 import type { BatchRow } from '../stored-batch.ts';
-import { BROTLI } from './block.ts';
 import { fromColumns, toColumns, type Shorthand } from './columns.ts';
+import { frame, packColumns, unframe, unpackColumns } from './frame.ts';
 
 export interface TileBatch extends BatchRow {
   /** Index of the batch's leaf in the tile. */
@@ -32,16 +30,18 @@ export interface TileBatch extends BatchRow {
   readonly receivedAtMs: number;
 }
 
-const compress = promisify(brotliCompress);
-const decompress = promisify(brotliDecompress);
+const HASH_BYTES = 32;
 /** A separator that cannot occur in JSON text. */
 const BETWEEN = '\u0001';
 
-export const packLeaves = (bodies: readonly string[]): Promise<Buffer> =>
-  compress(toColumns(bodies, []), BROTLI);
+/** `isLegacy`: for earlier releases. */
+export const packLeaves = (bodies: readonly string[], isLegacy: boolean): Promise<Buffer> =>
+  packColumns((bits) => toColumns(bodies, [], bits), isLegacy);
 
-export const unpackLeaves = async (packed: Buffer): Promise<string[]> =>
-  fromColumns((await decompress(packed)).toString(), []);
+export async function unpackLeaves(packed: Buffer): Promise<string[]> {
+  const { text, bits } = await unpackColumns(packed);
+  return fromColumns(text, [], bits);
+}
 
 /** Hex digest of the payload that a leaf refers to. */
 export function digestOfLeaf(body: Uint8Array): string {
@@ -49,17 +49,26 @@ export function digestOfLeaf(body: Uint8Array): string {
   return encodeHex(decodeBase64(payloadHash.digest));
 }
 
-type Head = [place: number, agent: string, seq: number, receivedAtMs: number, hashes: string[]];
+/** It ends with the number of its leaf hashes. Earlier releases have the hashes themselves there. */
+type Head = [
+  place: number,
+  agent: string,
+  seq: number,
+  receivedAtMs: number,
+  hashes: number | readonly string[],
+];
 
 /** `bodies`: all leaves of the tile. */
 export function packBatches(
   bodies: readonly string[],
   batches: readonly TileBatch[],
+  isLegacy: boolean,
 ): Promise<Buffer> {
   const said = saidBy(bodies);
-  const heads = batches.map(({ place, agent, seq, receivedAtMs, leafHashes }) =>
-    JSON.stringify([place, agent, seq, receivedAtMs, [...leafHashes]] satisfies Head),
-  );
+  const heads = batches.map(({ place, agent, seq, receivedAtMs, leafHashes }) => {
+    const hashes = isLegacy ? leafHashes : leafHashes.length;
+    return JSON.stringify([place, agent, seq, receivedAtMs, hashes] satisfies Head);
+  });
   const payloads = batches.map(({ envelope }) =>
     decodeUtf8(decodeBase64((JSON.parse(envelope) as Envelope).payload)),
   );
@@ -74,7 +83,9 @@ export function packBatches(
       batches.map(({ place }, i) => said.inEnvelope(place, payloads[i] ?? '')),
     ),
   ];
-  return compress(texts.join(BETWEEN), BROTLI);
+  if (isLegacy) return frame(texts.join(BETWEEN));
+  const hashes = batches.map(({ leafHashes }) => Buffer.from(leafHashes.join(''), 'hex'));
+  return frame(texts.join(BETWEEN), Buffer.concat(hashes));
 }
 
 export async function unpackBatches(
@@ -82,24 +93,27 @@ export async function unpackBatches(
   packed: Buffer,
 ): Promise<TileBatch[]> {
   const said = saidBy(bodies);
-  const text = (await decompress(packed)).toString();
+  const { text, bytes = Buffer.alloc(0) } = await unframe(packed);
   const [headColumns = '', payloadColumns = '', envelopeColumns = ''] = text.split(BETWEEN);
-  const heads = fromColumns(headColumns, []).map((head) => JSON.parse(head) as Head);
+  let at = 0;
+  const nextHash = (): string => bytes.toString('hex', at, (at += HASH_BYTES));
+  const heads = fromColumns(headColumns, []).map((head) => {
+    const [place, agent, seq, receivedAtMs, hashes] = JSON.parse(head) as Head;
+    const leafHashes =
+      typeof hashes === 'number' ? Array.from({ length: hashes }, nextHash) : hashes;
+    return { place, agent, seq, receivedAtMs, leafHashes };
+  });
   const payloads = fromColumns(
     payloadColumns,
-    heads.map(([, , , , leafHashes]) => said.inPayload(leafHashes)),
+    heads.map(({ leafHashes }) => said.inPayload(leafHashes)),
   );
   const envelopes = fromColumns(
     envelopeColumns,
-    heads.map(([place], i) => said.inEnvelope(place, payloads[i] ?? '')),
+    heads.map(({ place }, i) => said.inEnvelope(place, payloads[i] ?? '')),
   );
-  return heads.map(([place, agent, seq, receivedAtMs, leafHashes], i) => ({
-    place,
-    agent,
-    seq,
-    receivedAtMs,
-    leafHashes,
-    digest: said.digests[place] ?? '',
+  return heads.map((head, i) => ({
+    ...head,
+    digest: said.digests[head.place] ?? '',
     envelope: envelopes[i] ?? '',
   }));
 }
