@@ -12,7 +12,7 @@ import { cluesIn } from './why/answer.ts';
 export async function attempt(
   check: CheckDefinition,
   context: ProbeContext,
-  steps: (run: Run) => Promise<void>,
+  steps: (run: Run) => Promise<unknown>,
   program?: string,
 ): Promise<Attempt> {
   const run = new Run(context, check.timeoutMs, program);

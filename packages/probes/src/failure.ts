@@ -108,6 +108,7 @@ export function invalidInput(pointer: string, detail: string): TrustMonitorError
 
 /** `text` on one line, in at most `limit` characters, all of it valid Unicode. */
 export function excerpt(text: string, limit: number): string {
+  if (text.length <= limit && !/[^ -~]/.test(text)) return text;
   // eslint-disable-next-line no-control-regex -- matches control characters on purpose
   const line = text.slice(0, limit + 1).replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ');
   const cut = line.length > limit ? `${line.slice(0, limit - 3)}...` : line;

@@ -1,11 +1,13 @@
 /** The records that an attempt fills in, and their initial state. */
 import type { Finding, Observation, PageMetric, Phases } from '@trustmonitor/protocol';
 
+const NO_HEADERS: ReadonlyMap<string, string> = new Map();
+
 /** The full response, for assertions. Unlike the observation, it is not truncated or reported. */
 export class Answer {
   status: number | null = null;
   /** Lower-case names; repeated values are joined by `, `. */
-  headers: ReadonlyMap<string, string> = new Map();
+  headers: ReadonlyMap<string, string> = NO_HEADERS;
   /** The decompressed body; null if it was not kept. */
   content: Buffer | null = null;
   contentBytes: number | null = null;

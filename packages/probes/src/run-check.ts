@@ -30,15 +30,14 @@ const ERROR_RESPONSES: ReadonlySet<FailureClassV1> = new Set(['server_error', 'c
  * `Retry-After` if that is longer. The check's timeout covers all attempts. An attempt that has sent
  * a request that is not idempotent is final: the target may have acted on it.
  */
-export async function runCheck(
+export function runCheck(
   check: CheckDefinition,
   context: ProbeContext,
   random: Random = Math.random,
 ): Promise<Attempt[]> {
+  if (check.addresses !== 'all') return runPolicy(check, context, random);
   const runOne = (scoped: ProbeContext): Promise<Attempt[]> => runPolicy(check, scoped, random);
-  return check.addresses === 'all'
-    ? [await checkEachAddress(check, context, runOne)]
-    : runOne(context);
+  return checkEachAddress(check, context, runOne).then((combined) => [combined]);
 }
 
 async function runPolicy(
@@ -47,11 +46,11 @@ async function runPolicy(
   random: Random,
 ): Promise<Attempt[]> {
   const retries = { areForbidden: false };
-  const context: ProbeContext = {
-    ...given,
-    drawn: new Map(),
+  // V8 makes a new hidden class each time that fields are added after a spread.
+  const context: ProbeContext = Object.assign({}, given, {
+    drawn: new Map<string, string | number>(),
     forbidRetry: () => void (retries.areForbidden = true),
-  };
+  });
   const probe = probeOf(check);
   const beganAt = context.beganAt ?? performance.now();
   const endsAt = Math.min(context.deadlineAt, beganAt + check.timeoutMs);

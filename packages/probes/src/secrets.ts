@@ -76,11 +76,14 @@ function base64Of(text: string): string[] {
 
 /** All that a target may echo of the secrets: each, and each credential inside one, in every spelling. */
 export function echoesOf(secrets: Secrets): string[] {
-  const texts = Object.values(secrets).flatMap((secret) => [secret, ...secretPartsOf(secret)]);
+  const values = Object.values(secrets);
+  if (values.length === 0) return values;
+  const texts = values.flatMap((secret) => [secret, ...secretPartsOf(secret)]);
   return [...new Set(texts.flatMap((text) => [...spellingsOf(text), ...base64Of(text)]))];
 }
 
 export function withoutSecrets(text: string, values: readonly string[]): string {
+  if (values.length === 0) return text;
   return values
     .filter((value) => value.length >= MIN_REDACTED_CHARS)
     .toSorted((a, b) => b.length - a.length)

@@ -47,7 +47,8 @@ export function admit(job: Job, context: AdmissionContext): Admission {
   const deadlineAt = context.now + remainingMs;
   // Last, so that a bad job cannot use up the round of a good one.
   if (!context.seen.add(job.round, deadlineAt, context.now)) return refused('repeated');
-  return { admitted: true, job: { ...job, deadlineAt } };
+  // V8 makes a new hidden class each time that a field is added after a spread.
+  return { admitted: true, job: Object.assign({}, job, { deadlineAt }) };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Runs one job, from probe to results, within its deadline. */
 import { randomBytes } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import type { Attempt, Browsers, Guard, PluginHost, ProbeContext } from '@trustmonitor/probes';
 import { traceIdOf, type Capture, type CheckDefinition, type Result } from '@trustmonitor/protocol';
 import type { Tracing } from '@trustmonitor/tracing';
@@ -28,8 +29,8 @@ export interface RunnerOptions {
 
 export function createRunner(options: RunnerOptions) {
   const { runCheck, guard, pluginHost, vitals, reporter, tracing, investigations } = options;
-  // One controller per job: with a thousand listeners on one signal, adding another takes 20 us.
-  const running = new Set<AbortController>();
+  // Shared by all jobs, because making a signal is as slow as parsing a response.
+  let stopping = stopController();
   const nextSpanId = spanIds();
   // Without the commit: targets' allow lists may match the whole text.
   const userAgent = `TrustMonitor/${AGENT_VERSION.replace(/\+.*/, '')} (region ${reporter.region})`;
@@ -43,13 +44,13 @@ export function createRunner(options: RunnerOptions) {
       signal,
       guard,
       pluginHost,
-      ...(options.browsers && { browsers: options.browsers }),
       // Always sampled: the collector decides what to keep.
       traceparent: `00-${traceIdOf(job.round)}-${spanId}-01`,
       userAgent,
       secrets: job.secrets,
       investigate: job.investigate === true,
       warn: job.warn ?? [],
+      ...(options.browsers && { browsers: options.browsers }),
     });
     if (signal.aborted) return [];
     const last = attempts.at(-1);
@@ -78,19 +79,21 @@ export function createRunner(options: RunnerOptions) {
         const fitness = vitals.overloaded('the job expired in the queue');
         return [abstention(job, fitness, reporter)];
       }
-      const controller = new AbortController();
-      running.add(controller);
-      try {
-        return await probe(job, controller.signal);
-      } finally {
-        running.delete(controller);
-      }
+      return probe(job, stopping.signal);
     },
     /** Aborts all running probes. They report nothing, which counts as an abstention. */
     abandon(): void {
-      for (const controller of running) controller.abort();
+      stopping.abort();
+      stopping = stopController();
     },
   };
+}
+
+/** Each job that waits for a retry listens to it. */
+function stopController(): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  return controller;
 }
 
 /** A random prefix per process and a counter, because random bytes for each span take 20 us. */

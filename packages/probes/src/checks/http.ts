@@ -19,15 +19,21 @@ import type { Probe, ProbeContext } from '../probe.ts';
 import type { Run } from '../run.ts';
 
 export const probeHttp: Probe<HttpCheck> = (check, context) =>
-  attempt(check, context, async (run) => {
-    await request(run, check);
-  });
+  attempt(check, context, (run) => request(run, check));
 
 /** Makes the request and follows its redirects. Returns the URL of the final response. */
-export async function request(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
+export function request(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
   const { auth } = check.http;
   if (auth?.scheme !== 'oauth2') return follow(run, check, cookies);
-  const token = new AccessToken(run, check, auth.oauth2, follow);
+  return requestWith(new AccessToken(run, check, auth.oauth2, follow), run, check, cookies);
+}
+
+async function requestWith(
+  token: AccessToken,
+  run: Run,
+  check: HttpCheck,
+  cookies?: Cookies,
+): Promise<URL> {
   if (token.reuse()) {
     const redirects = new Redirects(run, check, cookies);
     const { method } = redirects.request;
@@ -49,7 +55,7 @@ export async function request(run: Run, check: HttpCheck, cookies?: Cookies): Pr
   return follow(run, check, cookies);
 }
 
-async function follow(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
+function follow(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
   return sendHops(run, check, new Redirects(run, check, cookies));
 }
 

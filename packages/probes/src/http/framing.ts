@@ -4,6 +4,7 @@ import { type ResponseHead, conflict, quoted, type Warn } from './response-head.
 /** `close`: at the end of the connection. */
 export type Framing = 'none' | 'chunked' | 'close' | { readonly bytes: number };
 
+const LENGTH = /^\d{1,15}$/;
 const TRANSFER_CODINGS: ReadonlySet<string> = new Set(['chunked', 'gzip', 'x-gzip', 'deflate']);
 
 export function framingOf(method: string, head: ResponseHead, warn: Warn): Framing {
@@ -23,9 +24,10 @@ export function framingOf(method: string, head: ResponseHead, warn: Warn): Frami
 }
 
 function framingByLength(length: string, warn: Warn): Framing {
+  if (LENGTH.test(length)) return { bytes: Number(length) };
   const [first = '', ...others] = length.split(',').map((text) => text.trim());
   if (others.some((other) => other !== first)) throw conflict('content-length');
-  if (/^\d{1,15}$/.test(first)) return { bytes: Number(first) };
+  if (LENGTH.test(first)) return { bytes: Number(first) };
   warn('http_length', `content-length is ${quoted(length)}: read up to the end of the connection`);
   return 'close';
 }

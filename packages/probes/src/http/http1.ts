@@ -21,23 +21,30 @@ export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
     (reader.missingBytes > 0 && intake.content?.mayEndBefore(reader.missingBytes) === true);
 
   return run.step('exchange', (done, fail) => {
-    const take = (isComplete: () => boolean): void => {
+    let [hasBegun, isOver] = [false, false];
+    /** Null at the end of the connection. */
+    const take = (chunk: Buffer | null): void => {
+      if (isOver) return;
       try {
-        const response = isComplete() ? intake.end() : null;
+        const isComplete = chunk === null ? isCompleteAtEnd() : reader.feed(chunk);
+        const response = isComplete ? intake.end() : null;
         if (response === null) return;
-        // A close is no longer a failure, and creating an unused error costs a stack trace.
-        socket.removeAllListeners('close').pause();
         done(response);
       } catch (error) {
-        socket.pause();
         fail(error);
       }
+      isOver = true;
+      socket.pause();
     };
-    socket.once('data', () => intake.begin());
-    socket.on('data', (chunk: Buffer) => take(() => reader.feed(chunk)));
-    socket.once('end', () => take(isCompleteAtEnd));
-    socket.once('error', (error) => fail(socketFailure(error, 'exchange')));
-    socket.once('close', () => fail(closedFailure('exchange')));
+    socket.on('data', (chunk: Buffer) => {
+      if (!hasBegun) intake.begin();
+      hasBegun = true;
+      take(chunk);
+    });
+    socket.on('end', () => take(null));
+    socket.on('error', (error) => fail(socketFailure(error, 'exchange')));
+    // Creating an unused error would cost a stack trace.
+    socket.on('close', () => isOver || fail(closedFailure('exchange')));
     socket.write(serialise(request));
   });
 };

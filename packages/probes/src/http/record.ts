@@ -1,5 +1,6 @@
 /** Records the parts of an HTTP response that go into the result. */
 import { MAX_SHAPED_BYTES, type Assertion, type HttpCheck } from '@trustmonitor/protocol';
+import { BoundedCache } from '../cache.ts';
 import { excerpt } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
@@ -9,6 +10,10 @@ import { headerNamesOf, isJsonType, jsonShapeOf } from './response-shape.ts';
 import { tellingHeaders } from './turned-away.ts';
 
 const MAX_HEADER_CHARS = 512;
+
+/** By the body's digest and its type, which names the charset. Most bodies are the same as last time. */
+const shapes = new BoundedCache<string | null>(5_000);
+const MAX_CACHED_TYPE_CHARS = 100;
 
 /** Headers that help to diagnose a failure and normally hold no secrets. */
 const KEPT_HEADERS = [
@@ -79,7 +84,13 @@ function recordDigests(run: Run, { sha256, kept }: Content): void {
   seen.bodySha256 = sha256;
   if (seen.shape === undefined || sha256 === null) return;
   if (kept === null || kept.length > MAX_SHAPED_BYTES) return;
-  if (!isJsonType(answer.headers.get('content-type') ?? '')) return;
-  const { json } = run.document;
-  if (json !== null) seen.shape = { ...seen.shape, json: jsonShapeOf(json.value) };
+  const type = answer.headers.get('content-type') ?? '';
+  if (!isJsonType(type)) return;
+  const findShape = (): string | null => {
+    const { json } = run.document;
+    return json === null ? null : jsonShapeOf(json.value);
+  };
+  const isCached = type.length <= MAX_CACHED_TYPE_CHARS;
+  const json = isCached ? shapes.get(sha256 + type, findShape) : findShape();
+  seen.shape = { headers: seen.shape.headers, json };
 }

@@ -46,21 +46,21 @@ export function headersFor(
   isTrusted: boolean,
 ): Map<string, string> {
   const { auth, headers: own, traceparent } = check.http;
-  const headers = new Map([
-    ['host', url.host],
-    ['user-agent', run.context.userAgent ?? USER_AGENT],
-    ['accept', acceptFor(check)],
-    ['accept-encoding', codingsFor(check.assertions, url)],
-    ...(bypassesCache(check.http) ? NO_CACHE : []),
-  ]);
+  const headers = new Map<string, string>()
+    .set('host', url.host)
+    .set('user-agent', run.context.userAgent ?? USER_AGENT)
+    .set('accept', acceptFor(check))
+    .set('accept-encoding', codingsFor(check.assertions, url));
+  if (bypassesCache(check.http)) for (const [name, value] of NO_CACHE) headers.set(name, value);
   if (traceparent && run.context.traceparent !== undefined) {
     headers.set('traceparent', run.context.traceparent);
   }
-  for (const [name, value] of revealHeaders(own, run.secrets, !isTrusted)) headers.set(name, value);
+  for (const [name, value] of revealHeaders(own, run.secrets, !isTrusted)) {
+    if (!FRAMING.includes(name)) headers.set(name, value);
+  }
   if (isTrusted && auth !== null && auth.scheme !== 'digest') {
     headers.set('authorization', authorization(run, auth));
   }
-  for (const name of FRAMING) headers.delete(name);
   return headers;
 }
 

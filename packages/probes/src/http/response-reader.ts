@@ -133,11 +133,11 @@ export class ResponseReader {
   }
 
   private takeContent(data: Buffer): Buffer {
-    const content = data.subarray(0, this.left);
+    const content = data.length <= this.left ? data : data.subarray(0, this.left);
     this.left -= content.length;
     if (!this.events.onContent(content)) this.state = 'done';
     else if (this.left === 0) this.state = this.state === 'chunk' ? 'chunk-end' : 'done';
-    return data.subarray(content.length);
+    return content === data ? EMPTY : data.subarray(content.length);
   }
 
   /** Takes one line of the chunked coding, however many pieces it comes in. */

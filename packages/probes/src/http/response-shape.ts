@@ -3,12 +3,17 @@
  * the number of similar array elements.
  */
 import { hash } from 'node:crypto';
+import { BoundedCache } from '../cache.ts';
 
 /** How many elements of an array are inspected. */
 const MAX_ELEMENTS = 200;
 /** Deeper levels are ignored. */
 const MAX_DEPTH = 24;
 const DIGEST_CHARS = 16;
+
+/** Most servers send the same header names each time. */
+const digests = new BoundedCache<string>(1_000);
+const MAX_CACHED_CHARS = 1_000;
 
 export function isJsonType(contentType: string): boolean {
   return /^[^;]*[/+]json\s*(;|$)/i.test(contentType);
@@ -20,8 +25,13 @@ export function jsonShapeOf(value: unknown): string {
 
 /** A digest of the header names, independent of their order. */
 export function headerNamesOf(headers: ReadonlyMap<string, string>): string {
-  return shortDigest([...headers.keys()].sort().join('\n'));
+  let names = '';
+  for (const name of headers.keys()) names += `${name}\n`;
+  return names.length > MAX_CACHED_CHARS ? digestOfNames(names) : digests.get(names, digestOfNames);
 }
+
+const digestOfNames = (names: string): string =>
+  shortDigest(names.split('\n').slice(0, -1).sort().join('\n'));
 
 /** 64 bits avoid chance collisions within one monitor. The digest is not used as proof. */
 function shortDigest(text: string): string {

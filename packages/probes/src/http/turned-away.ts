@@ -20,14 +20,16 @@ type Head = Pick<Answer, 'headers' | 'status'>;
 
 /** The headers that mark a challenge, and that find it in the service's log. */
 export function tellingHeaders({ headers }: Head): string[] {
-  return CHALLENGES.filter(({ header }) => headers.has(header)).flatMap(({ header, id }) =>
-    id === null ? [header] : [header, id],
-  );
+  const names: string[] = [];
+  for (const { header, id } of CHALLENGES) {
+    if (headers.has(header)) names.push(...(id === null ? [header] : [header, id]));
+  }
+  return names;
 }
 
 /** Null unless the answer says that it is a challenge. */
 export function challengeIn({ headers, status }: Head): ProbeFailure | null {
-  const found = CHALLENGES.find(({ header, value }) => value.test(headers.get(header) ?? ''));
+  const found = CHALLENGES.find(({ header, value }) => headers.has(header) && value.test(headers.get(header) ?? ''));
   if (found === undefined) return null;
   const mark = `${found.header}: ${found.value.exec(headers.get(found.header) ?? '')?.[0]}`;
   return new ProbeFailure(

@@ -14,19 +14,20 @@ const ATTEMPT_DELAY_MS = 250;
  */
 export async function connectFirst<S extends Socket>(
   run: Run,
-  addresses: Candidates<string>,
+  { known, later }: Candidates<string>,
   open: (address: string) => S,
 ): Promise<S> {
   const startedAt = performance.now();
   const race = new Race<string, S>(run, {
-    ...addresses,
+    known,
+    later,
     stage: 'connect',
     delayMs: ATTEMPT_DELAY_MS,
     begin(address, done, fail) {
       run.tries(address);
       const socket = open(address);
       run.onClose(() => socket.destroy());
-      socket.once('connect', () => done(socket));
+      socket.on('connect', () => done(socket));
       socket.on('error', (error) => fail(socketFailure(error, 'connect')));
       return () => socket.destroy();
     },

@@ -14,8 +14,8 @@ const PLAIN_NAME = /^(?!.*xn--)(?:[a-z0-9_-]+\.)*[a-z][a-z0-9-]*$/;
  * socket see the same thing.
  */
 export function canonicalHost(host: string): string {
-  if (isIP(host) === 6) return host.toLowerCase();
-  if (isIP(host) === 4 || PLAIN_NAME.test(host)) return host;
+  if (PLAIN_NAME.test(host)) return host;
+  if (isIP(host) !== 0) return host.toLowerCase();
   try {
     return hostAndPort(new URL(`http://${host}`)).host;
   } catch {
@@ -26,7 +26,8 @@ export function canonicalHost(host: string): string {
 /** As sockets expect them: IPv6 without brackets, and the default port filled in. */
 export function hostAndPort({ protocol, hostname, port }: URL): { host: string; port: number } {
   const defaultPort = protocol === 'https:' || protocol === 'wss:' ? 443 : 80;
-  return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(port || defaultPort) };
+  const host = hostname.startsWith('[') ? hostname.slice(1, -1) : hostname;
+  return { host, port: Number(port || defaultPort) };
 }
 
 /** Parses a name server: `host`, `host:port` or `[IPv6]:port`. */

@@ -47,17 +47,21 @@ export async function resolveTarget(
 /** Records the addresses, and returns the allowed ones in connection order. */
 function permitted(run: Run, name: string, addresses: readonly string[]): string[] {
   const { seen, context } = run;
-  seen.addresses = [...new Set([...seen.addresses, ...addresses])].slice(0, MAX_ADDRESSES);
-  const refusals = new Map(
-    addresses.map((address) => [address, context.guard.refusal(address, name)]),
-  );
-  const passing = addresses.filter((address) => refusals.get(address) === null);
-  // Two loopback addresses are normal.
-  const isOdd = passing.length > 0 && !isLocalhost(name);
-  for (const [address, refusal] of isOdd ? refusals : []) {
-    if (refusal !== null) run.warn('address_blocked', `${address} is not probed: ${refusal}`);
+  // A copy: a report may hold the list when late addresses arrive.
+  const recorded = (seen.addresses = seen.addresses.slice());
+  const passing: string[] = [];
+  const refused: string[] = [];
+  for (const address of addresses) {
+    if (recorded.length < MAX_ADDRESSES && !recorded.includes(address)) recorded.push(address);
+    const refusal = context.guard.refusal(address, name);
+    if (refusal !== null) refused.push(`${address} is not probed: ${refusal}`);
+    else if (!passing.includes(address)) passing.push(address);
   }
-  return interleave([...new Set(passing)]);
+  // Two loopback addresses are normal.
+  if (refused.length > 0 && passing.length > 0 && !isLocalhost(name)) {
+    for (const text of refused) run.warn('address_blocked', text);
+  }
+  return interleave(passing);
 }
 
 function blocked(run: Run, name: string, [first = '']: readonly string[]): ProbeFailure {
@@ -67,8 +71,8 @@ function blocked(run: Run, name: string, [first = '']: readonly string[]): Probe
 }
 
 /** RFC 8305 section 4, but IPv4 first: most agents have poor IPv6, or none. */
-function interleave(addresses: readonly string[]): string[] {
-  if (addresses.length < 2) return [...addresses];
+function interleave(addresses: string[]): string[] {
+  if (addresses.length < 2) return addresses;
   const ipv4 = addresses.filter((address) => isIP(address) === 4);
   const ipv6 = addresses.filter((address) => isIP(address) === 6);
   const pairs = Math.max(ipv4.length, ipv6.length);
