@@ -1,8 +1,7 @@
 #!/usr/bin/env node
 // The command of the npm package. In a checkout, which has its compiled packages, it is that of the checkout.
-import { existsSync } from 'node:fs';
-import { URL } from 'node:url';
+const { existsSync } = require('node:fs');
+const { join } = require('node:path');
 
-const compiled = new URL('../packages/cli/dist/main.js', import.meta.url);
-const bundled = new URL('../dist/program/packages/cli/dist/main.js', import.meta.url);
-await import((existsSync(compiled) ? compiled : bundled).href);
+const isCompiled = existsSync(join(__dirname, '../packages/cli/dist/main.js'));
+require(join(__dirname, isCompiled ? '..' : '../dist/program', 'packages/cli/bin/trustmonitor.js'));

@@ -5,13 +5,17 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inSamePlace, OPTIONS, OUR_MODULES, toAscii } from './bundling.mjs';
+import { joinChunks } from './lazy-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
 const ENTRY = 'packages/cli/dist/start.js';
+const LOADER = 'packages/cli/dist/client-bundle.js';
 const INDEX = 'packages/cli/dist/commands/index.js';
 /** A command that can load any of this stays out: it would make the script several times as large. */
 const LARGE =
   /^packages\/(agent\/|bus\/|coordinator\/|servers\/|import\/dist\/index)|@modelcontextprotocol\//;
+/** Libraries that would otherwise share a chunk with the module that imports them. */
+const RARELY_USED = ['css-select'];
 /** `completion` loads all other commands, `coordinator` imports a program, and `verify` has its own bundle. */
 const APART = ['completion', 'coordinator', 'verify'];
 
@@ -23,31 +27,28 @@ export async function buildClientBundle(folder) {
   const all = await listCommands();
   const isSmall = ({ file }) => !reachedFrom(file, inputs).some((path) => LARGE.test(path));
   const bundled = all.filter((one) => !APART.includes(one.name) && isSmall(one));
+  const leftOut = all.filter((one) => !bundled.includes(one));
+  const files = new Set(leftOut.map(({ file }) => file));
+  const modules = reachedFrom(ENTRY, inputs, files).filter((path) => path in inputs);
   const { outputFiles } = await build({
     ...options,
-    format: 'cjs',
-    // A classic script has no `import()`.
-    supported: { 'dynamic-import': false },
-    banner: { js: OPENING },
-    footer: { js: 'return module.exports})' },
-    plugins: [
-      without(all.filter((one) => !bundled.includes(one))),
-      onlyAgentOfUndici,
-      directImports,
-    ],
+    // As an entry point, each module gets a chunk of its own.
+    entryPoints: [...modules, ...RARELY_USED].map((path, i) => ({ in: path, out: `m${i}` })),
+    outdir: folder,
+    splitting: true,
+    format: 'esm',
+    logOverride: { 'import-is-undefined': 'error' },
+    plugins: [without(leftOut), onlyAgentOfUndici, plainNamespaces],
   });
-  const script = toAscii(outputFiles[0].text);
+  const script = toAscii(await joinChunks(outputFiles, 'm0.js'));
   const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);
   const commands = ['--help', '--version', ...bundled.map(({ name }) => name)];
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, 'script.js'), script);
   await writeFile(join(folder, 'manifest.json'), JSON.stringify({ digest, commands }));
+  const outfile = join(folder, 'load.cjs');
+  await build({ ...OPTIONS, entryPoints: [LOADER], format: 'cjs', outfile });
 }
-
-/** The script's value is a function. `__root` is the equivalent of the checkout's root. */
-const OPENING =
-  "(function(require,__url,__beforeRequests){'use strict';const module={exports:{}}," +
-  "__root=__url.slice(0,__url.lastIndexOf('/packages/')+1);";
 
 async function listCommands() {
   const { COMMANDS } = await import(pathToFileURL(join(ROOT, INDEX)).href);
@@ -62,9 +63,11 @@ async function listCommands() {
     }));
 }
 
-function reachedFrom(file, inputs) {
+function reachedFrom(file, inputs, avoided = new Set()) {
   const reached = new Set([file]);
-  for (const path of reached) for (const one of inputs[path]?.imports ?? []) reached.add(one.path);
+  for (const from of reached) {
+    for (const { path } of inputs[from]?.imports ?? []) if (!avoided.has(path)) reached.add(path);
+  }
   return [...reached];
 }
 
@@ -99,48 +102,35 @@ const onlyAgentOfUndici = {
         exports.Agent = require('./lib/dispatcher/agent.js');
         __beforeRequests();`,
     }));
+    // It would load TLS and crypto. Our connections offer only HTTP/1.1.
+    build.onLoad({ filter: /[\\/]undici[\\/].*client-h2\.js$/ }, () => ({ contents: '' }));
   },
 };
 
-const OF_PURE_PACKAGE = /import\s*\{([^}]*)\}\s*from\s*['"]@trustmonitor\/(protocol|alerting)['"]/g;
+const GUARDS = /^import \{ (.*) \} from '(.*\/guard)\/index\.mjs'/m;
+const GUARD_FILES = { Guard: 'guard', EmitGuard: 'emit', GlobalsGuard: 'globals' };
 
-/**
- * Takes each name of a pure package from the file that defines it. Through the index, a command
- * would build the schemas of all commands.
- */
-const directImports = {
-  name: 'direct-imports',
-  async setup(build) {
-    const homes = {};
-    for (const name of ['protocol', 'alerting']) {
-      homes[name] = new Map(await listExports(join(ROOT, 'packages', name, 'dist/index.js')));
-    }
-    const rewrite = (_statement, list, name) =>
-      (list.match(/[^\s,][^,]*/g) ?? [])
-        .map((one) => {
-          const home = homes[name].get(one.split(/\s/)[0]) ?? `@trustmonitor/${name}`;
-          return `import { ${one} } from ${JSON.stringify(home)}`;
-        })
-        .join(';');
+/** esbuild resolves only `import * as`. Through TypeBox's own namespaces, nothing is dropped and each call is slower. */
+const plainNamespaces = {
+  name: 'plain-namespaces',
+  setup(build) {
     build.onLoad({ filter: OUR_MODULES }, async ({ path }) => ({
-      contents: inSamePlace(path, await readFile(path, 'utf8')).replaceAll(
-        OF_PURE_PACKAGE,
-        rewrite,
+      contents: inSamePlace(path, await readFile(path, 'utf8')).replace(
+        /^import Type(?:, \{\s*\})? from ['"]typebox['"]/m,
+        "import * as Type from 'typebox'",
       ),
+    }));
+    const rewrite = (_statement, list, folder) =>
+      list
+        .split(', ')
+        .map((one) => one.split(' as '))
+        .map(
+          ([name, local = name]) =>
+            `import * as ${local} from '${folder}/${GUARD_FILES[name]}.mjs'`,
+        )
+        .join(';');
+    build.onLoad({ filter: /[\\/]typebox[\\/].*\.mjs$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replace(GUARDS, rewrite),
     }));
   },
 };
-
-/** Each name that an index passes on unchanged, with the file that it comes from. */
-async function listExports(index) {
-  const exported = await import(pathToFileURL(index).href);
-  const found = [];
-  for (const [, path] of (await readFile(index, 'utf8')).matchAll(/from ['"](\.[^'"]+)['"]/g)) {
-    const file = join(dirname(index), path);
-    const values = Object.entries(await import(pathToFileURL(file).href));
-    const names = values.filter(([name, value]) => exported[name] === value).map(([name]) => name);
-    const deeper = new Map(file.endsWith('index.js') ? await listExports(file) : []);
-    found.push(...names.map((name) => [name, deeper.get(name) ?? file]));
-  }
-  return found;
-}

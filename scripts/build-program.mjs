@@ -58,6 +58,7 @@ const SOURCES = [
   'scripts/build-client-bundle.mjs',
   'scripts/build-program.mjs',
   'scripts/bundling.mjs',
+  'scripts/lazy-chunks.mjs',
 ];
 
 /** Bundles the output of `tsc -b`, unless the folder is up to date. */

@@ -39,7 +39,7 @@ async function measure(database, { level, days, perDay, regions, results }) {
   );
   const each = `monitor, generate_series(0, ${days * perDay - 1}) n,
                 lateral (select to_timestamp(${(day * DAY_MS) / 1_000} + n * ${86_400 / perDay}) as at) t`;
-  const arrays = 'array_agg(bucket order by bucket), array_agg(count order by bucket)';
+  const arrays = 'array_agg(bucket order by bucket), array_agg(count::int order by bucket)';
   const histogram = level === 'day' ? `null, null, null, histogram_bytes(${arrays})` : arrays;
   await database.query(
     `insert into rollup_${level}

@@ -47,10 +47,7 @@ export function sumYear({ steady: { fresh, packed }, permanent, rollups }) {
       `minute rollups of ${minuteDays} days`,
       kept(rollups.minute, minuteDays, MINUTE_ROWS_DAYS),
     ],
-    hour: [
-      `hour rollups of ${hourDays} days`,
-      kept(rollups.hour, hourDays, HOUR_ROWS_DAYS),
-    ],
+    hour: [`hour rollups of ${hourDays} days`, kept(rollups.hour, hourDays, HOUR_ROWS_DAYS)],
     day: ['daily rollups', rollups.day.rows * 365],
     log: ['the rest of the log', log * (365 - rawDays - 1.5)],
     expired: ['expired, not yet dropped (mean)', pastRetention(packed, rollups)],

@@ -193,10 +193,10 @@ test(
       'create table next ()',
     );
     // Make startup fail by putting a folder where the server writes its ready file.
-    const fault = `if (process.argv[3] === 'run') (await import('node:fs')).mkdirSync(process.env.TM_DATA_DIR + '/stack.json.' + process.pid + '.new');`;
+    const fault = `if (process.argv[3] === 'run') require('node:fs').mkdirSync(process.env.TM_DATA_DIR + '/stack.json.' + process.pid + '.new');`;
     await writeFile(
       at('next/packages/cli/bin/trustmonitor.js'),
-      `${fault}\nawait import('../dist/main.js');`,
+      `${fault}\nimport('../dist/main.js');`,
     );
 
     expect(await upgrade()).toEqual(ended(1, /failed to start[^]*Rolled back to /));

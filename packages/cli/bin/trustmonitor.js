@@ -1,3 +1,19 @@
 #!/usr/bin/env node
-// Checked in, so that npm can link the command before the first build.
-import '../dist/main.js';
+// Checked in, so that npm can link the command before the first build. It is CommonJS, because the
+// loader of ES modules would be a seventh of a short command's time.
+const { existsSync } = require('node:fs');
+const { join } = require('node:path');
+
+// A checkout has no bundle.
+const folder = join(__dirname, '../dist/client');
+const loader = join(folder, 'load.cjs');
+const bundle = existsSync(loader)
+  ? require(loader).loadClientBundle(process.argv[2] ?? '', folder, require)
+  : null;
+
+// As for an ES module: a command that never finishes has not succeeded.
+const markUnfinished = () => (process.exitCode ??= 13);
+process.once('beforeExit', markUnfinished);
+void (bundle?.start() ?? import('../dist/main.js')).then(() =>
+  process.off('beforeExit', markUnfinished),
+);

@@ -1,18 +1,17 @@
 /**
  * Loads the script that holds the commands which only read files and call the API
  * (`scripts/build-client-bundle.mjs`), with the code that V8 compiled for the command's last run.
+ * `bin/trustmonitor.js` calls it, as CommonJS.
  * Node.js 20 has no compile cache, and that of later releases lacks the functions that a run calls.
  */
 // `import` would read every export of these modules, which loads streams and more.
 const fs = process.getBuiltinModule('node:fs');
-const { createRequire } = process.getBuiltinModule('node:module');
 const { tmpdir } = process.getBuiltinModule('node:os');
 const path = process.getBuiltinModule('node:path');
-const { fileURLToPath } = process.getBuiltinModule('node:url');
+const { pathToFileURL } = process.getBuiltinModule('node:url');
 const { Script } = process.getBuiltinModule('node:vm');
 const { crc32 } = process.getBuiltinModule('node:zlib');
 
-const FOLDER = new URL('client/', import.meta.url);
 const CHECKSUM_BYTES = 4;
 const KEPT_MS = 7 * 24 * 3_600_000;
 
@@ -28,19 +27,22 @@ interface ClientBundle {
 
 type Load = (require: unknown, url: string, beforeRequests: () => void) => ClientBundle;
 
-/** Null for a command that is not in the bundle, and in a checkout, which has no bundle. */
-export function loadClientBundle(command: string, folder = FOLDER): ClientBundle | null {
-  const manifestFile = new URL('manifest.json', folder);
-  if (!fs.existsSync(manifestFile)) return null;
+/** Null for a command that is not in the bundle. */
+export function loadClientBundle(
+  command: string,
+  folder: string,
+  require: NodeJS.Require,
+): ClientBundle | null {
+  const manifestFile = path.join(folder, 'manifest.json');
   const { digest, commands } = JSON.parse(fs.readFileSync(manifestFile, 'utf8')) as Manifest;
   if (!commands.includes(command)) return null;
 
-  const url = new URL('script.js', folder);
+  const filename = path.join(folder, 'script.js');
   const caches = privateFolder();
   const name = `${digest}-${process.version}-${process.arch}-${command}`;
   const cachedData = caches === null ? undefined : readCache(path.join(caches, name));
-  const script = new Script(fs.readFileSync(url, 'latin1'), {
-    filename: fileURLToPath(url),
+  const script = new Script(fs.readFileSync(filename, 'latin1'), {
+    filename,
     ...(cachedData && { cachedData }),
   });
   const willCache = caches !== null && script.cachedDataRejected !== false;
@@ -52,7 +54,7 @@ export function loadClientBundle(command: string, folder = FOLDER): ClientBundle
   }
   // A cache is valid only with the flags of V8 under which it was written.
   const beforeRequests = willCache ? () => undefined : keepWebAssemblyUnoptimized;
-  return (script.runInThisContext() as Load)(createRequire(url), url.href, beforeRequests);
+  return (script.runInThisContext() as Load)(require, pathToFileURL(filename).href, beforeRequests);
 }
 
 /** V8 would optimize undici's HTTP parser after one response, and the exit waits 0.1 s for that. */

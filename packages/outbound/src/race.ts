@@ -24,7 +24,10 @@ export interface Destination {
   readonly shuffle?: boolean;
 }
 
-export const systemResolve: Resolve = (host) => lookup(host, { all: true });
+export const systemResolve: Resolve = async (host) => {
+  const family = isIP(host);
+  return family === 0 ? lookup(host, { all: true }) : [{ address: host, family }];
+};
 
 /** The first connection to any address of the host. Throws `OutboundError`. */
 export async function connectTcp(destination: Destination): Promise<Socket> {

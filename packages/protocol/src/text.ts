@@ -39,8 +39,11 @@ export function cleanText(text: string, kind: TextKind = 'line'): string {
 /** A parser for user input: sanitises its text, then validates it. */
 export function inputParserOf<S extends TSchema>(schema: S): Parser<Static<S>> {
   const parser = parserOf(schema);
-  const clean = cleanerOf(schema) ?? ((value) => value);
-  return parserFrom((value, what) => parser.parse(clean(value), what), parser.check);
+  let clean: Cleaner | undefined;
+  return parserFrom((value, what) => {
+    clean ??= cleanerOf(schema) ?? ((same) => same);
+    return parser.parse(clean(value), what);
+  }, parser.check);
 }
 
 type Cleaner = (value: unknown) => unknown;

@@ -1,7 +1,7 @@
 /** Finds the API and its token in the flags, the environment or the local stack's files. */
 import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { outbound } from '@trustmonitor/outbound';
-import { readFile } from 'node:fs/promises';
+import { readFile } from '../input/file-system.ts';
 import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../stack/paths.ts';
 import { readStackFile, type StackDescription } from '../stack/stack-file.ts';

@@ -1,8 +1,8 @@
 /** Reads a monitors file, or a folder of them. */
 import type { SourceText } from '@trustmonitor/import';
 import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
-import { readFile, readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { readFile, readdir, stat } from '../input/file-system.ts';
 
 /** Far larger than any hand-written file: catches a wrong path. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;

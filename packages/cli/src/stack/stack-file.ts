@@ -1,6 +1,7 @@
 /** `stack.json` describes the running local stack to other commands. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
+import { readFile } from '../input/file-system.ts';
 import { writeAtomically } from './files.ts';
 import type { StackPaths } from './paths.ts';
 

@@ -19,7 +19,9 @@ const batches = Array.from({ length: 256 }, (_, place) => {
     agent: `agent-${place % 3}`,
     seq: place,
     receivedAtMs: 1_800_000_000_000 + place,
-    leafHashes: Array.from({ length: place % 60 }, (_, i) => digest(`${place} ${i}`).toString('hex')),
+    leafHashes: Array.from({ length: place % 60 }, (_, i) =>
+      digest(`${place} ${i}`).toString('hex'),
+    ),
     digest: digest(payload).toString('hex'),
     envelope: JSON.stringify({ payload: btoa(payload), signatures: [{ sig }] }),
     sig,

@@ -46,7 +46,8 @@ test('a day is rewritten with or without its arrays, whichever it had before', a
   const day = [{ monitor: 'shop', at: new Date(0) }];
   const steps = [true, true, false, true, true].map((asBytes, i) => ({
     asBytes,
-    histogram: i === 4 ? { buckets: [], counts: [] } : { buckets: [250, 300 + i], counts: [i + 1, 700] },
+    histogram:
+      i === 4 ? { buckets: [], counts: [] } : { buckets: [250, 300 + i], counts: [i + 1, 700] },
   }));
   for (const { asBytes, histogram } of steps) {
     await database.query('delete from rollup_hour');

@@ -29,7 +29,9 @@ export function tellingHeaders({ headers }: Head): string[] {
 
 /** Null unless the answer says that it is a challenge. */
 export function challengeIn({ headers, status }: Head): ProbeFailure | null {
-  const found = CHALLENGES.find(({ header, value }) => headers.has(header) && value.test(headers.get(header) ?? ''));
+  const found = CHALLENGES.find(
+    ({ header, value }) => headers.has(header) && value.test(headers.get(header) ?? ''),
+  );
   if (found === undefined) return null;
   const mark = `${found.header}: ${found.value.exec(headers.get(found.header) ?? '')?.[0]}`;
   return new ProbeFailure(

@@ -26,6 +26,7 @@ export * from './monitors.ts';
 export * from './network.ts';
 export * from './notices.ts';
 export * from './page.ts';
+export * from './owner.ts';
 export * from './plan.ts';
 export * from './resource-kinds.ts';
 export * from './problem.ts';

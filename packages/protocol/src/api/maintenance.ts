@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { MaintenanceInput, MaintenanceWindow } from '../maintenance.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { OwnerName } from './plan.ts';
+import { OwnerName } from './owner.ts';
 
 /** One occurrence, as it was announced in the log. */
 const OccurrenceResource = Strict({

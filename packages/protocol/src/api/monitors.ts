@@ -6,7 +6,7 @@ import { AnomalyResource } from './anomalies.ts';
 import { Verdict } from '../verdict.ts';
 import { InMaintenanceResource } from './maintenance.ts';
 import { PatchOf } from './patch.ts';
-import { OwnerName } from './plan.ts';
+import { OwnerName } from './owner.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
 
 /** A monitor's newest revision and current state. */

@@ -7,17 +7,9 @@ import { RoutingInput } from '../routing.ts';
 import { SloInput } from '../slo.ts';
 import { PublicPlace, StatusPage } from '../status-page.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
+import { OwnerName } from './owner.ts';
 import { Problem } from './problem.ts';
 import { FiledPersonalChannel, Rotation } from './on-call.ts';
-
-/** The owner of monitors managed as code, usually a repository: `acme/shop`. */
-export const OwnerName = Type.String({
-  pattern: '^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$',
-  patternErrorMessage: 'must be 1 to 100 lower-case letters, digits and . _ - /, such as acme/shop',
-  description: 'The owner under which monitors are applied, usually their repository.',
-  examples: ['acme/shop'],
-});
-export type OwnerName = Static<typeof OwnerName>;
 
 /** Used if an apply names no owner. */
 export const DEFAULT_OWNER: OwnerName = 'default';

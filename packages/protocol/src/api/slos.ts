@@ -4,7 +4,7 @@ import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../sche
 import { Selector } from '../selector.ts';
 import { ServiceLevel } from '../service-level.ts';
 import { Slo, SloInput } from '../slo.ts';
-import { OwnerName } from './plan.ts';
+import { OwnerName } from './owner.ts';
 
 /** An SLO's id; `monitor:ID` for one defined on a monitor. */
 export const SloId = Type.String({

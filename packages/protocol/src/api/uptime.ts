@@ -1,7 +1,7 @@
 /** All monitors at a glance, over one period. */
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
-import { OwnerName } from './plan.ts';
+import { OwnerName } from './owner.ts';
 
 export const MonitorUptime = Strict({
   monitor: Slug,

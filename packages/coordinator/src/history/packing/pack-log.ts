@@ -31,7 +31,11 @@ interface BatchRow {
 }
 
 /** Returns false if the next tile is not yet full and old enough. */
-export async function packNextTile(tx: Queryable, nowMs: number, isLegacy: boolean): Promise<boolean> {
+export async function packNextTile(
+  tx: Queryable,
+  nowMs: number,
+  isLegacy: boolean,
+): Promise<boolean> {
   const { rows: next } = await tx.query<{ tile: string }>(
     'select coalesce(max(tile) + 1, 0) as tile from log_leaves',
   );

@@ -1,0 +1,7 @@
+/** For what every command reads: `node:fs/promises` takes longer to load than these files to read. */
+import { readdir as list, readFile as read, stat as examine } from 'node:fs';
+import { promisify } from 'node:util';
+
+export const readFile = promisify(read);
+export const readdir = promisify(list);
+export const stat = promisify(examine);
