@@ -37,6 +37,13 @@ describe('monitors as code', () => {
     });
   });
 
+  test('get a hint if a monitor can never be up', async () => {
+    const text = `${FILE}    expected_status: 200\n    assertions: [status == 204]\n`;
+    const ran = await tm(['validate', await fileOf(text)]);
+    expect(ran.code).toBe(0);
+    expect(ran.stderr).toContain('can never be up');
+  });
+
   test('are planned', async () => {
     const ran = await tmWith(['plan', await fileOf(FILE)], () => CHANGES);
     expect(ran.asked).toMatchObject([

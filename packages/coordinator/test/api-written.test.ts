@@ -174,6 +174,13 @@ describe('PATCH', () => {
     expect(body.alerts).toEqual(before.alerts);
   });
 
+  test('replaces the expected status, and keeps the other assertions', async () => {
+    await patch({ assertions: ['status == 200', 'status < 400', 'status != 429', 'size > 0'] });
+    await patch({ expected_status: 401 });
+    const { body } = await patch({ expected_status: 401 });
+    expect(body.spec.assertions).toEqual(['status == 401', 'status != 429', 'size > 0']);
+  });
+
   test('reports invalid fields', async () => {
     const answer = await api.call('PATCH', '/v1/monitors/shop', {
       body: { interval: '1h', retries: 'two', nonsense: 1 },

@@ -8,6 +8,7 @@ import type { CheckCommon, Secrets } from './checks/common.ts';
 import { CHECK_KINDS } from './checks/index.ts';
 import { durationAt, badField, SecretCollector } from './checks/input.ts';
 import type { CheckFacts, CheckKind } from './checks/kind.ts';
+import { allowsStatus } from './comparison.ts';
 import { DAY_MS, parseDuration } from './duration.ts';
 import { RETRIED_BY_DEFAULT } from './failure.ts';
 import { completeAlert } from './monitor-alerts.ts';
@@ -196,7 +197,8 @@ function completeCommon(
   const timeoutMs = durationAt(settings.timeout, usualMs, '/timeout');
   if (timeoutMs < 50) throw badField('/timeout', 'must be at least 50ms');
   if (timeoutMs > intervalMs) {
-    throw badField('/timeout', 'must not be longer than the interval');
+    const unit = typeof settings.timeout === 'number' ? '; a bare number is seconds' : '';
+    throw badField('/timeout', `must not be longer than the interval${unit}`);
   }
   const reach = completeReach(input, settings);
   return {
@@ -252,7 +254,12 @@ function placeAssertions(input: MonitorInput, settings: MonitorDefaults): Placed
     return isTrafficAssertion(text) ? [] : [{ assertion: parseAssertion(text, pointer), pointer }];
   });
   const isAsked = ({ assertion }: PlacedAssertion) => kind.subjects.includes(assertion.subject);
-  const assertions = written.filter(isAsked);
+  // The monitor's own `expected_status` overrides what it inherits.
+  const isOverridden = ({ assertion }: PlacedAssertion) =>
+    input.assertions === undefined &&
+    input.expected_status !== undefined &&
+    !allowsStatus(assertion, input.expected_status);
+  const assertions = written.filter((placed) => isAsked(placed) && !isOverridden(placed));
   const foreign = written.find((placed) => !isAsked(placed));
   // Inherited assertions that do not apply to this type are dropped.
   if (foreign !== undefined && input.assertions !== undefined) {

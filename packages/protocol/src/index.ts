@@ -42,6 +42,7 @@ export * from './subjects.ts';
 export * from './text-file.ts';
 export * from './text-slips.ts';
 export { Instant, formatTimestamp, parseInstant, parseTimestamp } from './time.ts';
+export { allowAnyStatus, allowsStatus, compare } from './comparison.ts';
 export * from './trace.ts';
 export { TrafficAssertion, formatTrafficAssertion } from './traffic-assertion.ts';
 export * from './uuid7.ts';

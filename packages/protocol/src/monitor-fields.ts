@@ -201,7 +201,7 @@ export const MONITOR_FIELDS = {
     schema: Type.Integer({ minimum: 100, maximum: 599 }),
     role: 'probe',
     only: 'listed',
-    meaning: 'short for `status == N`',
+    meaning: 'short for `status == N`; overrides the status in `defaults`',
   },
   pingMethod: {
     schema: Type.Enum(['any', 'POST']),

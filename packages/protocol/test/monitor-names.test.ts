@@ -43,6 +43,17 @@ describe('a second name', () => {
   });
 });
 
+describe('expected_status', () => {
+  it('overrides the inherited assertions that rule it out, also in a test run', () => {
+    const input = { url: 'https://shop.example/', expected_status: 401 };
+    const defaults = { assertions: ['status in 2xx', 'status != 429', 'body contains "a"'] };
+    const assertions = ['status == 401', 'status != 429', 'body contains "a"'];
+
+    expect(completeMonitor(input, defaults)).toEqual(complete({ url: input.url, assertions }));
+    expect(testRunOf(input, defaults)).toEqual({ url: input.url, assertions });
+  });
+});
+
 describe('a test run', () => {
   it('leaves out assertions on traffic, which one round cannot judge', () => {
     const url = 'https://shop.example/';

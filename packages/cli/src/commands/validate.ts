@@ -1,5 +1,5 @@
 /** `trustmonitor validate PATH` */
-import { betterAsWarnings } from '@trustmonitor/protocol';
+import { allowAnyStatus, betterAsWarnings, completeMonitor } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
@@ -48,11 +48,20 @@ export function command(context: Context): Command {
 
 function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
   const texts = [defaults, ...monitors].flatMap(({ assertions }) => betterAsWarnings(assertions));
-  return [...new Set(texts)].map(
+  const costly = [...new Set(texts)].map(
     (text) =>
       `Hint: under assertions, "${text}" opens an incident and costs uptime. ` +
       'To be warned instead, move it to warn (docs/warnings.md).',
   );
+  const neverUp = monitors
+    .map((input) => completeMonitor(input, defaults))
+    .filter(({ check }) => !allowAnyStatus(check.assertions))
+    .map(
+      ({ id }) =>
+        `Hint: ${id} can never be up, because no status passes all of its assertions. ` +
+        'To accept several, write one such as "status in 200, 204".',
+    );
+  return [...neverUp, ...costly];
 }
 
 function describe({ name, kind, monitors: [first = '', ...others] }: Revealed): string {

@@ -1,5 +1,7 @@
 /** Evaluates one assertion. */
 import {
+  allowsStatus,
+  compare,
   DAY_MS,
   type Assertion,
   type Comparison,
@@ -82,15 +84,8 @@ function inspectPage(
 }
 
 function inspectStatus(assertion: AssertionOn<'status'>, status: number | null): Finding | null {
-  if (!Array.isArray(assertion.value)) {
-    const op = assertion.op as Comparison;
-    return inspectNumber({ op, value: assertion.value }, status, 'the status');
-  }
-  const inside = assertion.value.some(
-    ({ from, to }) => status !== null && status >= from && status <= to,
-  );
-  const holds = inside === (assertion.op === 'in') && status !== null;
-  return holds ? null : { where: 'the status', actual: String(status) };
+  if (status !== null && allowsStatus(assertion, status)) return null;
+  return { where: 'the status', actual: status === null ? 'missing' : String(status) };
 }
 
 function inspectLatency({ phase, op, value }: AssertionOn<'latency'>, run: Run): Finding | null {
@@ -279,23 +274,6 @@ function normalAnswer(text: string): string {
 
 function daysLeft(expiresAtMs: number | null): number | null {
   return expiresAtMs === null ? null : Math.floor((expiresAtMs - Date.now()) / DAY_MS);
-}
-
-function compare<T extends number | string>(op: Comparison, actual: T, value: T): boolean {
-  switch (op) {
-    case '==':
-      return actual === value;
-    case '!=':
-      return actual !== value;
-    case '<':
-      return actual < value;
-    case '<=':
-      return actual <= value;
-    case '>':
-      return actual > value;
-    case '>=':
-      return actual >= value;
-  }
 }
 
 function notJson(document: Document): string {

@@ -2,6 +2,7 @@
 import {
   Monitor,
   MonitorInput,
+  allowsStatus,
   MonitorPatch,
   MonitorResource,
   PageOf,
@@ -214,7 +215,17 @@ function patched(
     return { definition: { ...definition, enabled }, secrets: {} };
   }
   const patch = withFirstNames({ ...others, ...(enabled === undefined ? {} : { enabled }) });
-  const input = monitorInputParser.parse(merged(writtenMonitor(definition), patch), 'the monitor');
+  const spec = writtenMonitor(withoutFormerStatus(definition, patch.expected_status));
+  const input = monitorInputParser.parse(merged(spec, patch), 'the monitor');
   requireSameId(input.id, id, FIXED_ID);
   return prepareMonitor({ ...input, id }, {}, enrolled);
+}
+
+/** `expected_status` is stored as an assertion, so a new one replaces that and any that rule it out. */
+function withoutFormerStatus(monitor: Monitor, status: unknown): Monitor {
+  if (typeof status !== 'number') return monitor;
+  const assertions = monitor.check.assertions.filter(
+    (one) => !(one.subject === 'status' && one.op === '==') && allowsStatus(one, status),
+  );
+  return { ...monitor, check: { ...monitor.check, assertions } };
 }
