@@ -206,3 +206,13 @@ test('an export of everything keeps the owners, and its plan shows nothing taken
   const { stdout } = await tmWith(['plan', file], () => ({ body: { owner: 'default', changes } }));
   expect(stdout).toMatch(/shop +unchanged\n?$/);
 });
+
+test('keys are in the order in which people write them', async () => {
+  const { stdout } = await tmWith(['export', '--notifications', '--json'], (asked) =>
+    JSON.parse(JSON.stringify(answer(asked), reversed)) as FakeResponse,
+  );
+  const { monitors, notifications } = JSON.parse(stdout) as Record<string, object[]>;
+  expect(Object.keys(notifications![0]!)).toEqual(['id', 'type', 'url']);
+  expect(Object.keys(monitors![1]!)).toEqual(['id', 'name', 'type', 'host', 'port', 'tcp']);
+  for (const one of monitors!) expect(Object.keys(one).slice(0, 2)).toEqual(['id', 'name']);
+});

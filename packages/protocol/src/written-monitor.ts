@@ -25,7 +25,9 @@ export function writtenMonitor(monitor: Monitor): MonitorSpec {
   const shortest = isSame(guess)
     ? shortened(guess, isSame, [...TARGET, String(full['type'])])
     : shortened(full, isSame);
-  return monitorInputParser.parse(shortest) as MonitorSpec;
+  // In the order of the table of fields, which begins with the id, the name and the target.
+  const ordered = { ...pickBy(full, (_value, name) => name in shortest), ...shortest };
+  return monitorInputParser.parse(ordered) as MonitorSpec;
 }
 
 const TARGET: readonly string[] = ['type', 'port', 'interval'];

@@ -4,6 +4,7 @@ import {
   DEFAULT_OWNER,
   MAINTENANCE_KIND,
   MONITOR_KIND,
+  PERSONAL_CHANNEL_KIND,
   RESOURCE_KINDS,
   ROTATION_KIND,
   ROUTING_KIND,
@@ -127,8 +128,11 @@ function printNextSteps(
 ): void {
   terminal.say(`Exported ${plural(monitors.length, 'monitor')}.`);
   printSecretNames('Set these', secrets, terminal);
-  if (options.notifications === true || options.all === true) {
+  const channels = [document[CHANNEL_KIND.section] ?? []].flat();
+  if (channels.some((channel) => at(channel, ['type']) === 'webhook')) {
     terminal.say('Anyone who knows the URL of a webhook can post to it: keep the file private.');
+  }
+  if (channels.length > 0 || PERSONAL_CHANNEL_KIND.section in document) {
     terminal.say(
       'Secrets of channels are references (secretRef): replace them for another server.',
     );

@@ -6,6 +6,7 @@ import {
   type ResourceKind,
 } from '@trustmonitor/protocol';
 import { stringify } from 'yaml';
+import { knownKeys, memberOf, type SchemaNode } from './schema-node.ts';
 import { escaped, SecretNames, type NamedSecret } from './secret-names.ts';
 import { API_VERSION } from './sections.ts';
 
@@ -39,7 +40,8 @@ export function exportFile(
     const written = definitions.map((definition) => kind.written(definition));
     if (kind === MONITOR_KIND) return [[kind.section, written.map(withVariables)]];
     if (written.length === 0) return [];
-    return [[kind.section, escaped(kind.isSingle ? written[0] : written)]];
+    const ordered = written.map((one) => inSchemaOrder(one, kind.input));
+    return [[kind.section, escaped(kind.isSingle ? ordered[0] : ordered)]];
   });
   const document = {
     apiVersion: API_VERSION,
@@ -48,6 +50,17 @@ export function exportFile(
     ...Object.fromEntries(sections),
   };
   return { document, secrets: names.given };
+}
+
+/** The database sorts keys by their length. A reader expects `id` first, and `from` before `until`. */
+function inSchemaOrder(value: unknown, schema: SchemaNode | undefined): unknown {
+  if (schema === undefined || typeof value !== 'object' || value === null) return value;
+  const inner = (name: string, member: unknown) => inSchemaOrder(member, memberOf(schema, name));
+  if (Array.isArray(value)) return value.map((item, i) => inner(String(i), item));
+  const known = knownKeys(schema);
+  const order = known === null ? [] : ['id', 'type', ...known];
+  const entries = Object.entries(value).map(([name, one]) => [name, inner(name, one)] as const);
+  return Object.fromEntries(entries.toSorted(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
 }
 
 export function yamlOf(document: Exported['document']): string {
