@@ -1,8 +1,40 @@
 /** More invalid monitors files: misplaced keys, and the syntax of other tools. */
+import { CHECK_KINDS } from '@trustmonitor/protocol';
 import { HEAD, SHOP } from './bad-monitors-files.ts';
+
+const CHECK_TYPES = CHECK_KINDS.map(({ type }) => type).join(', ');
 
 export const MORE_BAD_FILES: readonly [name: string, text: string, messages: readonly string[]][] =
   [
+    [
+      'a variable without quotes inside braces, and lines after it',
+      `${HEAD}monitors:\n  - { url: \${URL}, name: a }\n  - { url: x }\nowner: a\nslos: []\n`,
+      [
+        "m.yaml:3:13 not valid YAML: Unexpected flow-map-start at node end; inside { } or [ ], put a variable in quotes ('${NAME}'), or give the field its own line",
+      ],
+    ],
+    [
+      'a pattern without quotes',
+      `${SHOP}    regions: [*]\n`,
+      ["m.yaml:5:15 not valid YAML: Alias cannot be an empty string; put a pattern in quotes ('*')"],
+    ],
+    [
+      'an assertion with a colon',
+      `${SHOP}    assertions:\n      - body contains "db: ok"\n`,
+      [
+        'm.yaml:6:9 monitors[0].assertions[0].body contains "db: is cut at its colon; put the whole line in single quotes',
+      ],
+    ],
+    [
+      'an unknown type, whose fields are not judged as those of http',
+      `${HEAD}monitors:\n  - { type: ping, host: a.example }\n`,
+      [`m.yaml:3:13 monitors[0].type: must be one of ${CHECK_TYPES}, not "ping"`],
+    ],
+    [
+      'a timeout in milliseconds',
+      `${SHOP}    timeout: 5000\n`,
+      ['m.yaml:5:14 monitors[0].timeout: must not be longer than the interval; a bare number is seconds'],
+    ],
     [
       'an owner with capitals',
       `${SHOP}owner: Acme Shop\n`,

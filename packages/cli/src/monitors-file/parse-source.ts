@@ -35,9 +35,9 @@ export function parseSource(
   });
   const [document, second] = 'empty' in documents ? [] : documents;
   if (document === undefined || document.contents === null) return whole('is empty');
-  const faults = [...document.errors, ...document.warnings].map((error) =>
-    yamlFault(file, lines, document, error),
-  );
+  const faults = [...document.errors, ...document.warnings]
+    .filter((error, i) => i === 0 || !isAftermath(error))
+    .map((error) => yamlFault(file, text, lines, document, error));
   if (faults.length > 0) return causesOf(faults, text) ?? firstPerLine(faults);
   if (second !== undefined) {
     const place = placeAt(file, lines, second.range[0]);
@@ -61,10 +61,29 @@ export function parseSource(
   return new SourceDocument(file, document, lines, document.toJS() as unknown, substituted);
 }
 
-function yamlFault(file: string, lines: LineCounter, document: Document, error: YAMLError): Fault {
+/** Once the parser has lost the structure, it reports every further line of the file. */
+const isAftermath = ({ message }: YAMLError): boolean => message.includes('token in YAML stream');
+
+/** What to write instead, where an unquoted value has a character that means something to YAML. */
+function adviceFor({ code, pos: [offset] }: YAMLError, text: string): string {
+  if (text.startsWith('${', offset - 1)) {
+    return "; inside { } or [ ], put a variable in quotes ('${NAME}'), or give the field its own line";
+  }
+  if (code === 'BAD_ALIAS' && text[offset] === '*') return "; put a pattern in quotes ('*')";
+  return code === 'BLOCK_AS_IMPLICIT_KEY' ? '; check the indentation, or quote a value with ": "' : '';
+}
+
+function yamlFault(
+  file: string,
+  text: string,
+  lines: LineCounter,
+  document: Document,
+  error: YAMLError,
+): Fault {
   const place = placeAt(file, lines, error.pos[0]);
   if (error.code !== 'DUPLICATE_KEY') {
-    return { ...place, field: '', what: `not valid YAML: ${error.message.replace(/\.$/, '')}` };
+    const what = `not valid YAML: ${error.message.replace(/\.$/, '')}${adviceFor(error, text)}`;
+    return { ...place, field: '', what };
   }
   const { path, first } = duplicateAt(document, error.pos[0]);
   const line = lines.linePos(first).line;

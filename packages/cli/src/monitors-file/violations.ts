@@ -41,6 +41,8 @@ export function findViolations(
     for (const field of fresh) {
       if (!found.has(field.pointer)) found.set(field.pointer, violationOf(field, rest, schema));
     }
+    // Without its type, the other fields would be judged as those of the default type.
+    if (found.has('/type')) break;
     rest = without(rest, fields);
   }
   return [...found.values()];
