@@ -241,9 +241,15 @@ describe('evidence', () => {
   });
 
   test('is not requested for an invalid id', async () => {
-    const ran = await tmWith(['evidence', 'the-outage'], answer);
+    const ran = await tmWith(['evidence', 'The outage'], answer);
     expect(ran).toMatchObject({ code: EXIT.notFound, stdout: '', asked: [] });
-    expect(ran.stderr).toContain('there is no incident "the-outage"');
+    expect(ran.stderr).toContain('there is no incident "The outage"');
+  });
+
+  test('asks for the newest incident of a monitor that is named instead', async () => {
+    const ran = await tmWith(['evidence', 'shop'], () => page());
+    expect(ran).toMatchObject({ code: EXIT.notFound, stdout: '' });
+    expect(ran.asked.map(({ url }) => url)).toEqual([expect.stringMatching(/[?&]monitor=shop\b/)]);
   });
 
   test('fails for "latest" if there are no incidents', async () => {

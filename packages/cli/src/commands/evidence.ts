@@ -7,7 +7,7 @@ import type { Context } from '../context.ts';
 import { withApi } from '../input/options.ts';
 import { refuseTerminal, writeOutput } from '../output/write-output.ts';
 import { until } from '../stack/until.ts';
-import { resolveIncident } from './incident-id.ts';
+import { INCIDENT_ARGUMENT, resolveIncident } from './incident-id.ts';
 
 const FORMATS = ['bundle', 'pdf', 'cosign', 'sigstore', 'tlog-proof'] as const;
 
@@ -18,7 +18,7 @@ interface Options extends ApiOptions {
 
 export function command(context: Context): Command {
   return withApi(new Command('evidence'))
-    .argument('<id>', 'id of the incident, or "latest"')
+    .argument('<id>', INCIDENT_ARGUMENT)
     .addOption(
       new Option(
         '--format <format>',

@@ -14,7 +14,7 @@ import { positiveInteger, withApiData, type ApiDataOptions } from '../input/opti
 import type { Fact } from '../output/table.ts';
 import { mentionSharedMachines } from '../output/shared-machines.ts';
 import { instant, lasted, regions, warningText } from '../output/words.ts';
-import { resolveIncident } from './incident-id.ts';
+import { INCIDENT_ARGUMENT, resolveIncident } from './incident-id.ts';
 import { mentionDeclared, publicCommands } from './status-pages/incident-commands.ts';
 
 interface ListOptions extends ApiDataOptions {
@@ -62,7 +62,7 @@ function incidentCommand(
   run: (api: ApiClient, id: string, options: IncidentOptions, text?: string) => Promise<void>,
 ): Command {
   const command = withApiData(new Command(name));
-  return command.argument('<id>', 'id of the incident, or "latest"').action(async (id: string) => {
+  return command.argument('<id>', INCIDENT_ARGUMENT).action(async (id: string) => {
     // The parent has options of the same names, and consumes them.
     const options = command.optsWithGlobals<IncidentOptions>();
     const api = await connectApi(options, settings);

@@ -17,7 +17,7 @@ import { connectApi, type ApiClient } from '../../api/client.ts';
 import type { Context } from '../../context.ts';
 import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { instant } from '../../output/words.ts';
-import { resolveIncident } from '../incident-id.ts';
+import { INCIDENT_ARGUMENT, isUuid, noIncident, resolveIncident } from '../incident-id.ts';
 
 interface Options extends ApiDataOptions {
   readonly page: string;
@@ -164,7 +164,7 @@ function update(context: Context): Command {
     else context.terminal.print(`Posted update ${posted.id} on incident ${posted.incident}.`);
   })
     .description('post a status update on a measured or declared incident')
-    .argument('<id>', 'id of the incident, or "latest"')
+    .argument('<id>', INCIDENT_ARGUMENT)
     .argument('[text]', 'Markdown')
     .option('--file <path>', 'read the text from a file')
     .addOption(phaseOption());
@@ -208,7 +208,7 @@ function postmortem(context: Context): Command {
     else context.terminal.print(draft.text);
   })
     .description('print a draft post-mortem from the public timeline')
-    .argument('<id>', 'id of the incident, or "latest"')
+    .argument('<id>', INCIDENT_ARGUMENT)
     .addHelpText('after', POSTMORTEM_HELP);
 }
 
@@ -275,7 +275,8 @@ const newestDeclared = async (api: ApiClient): Promise<string | undefined> =>
   (await api.list('/v1/declared-incidents', DeclaredIncident, { limit: 1 }))[0]?.id;
 
 async function declaredId(api: ApiClient, given: string): Promise<string> {
-  const id = given === 'latest' ? await newestDeclared(api) : await resolveIncident(api, given);
+  if (given !== 'latest' && !isUuid(given)) throw noIncident(given);
+  const id = given === 'latest' ? await newestDeclared(api) : given;
   if (id !== undefined) return id;
   throw new TrustMonitorError('not_found', 'no incident has been declared yet');
 }
