@@ -78,7 +78,7 @@ Example:
       const { terminal } = context;
       for (const warning of silence.warnings ?? []) terminal.say(`Warning: ${warning}`);
       if (options.json === true) terminal.json(silence);
-      else terminal.print(`Silence ${silence.id} is active until ${silence.until}.`);
+      else terminal.print(`Silence ${silence.id} is active until ${instant(silence.until)}.`);
     });
 }
 

@@ -23,7 +23,7 @@ async function serve(
       response.destroy();
       return;
     case 'broken':
-      send(response, { status: 503, body: { error: 'broken by `trustmonitor demo break`' } });
+      send(response, { status: 503, body: { error: 'broken on purpose' } });
       return;
     case 'limited':
       send(response, { status: 429, body: { error: 'limited by `trustmonitor demo warn`' } });

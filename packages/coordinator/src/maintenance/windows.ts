@@ -108,7 +108,7 @@ export async function endWindow(
   const ended = await endUnfinished(tx, id, which, nowMs, announcer);
   if (ended === 0) {
     throw new TrustMonitorError('maintenance.idle', `no occurrence of ${id} is running`, {
-      hint: `To stop future occurrences, delete the window: DELETE /v1/maintenance/${id}.`,
+      hint: `To stop future occurrences, delete the window: \`trustmonitor maintenance end ${id} --remove\`.`,
     });
   }
   await insertAudit(tx, { actor, action: 'maintenance.ended', subject: id, detail: { ended } });

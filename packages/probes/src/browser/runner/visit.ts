@@ -202,6 +202,8 @@ function stepFailure(error: unknown): Failure {
 
 /** A browser that does not start says why on its standard error, which Playwright quotes. */
 function ownFailure(error: unknown): Failure {
+  if (error instanceof errors.TimeoutError)
+    return { kind: 'browser', detail: 'the browser did not start within the check’s timeout' };
   const [, said] = /\[err\] (.*(?:FATAL|bwrap|sandbox|error while).*)/.exec(String(error)) ?? [];
   return { kind: 'browser', detail: said?.slice(0, 2_000) ?? firstLine(error) };
 }
