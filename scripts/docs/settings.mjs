@@ -14,7 +14,7 @@ const rowOf = ([name, { what, fallback, unset = '' }]) => [
 function agentRow({ name, what, fallback }) {
   const marked = what
     .replaceAll(/docs\/(\w+)\.md/g, '[$1]($1.md)')
-    .replaceAll(/\b(?:TM|OTEL)_[A-Z_]+|(?:[a-z()]+:\/\/|\*\.)(?:\.{3}|[\w:]+)/g, code);
+    .replaceAll(/\b(?:TM|OTEL)_[A-Z_]+|(?:[a-z()]+:\/\/|\*\.)(?:\.{3}|[\w:/]+)/g, code);
   return [name, { what: marked, fallback, unset: fallback === null ? 'required' : '' }];
 }
 

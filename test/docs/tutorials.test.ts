@@ -21,6 +21,7 @@ import { filesIn, follow, pageOf, shell, type Reader } from './tutorial.ts';
 const messages: string[] = [];
 const outside = createServer((request, response) => {
   void request.toArray().then((chunks) => {
+    if (request.url === '/broken') response.statusCode = 503;
     if (request.method === 'POST') messages.push(Buffer.concat(chunks as Buffer[]).toString());
     response.end('ok');
   });
@@ -40,19 +41,26 @@ afterAll(() => {
 
 const linkIn = (output: string): string => /https?:\/\/\S+/.exec(output)![0];
 
-/** Opens the first address, and then the path, if any. */
-async function photograph(name: string, url: string, path?: string): Promise<void> {
+/** Opens the first address, and then the path, if any. Reloads until the page `shows` the text. */
+async function photograph(name: string, url: string, path?: string, shows?: RegExp): Promise<void> {
   const program = SCREENSHOTS === '' ? null : findChromium();
   if (program === null) return;
   const browser = await startChromium(program);
   try {
     const page = await browser.newPage({
-      viewport: { width: 1_280, height: 800 },
+      viewport: { width: 1_440, height: 900 },
       ignoreHTTPSErrors: true,
     });
     await page.goto(url);
     await page.locator('h1:visible').first().waitFor();
     if (path !== undefined) await page.goto(new URL(path, url).href);
+    if (shows !== undefined) {
+      await until(`${shows} on the page`, async () => {
+        await page.reload();
+        await page.getByText(shows).first().waitFor({ timeout: 10_000 });
+        return true;
+      });
+    }
     await page
       .getByText(/eu-west/)
       .first()
@@ -62,6 +70,28 @@ async function photograph(name: string, url: string, path?: string): Promise<voi
   } finally {
     await browser.close();
   }
+}
+
+const SAMPLE = {
+  APIs: ['Orders API', 'Inventory API', 'Payments API'],
+  Shop: ['Checkout', 'Search'],
+};
+
+/** For the README: an overview with groups, and one outage. */
+async function photographOverview(reader: Reader): Promise<void> {
+  if (!process.env['TM_SCREENSHOTS']) return;
+  const monitors = Object.entries(SAMPLE).flatMap(([group, names]) =>
+    names.map((name) => {
+      const url = `${OUTSIDE}/${name === 'Orders API' ? 'broken' : ''}`;
+      return { name, group, url, interval: '5s', mode: 'all' };
+    }),
+  );
+  const file = JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors });
+  await writeFile(join(reader.folder, 'sample.yaml'), file);
+  await shell('trustmonitor apply sample.yaml', reader);
+  const link = linkIn((await shell('trustmonitor console', reader)).output);
+  // The uptime of the broken monitor appears with its first rollup.
+  await photograph('console', link, undefined, /^0\.00\s%/);
 }
 
 describe('on one machine', () => {
@@ -109,7 +139,7 @@ describe('on one machine', () => {
 
   test('proving an outage to a customer', async () => {
     const after: Reader['after'] = (line, output) =>
-      line.endsWith('share latest') ? photograph('proof', linkIn(output)) : undefined;
+      line.endsWith('share my-shop') ? photograph('proof', linkIn(output)) : undefined;
     expect(await follow('prove-an-outage', { ...reader, after })).toBeGreaterThan(7);
     expect(await readFile(stack.at('incident.pdf'), 'latin1')).toMatch(/^%PDF/);
   });
@@ -126,6 +156,7 @@ describe('on one machine', () => {
 
     expect(await follow('from-uptime-kuma', reader)).toBeGreaterThan(7);
     expect(messages.at(-1)).toContain('team-chat');
+    await photographOverview(reader);
   });
 });
 

@@ -44,7 +44,9 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
   [
     'a second colon',
     `${SHOP}    runbook: a: b\n`,
-    ['m.yaml:5:14 not valid YAML: Nested mappings are not allowed in compact mappings; check the indentation, or quote a value with ": "'],
+    [
+      'm.yaml:5:14 not valid YAML: Nested mappings are not allowed in compact mappings; check the indentation, or quote a value with ": "',
+    ],
   ],
   [
     'an open quote',

@@ -208,8 +208,9 @@ test('an export of everything keeps the owners, and its plan shows nothing taken
 });
 
 test('keys are in the order in which people write them', async () => {
-  const { stdout } = await tmWith(['export', '--notifications', '--json'], (asked) =>
-    JSON.parse(JSON.stringify(answer(asked), reversed)) as FakeResponse,
+  const { stdout } = await tmWith(
+    ['export', '--notifications', '--json'],
+    (asked) => JSON.parse(JSON.stringify(answer(asked), reversed)) as FakeResponse,
   );
   const { monitors, notifications } = JSON.parse(stdout) as Record<string, object[]>;
   expect(Object.keys(notifications![0]!)).toEqual(['id', 'type', 'url']);

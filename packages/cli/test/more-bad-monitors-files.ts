@@ -16,7 +16,9 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
     [
       'a pattern without quotes',
       `${SHOP}    regions: [*]\n`,
-      ["m.yaml:5:15 not valid YAML: Alias cannot be an empty string; put a pattern in quotes ('*')"],
+      [
+        "m.yaml:5:15 not valid YAML: Alias cannot be an empty string; put a pattern in quotes ('*')",
+      ],
     ],
     [
       'an assertion with a colon',
@@ -33,7 +35,9 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
     [
       'a timeout in milliseconds',
       `${SHOP}    timeout: 5000\n`,
-      ['m.yaml:5:14 monitors[0].timeout: must not be longer than the interval; a bare number is seconds'],
+      [
+        'm.yaml:5:14 monitors[0].timeout: must not be longer than the interval; a bare number is seconds',
+      ],
     ],
     [
       'an owner with capitals',

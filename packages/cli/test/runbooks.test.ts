@@ -64,6 +64,10 @@ describe.each(FILES)('%s', (file) => {
     for (const [name, text] of sections) expect([name, text.length > 20]).toEqual([name, true]);
   });
 
+  test('leaves units and the database’s address to the page of installations', () => {
+    expect(page).not.toMatch(/journalctl -u|systemctl|\$DATABASE_URL/);
+  });
+
   test('has three steps with valid commands', () => {
     const steps = (sections.get('First three steps') ?? '').split(/^\d\. /m).slice(1);
     expect(steps).toHaveLength(3);
@@ -104,7 +108,7 @@ test('the page of installations names only units, services and commands that exi
   );
 
   const usedUnits = named(/(?:journalctl -u|systemctl \w+) (\S+)/g);
-  const usedServices = named(/docker compose \w+(?: --tail \d+)? (.+)/g);
+  const usedServices = named(/docker compose \w+(?: --tail \d+)? (.+?)(?: psql .*)?$/gm);
   expect([usedUnits.length > 3, usedServices.length > 3]).toEqual([true, true]);
   expect(usedUnits.filter((unit) => !units.includes(unit))).toEqual([]);
   expect(usedServices.filter((service) => !services.includes(service))).toEqual([]);

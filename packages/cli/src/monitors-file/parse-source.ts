@@ -70,7 +70,9 @@ function adviceFor({ code, pos: [offset] }: YAMLError, text: string): string {
     return "; inside { } or [ ], put a variable in quotes ('${NAME}'), or give the field its own line";
   }
   if (code === 'BAD_ALIAS' && text[offset] === '*') return "; put a pattern in quotes ('*')";
-  return code === 'BLOCK_AS_IMPLICIT_KEY' ? '; check the indentation, or quote a value with ": "' : '';
+  return code === 'BLOCK_AS_IMPLICIT_KEY'
+    ? '; check the indentation, or quote a value with ": "'
+    : '';
 }
 
 function yamlFault(
