@@ -1,6 +1,5 @@
 /** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
 import { uuid7Time } from '@trustmonitor/protocol';
-import { collectDefaultMetrics, Registry } from 'prom-client';
 import { within } from '@trustmonitor/timeouts';
 import type { CycleStats } from '../loop/cycle-stats.ts';
 import type { Ending } from '../self-monitoring/expiry/expiries.ts';
@@ -15,6 +14,7 @@ import { loopFamilies } from './loop-families.ts';
 import { monitorFamilies } from './monitor-families.ts';
 import type { NewestResults } from './newest-results.ts';
 import { probeFamilies, type ShownProbe } from './probe-families.ts';
+import { exposeProcess } from './process-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-families.ts';
 import { storedFamilies } from './stored-families.ts';
 import type { GaugesParts } from './cached-gauges.ts';
@@ -45,12 +45,8 @@ const DATABASE_LIMIT_MS = 2_000;
 const STALE_TURNS = 3;
 const STALE_AFTER_MS = 5 * 60_000;
 
-/** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
-const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
-
 export class Metrics {
   readonly #parts: MetricsParts;
-  readonly #process = new Registry();
   readonly #slos: ReturnType<typeof sloGauges>;
   readonly #dora: ReturnType<typeof doraGauges>;
   #underWay: Promise<string> | null = null;
@@ -59,8 +55,6 @@ export class Metrics {
     this.#parts = parts;
     this.#slos = sloGauges(parts);
     this.#dora = doraGauges(parts);
-    collectDefaultMetrics({ register: this.#process });
-    for (const name of MISNAMED) this.#process.removeSingleMetric(name);
   }
 
   /** Renders the metrics. Concurrent scrapes share one response. */
@@ -100,7 +94,7 @@ export class Metrics {
     // A slower refresh serves the next scrape.
     const refreshed = Promise.all([this.#slos.refresh(), this.#dora.refresh()]);
     await within(DATABASE_LIMIT_MS, refreshed, () => undefined);
-    return (await expose(this.#families(stored))) + (await this.#process.metrics());
+    return (await expose(this.#families(stored))) + (await exposeProcess());
   }
 
   *#families(stored: StoredGauges | null): Iterable<Family> {

@@ -1,0 +1,28 @@
+/**
+ * The usual `process_*` and `nodejs_*` metrics. Measuring the event loop's lag wakes the process a hundred
+ * times a second, which costs more than a small network's work, so it begins with the first scrape.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Registry } from 'prom-client';
+
+/** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
+const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
+const SAMPLE_EVERY_MS = 10;
+/** A lag lies between two samples. Without one, its mean is no number and its minimum is 292 years. */
+const FIRST_SAMPLES = 3;
+
+/** One for the process: its sampling cannot be stopped. */
+let registry: Promise<Registry> | null = null;
+
+export async function exposeProcess(): Promise<string> {
+  return (await (registry ??= startCollecting())).metrics();
+}
+
+async function startCollecting(): Promise<Registry> {
+  const { default: client } = await import('prom-client');
+  const register = new client.Registry();
+  client.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: SAMPLE_EVERY_MS });
+  for (const name of MISNAMED) register.removeSingleMetric(name);
+  for (let i = 0; i < FIRST_SAMPLES; i += 1) await sleep(SAMPLE_EVERY_MS + 1);
+  return register;
+}
