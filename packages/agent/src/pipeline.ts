@@ -21,7 +21,7 @@ import type { LastResort } from './last-resort/last-resort.ts';
 import type { Link } from './link.ts';
 import type { Credential } from './membership/credential.ts';
 import type { followMoves } from './membership/move.ts';
-import { AgentMetrics } from './metrics/metrics.ts';
+import type { AgentMetrics, AgentState } from './metrics/metrics.ts';
 import { findPlugins } from './plugins.ts';
 import { captureSender } from './report/captures.ts';
 import { collectUnrecorded } from './report/unrecorded.ts';
@@ -79,15 +79,13 @@ export async function startPipeline(parts: Parts): Promise<() => Promise<void>> 
     spooledBatches: report.waiting,
     loopDelayUs: loopDelay.worstUs(),
   });
-  const metrics = new AgentMetrics(() => ({
+  const metrics = await openMetrics(parts, () => ({
     ...load(),
     probing: queue.running,
     spoolBytes: parts.spool.bytes,
     receiptLagMs: report.lagMs,
     witnessSize: witness === null ? null : (witness.seen.newest?.size ?? 0),
   }));
-  const metricsServer =
-    config.metricsAddress === null ? null : await metrics.serve(config.metricsAddress, log);
   const onResults = resultsTo(metrics, attest, log, (votes) => keepalives.sendVotes(votes));
   const shortages = watchShortages(config.dataDirectory, attest);
   const pluginHost = await findPlugins(config, log);
@@ -133,7 +131,7 @@ export async function startPipeline(parts: Parts): Promise<() => Promise<void>> 
     await report.drained(DRAIN_MS);
     for (const part of [keepalives, credential, report, shortages]) part.stop();
     await witness?.stop();
-    await metricsServer?.close();
+    await metrics?.close();
     loopDelay.stop();
     await bus.close();
     await parts.tracing.close();
@@ -150,6 +148,14 @@ async function findUnsupported(log: Logger): Promise<readonly CheckType[]> {
     'icmp checks cannot be run here, and other regions are asked for them: see "Ping" in docs/own-servers.md',
   );
   return ['icmp'];
+}
+
+/** Null without an address: the process's own metrics wake it a hundred times a second. */
+async function openMetrics({ config, log }: Parts, state: () => AgentState): Promise<AgentMetrics | null> {
+  if (config.metricsAddress === null) return null;
+  const metrics = new (await import('./metrics/metrics.ts')).AgentMetrics(state);
+  await metrics.serve(config.metricsAddress, log);
+  return metrics;
 }
 
 /** access logs, metrics -> sums -> coordinator; null if no source is configured. */
@@ -222,7 +228,7 @@ type OnResults = (job: AdmittedJob, results: readonly Result[]) => void;
 
 /** Findings-only results are signed, but not counted or logged as attempts. */
 function resultsTo(
-  metrics: AgentMetrics,
+  metrics: AgentMetrics | null,
   attest: Attest,
   log: Logger,
   sendVotes: Keepalives['sendVotes'],
@@ -232,7 +238,7 @@ function resultsTo(
     const attempts = results.filter(({ final, failure }) => final || failure !== null);
     const { definition } = job.check;
     // The self-check's failure is staged, and must not look like trouble.
-    if (!('host' in definition && definition.host === SELF_CHECK_HOST)) metrics.count(attempts);
+    if (!('host' in definition && definition.host === SELF_CHECK_HOST)) metrics?.count(attempts);
     logResults(log, job, attempts);
     if (job.unrecorded === true) addUnrecorded(results);
     else attest.add(job, results, heldUntil(job, results));

@@ -23,6 +23,7 @@ const MAX_CONNECTIONS = 16;
 export class AgentMetrics {
   readonly #registry = new Registry();
   readonly #probes: Counter<'outcome' | 'class'>;
+  #server: HttpServer | null = null;
 
   constructor(state: () => AgentState) {
     const registers = [this.#registry];
@@ -55,7 +56,7 @@ export class AgentMetrics {
   }
 
   /** Serves `GET /metrics` without authentication: only Prometheus should be able to reach the address. */
-  async serve(address: HttpAddress, log: Logger): Promise<HttpServer> {
+  async serve(address: HttpAddress, log: Logger): Promise<void> {
     const options = { ...address, setting: 'TM_METRICS_ADDR', maxConnections: MAX_CONNECTIONS };
     const server = await serveHttp(options, async ({ url, method }) => {
       if (url !== '/metrics') return { status: 404, body: 'the only path is /metrics\n' };
@@ -66,7 +67,11 @@ export class AgentMetrics {
       );
     });
     log.info({ url: server.url }, 'serving metrics');
-    return server;
+    this.#server = server;
+  }
+
+  async close(): Promise<void> {
+    await this.#server?.close();
   }
 }
 
