@@ -113,7 +113,16 @@ function checkerOf<S extends TSchema>(schema: S): (value: unknown) => value is S
       interpreted += 1;
       return Check(schema, value);
     }
-    compiled ??= Build(schema).Evaluate();
+    compiled ??= compile(schema);
     return compiled.Check(value);
   };
+}
+
+function compile(schema: TSchema): EvaluateResult {
+  const compiled = Build(schema).Evaluate();
+  // Until the code is read, V8 keeps it as its fragments: 3 MB for a monitor.
+  compiled.Code().trim();
+  // TypeBox keeps those of its last build.
+  Build(true);
+  return compiled;
 }
