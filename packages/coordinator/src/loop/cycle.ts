@@ -11,6 +11,7 @@
  * is unavailable, no round opens or closes and no receipt is sent. Batches queue here up to a
  * limit, and beyond that in the agents' spools.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bus } from '@trustmonitor/bus';
 import { isProbed, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -46,6 +47,8 @@ const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
 const MAX_DUE_PER_TURN = 500;
 /** Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. */
 const LONGEST_GRACE_MS = 50;
+/** In a small network, a batch waits this long for those of other regions: a commit costs more than its results. */
+const GATHER_MS = 15;
 const RETRY_MS = 500;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
 const LONGEST_WAIT_MS = 1_000;
@@ -185,6 +188,7 @@ export class Cycle {
   async #run(): Promise<void> {
     while (!this.#stopping) {
       await this.#wakeup.wait(this.#waitMs());
+      if (this.#backlog.size === 1 && this.#parts.watchList.slotMs > 0) await sleep(GATHER_MS);
       await this.#parts.tenancy.settle();
       if (!this.#parts.isFresh()) continue;
       this.#turnSince = this.#parts.clock();
@@ -257,7 +261,7 @@ export class Cycle {
         return keyRings.current;
       } catch (error) {
         if (this.#stopping || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(RETRY_MS);
       }
     }
   }

@@ -56,9 +56,11 @@ export function answerShard(
 /**
  * How long a steady result may wait in its agent. A batch takes some 500 bytes of disk however few results
  * it has, so fuller ones cost less. The round still closes before it looks late, and long before the next tick.
+ * The longest waits end on half seconds, so that the batches of several regions can share a commit.
  */
-export function holdMs(intervalMs: number, expiresInMs: number): number {
-  return Math.floor(Math.min(LONGEST_HOLD_MS, intervalMs / 10, expiresInMs / 2));
+export function holdMs(intervalMs: number, expiresInMs: number, atMs = 0): number {
+  const longestMs = LONGEST_HOLD_MS - (atMs % (LONGEST_HOLD_MS / 2));
+  return Math.floor(Math.min(longestMs, intervalMs / 10, expiresInMs / 2));
 }
 
 export function jobsOf(
@@ -87,7 +89,7 @@ export function jobsOf(
     coordinator,
     expiresInMs: effect.expiresInMs,
     ...(effect.phase === 'primary'
-      ? { holdMs: holdMs(watched.definition.intervalMs, effect.expiresInMs) }
+      ? { holdMs: holdMs(watched.definition.intervalMs, effect.expiresInMs, effect.at) }
       : {}),
     check: { digest: watched.checkDigest, definition: watched.definition.check },
     secrets: watched.secrets,

@@ -31,3 +31,8 @@ test.each([
     expect(holdMs(interval, timeout)).toBe(hold);
   },
 );
+
+test('the waits of rounds that open within half a second end together', () => {
+  const ends = [5_000, 5_101, 5_499, 5_500].map((atMs) => atMs + holdMs(30_000, 10_000, atMs));
+  expect(ends).toEqual([6_000, 6_000, 6_000, 6_500]);
+});
