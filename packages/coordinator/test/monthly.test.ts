@@ -14,7 +14,7 @@ import { KeyRings } from '../src/fleet/keyrings.ts';
 import { applyRetention } from '../src/history/retention.ts';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
 import { SecretBox } from '../src/runtime/secret-box.ts';
-import { findEvidenceTroubles } from '../src/self-monitoring/notices/troubles.ts';
+import { findEvidenceTroubles } from '../src/self-monitoring/notices/slow-troubles.ts';
 import { SYSTEM } from '../src/store/audit.ts';
 import { insertRounds } from '../src/store/rounds.ts';
 import { insertMonitor, newId, roundRow } from './store/rows.ts';

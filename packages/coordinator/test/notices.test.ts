@@ -11,7 +11,7 @@ import { SecretBox } from '../src/runtime/secret-box.ts';
 import type { BrokerState } from '../src/lease/broker-link.ts';
 import { upsertAgentStatuses } from '../src/store/agents.ts';
 import { deleteHeldFleets, upsertHeldFleet } from '../src/fleet/brake/brake-table.ts';
-import { register } from '../src/lease/coordinators-table.ts';
+import { renew } from '../src/lease/renewal-table.ts';
 import { selectNoticePage } from '../src/self-monitoring/notices/notices-table.ts';
 import { testStore } from './support/database.ts';
 import { hasBlindingNotice, insertUnknownMonitor, takeMessages } from './support/notices.ts';
@@ -170,7 +170,7 @@ test('a broker outage is one notice that hides no other, and a short gap is igno
 
 test('one coordinator without the broker is notified by name, and inhibits nothing', async () => {
   const isRegistered = (name: string, broker: BrokerState) =>
-    register(database, { id: name, name }, broker, 600);
+    renew(database, { id: name, name }, broker, 600);
   await isRegistered('host-1:7070', 'there');
   await isRegistered('host-2:7070', 'away');
   const by = watch();

@@ -2,7 +2,7 @@
 import type { Shortage } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { register } from '../src/lease/coordinators-table.ts';
+import { renew } from '../src/lease/renewal-table.ts';
 import { SecretBox } from '../src/runtime/secret-box.ts';
 import type { CoordinatorState } from '../src/self-monitoring/coordinator-state-table.ts';
 import { DirectNotices } from '../src/self-monitoring/notices/direct-notices.ts';
@@ -85,7 +85,7 @@ test('the shortages and signing trouble of a coordinator without the duties are 
 test('they last while it is registered, and end when it is gone', async () => {
   state = { ...WELL, shortages: [FULL] };
   expect(await pass(5, second())).toHaveLength(1);
-  await register(database, { id: 'b', name: 'second:7070' }, 'there', 600);
+  await renew(database, { id: 'b', name: 'second:7070' }, 'there', 600);
   await database.query(`update coordinator_state set written_at = now() - interval '1 hour'`);
   expect(await pass(5)).toEqual([]);
   await database.query('delete from coordinator');

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Authority, hasOpenssl, NEEDS_OPENSSL } from '../../evidence/test/fixture/authority.ts';
 import { Timestamper } from '../src/evidence/timestamps/timestamper.ts';
 import { selectTimestampsOver } from '../src/evidence/timestamps/timestamps-table.ts';
-import { findEvidenceTroubles } from '../src/self-monitoring/notices/troubles.ts';
+import { findEvidenceTroubles } from '../src/self-monitoring/notices/slow-troubles.ts';
 import { insertCheckpoint } from '../src/store/checkpoints.ts';
 import { insertLogEntries, type LogKind } from '../src/store/log.ts';
 import { testStore } from './support/database.ts';

@@ -1,6 +1,7 @@
 /** The stored time of each coordinator. */
 import type { ClockAnchor } from '@trustmonitor/timeouts';
 import type { Queryable } from '../store/database.ts';
+import { UNFLUSHED } from '../store/unflushed.ts';
 
 export interface StoredAnchor extends ClockAnchor {
   readonly stepMs: number;
@@ -28,20 +29,26 @@ export async function selectAnchors(db: Queryable): Promise<StoredAnchor[]> {
   return rows;
 }
 
+/** Returns the database's own time, and the steps of the other running coordinators' system clocks. */
 export async function upsertAnchor(
   db: Queryable,
   coordinator: string,
   { boot, uptimeMs, atMs, stepMs, unconfirmedMs, heldMs }: StoredAnchor,
-): Promise<void> {
-  await db.query(
+): Promise<{ databaseMs: number; steps: Record<string, number> }> {
+  const { rows } = await db.query<{ databaseMs: number; steps: Record<string, number> | null }>(
     `insert into clock_anchor (coordinator, boot, uptime_ms, at_ms, step_ms, unconfirmed_ms, held_ms)
      values ($1, $2, $3, $4, $5, $6, $7)
      on conflict (coordinator) do update
        set number = excluded.number, boot = excluded.boot, uptime_ms = excluded.uptime_ms,
            at_ms = excluded.at_ms, step_ms = excluded.step_ms,
-           unconfirmed_ms = excluded.unconfirmed_ms, held_ms = excluded.held_ms`,
+           unconfirmed_ms = excluded.unconfirmed_ms, held_ms = excluded.held_ms
+     returning ${UNFLUSHED}, date_part('epoch', clock_timestamp()) * 1000 as "databaseMs",
+               (select json_object_agg(other.coordinator, other.step_ms) from clock_anchor other
+                 where other.coordinator <> $1 and other.coordinator = any (array(
+                   select name from coordinator where expires_at > clock_timestamp()))) as steps`,
     [coordinator, boot, uptimeMs, atMs, stepMs, unconfirmedMs, heldMs],
   );
+  return { databaseMs: rows[0]?.databaseMs ?? Number.NaN, steps: rows[0]?.steps ?? {} };
 }
 
 export async function deleteOldAnchors(db: Queryable): Promise<void> {
@@ -50,19 +57,4 @@ export async function deleteOldAnchors(db: Queryable): Promise<void> {
       where number not in (select number from clock_anchor order by number desc limit $1)`,
     [ANCHORS_KEPT],
   );
-}
-
-/** The database's own time, and the steps of the other running coordinators' system clocks. */
-export async function selectOtherClocks(
-  db: Queryable,
-  me: string,
-): Promise<{ databaseMs: number; steps: Record<string, number> }> {
-  const { rows } = await db.query<{ databaseMs: number; steps: Record<string, number> | null }>(
-    `select date_part('epoch', clock_timestamp()) * 1000 as "databaseMs",
-            (select json_object_agg(coordinator, step_ms) from clock_anchor
-              where coordinator <> $1 and coordinator in (
-                select name from coordinator where expires_at > clock_timestamp())) as steps`,
-    [me],
-  );
-  return { databaseMs: rows[0]?.databaseMs ?? Number.NaN, steps: rows[0]?.steps ?? {} };
 }

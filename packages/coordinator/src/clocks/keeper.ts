@@ -7,7 +7,7 @@ import type { KeyRings } from '../fleet/keyrings.ts';
 import { LOST_AFTER_MS } from '../fleet/lost.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import type { Database } from '../store/database.ts';
-import { deleteOldAnchors, selectOtherClocks, upsertAnchor } from './anchors-table.ts';
+import { deleteOldAnchors, upsertAnchor } from './anchors-table.ts';
 import { isBacked, judge, type Move, type Reading } from './judge.ts';
 import { dateByNetworkTime, repairFutureTimes } from './repair.ts';
 import type { Run } from './restart.ts';
@@ -153,7 +153,7 @@ export class ClockKeeper {
   async #store(): Promise<void> {
     const { time, database, me, log } = this.#parts;
     const askedAtMs = time.clock();
-    const { databaseMs, steps } = await selectOtherClocks(database, me.name);
+    const { databaseMs, steps } = await upsertAnchor(database, me.name, time.anchor());
     // The database read its clock at some time during the statement.
     const offsetMs = databaseMs - Math.min(Math.max(databaseMs, askedAtMs), time.clock());
     const wasOff = time.isDatabaseOff;
@@ -166,7 +166,6 @@ export class ClockKeeper {
       })),
       { kind: 'database', name: '', offsetMs },
     ];
-    await upsertAnchor(database, me.name, time.anchor());
     // Until the step was noticed, single statements took their defaults from the wrong clock.
     if (time.isDatabaseOff && !wasOff) await repairFutureTimes(database, time.clock(), log);
   }

@@ -1,6 +1,5 @@
 /** Coordinators that share this database. */
 import type { BrokerState } from './broker-link.ts';
-import type { LiveCoordinator } from './plan.ts';
 import type { Queryable } from '../store/database.ts';
 
 export interface Registration {
@@ -12,21 +11,6 @@ export interface Registration {
 const FORGET_AFTER = '1 day';
 /** Less delays a takeover by no more than this. */
 const STRETCHED_BY = '20 seconds';
-
-/** Creates or renews a coordinator's registration, with its broker state. */
-export async function register(
-  db: Queryable,
-  { id, name }: Registration,
-  broker: BrokerState,
-  ttlSeconds: number,
-): Promise<void> {
-  await db.query(
-    `insert into coordinator (id, name, broker, reads_archive, shares_history, reads_binary, expires_at)
-     values ($1, $2, $3, true, true, true, clock_timestamp() + make_interval(secs => $4))
-     on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at`,
-    [id, name, broker, ttlSeconds],
-  );
-}
 
 /**
  * Expires the leases of an earlier process with the same name, which must be dead since the caller
@@ -61,21 +45,6 @@ export async function deregister(db: Queryable, id: string): Promise<void> {
      delete from coordinator where id = $1`,
     [id],
   );
-}
-
-/** Coordinators that renewed within `withinSeconds`, given registrations of `ttlSeconds`. */
-export async function selectLiveCoordinators(
-  db: Queryable,
-  ttlSeconds: number,
-  withinSeconds: number,
-): Promise<LiveCoordinator[]> {
-  const { rows } = await db.query<{ id: string; broker: BrokerState }>(
-    `select id, broker from coordinator
-      where expires_at > clock_timestamp() + make_interval(secs => $1::float8 - $2::float8)
-      order by id`,
-    [ttlSeconds, withinSeconds],
-  );
-  return rows;
 }
 
 /** The broker state of each registered coordinator, by name. */

@@ -26,16 +26,12 @@ import {
   deregister,
   evictNamesakes,
   forgetDeadCoordinators,
-  register,
-  selectLiveCoordinators,
   shortenStretched,
   type Registration,
 } from './coordinators-table.ts';
 import type { Database } from '../store/database.ts';
 import {
   releaseShards,
-  renewShards,
-  selectLeases,
   takeShards,
   type Epochs,
 } from './lease-table.ts';
@@ -43,6 +39,7 @@ import { notify } from '../store/notifications.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import type { BrokerLink } from './broker-link.ts';
 import { planLeases } from './plan.ts';
+import { renew } from './renewal-table.ts';
 
 export interface LeaseTimes {
   readonly ttlMs: number;
@@ -139,12 +136,11 @@ export class LeaseKeeper {
     const { database, me, brokerLink } = this.#parts;
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
-    await register(database, me, brokerLink.at(askedAt), ttlSeconds);
-    const owned = await renewShards(database, me.id, ttlSeconds);
+    const broker = brokerLink.at(askedAt);
+    const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE);
+    const { owned, leases, live, nowMs } = renewal;
     this.#renewed(askedAt);
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
-    const live = await selectLiveCoordinators(database, ttlSeconds, ttlSeconds * LIVE);
-    const { leases, nowMs } = await selectLeases(database);
     this.#shardCount = leases.length;
     const { take, release } = planLeases({ leases, live, me: me.id, nowMs });
     for (const [shard, epoch] of await takeShards(database, me.id, take, ttlSeconds)) {

@@ -1,5 +1,4 @@
 /** Shard leases. All times are by the database's clock. */
-import type { LeaseRow } from './plan.ts';
 import type { Queryable } from '../store/database.ts';
 
 /** Shards with the epoch that they are held under. */
@@ -12,38 +11,6 @@ interface EpochRow {
 
 const toEpochs = (rows: readonly EpochRow[]): Map<number, number> =>
   new Map(rows.map(({ id, epoch }) => [id, Number(epoch)]));
-
-/** Renews and returns the owner's shards, including expired ones that no other coordinator took. */
-export async function renewShards(
-  db: Queryable,
-  owner: string,
-  ttlSeconds: number,
-): Promise<Map<number, number>> {
-  const { rows } = await db.query<EpochRow>(
-    `update shard set expires_at = clock_timestamp() + make_interval(secs => $2)
-      where owner = $1 returning id, epoch`,
-    [owner, ttlSeconds],
-  );
-  return toEpochs(rows);
-}
-
-/** All shards, and the database's time. */
-export async function selectLeases(db: Queryable): Promise<{ leases: LeaseRow[]; nowMs: number }> {
-  const { rows } = await db.query<
-    EpochRow & { owner: string | null; expires: string; now: string }
-  >(
-    `select id, owner, epoch, extract(epoch from expires_at) * 1000 as expires,
-            extract(epoch from clock_timestamp()) * 1000 as now
-       from shard order by id`,
-  );
-  const leases = rows.map(({ id, owner, epoch, expires }) => ({
-    shard: id,
-    owner,
-    epoch: Number(epoch),
-    expiresAtMs: Number(expires),
-  }));
-  return { leases, nowMs: Number(rows[0]?.now ?? 0) };
-}
 
 /**
  * Takes the free shards among these, each with a new epoch.

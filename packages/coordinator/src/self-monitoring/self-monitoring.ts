@@ -3,6 +3,7 @@ import { ShortageWatch } from '@trustmonitor/tracing';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { Closing } from '../runtime/closing.ts';
+import type { StoredChannel } from '../store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';
 import type { Machine } from './notices/shortage-troubles.ts';
 import type { OwnState } from './notices/troubles.ts';
@@ -23,6 +24,7 @@ export class SelfMonitoring implements OwnState {
   readonly #times: SelfCheckTimes;
   readonly #startedAt = performance.now();
   readonly #startedAtMs: number;
+  #unrecorded: UnrecordedOutages | null = null;
 
   constructor(parts: Parts, times: SelfCheckTimes, watchedDisk: string | null = null) {
     this.#parts = parts;
@@ -39,16 +41,21 @@ export class SelfMonitoring implements OwnState {
     const onVotes = (): void => this.check.noteSpareVotes();
     const parts = { ...this.#parts, whyUnrecorded, onVotes };
     const unrecorded = new UnrecordedOutages(parts, this.#times.tickMs);
+    this.#unrecorded = unrecorded;
     const reporting = {
       state: () => this.#state(),
       isUnwritable: () => this.isOutboxUnwritable,
-      channels: () => unrecorded.channels,
+      channels: () => this.channels,
     };
     const reporter = new StateReporter({ ...this.#parts, ...reporting }, this.#times.tickMs);
     for (const part of [this.#shortages, this.check, unrecorded, reporter]) {
       part.start();
       closing.add(() => part.stop());
     }
+  }
+
+  get channels(): readonly StoredChannel[] {
+    return this.#unrecorded?.channels ?? [];
   }
 
   get failing(): string | null {

@@ -1,6 +1,7 @@
 /** Each agent's status from its last keepalive. The key ring defines regions and groups. */
 import type { Queryable } from './database.ts';
 import { hasRows } from './has-rows.ts';
+import { UNFLUSHED } from './unflushed.ts';
 
 export interface AgentStatus {
   readonly agent: string;
@@ -13,11 +14,11 @@ export interface AgentStatus {
 }
 
 export async function upsertAgentStatuses(
-  tx: Queryable,
+  db: Queryable,
   rows: readonly AgentStatus[],
 ): Promise<void> {
   if (rows.length === 0) return;
-  await tx.query(
+  await db.query(
     `insert into agent_status (agent, region, version, started_at, last_seen_at, skew_ms,
                                spooled_batches)
      select * from unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[],
@@ -26,7 +27,8 @@ export async function upsertAgentStatuses(
        set region = excluded.region, version = excluded.version,
            started_at = excluded.started_at, last_seen_at = excluded.last_seen_at,
            skew_ms = excluded.skew_ms, spooled_batches = excluded.spooled_batches,
-           lost = agent_status.lost and excluded.last_seen_at <= agent_status.last_seen_at`,
+           lost = agent_status.lost and excluded.last_seen_at <= agent_status.last_seen_at
+     returning ${UNFLUSHED}`,
     [
       rows.map((row) => row.agent),
       rows.map((row) => row.region),
@@ -104,6 +106,17 @@ export async function selectHeardRegions(db: Queryable): Promise<Map<string, Dat
       group by region`,
   );
   return new Map(rows.map(({ region, last_seen_at: at }) => [region, at]));
+}
+
+/** Whether one of these regions, or of those with a status, has no undrained agent that was seen since then. */
+export function hasUnheard(db: Queryable, regions: readonly string[], since: Date): Promise<boolean> {
+  return hasRows(
+    db,
+    `select where not $1::text[] || array(select region from agent_status) <@ array(
+       select region from agent_status
+        where last_seen_at >= $2 and agent <> all (array(select name from drain)))`,
+    [regions, since],
+  );
 }
 
 /** The given agents that have sent results. */

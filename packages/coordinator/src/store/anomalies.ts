@@ -2,6 +2,7 @@
 import type { Estimate } from '@trustmonitor/alerting';
 import type { AnomalyKind, Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import { hasRows } from './has-rows.ts';
 
 export interface StoredAnomaly {
   readonly monitor: string;
@@ -62,6 +63,7 @@ export interface OrphanedAnomaly {
 
 /** Anomalies of monitors that are deleted or paused, have detection off, or have a new check. */
 export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAnomaly[]> {
+  if (!(await hasRows(db, 'select from monitor_anomaly'))) return [];
   const { rows } = await db.query<{
     kind: AnomalyKind;
     unwatched: boolean;

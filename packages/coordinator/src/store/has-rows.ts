@@ -32,6 +32,17 @@ export function hasRows(
   });
 }
 
+/**
+ * For polls that nearly always find nothing: each `select` runs only if `hasRows` says that it would find
+ * a row. Start them together, so that they share that statement.
+ */
+export function mostlyEmpty(db: Queryable): Queryable {
+  return {
+    query: async (text, values) =>
+      (await hasRows(db, text, values)) ? db.query(text, values) : { rows: [], rowCount: 0 },
+  };
+}
+
 function gather(db: Queryable): Question[] {
   const questions: Question[] = [];
   gathering.set(db, questions);

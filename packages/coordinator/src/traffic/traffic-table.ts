@@ -6,6 +6,7 @@ import {
   type TrafficSource,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { hasRows } from '../store/has-rows.ts';
 
 /** Idempotent. Skips sums from before `since`, whose partition is gone. */
 export async function insertReport(
@@ -207,15 +208,14 @@ export async function selectAlerting(
   label: string,
   services: readonly string[],
 ): Promise<Monitor[]> {
+  const open = "select from alert where ended_at is null and key like 'anomaly/' || $1 || '/%'";
+  if (services.length === 0 && !(await hasRows(db, open, [kind]))) return [];
   const { rows } = await db.query<{ definition: Monitor }>(
     `select distinct on (r.definition -> 'labels' ->> $1) r.definition
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
        left join alert a on a.key = 'anomaly/' || $3 || '/' || m.id and a.ended_at is null
       where m.deleted_at is null
-        -- Decided once: mostly no monitor needs to be read.
-        and (cardinality($2::text[]) > 0
-             or exists (select from alert where ended_at is null and key like 'anomaly/' || $3 || '/%'))
         and (a.key is not null
              or (r.definition -> 'labels' ->> $1 = any ($2::text[])
                  and (r.definition ->> 'enabled')::boolean))

@@ -5,7 +5,7 @@ import { lock } from '../store/advisory-locks.ts';
 import type { Queryable } from '../store/database.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { reportProblems } from './report.ts';
-import { markReviewed, selectUnreviewed, type UnreviewedSighting } from './warnings-table.ts';
+import { hasSightings, markReviewed, selectUnreviewed, type UnreviewedSighting } from './warnings-table.ts';
 
 const AT_ONCE = 200;
 
@@ -15,6 +15,7 @@ export class WarningReview extends PeriodicTask<TaskParts & { readonly apiUrl: s
 
   async run(): Promise<void> {
     const { database } = this.parts;
+    if (!(await hasSightings(database))) return;
     while (!this.isStopping && (await selectUnreviewed(database, 1)).length > 0) {
       await database.transaction((tx) => this.#review(tx));
     }

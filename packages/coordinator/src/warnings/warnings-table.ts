@@ -2,6 +2,7 @@
 import type { Severity } from '@trustmonitor/alerting';
 import type { Monitor, Uuid7, WarningResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { hasRows } from '../store/has-rows.ts';
 
 export interface StoredWarning {
   readonly id: Uuid7;
@@ -114,6 +115,10 @@ export async function selectUnreviewed(
     [limit],
   );
   return rows;
+}
+
+export function hasSightings(db: Queryable): Promise<boolean> {
+  return hasRows(db, 'select from warning_monitor where is_seen');
 }
 
 export async function markReviewed(

@@ -3,7 +3,8 @@ import { createTestDatabase } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { repairFutureTimes } from '../../src/clocks/repair.ts';
-import { selectLiveCoordinators, shortenStretched } from '../../src/lease/coordinators-table.ts';
+import { shortenStretched } from '../../src/lease/coordinators-table.ts';
+import { renew } from '../../src/lease/renewal-table.ts';
 import { openDatabase } from '../../src/store/database.ts';
 import { onNetworkTime } from '../../src/store/network-time.ts';
 import { Sql, template } from '../support/database.ts';
@@ -55,5 +56,6 @@ test('a dead coordinator’s registration from the future runs out', async () =>
     "insert into coordinator (id, name, expires_at) values (gen_random_uuid(), 'dead', now() + '8 y')",
   );
   await shortenStretched(database, 0);
-  expect(await selectLiveCoordinators(database, 0, 0)).toEqual([]);
+  const { live } = await renew(database, { id: 'me', name: 'me' }, 'there', 0);
+  expect(live.map(({ id }) => id)).toEqual(['me']);
 });

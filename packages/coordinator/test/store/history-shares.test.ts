@@ -4,7 +4,7 @@ import { DAY_MS, HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Roller } from '../../src/history/rollup/roller.ts';
-import { register } from '../../src/lease/coordinators-table.ts';
+import { renew } from '../../src/lease/renewal-table.ts';
 import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
 import { Sql, testStore } from '../support/database.ts';
 import { named, recordWrites, ROUNDS_OF_HOUR, writePastHour } from './past-hour.ts';
@@ -38,7 +38,7 @@ beforeEach(async () => {
 /** A coordinator that holds these shards. Returns a function that works until nothing is left. */
 async function coordinator(name: string, shards: number[], startedMs = T0) {
   const id = randomUUID();
-  await register(database, { id, name }, 'there', 3_600);
+  await renew(database, { id, name }, 'there', 3_600);
   await sql.rows('update shard set owner = $1 where id = any ($2)', [id, shards]);
   let nowMs = startedMs;
   const roller = new Roller({

@@ -1,17 +1,13 @@
 /** Fencing between coordinators, including one that is paused in a transaction. */
 import { describe, expect, test } from 'vitest';
-import {
-  deregister,
-  evictNamesakes,
-  register,
-  selectLiveCoordinators,
-} from '../../src/lease/coordinators-table.ts';
+import { deregister, evictNamesakes } from '../../src/lease/coordinators-table.ts';
+import { renew } from '../../src/lease/renewal-table.ts';
 import {
   holdShards,
   noteTurn,
   releaseShards,
-  renewShards,
-  selectLeases,
+ 
+ 
   takeShards,
 } from '../../src/lease/lease-table.ts';
 import { splitNextShard } from '../../src/lease/split-table.ts';
@@ -23,6 +19,8 @@ const [first, second] = [await store.open(), await store.open()];
 
 const take = (db: typeof first, owner: string, ...shards: number[]) =>
   takeShards(db, owner, shards, TTL_SECONDS);
+const renewAs = (db: typeof first, id: string) =>
+  renew(db, { id, name: id }, 'there', TTL_SECONDS, TTL_SECONDS / 2);
 const held = (db: typeof first, owner: string, epochs: ReadonlyMap<number, number>) =>
   db.transaction(async (tx) => [...(await holdShards(tx, owner, epochs))]);
 /** Expires these leases. */
@@ -47,11 +45,11 @@ test('an expired shard that was not taken is renewed with the same epoch', async
   const a = await take(first, 'renewing', 5, 6);
   await expire(5, 6);
   await take(second, 'b', 6);
-  expect(await renewShards(first, 'renewing', TTL_SECONDS)).toEqual(new Map([[5, a.get(5)]]));
+  expect((await renewAs(first, 'renewing')).owned).toEqual(new Map([[5, a.get(5)]]));
   expect((await take(second, 'b', 5)).size).toBe(0);
   await releaseShards(first, 'renewing', [5, 6]);
   expect([...(await take(second, 'b', 5)).keys()]).toEqual([5]);
-  const { leases, nowMs } = await selectLeases(first);
+  const { leases, nowMs } = await renewAs(first, 'renewing');
   expect(leases).toHaveLength(16);
   expect(leases[5]?.owner).toBe('b');
   expect(leases[5]?.expiresAtMs).toBeGreaterThan(nowMs);
@@ -63,7 +61,7 @@ test('a takeover skips a locked shard, and a renewal does not wait for it', asyn
   await first.transaction(async (tx) => {
     expect([...(await holdShards(tx, 'a', a))]).toEqual([7]);
     expect((await take(second, 'b', 7)).size).toBe(0);
-    expect((await renewShards(second, 'a', TTL_SECONDS)).has(7)).toBe(true);
+    expect(((await renewAs(second, 'a')).owned).has(7)).toBe(true);
   });
   await expire(7);
   expect((await take(second, 'b', 7)).size).toBe(1);
@@ -111,11 +109,12 @@ describe('a turn', () => {
 });
 
 test('a coordinator is live while it renews, and evicts an earlier one with its name', async () => {
-  const registered = () => selectLiveCoordinators(first, TTL_SECONDS, TTL_SECONDS / 2);
+  await first.query('delete from coordinator');
+  const registered = async () => (await renewAs(first, 'me')).live.filter(({ id }) => id !== 'me');
   const live = async () => (await registered()).map(({ id }) => id);
-  await register(first, { id: 'x', name: 'host:7070' }, 'there', TTL_SECONDS);
-  await register(first, { id: 'y', name: 'other:7070' }, 'there', TTL_SECONDS);
-  await register(first, { id: 'y', name: 'other:7070' }, 'away', TTL_SECONDS);
+  await renew(first, { id: 'x', name: 'host:7070' }, 'there', TTL_SECONDS);
+  await renew(first, { id: 'y', name: 'other:7070' }, 'there', TTL_SECONDS);
+  await renew(first, { id: 'y', name: 'other:7070' }, 'away', TTL_SECONDS);
   // An earlier release registers no broker state, and counts as connected.
   await first.query(
     `insert into coordinator (id, name, expires_at)
@@ -142,6 +141,6 @@ test('a split fences decisions for the parent, and its owner keeps both halves',
   expect(await second.transaction((tx) => splitNextShard(tx, 17))).toBe(16);
   expect(await second.transaction((tx) => splitNextShard(tx, 17))).toBeNull();
   expect(await held(first, 'splitting', before)).toEqual([]);
-  const after = await renewShards(first, 'splitting', TTL_SECONDS);
+  const after = (await renewAs(first, 'splitting')).owned;
   expect(await held(first, 'splitting', after)).toEqual([0, 16]);
 });

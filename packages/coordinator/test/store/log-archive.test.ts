@@ -7,7 +7,7 @@ import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../src/evidence/log/pac
 import { consistencyPath, proofsOfBatches } from '../../src/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../src/history/retention.ts';
 import { packDue } from '../../src/history/packing/pack.ts';
-import { register } from '../../src/lease/coordinators-table.ts';
+import { renew } from '../../src/lease/renewal-table.ts';
 import {
   insertLogEntries,
   selectLogEntries,
@@ -63,7 +63,7 @@ test('expired tiles are archived in order, once no earlier release runs', async 
   await sql.rows("update log_leaves set received_at = now() - interval '20 days' where tile = 0");
   await applyRetention(database, KEEP, Date.now());
 
-  await register(database, { id: 'new', name: 'new' }, 'there', 3_600);
+  await renew(database, { id: 'new', name: 'new' }, 'there', 3_600);
   await sql.rows(
     "insert into coordinator (id, name, expires_at) values ('old', 'old', 'infinity')",
   );
@@ -96,9 +96,11 @@ test('an archived batch that is sent again is not stored a second time', async (
   expect(await sql.count('batch')).toBe(stored + 1);
 });
 
-test('batches of a large log share a checkpoint, and a record gets one at once', async () => {
-  const isDue = (cosignedSize: number, size: number, elapsedMs = 0) =>
-    isCheckpointDue(database, { cosignedSize, size, elapsedMs });
+test('batches share a checkpoint, and a record gets one at once', async () => {
+  async function isDue(cosignedSize: number, size: number, elapsedMs = 0) {
+    await database.query('update log_state set size = $1', [size]);
+    return isCheckpointDue(database, cosignedSize, elapsedMs);
+  }
   const body = new Uint8Array(1);
   await insertLogEntries(database, [
     { index: 50_000, kind: 'batch', digest: 'a'.repeat(64), body },
@@ -109,5 +111,5 @@ test('batches of a large log share a checkpoint, and a record gets one at once',
   expect(await isDue(50_000, 50_002)).toBe(true);
   expect(await isDue(50_002, 50_002, QUIET_HEAD_EVERY_MS)).toBe(false);
   expect(await isDue(50_002, 50_300)).toBe(true);
-  expect(await isDue(20, 21)).toBe(true);
+  expect(await isDue(50_002, 50_001)).toBe(true);
 });

@@ -8,8 +8,8 @@ import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { insertOutbox, claimOutbox } from '../../src/alerts/channels/outbox-table.ts';
 import { openDatabase, type Database } from '../../src/store/database.ts';
-import { register, selectLiveCoordinators } from '../../src/lease/coordinators-table.ts';
-import { holdShards, noteTurn, renewShards, takeShards } from '../../src/lease/lease-table.ts';
+import { renew } from '../../src/lease/renewal-table.ts';
+import { holdShards, noteTurn, takeShards } from '../../src/lease/lease-table.ts';
 import { migrate } from '../../src/store/migrate.ts';
 import { ensurePartitions } from '../../src/store/partitions.ts';
 import { insertBatches, insertResults, selectResults } from '../../src/store/results.ts';
@@ -51,10 +51,8 @@ test('the schema and its statements work on PostgreSQL 15', async ({ skip }) => 
 
 async function writeAll(database: Database): Promise<void> {
   const { batch, rows } = batchOf(resultOf());
-  await register(database, { id: 'me', name: 'me' }, 'there', 10);
-  expect(await selectLiveCoordinators(database, 10, 5)).toEqual([{ id: 'me', broker: 'there' }]);
   const epochs = await takeShards(database, 'me', [0, 3], 10);
-  expect(await renewShards(database, 'me', 10)).toEqual(epochs);
+  expect(await renew(database, { id: 'me', name: 'me' }, 'there', 10)).toMatchObject({ owned: epochs, live: [{ id: 'me', broker: 'there' }] });
   await database.transaction(async (tx) => {
     expect([...(await holdShards(tx, 'me', epochs))]).toEqual([0, 3]);
     expect(await noteTurn(tx, 'me', 1)).toBe(true);

@@ -43,6 +43,7 @@ const LEFT_OUT = [
   'history/rollup/history-table.ts selectRows',
   'store/database.ts onDriver',
   'store/has-rows.ts askTogether',
+  'store/has-rows.ts mostlyEmpty',
   'store/migrate.ts applyMigrations',
   'store/network-time.ts atTime',
   'store/network-time.ts onNetworkTime',

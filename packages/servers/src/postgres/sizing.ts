@@ -25,6 +25,11 @@ export async function sizedSettings(dataDirectory: string): Promise<Record<strin
     // After each checkpoint, every page that changes is written twice in full. `max_wal_size` still bounds a recovery.
     checkpoint_timeout: '30min',
     wal_compression: 'on',
+    // Signs of life do not wait for the disk, and reach it with the next commit that does.
+    wal_writer_delay: '5s',
+    // Otherwise every table of a few rows that change is vacuumed and analysed each minute.
+    autovacuum_vacuum_threshold: '2000',
+    autovacuum_analyze_threshold: '2000',
   };
   const read = (file: string) => readFile(join(data, file), 'utf8').catch(() => '');
   const main = (await read('postgresql.conf')).replace(NOT_CHOSEN, '');

@@ -14,16 +14,7 @@ import { loadPicture } from '../../captures/index.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { selectChannel } from '../../store/channels.ts';
 import type { Database } from '../../store/database.ts';
-import {
-  SELF_CHECK_CHANNEL,
-  WITHHELD,
-  claimOutbox,
-  markDelivered,
-  markFailed,
-  releaseClaim,
-  selectOutboxDue,
-  type OutboxRow,
-} from './outbox-table.ts';
+import { hasWaitingMessages, SELF_CHECK_CHANNEL, WITHHELD, claimOutbox, markDelivered, markFailed, releaseClaim, selectOutboxDue, type OutboxRow } from './outbox-table.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import {
   failedDelivery,
@@ -120,6 +111,7 @@ export class Courier {
   /** Starts a worker for each channel with due messages. Returns the delay until the next poll. */
   async #startWorkers(): Promise<number> {
     try {
+      if (!(await hasWaitingMessages(this.#database))) return POLL_EVERY_MS;
       const due = await selectOutboxDue(this.#database);
       for (const { channel, dueInMs } of due) {
         if (dueInMs > 0 || this.#workers.has(channel) || this.#stop.signal.aborted) continue;

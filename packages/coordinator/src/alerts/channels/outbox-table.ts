@@ -1,6 +1,7 @@
 /** The outbox: messages are queued in the transaction that causes them. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { hasRows } from '../../store/has-rows.ts';
 
 /** Takes the self-check's messages, which go nowhere. No channel can have this id. */
 export const SELF_CHECK_CHANNEL = '(self-check)';
@@ -129,6 +130,10 @@ export async function selectOutboxDue(
                order by w.next_attempt_at, w.number limit 1) as next`,
   );
   return rows.map((row) => ({ channel: row.channel, dueInMs: Number(row.due_in_ms) }));
+}
+
+export function hasWaitingMessages(db: Queryable): Promise<boolean> {
+  return hasRows(db, 'select from outbox where delivered_at is null and given_up_at is null');
 }
 
 export async function selectOutboxRow(db: Queryable, id: string): Promise<OutboxRow | null> {

@@ -30,7 +30,7 @@ import { selectLogTree } from '../../store/log.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import type { TailSender } from '../gap/tail-sender.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
-import { hasLogChanged, isCheckpointDue } from './pace.ts';
+import { isCheckpointDue } from './pace.ts';
 import { consistencyPath, batchProofsFor, proofsOfBatches } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type WitnessSet, type Witness } from './witnesses.ts';
@@ -140,11 +140,9 @@ export class Checkpointer {
 
   async #askAboutNewest(): Promise<void> {
     const { database, clock, transparency } = this.#parts;
-    if (!(await hasLogChanged(database, this.#newestSize))) return;
-    const tree = await selectLogTree(database);
     const elapsedMs = Math.abs(clock() - this.#publishedAtMs);
-    const growth = { cosignedSize: this.#newestSize, size: tree.size, elapsedMs };
-    if (!(await isCheckpointDue(database, growth))) return;
+    if (!(await isCheckpointDue(database, this.#newestSize, elapsedMs))) return;
+    const tree = await selectLogTree(database);
     // Read after the tree, so that the policy is at least as new as its leaves.
     const witnessSet = await transparency.witnessSet(database, this.#newestSize);
     const { signer } = transparency;

@@ -22,13 +22,14 @@ import { selectDrains } from '../drains/drains-table.ts';
 import { insertEvents } from '../../store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
 import type { ResultRow } from '../../store/results.ts';
-import { selectFlagged } from '../trust/trust-table.ts';
+import { mostlyEmpty } from '../../store/has-rows.ts';
+import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
 import type { Observation } from '../trust/judge.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import { NO_VOTE_AFTER_MS } from '../lost.ts';
-import { findLostRegions } from './lost-regions.ts';
+import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
 import {
   changedRecords,
   settled,
@@ -56,6 +57,11 @@ export interface QuarantineParts extends TaskParts {
   readonly newRoundId: (atMs: number) => Uuid7;
   /** Receives probation results, through which an agent regains trust. */
   readonly onSeen: (seen: readonly Observation[]) => void;
+}
+
+interface Polled {
+  readonly flagged: Map<string, StoredTrust>;
+  readonly mayHaveLost: boolean;
 }
 
 export class QuarantineKeeper {
@@ -139,26 +145,32 @@ export class QuarantineKeeper {
 
   /** Never rejects. Keeps the last known state while the database is down. */
   async #poll(): Promise<void> {
-    const { database, bus, isFresh, clock, log } = this.#parts;
+    const { database, keyRings, bus, isFresh, clock, log } = this.#parts;
     const now = clock();
     try {
-      this.#adopt(await selectQuarantine(database));
+      const polled = mostlyEmpty(database);
+      const [records, flagged, mayHaveLost] = await Promise.all([
+        selectQuarantine(polled),
+        selectFlagged(polled),
+        mayHaveLostRegions(database, keyRings, NO_VOTE_AFTER_MS, now),
+      ]);
+      this.#adopt(records);
       this.#connectedSinceMs = bus.connected ? (this.#connectedSinceMs ?? now) : null;
       if (this.#connectedSinceMs === null || !isFresh()) {
         this.#probation.forget();
         return;
       }
-      await this.#judge(now);
+      await this.#judge(now, { flagged, mayHaveLost });
       this.#ask(now);
     } catch (error) {
       log.warn({ err: error }, 'cannot evaluate the quarantine');
     }
   }
 
-  async #judge(nowMs: number): Promise<void> {
+  async #judge(nowMs: number, polled: Polled): Promise<void> {
     const { database, watchList } = this.#parts;
     this.#take(this.#probation.take([], watchList, nowMs));
-    const looked = settled(await this.#candidates(nowMs), this.#regions, this.#suspected);
+    const looked = settled(await this.#candidates(nowMs, polled), this.#regions, this.#suspected);
     const { candidates } = looked;
     this.#suspected = looked.suspected;
     const answers = this.#answers.filter(
@@ -170,14 +182,13 @@ export class QuarantineKeeper {
     this.#answers = this.#answers.filter((answer) => !answers.includes(answer));
   }
 
-  async #candidates(nowMs: number): Promise<Candidate[]> {
+  async #candidates(nowMs: number, { flagged, mayHaveLost }: Polled): Promise<Candidate[]> {
     const { database, keyRings } = this.#parts;
     const isConnectionStable = nowMs - (this.#connectedSinceMs ?? nowMs) >= NO_VOTE_AFTER_MS;
-    const flagged = await selectFlagged(database);
     const aliveSince = new Date(nowMs - NO_VOTE_AFTER_MS);
     const signs = {
       offline: this.#canaries.offline(nowMs),
-      lost: isConnectionStable
+      lost: isConnectionStable && mayHaveLost
         ? await findLostRegions(database, keyRings, NO_VOTE_AFTER_MS, nowMs)
         : [],
       alive: flagged.size === 0 ? [] : await selectAliveAgents(database, aliveSince),

@@ -4,7 +4,7 @@
  */
 import { isPush } from '@trustmonitor/protocol';
 import type { KeyRings } from '../keyrings.ts';
-import { selectHeardRegions, selectSenders } from '../../store/agents.ts';
+import { hasUnheard, selectHeardRegions, selectSenders } from '../../store/agents.ts';
 import type { Queryable } from '../../store/database.ts';
 
 /** The grace period for a new agent to connect. */
@@ -28,6 +28,17 @@ export async function findLostRegions(
   const sending = new Set(neverSeen.filter(({ agent }) => senders.has(agent)).map(regionOf));
   const never = neverSeen.map(regionOf).filter((region) => !sending.has(region));
   return [...new Set([...silent.map(([region]) => region), ...never])].toSorted();
+}
+
+/** False proves that `findLostRegions` would find none, and costs less. */
+export function mayHaveLostRegions(
+  db: Queryable,
+  { voters }: Pick<KeyRings, 'voters'>,
+  silentForMs: number,
+  nowMs: number,
+): Promise<boolean> {
+  const regions = voters.filter((voter) => !isPush(voter)).map(regionOf);
+  return hasUnheard(db, regions, new Date(nowMs - silentForMs));
 }
 
 const agentOf = ({ agent }: { readonly agent: string }): string => agent;

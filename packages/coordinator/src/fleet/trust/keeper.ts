@@ -1,6 +1,6 @@
 /**
  * Maintains agents' trust scores. Each coordinator buffers its observations and adds them to the
- * table every few seconds, so a crash loses only those seconds.
+ * table within five seconds, or thirty while every vote agrees, so a crash loses only those seconds.
  *
  * Agents that are flagged together share one notification.
  */
@@ -19,6 +19,7 @@ import { auditFlags, isFlagged } from './flags.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */
 const MAX_WAITING = 100_000;
+const AGREEING_WAIT_MS = 30_000;
 /** An agent is reported at most once in this time. */
 const QUIET_MS = 3_600_000;
 
@@ -39,11 +40,12 @@ export class TrustKeeper extends PeriodicTask<TrustKeeperParts> {
   protected readonly schedule = { everyMs: 5_000, firstInMs: 5_000 };
   protected readonly failure = "cannot store the agents' trust scores";
   #waiting: Observation[] = [];
+  #flushedAtMs = -Infinity;
 
   /** Flushes the buffer if it can. */
   override async stop(): Promise<void> {
     await super.stop();
-    await this.run();
+    await this.#flush();
   }
 
   /** Buffers committed observations. */
@@ -54,11 +56,18 @@ export class TrustKeeper extends PeriodicTask<TrustKeeperParts> {
   }
 
   async run(): Promise<void> {
+    const isRecent = Math.abs(this.parts.clock() - this.#flushedAtMs) < AGREEING_WAIT_MS;
+    const isRoutine = this.#waiting.every((one) => one.type === 'vote' && one.stance === 'agrees');
+    if (!isRecent || !isRoutine) await this.#flush();
+  }
+
+  async #flush(): Promise<void> {
     const { database, keyRings, onQueued, log } = this.parts;
     const { ring } = keyRings;
     const seen = this.#waiting.filter(({ agent }) => agent !== PUSH.agent && ring.hasAgent(agent));
     this.#waiting = [];
     if (seen.length === 0) return;
+    this.#flushedAtMs = this.parts.clock();
     try {
       const flagged = await database.transaction((tx) => this.#add(tx, seen));
       if (flagged.length === 0) return;

@@ -1,5 +1,6 @@
 /** The state and deadlines of heartbeat monitors. */
 import type { Queryable } from '../../store/database.ts';
+import { UNFLUSHED } from '../../store/unflushed.ts';
 import { dueAfter, type Expected } from './expected.ts';
 import { epochMs } from '../../store/sql-time.ts';
 import type { Ping } from './pings-table.ts';
@@ -167,6 +168,16 @@ export async function noteListening(tx: Queryable, nowMs: number): Promise<numbe
   );
   await tx.query('update listening set heard_until = greatest(heard_until, $1)', [now]);
   return rows[0]?.heard_until.getTime() ?? nowMs;
+}
+
+/** As `noteListening`, in one statement, but only if it was last noted after `sinceMs`. */
+export async function extendListening(db: Queryable, sinceMs: number, nowMs: number): Promise<boolean> {
+  const { rows } = await db.query(
+    `update listening set heard_until = greatest(heard_until, $2) where heard_until > $1
+     returning ${UNFLUSHED}`,
+    [new Date(sinceMs), new Date(nowMs)],
+  );
+  return rows.length > 0;
 }
 
 /**

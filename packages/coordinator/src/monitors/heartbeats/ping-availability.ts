@@ -9,7 +9,7 @@
  * restart delays an alert only by its own length. In a long gap a daily job's ping may be lost, and
  * the next comes a day later.
  */
-import { postponeDeadlines, noteListening } from './heartbeats-table.ts';
+import { extendListening, postponeDeadlines, noteListening } from './heartbeats-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 import { onTicks, type Ticker } from '../../runtime/tick.ts';
 
@@ -44,6 +44,7 @@ export class PingAvailability {
   async note(): Promise<void> {
     const { database, clock, log } = this.#parts;
     const toMs = clock();
+    if (await extendListening(database, toMs - GAP_MS, toMs)) return;
     const gapMs = await database.transaction(async (tx) => {
       const fromMs = await noteListening(tx, toMs);
       if (toMs - fromMs >= GAP_MS) {

@@ -22,22 +22,26 @@ export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blin
 export async function lockNotices(tx: Queryable): Promise<Failing[]> {
   await tx.query('lock table notice in share row exclusive mode');
   await tx.query('select from self_alert for update');
-  return selectFailing(tx);
+  return [...(await selectOpenNotices(tx)), ...(await selectUnknownNotice(tx))];
 }
 
+/** Not for a transaction, whose statements cannot overlap. */
 export async function selectFailing(db: Queryable): Promise<Failing[]> {
+  return (await Promise.all([selectOpenNotices(db), selectUnknownNotice(db)])).flat();
+}
+
+async function selectOpenNotices(db: Queryable): Promise<Failing[]> {
   const { rows } = await db.query<Omit<Failing, 'channels'> & { channels: string[] | null }>(
     `select topic, subject, detail, blinds, told as "isNotified", channels,
             ${epochMs('began_at')} as "sinceMs"
        from notice where ended_at is null order by topic, subject`,
   );
-  const open = rows.map(({ channels, ...row }) => ({ ...row, ...(channels && { channels }) }));
-  return [...open, ...(await selectUnknownNotice(db))];
+  return rows.map(({ channels, ...row }) => ({ ...row, ...(channels && { channels }) }));
 }
 
 async function selectUnknownNotice(db: Queryable): Promise<Failing[]> {
   const { rows } = await db.query<{ unknown: number; at: Date }>(
-    'select unknown, at from self_alert',
+    'select unknown, at from self_alert where unknown > 0',
   );
   const size = rows[0]?.unknown ?? 0;
   const atMs = rows[0]?.at.getTime() ?? 0;

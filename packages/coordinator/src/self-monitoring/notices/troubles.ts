@@ -1,37 +1,29 @@
-/** Finds the current problems of the monitoring itself. */
+/** Finds the problems of the monitoring itself that can arise within seconds. */
 import type { Bus } from '@trustmonitor/bus';
 import { isPush, type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
 import { clockSentences, type ComparedClocks } from '../../clocks/index.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../fleet/lost.ts';
+import type { StoredChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
+import { mostlyEmpty } from '../../store/has-rows.ts';
 import { selectBrokerStates } from '../../lease/coordinators-table.ts';
 import { selectRefused } from '../../store/checkpoints.ts';
 import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
-import { countOverdue, selectGivenUp, selectStuckChannels, type GivenUp } from './notices-table.ts';
+import { countOverdue } from './notices-table.ts';
 import { selectHeldFleets, type HeldFleet } from '../../fleet/brake/brake-table.ts';
-import { findLostRegions } from '../../fleet/quarantine/lost-regions.ts';
+import { findLostRegions, mayHaveLostRegions } from '../../fleet/quarantine/lost-regions.ts';
 import { quarantinedIn, type RegionRecord } from '../../fleet/quarantine/plan.ts';
 import {
   selectCoordinatorStates,
   type StoredCoordinatorState,
 } from '../coordinator-state-table.ts';
 import { stepsPassed, type Ending } from '../expiry/expiries.ts';
-import { findBackupTroubles } from './backup-troubles.ts';
-import { findDiscardTroubles } from './discard-troubles.ts';
-import { findFailingPages } from './subscribers-table.ts';
 import { isSame, type Failing, type Trouble } from './notices.ts';
 import { shortageTroubles, type Machine } from './shortage-troubles.ts';
-import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-table.ts';
-import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
 import { listSome } from '../../alerts/channels/text.ts';
-import { findOnCallGaps } from '../../on-call/gaps.ts';
 
-/** A message that waits this long was tried several times. */
-const STUCK_AFTER_MS = 300_000;
-/** How long the notice stays open after the last message was given up. */
-const GIVEN_UP_FOR_MS = 86_400_000;
 /** A withheld quarantine is refreshed every 10 s. */
 const WITHHELD_FOR_MS = 30_000;
 /** A held fleet is refreshed every 10 s. */
@@ -51,6 +43,8 @@ export interface OwnState {
   readonly isOutboxUnwritable: boolean;
   /** Whether it or an agent has just started. */
   readonly isSettling: boolean;
+  /** Those that get notices, as last read. */
+  readonly channels: readonly StoredChannel[];
   /** This coordinator first. */
   readonly machines: readonly [Machine, ...Machine[]];
 }
@@ -66,7 +60,6 @@ export interface TroubleParts {
   readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
   /** Expiring certificates and keys, if they are tracked. */
   readonly expiries?: { readonly known: readonly Ending[] };
-  readonly timestampUrls?: readonly string[];
   readonly clocks?: ComparedClocks;
 }
 
@@ -77,19 +70,24 @@ export async function findTroubles(
   nowMs: number,
 ): Promise<Trouble[]> {
   const { database, keyRings } = parts;
-  const lost = await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs);
+  const polled = mostlyEmpty(database);
+  const [mayHaveLost, { region: drained }, quarantine, held, others, refused] = await Promise.all([
+    mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
+    selectDrains(polled),
+    selectQuarantine(polled),
+    selectHeldFleets(polled, new Date(nowMs - HELD_FOR_MS)),
+    selectCoordinatorStates(polled, parts.name),
+    selectRefused(polled, new Date(nowMs - REFUSED_FOR_MS)),
+  ]);
+  const lost = mayHaveLost
+    ? await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs)
+    : [];
   const overdue = await countOverdue(database, nowMs);
-  const { region: drained } = await selectDrains(database);
   // Drained regions raise no new notices. An open one stays open, since ending it would announce a recovery.
   const isNews = ({ topic, subject }: Trouble): boolean =>
     !ABOUT_REGIONS.includes(topic) ||
     !drained.has(subject) ||
     known.some((one) => isSame(one, { topic, subject }));
-  const quarantine = await selectQuarantine(database);
-  const held = await selectHeldFleets(database, new Date(nowMs - HELD_FOR_MS));
-  const stuck = await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS));
-  const givenUp = await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS));
-  const others = await selectCoordinatorStates(database, parts.name);
   return [
     ...(await brokerTroubles(parts, known, lost, drained)).filter(isNews),
     ...wrongClocks(parts, nowMs),
@@ -100,31 +98,14 @@ export async function findTroubles(
     ...failingSigners(parts, others),
     ...heldFleet(held),
     ...endingSoon(parts.expiries?.known ?? [], nowMs - (parts.clocks?.unconfirmedMs ?? 0)),
-    ...refusedLog(await selectRefused(database, new Date(nowMs - REFUSED_FOR_MS))),
-    ...(await findEvidenceTroubles(database, parts.timestampUrls)),
+    ...refusedLog(refused),
     ...(overdue === 0 ? [] : [overdueRounds(overdue)]),
-    ...(await findFailingPages(database)),
-    ...(await findDiscardTroubles(database, known, nowMs)),
-    ...(await findBackupTroubles(database)),
-    ...(await findOnCallGaps(database, nowMs)),
-    ...givenUp.map(lostMessages),
-    ...stuck.map(({ channel, waiting }): Trouble => {
-      const what = waiting === 1 ? '1 message waits' : `${waiting} messages wait`;
-      const detail = `${what} for more than 5 minutes for the channel ${channel}`;
-      return { topic: 'outbox.growing', subject: channel, detail, blinds: false };
-    }),
   ];
 }
 
 function wrongClocks({ clocks }: TroubleParts, nowMs: number): Trouble[] {
   const found = clocks === undefined ? [] : clockSentences(clocks, nowMs);
   return found.map((one) => ({ topic: 'clock.wrong', ...one, blinds: false }));
-}
-
-function lostMessages({ channel, messages, error }: GivenUp): Trouble {
-  const what = messages === 1 ? '1 message' : `${messages} messages`;
-  const detail = `${what} to the channel ${channel} given up within a day, the last as ${error}`;
-  return { topic: 'outbox.given_up', subject: channel, detail, blinds: false };
 }
 
 /**
@@ -276,35 +257,4 @@ function overdueRounds(overdue: number): Trouble {
   const what = overdue === 1 ? '1 monitor was' : `${overdue} monitors were`;
   const detail = `${what} not checked for two intervals`;
   return { topic: 'rounds.overdue', subject: '', detail, blinds: false };
-}
-
-/** Both are about 15 minutes of retries. */
-const TIMESTAMP_ATTEMPTS = 15;
-const EMAIL_ATTEMPTS = 3;
-
-/** Failing time-stamps and monthly reports, which would otherwise go unnoticed until a dispute. */
-export async function findEvidenceTroubles(
-  database: Queryable,
-  timestampUrls: readonly string[] = [],
-): Promise<Trouble[]> {
-  const failing = await selectFailingAuthorities(database, timestampUrls, TIMESTAMP_ATTEMPTS);
-  // By host: the rest of a URL may hold an access key.
-  const errors = new Map(failing.map(({ authority, error }) => [new URL(authority).host, error]));
-  return [
-    ...[...errors].map(([subject, error]): Trouble => {
-      const detail = `The time-stamping authority ${subject} keeps failing: ${error}`;
-      return { topic: 'timestamp.failing', subject, detail, blinds: false };
-    }),
-    ...failingReports(await selectUnreportedMonitors(database, EMAIL_ATTEMPTS)),
-  ];
-}
-
-/** One notice for all: a mail server fails for every monitor at once. */
-function failingReports(monitors: readonly string[]): Trouble[] {
-  const [first] = monitors;
-  if (first === undefined) return [];
-  const detail =
-    `The monthly report of ${listSome(monitors)} cannot be signed or emailed. ` +
-    `For the reason, run: trustmonitor sla show ${first}`;
-  return [{ topic: 'report.failing', subject: '', detail, blinds: false }];
 }

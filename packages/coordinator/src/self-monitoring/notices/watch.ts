@@ -12,6 +12,7 @@ import { Repeater } from '../../runtime/repeater.ts';
 import { enqueue, enqueueForAll } from '../../alerts/channels/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../store/database.ts';
+import { mostlyEmpty } from '../../store/has-rows.ts';
 import { DirectNotifier, type DirectParts } from './direct.ts';
 import { messagesOf, recoveriesFor } from './message.ts';
 import {
@@ -22,6 +23,7 @@ import {
   upsertNotices,
 } from './notices-table.ts';
 import { evaluate, type Evaluation, type Failing, type Pending, type Trouble } from './notices.ts';
+import { findSlowTroubles, type SlowTroubleParts } from './slow-troubles.ts';
 import { findTroubles, type TroubleParts } from './troubles.ts';
 import {
   hasUnknown,
@@ -32,6 +34,8 @@ import {
 import { findLastingOutages } from './unrecorded-table.ts';
 
 const CHECK_EVERY_MS = 5_000;
+/** How often problems that arise slowly are looked for, while no problem is pending or open. */
+const SLOW_EVERY_MS = 30_000;
 /** The first monitor that turns unknown, or the last that recovers, triggers a check this quickly. */
 const POLL_EVERY_MS = 1_000;
 /** When the database is back, what agents and monitors last reported may be this old. */
@@ -39,7 +43,7 @@ const STALE_FOR_MS = 15_000;
 /** A slower database counts as unreachable. */
 const DATABASE_TIMEOUT_MS = 10_000;
 
-export interface NoticeWatchParts extends TroubleParts, DirectParts {
+export interface NoticeWatchParts extends TroubleParts, SlowTroubleParts, DirectParts {
   readonly database: Database;
   readonly clock: Clock;
   /** Called when there is a message to send. */
@@ -50,11 +54,12 @@ export class NoticeWatch implements Duty {
   readonly #parts: NoticeWatchParts;
   readonly #direct: DirectNotifier;
   readonly #repeater = new Repeater(async () => {
-    if (await this.#isCheckDue()) await this.look();
+    if (await this.#isCheckDue()) await this.look({ isRoutine: true });
     return POLL_EVERY_MS;
   });
   #pending: readonly Pending[] = [];
   #nextCheckAt = 0;
+  #slowAtMs = -Infinity;
   #hadUnknown = false;
   #awaySinceMs: number | null = null;
   #staleUntilMs = 0;
@@ -69,6 +74,7 @@ export class NoticeWatch implements Duty {
   start(): void {
     this.#pending = [];
     this.#nextCheckAt = 0;
+    this.#slowAtMs = -Infinity;
     this.#parts.direct.hasWatch = true;
     this.#repeater.start();
   }
@@ -81,19 +87,20 @@ export class NoticeWatch implements Duty {
   }
 
   /** Runs one check. Never rejects. */
-  async look(): Promise<void> {
+  async look({ isRoutine = false } = {}): Promise<void> {
     const { clock, log, own } = this.#parts;
     const nowMs = clock();
     try {
       // A database on a full disk can still answer reads.
       if (own?.isOutboxUnwritable === true) throw new DatabaseTimeout('it cannot be written');
-      await this.#exclusively(() => this.#check(nowMs));
+      await this.#exclusively(() => this.#check(nowMs, isRoutine));
       this.#awaySinceMs = null;
     } catch (error) {
       if (isTrustMonitorError(error, 'postgres.unavailable') || error instanceof DatabaseTimeout) {
         this.#awaySinceMs ??= nowMs;
         this.#staleUntilMs = clock() + STALE_FOR_MS;
         const disk = own?.machines[0].shortages?.find(({ kind }) => kind === 'disk');
+        if (own?.channels.length) this.#direct.channels = own.channels;
         await this.#direct.notify(this.#awaySinceMs, clock(), disk?.detail);
       } else {
         log.error({ err: error }, 'the self-monitoring check failed');
@@ -121,17 +128,17 @@ export class NoticeWatch implements Duty {
     });
   }
 
-  async #check(nowMs: number): Promise<void> {
-    const { database, direct, onQueued, log } = this.#parts;
+  async #check(nowMs: number, isRoutine: boolean): Promise<void> {
+    const { database, direct, own, onQueued, log } = this.#parts;
     await direct.store();
-    this.#direct.channels = await readNoticeChannels(database, nowMs);
-    const stored = await selectFailing(database);
-    const { count } = await selectUnknown(database);
-    this.#hadUnknown = count > 0;
-    const isStale = nowMs < this.#staleUntilMs;
-    const troubles = (await findTroubles({ ...this.#parts, isStale }, stored, nowMs)).map((one) =>
-      isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
-    );
+    this.#direct.channels = own?.channels ?? (await readNoticeChannels(database, nowMs));
+    const [stored, isAnyUnknown] = await Promise.all([
+      selectFailing(mostlyEmpty(database)),
+      hasUnknown(database),
+    ]);
+    this.#hadUnknown = isAnyUnknown;
+    const count = isAnyUnknown ? (await selectUnknown(database)).count : 0;
+    const troubles = await this.#troubles(stored, nowMs, isRoutine);
     const all = [
       ...troubles,
       ...(await findLastingOutages(database, stored)),
@@ -147,6 +154,18 @@ export class NoticeWatch implements Duty {
     for (const { type, links: _links, ...facts } of messages) {
       log[type === 'monitoring.recovered' ? 'info' : 'warn'](facts, type.replace('.', ' '));
     }
+  }
+
+  async #troubles(stored: readonly Failing[], nowMs: number, isRoutine: boolean): Promise<Trouble[]> {
+    const isStale = nowMs < this.#staleUntilMs;
+    const troubles = (await findTroubles({ ...this.#parts, isStale }, stored, nowMs)).map((one) =>
+      isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
+    );
+    const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
+    if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return troubles;
+    const slow = await findSlowTroubles(this.#parts, stored, nowMs);
+    this.#slowAtMs = nowMs;
+    return [...troubles, ...slow];
   }
 
   #unknown(count: number, nowMs: number): Trouble[] {

@@ -11,6 +11,7 @@ import { endNotices, upsertNotices } from '../notices/notices-table.ts';
 import { GAP, type GapMessage } from './gap-message.ts';
 import {
   countWatched,
+  extendLastWatched,
   lockLastWatched,
   upsertLastWatched,
   type LastWatched,
@@ -30,12 +31,14 @@ export interface Watching {
 }
 
 /** Stores that monitoring works now. Returns the message that it queued, if this ends a gap. */
-export function recordWatching(database: Database, now: Watching): Promise<GapMessage | null> {
+export async function recordWatching(database: Database, now: Watching): Promise<GapMessage | null> {
   const { nowMs, gapMs } = now;
+  const uptimeMs = uptime() * 1_000;
+  const watched = { atMs: nowMs, process: THIS_PROCESS, uptimeMs };
+  if (await extendLastWatched(database, watched, nowMs - gapMs)) return null;
   return database.transaction(async (tx) => {
     const last = await lockLastWatched(tx);
-    const uptimeMs = uptime() * 1_000;
-    await upsertLastWatched(tx, { atMs: nowMs, process: THIS_PROCESS, uptimeMs });
+    await upsertLastWatched(tx, watched);
     if (last === null) return null;
     // Uptime includes a suspend, but not a clock that was set forward.
     const passedMs = last.process === THIS_PROCESS ? uptimeMs - last.uptimeMs : Infinity;

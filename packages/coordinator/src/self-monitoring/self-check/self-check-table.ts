@@ -3,6 +3,7 @@ import type { AlertFacts } from '@trustmonitor/alerting';
 import { SELF_CHECK_CHANNEL } from '../../alerts/channels/outbox-table.ts';
 import type { Queryable } from '../../store/database.ts';
 import { epochMs } from '../../store/sql-time.ts';
+import { UNFLUSHED } from '../../store/unflushed.ts';
 
 const STAGED_ALERT: AlertFacts = {
   key: 'self-check',
@@ -105,6 +106,20 @@ export async function upsertLastWatched(
            reason = null`,
     [new Date(atMs), process, uptimeMs],
   );
+}
+
+/** As `upsertLastWatched`, outside a transaction, but only if the row is from `sinceMs` or later. */
+export async function extendLastWatched(
+  db: Queryable,
+  { atMs, process, uptimeMs }: Omit<LastWatched, 'reason'>,
+  sinceMs: number,
+): Promise<boolean> {
+  const { rows } = await db.query(
+    `update last_watched set at = $1, process = $2, uptime_ms = $3, reason = null where at >= $4
+     returning ${UNFLUSHED}`,
+    [new Date(atMs), process, uptimeMs, new Date(sinceMs)],
+  );
+  return rows.length > 0;
 }
 
 /** The first reason stays. */

@@ -5,7 +5,7 @@
  *     checking -- it is recorded again ---------------> ready      `DirectNotices` keeps open alerts
  *
  * A database on a full disk often still answers, so channels, routing, silences, maintenance and pauses
- * are read every tick in both states. Otherwise those last read apply, and rotations hand over as planned.
+ * are followed every tick in both states. Otherwise those last read apply, and rotations hand over as planned.
  */
 import { randomUUID } from 'node:crypto';
 import { listSome } from '../../alerts/channels/text.ts';
@@ -16,6 +16,7 @@ import { Repeater } from '../../runtime/repeater.ts';
 import type { StoredChannel } from '../../store/channels.ts';
 import type { DirectParts } from '../notices/direct.ts';
 import { failingMessages, recoveredMessages, type NoticeMessage } from '../notices/message.ts';
+import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
 import { SpareRounds, type SpareRoundParts } from './spare-rounds.ts';
 import { SpareRouter, type SpareMessage } from './spare-router.ts';
 import { SpareSender } from './spare-sender.ts';
@@ -24,6 +25,8 @@ import { withhold } from '../../alerts/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 
 const ROUNDS_EVERY_MS = 500;
+/** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */
+const READ_EVERY_TICKS = 6;
 const MAX_DESCRIBED = 5;
 
 export interface UnrecordedParts extends SpareRoundParts, DirectParts, TaskParts {
@@ -54,6 +57,7 @@ export class UnrecordedOutages {
   #spare: { readonly rounds: SpareRounds; readonly router: SpareRouter } | null = null;
   #groupedAt = -Infinity;
   #isReading = false;
+  #read: ReadMark | null = null;
 
   constructor(parts: UnrecordedParts, tickMs: number) {
     this.#parts = parts;
@@ -111,9 +115,12 @@ export class UnrecordedOutages {
     this.#isReading = true;
     const { database, clock, log } = this.#parts;
     try {
-      this.#routing = await readRouting(database, clock());
+      if (await this.#isCurrent()) return;
+      const mark = await markRead(database, clock());
+      this.#routing = await readRouting(database, mark.atMs);
       this.#sender.channels = this.#routing.channels;
       this.channels = await readNoticeChannels(database, clock());
+      this.#read = mark;
       const rounds = this.#spare?.rounds;
       rounds?.follow(await selectStoppedMonitors(database, rounds.revisions));
     } catch (err) {
@@ -121,6 +128,13 @@ export class UnrecordedOutages {
     } finally {
       this.#isReading = false;
     }
+  }
+
+  async #isCurrent(): Promise<boolean> {
+    const { database, clock } = this.#parts;
+    if (this.#read === null || this.#awaySince !== null) return false;
+    if (Math.abs(clock() - this.#read.atMs) >= READ_EVERY_TICKS * this.#tickMs) return false;
+    return !(await hasRoutingChanged(database, this.#read, clock()));
   }
 
   #describe({ isOver, notices }: SpareMessage, why: string): NoticeMessage[] {
