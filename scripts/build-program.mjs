@@ -21,6 +21,7 @@ export const PROGRAM = join(ROOT, 'dist/program');
 const ENTRIES = {
   'packages/cli/dist/main': 'packages/cli/dist/main.js',
   'packages/cli/dist/demo-target/main': 'packages/cli/dist/demo-target/main.js',
+  'packages/cli/dist/stack/chores/main': 'packages/cli/dist/stack/chores/main.js',
   'packages/cli/dist/verifier/verifier': 'packages/cli/dist/verify/verifier.js',
   'packages/coordinator/dist/main': 'packages/coordinator/dist/main.js',
 };
@@ -77,8 +78,6 @@ export async function buildProgram() {
       join(ROOT, 'node_modules', FONT),
       join(ROOT, 'node_modules/playwright-core/index.js'),
     ];
-    const agent = join(partial, 'packages/agent/dist/main.js');
-    await writeFile(agent, toAscii(await readFile(agent, 'utf8')));
     await buildClientBundle(join(partial, 'packages/cli/dist/client'));
     for (const path of BESIDE) await cp(join(ROOT, path), join(partial, path), { recursive: true });
     for (const path of WITH_VERSION) await writeVersion(path, partial);
@@ -112,6 +111,9 @@ async function bundle(entryPoints, splitting, outdir) {
     banner: { js: BANNER },
     plugins: splitting ? [samePlaces] : [samePlaces, requiredBuiltins, copiedPlaywright],
   });
+  for (const path of Object.keys(metafile.outputs).map((one) => join(ROOT, one))) {
+    await writeFile(path, toAscii(await readFile(path, 'utf8')));
+  }
   return Object.keys(metafile.inputs).map((path) => join(ROOT, path));
 }
 

@@ -20,7 +20,7 @@ export interface Stack {
 }
 
 /** Resolves after the first verdict. `command` can name an installed package's CLI. */
-export async function startStack(name: string, command = CLI, settings = {}): Promise<Stack> {
+export async function startStack(name: string, command = CLI, settings = {}, flags: readonly string[] = []): Promise<Stack> {
   const folder = await mkdtemp(join(tmpdir(), `tm-${name}-`));
   // PostgreSQL runs as another user when this is root, and has to reach its data.
   await chmod(folder, 0o755);
@@ -30,12 +30,12 @@ export async function startStack(name: string, command = CLI, settings = {}): Pr
     TM_CACHE_DIR: join(ROOT, '.cache'),
     TM_HTTP_ADDR: `127.0.0.1:${await freePort()}`,
   };
-  const stack = new TestProcess('up', command, env, ['up']);
+  const stack = new TestProcess('up', command, env, ['up', ...flags]);
   const end = async (): Promise<void> => {
     await stack.end('SIGINT');
     await rm(folder, { recursive: true, force: true });
   };
-  const verdict = (): true | null => (stack.log.includes('first verdict demo') ? true : null);
+  const verdict = (): true | null => (/first verdict \S+ is /.test(stack.log) ? true : null);
   await until('the first verdict', verdict).catch(async (error: unknown) => {
     process.stderr.write(stack.log);
     await end();

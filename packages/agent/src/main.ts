@@ -1,5 +1,6 @@
 /**
- * The agent process: `node dist/main.js`, configured by `TM_*` variables.
+ * The agent process: `node dist/main.js`, configured by `TM_*` variables. With `several JSON` it runs one agent
+ * for each object in that list, whose variables are added to those of the process.
  *
  * Exit codes: 0 stopped by SIGTERM or SIGINT; 1 startup failure or internal error; 2 invalid
  * settings. A second signal exits immediately.
@@ -9,10 +10,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { certificateProblem, isTrustMonitorError } from '@trustmonitor/protocol';
 import { startWatchdog } from '@trustmonitor/timeouts';
 import { openLogOutput } from '@trustmonitor/tracing';
-import { pino } from 'pino';
+import { pino, type Logger } from 'pino';
 import { startAgent } from './agent.ts';
 import { runBanHelper } from './ban-helper/command.ts';
-import { readSettings, type AgentConfig } from './config.ts';
+import { readSettings, type AgentConfig, type Environment } from './config.ts';
 import { messageOf } from './errors.ts';
 import { joinNetwork, resumeMembership } from './membership/join.ts';
 
@@ -29,10 +30,14 @@ const MOVE_WITHIN_MS = 10_000;
 if (process.argv[2] === 'join') await runAndExit(joinFromInput);
 if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
 
-const config = await readSettings(process.env).catch((error: unknown) =>
-  fail('trustmonitor agent', error, EXIT_USAGE),
-);
-const log = pino({ level: config.logLevel, base: { agent: config.agent } }, openLogOutput());
+const environments =
+  process.argv[2] === 'several'
+    ? (JSON.parse(process.argv[3] ?? '') as Environment[]).map((own) => ({ ...process.env, ...own }))
+    : [process.env];
+const agents = await Promise.all(
+  environments.map(async (env) => ({ env, config: await readSettings(env) })),
+).catch((error: unknown) => fail('trustmonitor agent', error, EXIT_USAGE));
+const output = openLogOutput();
 startWatchdog({ env: process.env });
 
 /** Resolves at the first signal; the second one ends the process. */
@@ -45,16 +50,21 @@ const stopRequested = new Promise<NodeJS.Signals>((resolve) => {
   }
 });
 
-try {
-  for (let now = config; await runUntilStopped(now);) now = await readSettings(process.env);
-  process.exit(0);
-} catch (error) {
-  log.fatal({ err: error, ...adviceOf(error) }, 'agent cannot run');
-  process.exit(EXIT_FAULT);
+await Promise.all(agents.map(({ env, config }) => run(env, config)));
+process.exit(0);
+
+async function run(env: Environment, config: AgentConfig): Promise<void> {
+  const log = pino({ level: config.logLevel, base: { agent: config.agent } }, output);
+  try {
+    for (let now = config; await runUntilStopped(now, log);) now = await readSettings(env);
+  } catch (error) {
+    log.fatal({ err: error, ...adviceOf(error) }, 'agent cannot run');
+    process.exit(EXIT_FAULT);
+  }
 }
 
 /** True if it must start again, at the server's new address. */
-async function runUntilStopped(settings: AgentConfig): Promise<boolean> {
+async function runUntilStopped(settings: AgentConfig, log: Logger): Promise<boolean> {
   let onMoved = (): void => undefined;
   const moved = new Promise<void>((resolve) => (onMoved = resolve));
   const agent = await Promise.race([startAgent(settings, log, { onMoved }), stopRequested]);

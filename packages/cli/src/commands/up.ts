@@ -1,24 +1,20 @@
 /** `trustmonitor up` */
 import { Command, InvalidArgumentError } from 'commander';
-import type { ApiClient } from '../api/client.ts';
 import { localPaths } from '../api/locate.ts';
 import { keepBackingUp } from '../backup/daily.ts';
 import type { Context } from '../context.ts';
 import { dataOption } from '../input/options.ts';
-import type { LoadedMonitors } from '../monitors-file/load.ts';
-import { demoMonitors } from '../stack/demo.ts';
+import { openChores } from '../stack/chores/open.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress } from '../stack/http-address.ts';
 import { runStack } from '../stack/runtime.ts';
-import type { DemoDescription } from '../stack/stack-file.ts';
 import { startStack, type StartOptions } from '../stack/start.ts';
 import { renderTour } from '../stack/tour.ts';
-import { summarise } from './apply/print.ts';
-import { loadOrReport, sendOrReport } from './apply/send.ts';
 
 export function command(context: Context): Command {
   return new Command('up')
     .option('--monitors <path>', 'monitors file or folder to run (instead of the demo)')
     .option('--no-demo', 'run one agent on this machine, instead of the demo’s three regions')
+    .option('--apart', 'run each agent in a process of its own, as the demo does')
     .option(...dataOption)
     .option('--http-addr <host:port>', 'where to serve the API (TM_HTTP_ADDR)')
     .option(
@@ -45,6 +41,7 @@ const FIRST_BACKUP_AFTER_MS = 600_000;
 interface UpOptions {
   readonly monitors?: string;
   readonly demo: boolean;
+  readonly apart?: true;
   readonly data?: string;
   readonly httpAddr?: string;
   readonly coordinators: number;
@@ -54,39 +51,26 @@ async function up(options: UpOptions, context: Context): Promise<void> {
   const { terminal, settings } = context;
   // Validate the input before starting anything.
   const http = parseHttpAddress(options.httpAddr ?? settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
-  const own = options.monitors === undefined ? null : await loadOrReport(options.monitors, context);
-
-  const wantsDemo = own === null && options.demo;
   const start: StartOptions = {
     http,
     coordinators: options.coordinators,
     agents: options.demo ? 'demo' : 'own',
-    wantsDemo,
-    applyMonitors: (api, demo) => applyMonitors(api, own, demo, context),
+    wantsDemo: options.monitors === undefined && options.demo,
+    isApart: options.apart === true,
   };
-  await runStack(localPaths(options, settings), context, async (runtime) => {
-    terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
-    const stack = await startStack(start, runtime);
-    terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintStderr));
-    keepBackingUp(runtime, FIRST_BACKUP_AFTER_MS);
-  });
-}
-
-/** Applies the user's monitors, and the demo monitors if the demo target is running. */
-async function applyMonitors(
-  api: ApiClient,
-  own: LoadedMonitors | null,
-  demo: DemoDescription | null,
-  context: Context,
-): Promise<string> {
-  const summaries: string[] = [];
-  if (own !== null) {
-    const result = await sendOrReport(api, 'apply', own.body, own, context);
-    summaries.push(`${own.files.join(', ')}: ${summarise(result, true)}`);
+  const paths = localPaths(options, settings);
+  const { chores, follow, close } = openChores({ settings, terminal, paths });
+  try {
+    if (options.monitors !== undefined) await chores.loadMonitors(options.monitors);
+    await runStack(paths, context, async (runtime) => {
+      follow(runtime.signal);
+      terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
+      const stack = await startStack(start, chores, runtime);
+      close();
+      terminal.say(renderTour(stack, paths, settings, terminal.paintStderr));
+      keepBackingUp(runtime, FIRST_BACKUP_AFTER_MS);
+    });
+  } finally {
+    close();
   }
-  if (demo !== null) {
-    const body = { owner: 'demo', monitors: demoMonitors(demo) };
-    summaries.push(`demo: ${summarise(await api.apply(body), true)}`);
-  }
-  return summaries.join('; ') || 'those in the console';
 }

@@ -1,16 +1,17 @@
 /** Keeps the certificates of a running server valid. */
 import { finishesWithin } from '@trustmonitor/timeouts';
+import { withChores, type Chores } from '../stack/chores/open.ts';
 import type { Broker } from '../stack/nats.ts';
 import type { Runtime } from '../stack/runtime.ts';
 import type { AcmeSettings } from './acme.ts';
-import { ensureApiCertificate } from './api-certificate.ts';
-import { certificateFiles, ensureCertificate, type CertificateFiles } from './certificate.ts';
-import { ensureDomainCertificates, watchDomains } from './domain-certificates.ts';
+import { certificateFiles, type CertificateFiles } from './certificate.ts';
+import { watchDomains } from './domain-certificates.ts';
 
 /** Well within the five failed validations an hour that Let's Encrypt allows. */
 const EVERY_MS = 3_600_000;
 /** Startup waits this long for the CA; the order then continues in the background. */
 const START_WAIT_MS = 30_000;
+const NONE_FOR_PAGE = 'no certificate for a status page; next try in an hour';
 
 /** Resolves once the API has a certificate, and keeps renewing until the server stops. */
 export async function keepCertificates(
@@ -20,33 +21,30 @@ export async function keepCertificates(
 ): Promise<void> {
   const files = certificateFiles(runtime.paths.root);
   const acme = acmeOf(runtime.settings.environment, files);
-  const renew = async (): Promise<void> => {
-    try {
-      if (await ensureCertificate(files, host)) await broker.reload();
-      const failure = await ensureApiCertificate(files, host, acme);
-      if (failure !== null) runtime.say('no certificate from ACME; next try in an hour', [failure]);
-    } catch (error) {
-      runtime.say('certificates cannot be renewed; next try in an hour', [String(error)]);
-    }
+  const renewOwn = async (chores: Chores): Promise<void> => {
+    if (await chores.ensureCertificate(files, host)) await broker.reload();
+    const failure = await chores.ensureApiCertificate(files, host, acme);
+    if (failure !== null) runtime.say('no certificate from ACME; next try in an hour', [failure]);
   };
-  const renewDomains = async (isRetry: boolean): Promise<void> => {
-    if (acme === null) return;
-    const failures = await ensureDomainCertificates(files, acme, isRetry).catch(
-      (error: unknown) => [String(error)],
-    );
-    if (failures.length > 0)
-      runtime.say('no certificate for a status page; next try in an hour', failures);
+  const renewDomains = (isRetry: boolean) => async (chores: Chores) => {
+    const failures = acme && (await chores.ensureDomainCertificates(files, acme, isRetry));
+    if (failures?.length) runtime.say(NONE_FOR_PAGE, failures);
   };
   // One at a time, since each order opens the port for challenges.
   let last = Promise.resolve();
-  const inTurn = (work: () => Promise<void>): Promise<void> => (last = last.then(work));
+  const inTurn = (work: (chores: Chores) => Promise<void>, failure: string): Promise<void> =>
+    (last = last
+      .then(() => withChores(runtime, work))
+      .catch((error: unknown) => {
+        if (!runtime.signal.aborted) runtime.say(failure, [String(error)]);
+      }));
   const renewAll = (): Promise<void> => {
-    const own = inTurn(renew);
-    void inTurn(() => renewDomains(true));
+    const own = inTurn(renewOwn, 'certificates cannot be renewed; next try in an hour');
+    if (acme !== null) void inTurn(renewDomains(true), NONE_FOR_PAGE);
     return own;
   };
   if (acme !== null) {
-    await watchDomains(files, () => void inTurn(() => renewDomains(false)), runtime.signal);
+    await watchDomains(files, () => void inTurn(renewDomains(false), NONE_FOR_PAGE), runtime.signal);
     // The coordinator inherits it.
     Object.assign(runtime.settings.environment, { TM_TLS_DOMAINS_DIR: files.domains });
   }

@@ -1,7 +1,7 @@
 /** Starts the stack's coordinator processes. */
 import { join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { readinessAt } from '../api/client.ts';
+import type { Chores } from './chores/open.ts';
 import {
   formatHttpAddress,
   freeAddress,
@@ -12,7 +12,6 @@ import {
 import { processGroup, type Runtime } from './runtime.ts';
 import { coordinatorScript } from './scripts.ts';
 import type { Note } from './steps.ts';
-import { until } from './until.ts';
 
 const READY_LIMIT_MS = 60_000;
 
@@ -88,24 +87,13 @@ export async function startCoordinators(
 export const publicUrlOf = (http: HttpAddress, { settings }: Runtime): string =>
   settings.publicUrl?.replace(/\/+$/, '') ?? outerUrlOf(http);
 
-/** Polls `/readyz`. Throws `api.unreachable` with the failing checks. */
-export async function waitUntilReady({ name, http }: Replica, signal: AbortSignal): Promise<void> {
-  let missing = 'it does not listen yet';
-  const isReady = await until(
-    async () => {
-      const health = await readinessAt(urlOf(http), 'api');
-      if (health === null) return null;
-      const failing = health.checks.filter(({ ok }) => !ok);
-      missing = failing.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
-      return health.status === 'ok' ? true : null;
-    },
-    { withinMs: READY_LIMIT_MS, signal },
+/** Throws `api.unreachable` with the failing checks. */
+export async function waitUntilReady({ name, http }: Replica, chores: Chores): Promise<void> {
+  const missing = await chores.waitUntilReady(urlOf(http), READY_LIMIT_MS);
+  if (missing === null) return;
+  throw new TrustMonitorError(
+    'api.unreachable',
+    `the ${name} is not ready after ${READY_LIMIT_MS / 1_000}s: ${missing}`,
+    { where: urlOf(http), hint: `its log is logs/${name}.log in the data folder` },
   );
-  if (isReady === null) {
-    throw new TrustMonitorError(
-      'api.unreachable',
-      `the ${name} is not ready after ${READY_LIMIT_MS / 1_000}s: ${missing}`,
-      { where: urlOf(http), hint: `its log is logs/${name}.log in the data folder` },
-    );
-  }
 }

@@ -1,10 +1,11 @@
 /** Reads the end of a log for display. */
 import { open } from 'node:fs/promises';
-import pino from 'pino';
 import { printable } from '../output/printable.ts';
 
 const TAIL_BYTES = 16 * 1024;
 const TAIL_LINES = 8;
+/** pino's levels, in tens. */
+const LEVELS = ['log', 'trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 
 /** The last lines after byte `from`, with pino's JSON rendered as text. */
 export async function readTail(path: string, from: number): Promise<string[]> {
@@ -37,7 +38,7 @@ function inWords(line: string): string {
     const parts = [msg, isRepeated ? '' : cause, hint].filter(Boolean);
     return parts.length === 0
       ? line
-      : `${pino.levels.labels[level ?? 0] ?? 'log'}: ${parts.join(' - ')}`;
+      : `${LEVELS[(level ?? 0) / 10] ?? 'log'}: ${parts.join(' - ')}`;
   } catch {
     return line;
   }

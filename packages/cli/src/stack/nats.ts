@@ -1,29 +1,22 @@
 /** The broker: the user's own, or a local nats-server that admits users signed by our account. */
-import { brokerTrustOf, connectBus, issueCredential, publicNkey } from '@trustmonitor/bus';
-import { coordinatorPermissions, isGatewayUrl, isTrustMonitorError } from '@trustmonitor/protocol';
+import { isGatewayUrl, isTrustMonitorError } from '@trustmonitor/protocol';
 import {
   findExposedNatsServer,
   findNatsServer,
   renderTrust,
   startNatsServer,
   type NatsConfig,
+  type NatsTrust,
   type RunningNats,
   type StartNatsOptions,
 } from '@trustmonitor/servers';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Chores } from './chores/open.ts';
 import { publicUrlOf } from './coordinator.ts';
 import { readIfExists, writeAtomically } from './files.ts';
 import { isLocal, type HttpAddress } from './http-address.ts';
-import type { StackKeys } from './keys.ts';
 import { adoptServer, type Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
-
-/** The coordinator's client name, which determines its inbox. */
-const COORDINATOR_CLIENT = 'coordinator';
-
-/** The connection timeout for an external server. */
-const ACCESS_LIMIT_MS = 3_000;
 
 /** As `TM_NATS_ADVERTISE` says that agents reach the broker on the API's port. */
 const GATEWAY = 'websocket';
@@ -43,17 +36,17 @@ function advertisedPort({ settings }: Runtime): number | null {
 
 /** The broker of `up`. Agents reach it wherever the API's address, `http`, is. */
 export async function startNats(
-  keys: StackKeys,
+  trust: NatsTrust,
   http: HttpAddress,
+  chores: Chores,
   runtime: Runtime,
 ): Promise<Outcome<BrokerAddresses>> {
-  const { natsUrl, network } = runtime.settings;
-  const trust = await brokerTrustOf(keys.broker, network);
+  const { natsUrl } = runtime.settings;
   if (natsUrl !== null) {
     const { natsTrustFile } = runtime.paths;
     await writeAtomically(natsTrustFile, `${renderTrust(trust).join('\n')}\n`, 0o644);
     runtime.note(`the server must include ${natsTrustFile}: the accounts to trust`);
-    await requireAccess(natsUrl, keys, runtime);
+    await chores.requireBrokerAccess(natsUrl);
     const value = { natsUrl, advertised: natsUrl };
     return { value, summary: `${withoutPassword(natsUrl)} (TM_NATS_URL)` };
   }
@@ -91,13 +84,11 @@ export interface Broker extends BrokerAddresses {
 
 /** The broker of an installed server: on loopback, or with TLS on the port that the settings advertise. */
 export async function startBroker(
-  keys: StackKeys,
+  trust: NatsTrust,
   tls: NonNullable<NatsConfig['tls']>,
   runtime: Runtime,
 ): Promise<Outcome<Broker>> {
-  const { settings } = runtime;
   const port = advertisedPort(runtime);
-  const trust = await brokerTrustOf(keys.broker, settings.network);
   const config = port === null ? { trust } : { trust, tls };
   const { binary, options } = await prepareServer(config, findExposedNatsServer, runtime);
   const server = await startNatsServer(
@@ -135,26 +126,6 @@ async function startShared(
 }
 
 const DEFAULT_PORT = 4222;
-
-/** Fails fast with `nats.unavailable`: the coordinator would retry forever. */
-async function requireAccess(
-  url: string,
-  { broker }: StackKeys,
-  { paths }: Runtime,
-): Promise<void> {
-  const seed = (await readFile(paths.coordinatorSeedFile, 'utf8')).trim();
-  const client = COORDINATOR_CLIENT;
-  const credential = await issueCredential(broker.account, {
-    nkey: publicNkey(seed),
-    name: client,
-    ...coordinatorPermissions(client),
-    // It never leaves this process, and the broker's clock may differ.
-    expiresAtMs: null,
-  });
-  const options = { url, client, seed, credential: () => credential };
-  const bus = await connectBus(options, ACCESS_LIMIT_MS);
-  await bus.close();
-}
 
 export function withoutPassword(text: string): string {
   return text.replace(/\/\/[^/@]*@/, '//');

@@ -8,7 +8,6 @@ import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import type { Terminal } from '../output/terminal.ts';
 import type { Settings } from '../settings.ts';
-import { releaseMemory } from './memory.ts';
 import type { StackPaths } from './paths.ts';
 import { PublishedStack } from './published-stack.ts';
 import { stepsOn, type Steps } from './steps.ts';
@@ -60,7 +59,6 @@ export async function runStack(
   };
   try {
     await start(runtime);
-    void releaseMemory();
     await stop.wait();
   } catch (error) {
     if (!(error instanceof StopRequested)) throw error;
@@ -92,7 +90,7 @@ export function filesOf(name: string, { paths }: Runtime) {
 
 /**
  * Returns a function that starts supervised processes, which are stopped together. The stack fails
- * when one of them runs out of restarts.
+ * when one of them runs out of restarts. `stack.json` lists a process under each of its `parts`.
  */
 export function processGroup(groupName: string, runtime: Runtime) {
   const started: Supervised[] = [];
@@ -100,13 +98,15 @@ export function processGroup(groupName: string, runtime: Runtime) {
     name: groupName,
     stop: () => Promise.all(started.map((child) => child.stop(STOP_GRACE_MS))),
   });
-  return async (name: string, [script, ...args]: [string, ...string[]], env: NodeJS.ProcessEnv) => {
+  return async (name: string, [script, ...args]: [string, ...string[]], env: NodeJS.ProcessEnv, parts?: readonly string[]) => {
     const id = name.replace(' ', '-');
     const spec = { name, script, args, env, ...filesOf(id, runtime) };
     const supervised = await supervise(spec, {
       onExit: runtime.say,
       onGivenUp: runtime.fail,
-      onPid: (pid) => notePid(id, pid, runtime),
+      onPid(pid) {
+ for (const part of parts ?? [id]) notePid(part, pid, runtime);
+},
       isExcused: () => isDiskUnusable(runtime.paths.root),
     });
     started.push(supervised);

@@ -14,6 +14,8 @@ export const commandScript = (): string => mainBeside(new URL('../', import.meta
 export const demoTargetScript = (): string =>
   mainBeside(new URL('../demo-target/main.js', import.meta.url).href);
 
+export const choresScript = (): string => mainBeside(new URL('chores/', import.meta.url).href);
+
 function mainBeside(url: string): string {
   return fileURLToPath(new URL('main.js', url));
 }

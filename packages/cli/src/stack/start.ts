@@ -1,10 +1,9 @@
 /** The startup sequence of the local stack. */
-import { ApiClient } from '../api/client.ts';
-import { readToken } from '../api/locate.ts';
-import { missingBrowser } from '../commands/doctor/browser.ts';
 import { regions } from '../output/words.ts';
-import { allowedTargets, startAgents, waitForAgents } from './agents.ts';
+import { allowedTargets, startAgents } from './agents.ts';
 import { stopOrphans } from './child.ts';
+import type { ApiAddress } from './chores/api.ts';
+import type { Chores } from './chores/open.ts';
 import {
   placeReplicas,
   publicUrlOf,
@@ -15,18 +14,14 @@ import {
 import { refuseUnfinishedRestore } from './database-state.ts';
 import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
 import { ensurePrivateFolder } from './files.ts';
-import { firstVerdict } from './first-verdict.ts';
 import { urlOf, type HttpAddress } from './http-address.ts';
-import { enrolledAmong, ensureKeyRing } from './key-ring.ts';
-import { ensureKeys, type StackKeys } from './keys.ts';
 import { lockFolder } from './lock.ts';
-import { ensureMembers, type Member } from './members.ts';
+import type { Member } from './members.ts';
 import { startNats } from './nats.ts';
 import { startPostgres } from './postgres.ts';
 import type { Runtime } from './runtime.ts';
 import type { DemoDescription } from './stack-file.ts';
 import type { Outcome } from './steps.ts';
-import { readStackTime } from './time.ts';
 
 export interface StartOptions {
   /** The first coordinator's address. */
@@ -37,30 +32,29 @@ export interface StartOptions {
   readonly agents: 'own' | 'demo';
   /** False if the user supplied monitors. */
   readonly wantsDemo: boolean;
-  /** Returns a summary of the changes. */
-  readonly applyMonitors: (api: ApiClient, demo: DemoDescription | null) => Promise<string>;
+  /** Whether each agent gets a process of its own. Beside the demo target they do, for game days. */
+  readonly isApart: boolean;
 }
 
-export interface StartedStack {
+export interface StartedStack extends Awaited<ReturnType<Chores['describeNetwork']>> {
   readonly apiUrl: string;
   /** Starts with `apiUrl`. */
   readonly coordinatorUrls: readonly string[];
   readonly demo: DemoDescription | null;
-  readonly signInLink: string;
-  /** Whether the network is one agent. */
-  readonly isAlone: boolean;
-  /** Why browser checks cannot run; null if they can. */
-  readonly noBrowser: string | null;
 }
 
 /** Prints each step, and registers everything it starts with the runtime's cleanup. */
-export async function startStack(options: StartOptions, runtime: Runtime): Promise<StartedStack> {
-  const { signal, published, paths, step } = runtime;
+export async function startStack(
+  options: StartOptions,
+  chores: Chores,
+  runtime: Runtime,
+): Promise<StartedStack> {
+  const { published, step } = runtime;
   await step('data folder', () => openDataFolder(runtime));
-  const { keys, members: all } = await step('keys', () => openKeys(options.agents, runtime));
-  const members = await step('key ring', () => openKeyRing(keys, all, runtime));
+  const { trust, logVkey, all } = await step('keys', () => openKeys(options, chores, runtime));
+  const members = await step('key ring', () => openKeyRing(all, chores, runtime));
   const [{ natsUrl, advertised }, databaseUrl] = await bothOf(
-    step('NATS', () => startNats(keys, options.http, runtime)),
+    step('NATS', () => startNats(trust, options.http, chores, runtime)),
     step('PostgreSQL', () => startPostgres(runtime)),
   );
   const replicas = await placeReplicas(options.http, options.coordinators, runtime.note);
@@ -69,23 +63,20 @@ export async function startStack(options: StartOptions, runtime: Runtime): Promi
   // Start all processes before waiting for any, so that the agents are up for the first rounds.
   if (hasDemo) await startDemoTarget(runtime);
   await startCoordinators(replicas, { natsUrl, advertised, databaseUrl }, runtime);
-  await startAgents(members, keys, natsUrl, runtime);
+  const isApart = options.isApart || hasDemo;
+  await startAgents(members, { natsUrl, logVkey, isApart }, chores, runtime);
   const demo = await step('demo target', () => demoTargetStep(hasDemo, runtime));
   const coordinators = await step(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
-    coordinatorsStep(replicas, signal),
+    coordinatorsStep(replicas, chores),
   );
-  const apiUrl = urlOf(replicas[0].http);
-  const publicUrl = publicUrlOf(replicas[0].http, runtime);
-  await published.publish({ ...describe(runtime), apiUrl, publicUrl, coordinators, natsUrl, demo });
-  const token = await readToken(paths.adminTokenFile);
-  const api = new ApiClient({ url: new URL(apiUrl), token, publicUrl });
-  await step('agents', () => agentsStep(api, members, runtime));
-  await step('monitors', async () => done(await options.applyMonitors(api, demo)));
-  await step('first verdict', async () => done(await firstVerdict(api, signal)));
+  const [{ http }] = replicas;
+  const api = { apiUrl: urlOf(http), publicUrl: publicUrlOf(http, runtime) };
+  await published.publish({ ...describe(runtime), ...api, coordinators, natsUrl, demo });
+  await step('agents', () => agentsStep(api, members, chores, runtime));
+  await step('monitors', async () => done(await chores.applyMonitors(api, demo)));
+  await step('first verdict', async () => done(await chores.firstVerdict(api)));
   const coordinatorUrls = coordinators.map(({ url }) => url);
-  const isAlone = (await api.regions()).length === 1;
-  const noBrowser = missingBrowser(await api.agents());
-  return { apiUrl, coordinatorUrls, demo, isAlone, noBrowser, signInLink: await api.signInLink() };
+  return { apiUrl: api.apiUrl, coordinatorUrls, demo, ...(await chores.describeNetwork(api)) };
 }
 
 function done(summary: string): Outcome<void> {
@@ -104,30 +95,28 @@ export async function openDataFolder(runtime: Runtime): Promise<Outcome<void>> {
   return done(paths.root);
 }
 
-async function openKeys(agents: StartOptions['agents'], { paths, settings }: Runtime) {
-  const keys = await ensureKeys(paths, settings.network);
-  const members = await ensureMembers(paths, agents);
+async function openKeys({ agents }: StartOptions, chores: Chores, { paths, settings }: Runtime) {
+  const keys = await chores.openKeys();
+  const all = await chores.ensureMembers(paths, agents);
   const summary = keys.isNew
     ? `made a root key (keys/root.key, keep it safe); outsiders pin root.json`
     : `loaded for the network "${settings.network}"`;
-  return { value: { keys, members }, summary };
+  return { value: { ...keys, all }, summary };
 }
 
 /** Returns the members that are not revoked: the broker would refuse the others. */
 async function openKeyRing(
-  keys: StackKeys,
   members: readonly Member[],
+  chores: Chores,
   runtime: Runtime,
 ): Promise<Outcome<Member[]>> {
   const { paths } = runtime;
-  const { nowMs, settledMs } = await readStackTime(members, runtime);
-  const { version, isNew, isPinned } = await ensureKeyRing(paths, keys, members, nowMs, settledMs);
+  const { version, isNew, isPinned, enrolled: value } = await chores.openKeyRing(members);
   if (isPinned)
     runtime.note(
       `most agents have new keys, so ${paths.rootFile} has changed: give it to your readers`,
     );
   const what = isNew ? 'signed by the root' : 'as before';
-  const value = await enrolledAmong(paths, keys, members);
   return { value, summary: `version ${version}, ${what}: one report key, ${value.length} agents` };
 }
 
@@ -142,19 +131,20 @@ async function demoTargetStep(
 
 async function coordinatorsStep(
   replicas: readonly Replica[],
-  signal: AbortSignal,
+  chores: Chores,
 ): Promise<Outcome<{ name: string; url: string }[]>> {
-  await Promise.all(replicas.map((replica) => waitUntilReady(replica, signal)));
+  await Promise.all(replicas.map((replica) => waitUntilReady(replica, chores)));
   const ready = replicas.map(({ name, http }) => ({ name, url: urlOf(http) }));
   return { value: ready, summary: `ready on ${ready.map(({ url }) => url).join(', ')}` };
 }
 
 async function agentsStep(
-  api: ApiClient,
+  api: ApiAddress,
   members: readonly Member[],
-  { signal, settings }: Runtime,
+  chores: Chores,
+  { settings }: Runtime,
 ): Promise<Outcome<void>> {
-  const alive = await waitForAgents(api, members, signal);
+  const alive = await chores.waitForAgents(api, members.map(({ agent }) => agent));
   const names = members.map(({ region }) => region).join(', ');
   const [first] = members;
   const targets = first === undefined ? '' : allowedTargets(first, settings);
