@@ -36,16 +36,19 @@ const readPids = async () =>
 const agentsIn = (pids: Record<string, number>) =>
   ['eu-west', 'us-east', 'ap-south'].map((region) => pids[`agent-${region}-1`]);
 
-test.runIf(process.platform === 'linux')('once started, it keeps only its parts running', async () => {
-  const { stack: own, ...parts } = await readPids();
-  const children = async () => {
-    const tasks = await readdir(`/proc/${own}/task`);
-    const lists = tasks.map((task) => readFile(`/proc/${own}/task/${task}/children`, 'utf8'));
-    return new Set((await Promise.all(lists)).join(' ').match(/\d+/g)?.map(Number));
-  };
-  await expect.poll(children).toEqual(new Set(Object.values(parts)));
-  expect(await children()).toHaveLength(4);
-});
+test.runIf(process.platform === 'linux')(
+  'once started, it keeps only its parts running',
+  async () => {
+    const { stack: own, ...parts } = await readPids();
+    const children = async () => {
+      const tasks = await readdir(`/proc/${own}/task`);
+      const lists = tasks.map((task) => readFile(`/proc/${own}/task/${task}/children`, 'utf8'));
+      return new Set((await Promise.all(lists)).join(' ').match(/\d+/g)?.map(Number));
+    };
+    await expect.poll(children).toEqual(new Set(Object.values(parts)));
+    expect(await children()).toHaveLength(4);
+  },
+);
 
 test('the agents’ process is restarted, and they then confirm an outage', async () => {
   const [before, ...others] = agentsIn(await readPids());

@@ -20,7 +20,12 @@ export interface Stack {
 }
 
 /** Resolves after the first verdict. `command` can name an installed package's CLI. */
-export async function startStack(name: string, command = CLI, settings = {}, flags: readonly string[] = []): Promise<Stack> {
+export async function startStack(
+  name: string,
+  command = CLI,
+  settings = {},
+  flags: readonly string[] = [],
+): Promise<Stack> {
   const folder = await mkdtemp(join(tmpdir(), `tm-${name}-`));
   // PostgreSQL runs as another user when this is root, and has to reach its data.
   await chmod(folder, 0o755);

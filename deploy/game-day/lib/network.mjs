@@ -83,7 +83,8 @@ function pausingOf(folder, names) {
   if (missing.length > 0) {
     throw new CannotStart(`the stack in ${folder} has no process named ${missing.join(', ')}`);
   }
-  const isShared = (other) => !names.includes(other) && names.some((name) => pids[name] === pids[other]);
+  const isShared = (other) =>
+    !names.includes(other) && names.some((name) => pids[name] === pids[other]);
   if (Object.keys(pids).some(isShared)) {
     throw new CannotStart(`the agents in ${folder} share a process: start the stack with --apart`);
   }

@@ -32,7 +32,10 @@ if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
 
 const environments =
   process.argv[2] === 'several'
-    ? (JSON.parse(process.argv[3] ?? '') as Environment[]).map((own) => ({ ...process.env, ...own }))
+    ? (JSON.parse(process.argv[3] ?? '') as Environment[]).map((own) => ({
+        ...process.env,
+        ...own,
+      }))
     : [process.env];
 const agents = await Promise.all(
   environments.map(async (env) => ({ env, config: await readSettings(env) })),

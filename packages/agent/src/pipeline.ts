@@ -151,7 +151,10 @@ async function findUnsupported(log: Logger): Promise<readonly CheckType[]> {
 }
 
 /** Null without an address: the process's own metrics wake it a hundred times a second. */
-async function openMetrics({ config, log }: Parts, state: () => AgentState): Promise<AgentMetrics | null> {
+async function openMetrics(
+  { config, log }: Parts,
+  state: () => AgentState,
+): Promise<AgentMetrics | null> {
   if (config.metricsAddress === null) return null;
   const metrics = new (await import('./metrics/metrics.ts')).AgentMetrics(state);
   await metrics.serve(config.metricsAddress, log);

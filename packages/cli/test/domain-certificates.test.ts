@@ -33,6 +33,7 @@ test('a published domain gets its certificate at once, and a failure is reported
   const environment: NodeJS.ProcessEnv = {
     TM_ACME_URL: authority.directoryUrl,
     TM_ACME_PORT: String(authority.port),
+    TM_OUTBOUND_CA_FILE: files.authority,
     TM_TLS_CERT_FILE: files.apiCertificate,
   };
   const stopping = new AbortController();

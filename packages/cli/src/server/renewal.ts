@@ -44,7 +44,11 @@ export async function keepCertificates(
     return own;
   };
   if (acme !== null) {
-    await watchDomains(files, () => void inTurn(renewDomains(false), NONE_FOR_PAGE), runtime.signal);
+    await watchDomains(
+      files,
+      () => void inTurn(renewDomains(false), NONE_FOR_PAGE),
+      runtime.signal,
+    );
     // The coordinator inherits it.
     Object.assign(runtime.settings.environment, { TM_TLS_DOMAINS_DIR: files.domains });
   }

@@ -12,11 +12,7 @@ import { pathsOf } from '../stack/paths.ts';
 import { startPostgres } from '../stack/postgres.ts';
 import { runStack, type Runtime } from '../stack/runtime.ts';
 import { describe, openDataFolder } from '../stack/start.ts';
-import {
-  certificateFiles,
-  hostOf,
-  type CertificateFiles,
-} from './certificate.ts';
+import { certificateFiles, hostOf, type CertificateFiles } from './certificate.ts';
 import { asLibpqReads, POSTGRES_PORT } from './database-url.ts';
 import { startOwnAgent } from './own-agent.ts';
 import { keepCertificates } from './renewal.ts';
@@ -43,7 +39,11 @@ async function startServer(host: string, chores: Chores, runtime: Runtime): Prom
   await chores.requireDatabase(paths, settings.databaseUrl);
   const { trust, logVkey } = await chores.openKeys();
   await chores.ensureCertificate(files, host);
-  announceFormerNames(await chores.formerNames(files.formerNames, host), files, settings.environment);
+  announceFormerNames(
+    await chores.formerNames(files.formerNames, host),
+    files,
+    settings.environment,
+  );
   const tls = { certFile: files.certificate, keyFile: files.key };
   const broker = await step('NATS', () => startBroker(trust, tls, runtime));
   await keepCertificates(host, broker, runtime);
@@ -62,7 +62,13 @@ async function startServer(host: string, chores: Chores, runtime: Runtime): Prom
   await writeDatabaseState(paths, 'used').catch(() => undefined);
   await startOwnAgent({ natsUrl, logVkey }, api, chores, runtime);
   const coordinators = [{ name: replicas[0].name, url: api.apiUrl }];
-  await runtime.published.publish({ ...describe(runtime), ...api, coordinators, natsUrl, demo: null });
+  await runtime.published.publish({
+    ...describe(runtime),
+    ...api,
+    coordinators,
+    natsUrl,
+    demo: null,
+  });
   return api.apiUrl;
 }
 

@@ -52,7 +52,8 @@ export async function startAgents(
   }));
   for (const member of members) await chores.issueFirstCredential(member);
   if (isApart || members.length < 2) {
-    for (const one of own) await start(`agent ${one.TM_AGENT}`, [agentScript()], { ...common, ...one });
+    for (const one of own)
+      await start(`agent ${one.TM_AGENT}`, [agentScript()], { ...common, ...one });
     return;
   }
   const names = members.map(({ agent }) => `agent-${agent}`);

@@ -98,15 +98,20 @@ export function processGroup(groupName: string, runtime: Runtime) {
     name: groupName,
     stop: () => Promise.all(started.map((child) => child.stop(STOP_GRACE_MS))),
   });
-  return async (name: string, [script, ...args]: [string, ...string[]], env: NodeJS.ProcessEnv, parts?: readonly string[]) => {
+  return async (
+    name: string,
+    [script, ...args]: [string, ...string[]],
+    env: NodeJS.ProcessEnv,
+    parts?: readonly string[],
+  ) => {
     const id = name.replace(' ', '-');
     const spec = { name, script, args, env, ...filesOf(id, runtime) };
     const supervised = await supervise(spec, {
       onExit: runtime.say,
       onGivenUp: runtime.fail,
       onPid(pid) {
- for (const part of parts ?? [id]) notePid(part, pid, runtime);
-},
+        for (const part of parts ?? [id]) notePid(part, pid, runtime);
+      },
       isExcused: () => isDiskUnusable(runtime.paths.root),
     });
     started.push(supervised);

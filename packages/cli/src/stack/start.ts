@@ -144,7 +144,10 @@ async function agentsStep(
   chores: Chores,
   { settings }: Runtime,
 ): Promise<Outcome<void>> {
-  const alive = await chores.waitForAgents(api, members.map(({ agent }) => agent));
+  const alive = await chores.waitForAgents(
+    api,
+    members.map(({ agent }) => agent),
+  );
   const names = members.map(({ region }) => region).join(', ');
   const [first] = members;
   const targets = first === undefined ? '' : allowedTargets(first, settings);

@@ -30,11 +30,7 @@ import {
   type Registration,
 } from './coordinators-table.ts';
 import type { Database } from '../store/database.ts';
-import {
-  releaseShards,
-  takeShards,
-  type Epochs,
-} from './lease-table.ts';
+import { releaseShards, takeShards, type Epochs } from './lease-table.ts';
 import { notify } from '../store/notifications.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import type { BrokerLink } from './broker-link.ts';

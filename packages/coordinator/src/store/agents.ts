@@ -109,7 +109,11 @@ export async function selectHeardRegions(db: Queryable): Promise<Map<string, Dat
 }
 
 /** Whether one of these regions, or of those with a status, has no undrained agent that was seen since then. */
-export function hasUnheard(db: Queryable, regions: readonly string[], since: Date): Promise<boolean> {
+export function hasUnheard(
+  db: Queryable,
+  regions: readonly string[],
+  since: Date,
+): Promise<boolean> {
   return hasRows(
     db,
     `select where not $1::text[] || array(select region from agent_status) <@ array(

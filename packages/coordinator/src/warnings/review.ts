@@ -5,7 +5,12 @@ import { lock } from '../store/advisory-locks.ts';
 import type { Queryable } from '../store/database.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { reportProblems } from './report.ts';
-import { hasSightings, markReviewed, selectUnreviewed, type UnreviewedSighting } from './warnings-table.ts';
+import {
+  hasSightings,
+  markReviewed,
+  selectUnreviewed,
+  type UnreviewedSighting,
+} from './warnings-table.ts';
 
 const AT_ONCE = 200;
 

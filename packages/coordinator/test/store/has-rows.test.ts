@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import { mayHaveLostRegions } from '../../src/fleet/quarantine/lost-regions.ts';
-import { hasRoutingChanged, markRead } from '../../src/self-monitoring/unrecorded/routing-changes-table.ts';
+import {
+  hasRoutingChanged,
+  markRead,
+} from '../../src/self-monitoring/unrecorded/routing-changes-table.ts';
 import { upsertAgentStatuses } from '../../src/store/agents.ts';
 import { insertAudit, SYSTEM } from '../../src/store/audit.ts';
 import type { Queryable } from '../../src/store/database.ts';
@@ -59,7 +62,9 @@ test('a region may be lost if it was never heard, is silent, or has only drained
   expect(await mayBeLost(6_000, 'eu')).toBe(false);
   expect(await mayBeLost(6_000, 'eu', 'us')).toBe(true);
   expect(await mayBeLost(6_001, 'eu')).toBe(true);
-  await database.query("insert into drain (kind, name, since, by, reason) values ('agent', 'eu-1', now(), 'me', '')");
+  await database.query(
+    "insert into drain (kind, name, since, by, reason) values ('agent', 'eu-1', now(), 'me', '')",
+  );
   expect(await mayBeLost(6_000, 'eu')).toBe(true);
 });
 

@@ -2,14 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { deregister, evictNamesakes } from '../../src/lease/coordinators-table.ts';
 import { renew } from '../../src/lease/renewal-table.ts';
-import {
-  holdShards,
-  noteTurn,
-  releaseShards,
- 
- 
-  takeShards,
-} from '../../src/lease/lease-table.ts';
+import { holdShards, noteTurn, releaseShards, takeShards } from '../../src/lease/lease-table.ts';
 import { splitNextShard } from '../../src/lease/split-table.ts';
 import { testStore } from '../support/database.ts';
 
@@ -61,7 +54,7 @@ test('a takeover skips a locked shard, and a renewal does not wait for it', asyn
   await first.transaction(async (tx) => {
     expect([...(await holdShards(tx, 'a', a))]).toEqual([7]);
     expect((await take(second, 'b', 7)).size).toBe(0);
-    expect(((await renewAs(second, 'a')).owned).has(7)).toBe(true);
+    expect((await renewAs(second, 'a')).owned.has(7)).toBe(true);
   });
   await expire(7);
   expect((await take(second, 'b', 7)).size).toBe(1);

@@ -111,5 +111,6 @@ test('batches share a checkpoint, and a record gets one at once', async () => {
   expect(await isDue(50_000, 50_002)).toBe(true);
   expect(await isDue(50_002, 50_002, QUIET_HEAD_EVERY_MS)).toBe(false);
   expect(await isDue(50_002, 50_300)).toBe(true);
+  expect(await isDue(2, 3)).toBe(true);
   expect(await isDue(50_002, 50_001)).toBe(true);
 });

@@ -52,7 +52,10 @@ test('the schema and its statements work on PostgreSQL 15', async ({ skip }) => 
 async function writeAll(database: Database): Promise<void> {
   const { batch, rows } = batchOf(resultOf());
   const epochs = await takeShards(database, 'me', [0, 3], 10);
-  expect(await renew(database, { id: 'me', name: 'me' }, 'there', 10)).toMatchObject({ owned: epochs, live: [{ id: 'me', broker: 'there' }] });
+  expect(await renew(database, { id: 'me', name: 'me' }, 'there', 10)).toMatchObject({
+    owned: epochs,
+    live: [{ id: 'me', broker: 'there' }],
+  });
   await database.transaction(async (tx) => {
     expect([...(await holdShards(tx, 'me', epochs))]).toEqual([0, 3]);
     expect(await noteTurn(tx, 'me', 1)).toBe(true);

@@ -22,7 +22,11 @@ export interface ApiAddress {
 export function apiChores(context: Context, paths: StackPaths, signal: AbortSignal) {
   let own: LoadedMonitors | null = null;
   const clientOf = async ({ apiUrl, publicUrl }: ApiAddress): Promise<ApiClient> =>
-    new ApiClient({ url: new URL(apiUrl), token: await readToken(paths.adminTokenFile), publicUrl });
+    new ApiClient({
+      url: new URL(apiUrl),
+      token: await readToken(paths.adminTokenFile),
+      publicUrl,
+    });
   return {
     /** Prints the file's faults and throws `ReportedError`, or keeps it for `applyMonitors`. */
     async loadMonitors(path: string): Promise<void> {

@@ -30,8 +30,14 @@ export interface OpenChores {
 }
 
 export function openChores({ settings, paths, terminal }: ChoreOptions): OpenChores {
-  // A separate session, so that Ctrl-C reaches only us.
-  const child = fork(choresScript(), { detached: true, serialization: 'advanced', execArgv: [] });
+  const environment = { ...settings.environment };
+  const child = fork(choresScript(), {
+    env: environment,
+    execArgv: [],
+    serialization: 'advanced',
+    // A separate session, so that Ctrl-C reaches only us.
+    detached: true,
+  });
   const waiting = new Map<number, { resolve(value: unknown): void; reject(why: unknown): void }>();
   let followed: AbortSignal | undefined;
   let lost: Error | undefined;
@@ -68,10 +74,13 @@ export function openChores({ settings, paths, terminal }: ChoreOptions): OpenCho
   child.on('error', (error) => lose(`cannot run (${error.message})`));
   child.on('exit', (code, signal) => lose(`ended with ${signal ?? `exit code ${code ?? '?'}`}`));
   // Without descriptors it has no channel, and reports that as an error.
-  if (child.connected) send({ settings: { ...settings, environment: { ...settings.environment } }, paths });
+  if (child.connected) send({ settings: { ...settings, environment }, paths });
   else lose('cannot run');
 
-  const get = (_: unknown, name: keyof Chores) => (...args: unknown[]) => ask(name, args);
+  const get =
+    (_: unknown, name: keyof Chores) =>
+    (...args: unknown[]) =>
+      ask(name, args);
   return {
     chores: new Proxy<Chores>({} as Chores, { get }),
     follow(signal) {

@@ -14,7 +14,17 @@ import { loadPicture } from '../../captures/index.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { selectChannel } from '../../store/channels.ts';
 import type { Database } from '../../store/database.ts';
-import { hasWaitingMessages, SELF_CHECK_CHANNEL, WITHHELD, claimOutbox, markDelivered, markFailed, releaseClaim, selectOutboxDue, type OutboxRow } from './outbox-table.ts';
+import {
+  hasWaitingMessages,
+  SELF_CHECK_CHANNEL,
+  WITHHELD,
+  claimOutbox,
+  markDelivered,
+  markFailed,
+  releaseClaim,
+  selectOutboxDue,
+  type OutboxRow,
+} from './outbox-table.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import {
   failedDelivery,

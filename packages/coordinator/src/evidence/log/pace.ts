@@ -6,6 +6,8 @@ import type { Queryable } from '../../store/database.ts';
 import { hasRows } from '../../store/has-rows.ts';
 
 export const QUIET_HEAD_EVERY_MS = 10_000;
+/** A new network shows at once that its witnesses work. */
+const NEW_LOG_LEAVES = 16;
 /** Well below the proofs that one request to a witness can carry. */
 const MAX_WAITING_LEAVES = 256;
 
@@ -15,11 +17,12 @@ export function isCheckpointDue(
   cosignedSize: number,
   elapsedMs: number,
 ): Promise<boolean> {
+  const mayWait = elapsedMs < QUIET_HEAD_EVERY_MS && cosignedSize >= NEW_LOG_LEAVES;
   return hasRows(
     db,
     `select from log_state
       where size <> $1 and (size not between $1 and $1 + $2 or exists (
         select from log_entry where idx >= $1 and idx < size and kind <> 'batch'))`,
-    [cosignedSize, elapsedMs >= QUIET_HEAD_EVERY_MS ? 0 : MAX_WAITING_LEAVES - 1],
+    [cosignedSize, mayWait ? MAX_WAITING_LEAVES - 1 : 0],
   );
 }

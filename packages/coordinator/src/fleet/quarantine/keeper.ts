@@ -188,9 +188,10 @@ export class QuarantineKeeper {
     const aliveSince = new Date(nowMs - NO_VOTE_AFTER_MS);
     const signs = {
       offline: this.#canaries.offline(nowMs),
-      lost: isConnectionStable && mayHaveLost
-        ? await findLostRegions(database, keyRings, NO_VOTE_AFTER_MS, nowMs)
-        : [],
+      lost:
+        isConnectionStable && mayHaveLost
+          ? await findLostRegions(database, keyRings, NO_VOTE_AFTER_MS, nowMs)
+          : [],
       alive: flagged.size === 0 ? [] : await selectAliveAgents(database, aliveSince),
       flagged,
     };

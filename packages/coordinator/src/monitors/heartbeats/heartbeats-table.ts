@@ -171,7 +171,11 @@ export async function noteListening(tx: Queryable, nowMs: number): Promise<numbe
 }
 
 /** As `noteListening`, in one statement, but only if it was last noted after `sinceMs`. */
-export async function extendListening(db: Queryable, sinceMs: number, nowMs: number): Promise<boolean> {
+export async function extendListening(
+  db: Queryable,
+  sinceMs: number,
+  nowMs: number,
+): Promise<boolean> {
   const { rows } = await db.query(
     `update listening set heard_until = greatest(heard_until, $2) where heard_until > $1
      returning ${UNFLUSHED}`,

@@ -156,7 +156,11 @@ export class NoticeWatch implements Duty {
     }
   }
 
-  async #troubles(stored: readonly Failing[], nowMs: number, isRoutine: boolean): Promise<Trouble[]> {
+  async #troubles(
+    stored: readonly Failing[],
+    nowMs: number,
+    isRoutine: boolean,
+  ): Promise<Trouble[]> {
     const isStale = nowMs < this.#staleUntilMs;
     const troubles = (await findTroubles({ ...this.#parts, isStale }, stored, nowMs)).map((one) =>
       isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,

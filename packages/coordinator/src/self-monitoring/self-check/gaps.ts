@@ -31,7 +31,10 @@ export interface Watching {
 }
 
 /** Stores that monitoring works now. Returns the message that it queued, if this ends a gap. */
-export async function recordWatching(database: Database, now: Watching): Promise<GapMessage | null> {
+export async function recordWatching(
+  database: Database,
+  now: Watching,
+): Promise<GapMessage | null> {
   const { nowMs, gapMs } = now;
   const uptimeMs = uptime() * 1_000;
   const watched = { atMs: nowMs, process: THIS_PROCESS, uptimeMs };
