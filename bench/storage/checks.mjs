@@ -22,7 +22,7 @@ export function targetOf(i) {
   };
 }
 
-function responseOf({ body, address, certificates }, isChanging) {
+function responseOf({ body, address, certificates }, atMs, isChanging) {
   return {
     address,
     addresses: [address],
@@ -31,6 +31,7 @@ function responseOf({ body, address, certificates }, isChanging) {
     status: 200,
     headers: {
       'content-type': 'text/html; charset=utf-8',
+      date: new Date(atMs).toUTCString(),
       server: 'nginx',
       ...(isChanging ? { 'x-request-id': hex(16) } : {}),
     },
@@ -44,6 +45,7 @@ function responseOf({ body, address, certificates }, isChanging) {
     dns: null,
     icmp: null,
     failedAssertions: [],
+    shape: { headers: body.slice(0, 16), json: null },
   };
 }
 
@@ -73,7 +75,7 @@ export function check(target, atMs, agent, isChanging) {
     startedAt: new Date(atMs + some(2, 9)).toISOString(),
     durationMs: Math.floor(totalUs / 1_000),
     phases: { resolveUs, connectUs, tlsUs, processingUs, transferUs, totalUs },
-    response: responseOf(target, isChanging),
+    response: responseOf(target, atMs + totalUs / 1_000, isChanging),
     selfCheck: { canaries: 'ok', loopDelayUs: some(900, 1_400), queued: 0 },
     failure: null,
     warnings: [],

@@ -134,7 +134,7 @@ function resultsText(
   const arrived = toColumns(arrivals, [], bits);
   const leaves = toColumns(
     results.map(({ leaf }) => leaf),
-    results.map(({ round }) => withinRound(round)),
+    results.map(({ round }) => withinRound(round, bits === undefined)),
     bits,
   );
   return arrived + BETWEEN + leaves;
@@ -149,7 +149,7 @@ export async function unpackResults(
   const [arrived = '', columns = ''] = both.split(BETWEEN);
   const arrivals = fromColumns(arrived, [], bits).map((text) => JSON.parse(text) as Arrival);
   const ids = arrivals.map(([place]) => rounds[place]?.id ?? '');
-  const leaves = fromColumns(columns, ids.map(withinRound), bits);
+  const leaves = fromColumns(columns, ids.map((id) => withinRound(id)), bits);
   let before = 0;
   return arrivals.map(([, batch, index, counted, after], i) => {
     const round = ids[i] ?? '';
@@ -167,14 +167,24 @@ export async function unpackResults(
 
 const TIME = /^"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"$/;
 const TIME_LENGTH = 26;
+const HTTP_DATE_LENGTH = 31;
 
-/** Abbreviates the round's id and nearby times, the only differences in most steady results. */
-function withinRound(round: Uuid7): Shorthand {
+/**
+ * Abbreviates the round's id, nearby times and the `date` header, the only differences in most steady
+ * results. Earlier releases do not know the last.
+ */
+function withinRound(round: Uuid7, isLegacy = false): Shorthand {
   const id = `"${round}"`;
   const bornAt = uuid7Time(round);
+  const second = Math.floor(bornAt / 1_000);
+  const httpDate = (after: number): string => `"${new Date((second + after) * 1_000).toUTCString()}"`;
   return {
     shorten: (value) => {
       if (value === id) return '#';
+      if (!isLegacy && value.length === HTTP_DATE_LENGTH && value.endsWith(' GMT"')) {
+        const after = Date.parse(value.slice(1, -1)) / 1_000 - second;
+        return Math.abs(after) < HOUR_MS / 1_000 && httpDate(after) === value ? `~${after}` : value;
+      }
       if (value.length !== TIME_LENGTH || !TIME.test(value)) return value;
       const after = Date.parse(value.slice(1, -1)) - bornAt;
       const isNear = Math.abs(after) < HOUR_MS && `"${formatTimestamp(bornAt + after)}"` === value;
@@ -182,6 +192,7 @@ function withinRound(round: Uuid7): Shorthand {
     },
     restore: (written) => {
       if (written === '#') return id;
+      if (written.startsWith('~')) return httpDate(Number(written.slice(1)));
       if (!written.startsWith('+')) return written;
       return `"${formatTimestamp(bornAt + Number(written.slice(1)))}"`;
     },
