@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { inSamePlace, OPTIONS, OUR_MODULES, toAscii } from './bundling.mjs';
+import { inSamePlace, OPTIONS, OUR_MODULES } from './bundling.mjs';
 import { joinChunks } from './lazy-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
@@ -30,7 +30,7 @@ export async function buildClientBundle(folder) {
   const leftOut = all.filter((one) => !bundled.includes(one));
   const files = new Set(leftOut.map(({ file }) => file));
   const modules = reachedFrom(ENTRY, inputs, files).filter((path) => path in inputs);
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     ...options,
     // As an entry point, each module gets a chunk of its own.
     entryPoints: [...modules, ...RARELY_USED].map((path, i) => ({ in: path, out: `m${i}` })),
@@ -40,9 +40,15 @@ export async function buildClientBundle(folder) {
     logOverride: { 'import-is-undefined': 'error' },
     plugins: [without(leftOut), onlyAgentOfUndici, plainNamespaces],
   });
-  const script = toAscii(await joinChunks(outputFiles, 'm0.js'));
+  const { script, rangesWithout } = await joinChunks(outputFiles, metafile, 'm0.js');
   const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);
-  const commands = ['--help', '--version', ...bundled.map(({ name }) => name)];
+  // A command's name may follow these two.
+  const commands = { '--help': rangesWithout([]), '--version': rangesWithout([]) };
+  for (const { name, file } of bundled) {
+    const reached = reachedFrom(file, inputs);
+    const others = bundled.filter((one) => !reached.includes(one.file));
+    commands[name] = rangesWithout(others.map((one) => `m${modules.indexOf(one.file)}.js`));
+  }
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, 'script.js'), script);
   await writeFile(join(folder, 'manifest.json'), JSON.stringify({ digest, commands }));

@@ -2,35 +2,75 @@
 // first used. So a command builds only the schemas that it needs, and its cached code has no others.
 // No module may rely on the side effects of another whose exports it does not use.
 import { basename } from 'node:path';
-import { OPTIONS } from './bundling.mjs';
+import { OPTIONS, toAscii } from './bundling.mjs';
 
 /** Slow to load, and imported by much that never calls them. Each is a plain object. */
 const LAZY_BUILTINS =
   /^(?:node:)?(?:child_process|crypto|(?:dns|fs)\/promises|http2?|https|net|tls|zlib)$/;
 
 const CHUNK = String.raw`"\./((?:chunk-\w+|m\d+|[\w.-]+-[A-Z0-9]{8})\.js)"`;
+const ANY_CHUNK = new RegExp(CHUNK, 'g');
 const BARE_IMPORT = new RegExp(`import${CHUNK};`, 'g');
 const DYNAMIC_IMPORT = new RegExp(String.raw`\bimport\(${CHUNK}\)`, 'g');
 const EXPORTS = /export\{([^}]*)\};?\s*$/;
 
-/** The script's value is a function, which returns the exports of `entry`. */
-export async function joinChunks(files, entry) {
-  const texts = new Map(files.map(({ path, text }) => [basename(path), text]));
-  const reached = new Set([entry]);
-  const fields = [];
-  for (const name of reached) {
-    const text = texts.get(name).replaceAll(BARE_IMPORT, '');
-    fields.push(toFunction(text).then((code) => `"./${name}":${code}`));
-    for (const [, other] of text.matchAll(new RegExp(CHUNK, 'g'))) reached.add(other);
-  }
-  const chunks = (await Promise.all(fields)).join(',\n');
+/**
+ * Returns the script, whose value is a function that returns the exports of `entry`. `rangesWithout`
+ * gives the ranges of it that make a shorter script, for a run that imports none of some chunks.
+ */
+export async function joinChunks(files, metafile, entry) {
+  const texts = new Map(
+    files.map(({ path, text }) => [basename(path), text.replaceAll(BARE_IMPORT, '')]),
+  );
+  const imports = new Map(
+    [...texts].map(([name, text]) => [name, [...text.matchAll(ANY_CHUNK)].map(([, one]) => one)]),
+  );
+  const reachedWithout = (avoided) => {
+    const reached = new Set([entry]);
+    for (const name of reached) {
+      for (const other of imports.get(name)) if (!avoided.includes(other)) reached.add(other);
+    }
+    return reached;
+  };
+  const libraries = librariesIn(metafile);
+  const names = [...reachedWithout([])];
+  const fields = names.map(
+    async (name) => `"./${name}":${await toFunction(texts.get(name), libraries.has(name))},\n`,
+  );
   // `__root` is the equivalent of the checkout's root.
-  return `(function(__require,__url,__beforeRequests){'use strict';
-const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);
-return(${link})({${chunks}},__require,${LAZY_BUILTINS})("./${entry}")})`;
+  const opening = `(function(__require,__url,__beforeRequests){'use strict';
+const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${link})({\n`;
+  const closing = `},__require,${LAZY_BUILTINS})("./${entry}")})`;
+  const parts = [opening, ...(await Promise.all(fields)), closing].map(toAscii);
+  return {
+    script: parts.join(''),
+    rangesWithout(avoided) {
+      const reached = reachedWithout(avoided);
+      return rangesOf(parts, [true, ...names.map((name) => reached.has(name)), true]);
+    },
+  };
 }
 
-async function toFunction(text) {
+/** The chunks without code of ours. Stack traces can do without their names. */
+function librariesIn({ outputs }) {
+  const isLibrary = ([, { inputs }]) =>
+    Object.keys(inputs).every((path) => path.includes('node_modules/'));
+  return new Set(Object.entries(outputs).filter(isLibrary).map(([path]) => basename(path)));
+}
+
+/** Start and length of each run of wanted parts. */
+function rangesOf(parts, isWanted) {
+  const ranges = [];
+  let at = 0;
+  for (const [i, { length }] of parts.entries()) {
+    if (isWanted[i] && isWanted[i - 1]) ranges.at(-1)[1] += length;
+    else if (isWanted[i]) ranges.push([at, length]);
+    at += length;
+  }
+  return ranges;
+}
+
+async function toFunction(text, minifyIdentifiers) {
   const { transform } = await import('esbuild');
   const asObject = (_clause, list) =>
     `;module.exports={${(list.match(/[^,]+/g) ?? []).map((one) => toField(one, text)).join()}}`;
@@ -40,6 +80,7 @@ async function toFunction(text) {
       format: 'cjs',
       target: OPTIONS.target,
       minifyWhitespace: true,
+      minifyIdentifiers,
       // A classic script has no `import()`.
       supported: { 'dynamic-import': false },
     },

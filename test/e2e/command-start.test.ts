@@ -14,14 +14,16 @@ function scratch() {
   const file = join(root, 'monitors.yaml');
   fs.writeFileSync(file, FILE);
   const caches = join(root, `trustmonitor-compiled-${process.geteuid?.()}`);
-  const validate = (env = {}): void => {
-    const { status, stderr } = spawnSync(process.execPath, [CLI, 'validate', file], {
+  const run = (env = {}) =>
+    spawnSync(process.execPath, [CLI, 'validate', file], {
       env: { TMPDIR: root, ...env },
       encoding: 'utf8',
     });
+  const validate = (env = {}): void => {
+    const { status, stderr } = run(env);
     expect([status, stderr]).toEqual([0, `${file} is valid: 1 monitor, 0 channels.\n`]);
   };
-  return { caches, validate, cache: () => join(caches, fs.readdirSync(caches)[0] ?? '') };
+  return { caches, file, run, validate, cache: () => join(caches, fs.readdirSync(caches)[0] ?? '') };
 }
 
 test('the first run writes a cache, which the second accepts', () => {
@@ -58,4 +60,19 @@ test('NODE_DISABLE_COMPILE_CACHE turns the cache off', () => {
   const { caches, validate } = scratch();
   validate({ NODE_DISABLE_COMPILE_CACHE: '1' });
   expect(fs.existsSync(caches)).toBe(false);
+});
+
+test('a cached command still loads the parts that its last run did not use', () => {
+  const { validate, file, run } = scratch();
+  validate();
+  const steps = [{ name: 'home', request: { url: 'https://shop.example/' }, save: { id: 'css(a:nothing)' } }];
+  const monitors = [
+    { id: 'text', url: 'https://shop.example/', assertions: ['body matches "(a"'] },
+    { id: 'steps', type: 'journey', steps },
+  ];
+  fs.writeFileSync(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
+  const { status, stderr } = run();
+  expect(stderr).toContain('regular expression');
+  expect(stderr).toContain('has no valid CSS selector');
+  expect(status).toBe(2);
 });

@@ -15,10 +15,13 @@ const { crc32 } = process.getBuiltinModule('node:zlib');
 const CHECKSUM_BYTES = 4;
 const KEPT_MS = 7 * 24 * 3_600_000;
 
+type Range = readonly [start: number, length: number];
+
 interface Manifest {
   /** Of the script. V8 itself compares only the length of the source. */
   readonly digest: string;
-  readonly commands: readonly string[];
+  /** The parts of the script that each command can reach. */
+  readonly commands: Readonly<Record<string, readonly Range[]>>;
 }
 
 interface ClientBundle {
@@ -35,13 +38,14 @@ export function loadClientBundle(
 ): ClientBundle | null {
   const manifestFile = path.join(folder, 'manifest.json');
   const { digest, commands } = JSON.parse(fs.readFileSync(manifestFile, 'utf8')) as Manifest;
-  if (!commands.includes(command)) return null;
+  const ranges = Object.hasOwn(commands, command) ? commands[command] : undefined;
+  if (ranges === undefined) return null;
 
   const filename = path.join(folder, 'script.js');
   const caches = privateFolder();
   const name = `${digest}-${process.version}-${process.arch}-${command}`;
   const cachedData = caches === null ? undefined : readCache(path.join(caches, name));
-  const script = new Script(fs.readFileSync(filename, 'latin1'), {
+  const script = new Script(readRanges(filename, ranges), {
     filename,
     ...(cachedData && { cachedData }),
   });
@@ -55,6 +59,15 @@ export function loadClientBundle(
   // A cache is valid only with the flags of V8 under which it was written.
   const beforeRequests = willCache ? () => undefined : keepWebAssemblyUnoptimized;
   return (script.runInThisContext() as Load)(require, pathToFileURL(filename).href, beforeRequests);
+}
+
+function readRanges(file: string, ranges: readonly Range[]): string {
+  const bytes = Buffer.alloc(ranges.reduce((sum, [, length]) => sum + length, 0));
+  const descriptor = fs.openSync(file, 'r');
+  let at = 0;
+  for (const [start, length] of ranges) at += fs.readSync(descriptor, bytes, at, length, start);
+  fs.closeSync(descriptor);
+  return bytes.toString('latin1');
 }
 
 /** V8 would optimize undici's HTTP parser after one response, and the exit waits 0.1 s for that. */
