@@ -55,7 +55,11 @@ const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${link})({\
 function librariesIn({ outputs }) {
   const isLibrary = ([, { inputs }]) =>
     Object.keys(inputs).every((path) => path.includes('node_modules/'));
-  return new Set(Object.entries(outputs).filter(isLibrary).map(([path]) => basename(path)));
+  return new Set(
+    Object.entries(outputs)
+      .filter(isLibrary)
+      .map(([path]) => basename(path)),
+  );
 }
 
 /** Start and length of each run of wanted parts. */

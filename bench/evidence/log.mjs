@@ -24,7 +24,10 @@ import {
   tlogProofOf,
 } from '../../packages/coordinator/dist/evidence/log/proofs.js';
 import { openDatabase } from '../../packages/coordinator/dist/store/database.js';
-import { insertCheckpoint, updateCosigned } from '../../packages/coordinator/dist/store/checkpoints.js';
+import {
+  insertCheckpoint,
+  updateCosigned,
+} from '../../packages/coordinator/dist/store/checkpoints.js';
 import { appendTiles, updateLogTree } from '../../packages/coordinator/dist/store/log.js';
 import { migrate } from '../../packages/coordinator/dist/store/migrate.js';
 import { printTable, quantile, time, timeEach, timeOnce } from './measure.mjs';

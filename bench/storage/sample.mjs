@@ -15,7 +15,10 @@ import {
 import { nodeVerifier } from '../../packages/evidence/dist/node/index.js';
 import { appendToLog } from '../../packages/coordinator/dist/evidence/log/append.js';
 import { QUIET_HEAD_EVERY_MS } from '../../packages/coordinator/dist/evidence/log/pace.js';
-import { insertCheckpoint, updateCosigned } from '../../packages/coordinator/dist/store/checkpoints.js';
+import {
+  insertCheckpoint,
+  updateCosigned,
+} from '../../packages/coordinator/dist/store/checkpoints.js';
 import { selectLogTree } from '../../packages/coordinator/dist/store/log.js';
 import { insertBatches, insertResults } from '../../packages/coordinator/dist/store/results.js';
 import { insertRounds } from '../../packages/coordinator/dist/store/rounds.js';

@@ -23,7 +23,13 @@ function scratch() {
     const { status, stderr } = run(env);
     expect([status, stderr]).toEqual([0, `${file} is valid: 1 monitor, 0 channels.\n`]);
   };
-  return { caches, file, run, validate, cache: () => join(caches, fs.readdirSync(caches)[0] ?? '') };
+  return {
+    caches,
+    file,
+    run,
+    validate,
+    cache: () => join(caches, fs.readdirSync(caches)[0] ?? ''),
+  };
 }
 
 test('the first run writes a cache, which the second accepts', () => {
@@ -65,7 +71,9 @@ test('NODE_DISABLE_COMPILE_CACHE turns the cache off', () => {
 test('a cached command still loads the parts that its last run did not use', () => {
   const { validate, file, run } = scratch();
   validate();
-  const steps = [{ name: 'home', request: { url: 'https://shop.example/' }, save: { id: 'css(a:nothing)' } }];
+  const steps = [
+    { name: 'home', request: { url: 'https://shop.example/' }, save: { id: 'css(a:nothing)' } },
+  ];
   const monitors = [
     { id: 'text', url: 'https://shop.example/', assertions: ['body matches "(a"'] },
     { id: 'steps', type: 'journey', steps },

@@ -149,7 +149,11 @@ export async function unpackResults(
   const [arrived = '', columns = ''] = both.split(BETWEEN);
   const arrivals = fromColumns(arrived, [], bits).map((text) => JSON.parse(text) as Arrival);
   const ids = arrivals.map(([place]) => rounds[place]?.id ?? '');
-  const leaves = fromColumns(columns, ids.map((id) => withinRound(id)), bits);
+  const leaves = fromColumns(
+    columns,
+    ids.map((id) => withinRound(id)),
+    bits,
+  );
   let before = 0;
   return arrivals.map(([, batch, index, counted, after], i) => {
     const round = ids[i] ?? '';
@@ -177,7 +181,8 @@ function withinRound(round: Uuid7, isLegacy = false): Shorthand {
   const id = `"${round}"`;
   const bornAt = uuid7Time(round);
   const second = Math.floor(bornAt / 1_000);
-  const httpDate = (after: number): string => `"${new Date((second + after) * 1_000).toUTCString()}"`;
+  const httpDate = (after: number): string =>
+    `"${new Date((second + after) * 1_000).toUTCString()}"`;
   return {
     shorten: (value) => {
       if (value === id) return '#';
