@@ -187,7 +187,7 @@ module.exports = {
       severity: 'error',
       from: {
         orphan: true,
-        pathNot: '/src/((node|validate|sigstore)/)?(index|main|push-worker)\\.tsx?$',
+        pathNot: '/src/((node|validate|sigstore)/)?(index|main|push-worker|client-bundle)\\.tsx?$',
       },
       to: {},
     },
