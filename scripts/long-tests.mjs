@@ -31,6 +31,8 @@ export const LONG_RUN = {
 const SCENARIOS = [
   ...[
     'ageing',
+    'agent-process',
+    'between-up-and-down',
     'browser',
     'browser-install',
     'changes',
