@@ -1,10 +1,11 @@
 // `npm run bench:footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
 //
-//     [--rows system,agent,commands,year] [--monitors 100,1000] [--stacks one-agent,demo]
-//     [--warm-up 90] [--window 120] [--program FOLDER]
+//     [--rows system,agent,commands,year,hours] [--monitors 100,1000] [--stacks one-agent,demo]
+//     [--warm-up 90] [--window 120] [--hours 6] [--quicken 20] [--program FOLDER]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
 import { measureCommands } from './commands.mjs';
+import { measureHours } from './hours.mjs';
 import { measureIdleAgent } from './idle-agent.mjs';
 import { measureSystem, round, STACKS } from './system.mjs';
 
@@ -22,6 +23,7 @@ const ROWS = {
   agent: measureIdleAgent,
   commands: measureCommands,
   year: async () => (await import('../storage/year.mjs')).measureYear(),
+  hours: measureHours,
 };
 
 const { values } = parseArgs({
@@ -31,6 +33,8 @@ const { values } = parseArgs({
     stacks: { type: 'string', default: Object.keys(STACKS).join() },
     'warm-up': { type: 'string', default: '90' },
     window: { type: 'string', default: '120' },
+    hours: { type: 'string', default: '6' },
+    quicken: { type: 'string', default: '20' },
     program: { type: 'string' },
   },
 });
@@ -57,6 +61,8 @@ const options = {
   stacks: namesIn('stacks', STACKS),
   warmUpMs: numbersIn('warm-up')[0] * 1_000,
   windowMs: numbersIn('window')[0] * 1_000,
+  hours: numbersIn('hours')[0],
+  rate: numbersIn('quicken')[0],
   program: values.program ?? PROGRAM,
 };
 if (values.program === undefined) await buildProgram();

@@ -39,14 +39,14 @@ export async function startTarget(atEnd) {
 }
 
 /** Resolves after the first verdict, with the process ids by name. Writes `monitors.json` in `folder`. */
-export async function startUp({ program, folder, flags, urls, canaryPort }, atEnd) {
+export async function startUp({ program, folder, flags, urls, canaryPort, env }, atEnd) {
   const [data, file] = [join(folder, 'stack'), join(folder, 'monitors.json')];
   const monitors = urls.map((url, i) => ({ id: `site-${i}`, url }));
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
   const address = `127.0.0.1:${await freePort()}`;
   const args = ['up', ...flags, '--monitors', file, '--data', data, '--http-addr', address];
   const child = spawn(process.execPath, [commandOf(program), ...args], {
-    env: { ...process.env, TM_CANARIES: `tcp://127.0.0.1:${canaryPort}` },
+    env: { ...process.env, ...env, TM_CANARIES: `tcp://127.0.0.1:${canaryPort}` },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   let output = '';

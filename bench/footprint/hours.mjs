@@ -1,0 +1,52 @@
+// Whether memory stays flat: hours of a stack, on a quickened clock.
+import { execFileSync } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { inScratch, startTarget, startUp } from './stack.mjs';
+import { round, STACKS } from './system.mjs';
+import { measureUsage, sum } from './usage.mjs';
+
+const HOUR_MS = 3_600_000;
+
+/** Returns the environment of processes whose clock `quicken` speeds up. */
+async function quickClock(folder) {
+  const [library, file] = [join(folder, 'quick-clock.so'), join(folder, 'clock')];
+  const source = join(import.meta.dirname, 'quick-clock.c');
+  execFileSync('gcc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl']);
+  await writeFile(file, BigInt64Array.of(1n, 0n));
+  // In place, because the processes have the file mapped. The start comes first, so that no clock jumps.
+  async function quicken(rate) {
+    const from = process.hrtime.bigint();
+    await writeFile(file, BigInt64Array.of(1n, from), { flag: 'r+' });
+    await writeFile(file, BigInt64Array.of(BigInt(rate), from), { flag: 'r+' });
+  }
+  return { env: { LD_PRELOAD: library, TM_QUICK_CLOCK: file }, quicken };
+}
+
+export function measureHours({ program, monitors: [monitors], stacks: [stack], hours, rate }) {
+  return inScratch(async (folder, atEnd) => {
+    const target = await startTarget(atEnd);
+    const { env, quicken } = await quickClock(folder);
+    const urls = target.urls('ours', monitors);
+    const options = { program, folder, env, urls, flags: STACKS[stack], canaryPort: target.port };
+    const { data, pids } = await startUp(options, atEnd);
+    await quicken(rate);
+    const table = {};
+    for (let hour = 1; hour <= hours; hour += 1) {
+      const before = await target.counts();
+      const usage = Object.entries(await measureUsage(pids, HOUR_MS / rate));
+      table[`hour ${hour}`] = {
+        ...Object.fromEntries(usage.map(([name, { pssMb }]) => [name, round(pssMb, 0)])),
+        all: round(sum(usage.map(([, { pssMb }]) => pssMb)), 0),
+        probes: (await target.counts()).ours - before.ours,
+      };
+    }
+    const after = JSON.parse(await readFile(join(data, 'stack.json'), 'utf8')).pids;
+    if (Object.values(after).some((pid) => !Object.values(pids).includes(pid))) {
+      throw new Error('a process was restarted, so its memory says nothing: lower --quicken');
+    }
+    console.log(`\nMB of ${monitors} monitors, at ${rate} times the speed`);
+    console.table(table);
+    return Object.entries(table).map(([hour, { all }]) => ({ what: `MB in ${hour}`, ours: all }));
+  });
+}
