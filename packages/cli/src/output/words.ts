@@ -89,3 +89,7 @@ export function percent(ratio: number | null, digits = 3): string {
 
 /** A latency: `134.2ms`. */
 export const milliseconds = (us: number, digits = 1): string => `${(us / 1_000).toFixed(digits)}ms`;
+
+export function withoutPassword(text: string): string {
+  return text.replace(/\/\/[^/@]*@/, '//');
+}

@@ -1,8 +1,8 @@
 /** Keeps a server whose database is gone from starting with an empty one, and so with no monitors. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { hasPostgresData } from '@trustmonitor/servers';
+import { withoutPassword } from '../output/words.ts';
 import { readDatabaseState, refuseUnfinishedRestore } from '../stack/database-state.ts';
-import { withoutPassword } from '../stack/nats.ts';
 import type { StackPaths } from '../stack/paths.ts';
 
 /** `databaseUrl` is null for the local one. Throws `database.missing`. */

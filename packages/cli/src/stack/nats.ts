@@ -11,6 +11,7 @@ import {
   type StartNatsOptions,
 } from '@trustmonitor/servers';
 import { join } from 'node:path';
+import { withoutPassword } from '../output/words.ts';
 import type { Chores } from './chores/open.ts';
 import { publicUrlOf } from './coordinator.ts';
 import { readIfExists, writeAtomically } from './files.ts';
@@ -126,7 +127,3 @@ async function startShared(
 }
 
 const DEFAULT_PORT = 4222;
-
-export function withoutPassword(text: string): string {
-  return text.replace(/\/\/[^/@]*@/, '//');
-}

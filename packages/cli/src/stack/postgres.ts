@@ -1,6 +1,6 @@
 /** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
 import { sizedSettings, startPostgres as startLocal } from '@trustmonitor/servers';
-import { withoutPassword } from './nats.ts';
+import { withoutPassword } from '../output/words.ts';
 import { adoptServer, type Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
 
