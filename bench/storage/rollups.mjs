@@ -39,11 +39,10 @@ async function measure(database, { level, days, perDay, regions, results }) {
   );
   const each = `monitor, generate_series(0, ${days * perDay - 1}) n,
                 lateral (select to_timestamp(${(day * DAY_MS) / 1_000} + n * ${86_400 / perDay}) as at) t`;
-  const arrays = 'array_agg(bucket order by bucket), array_agg(count::int order by bucket)';
-  const histogram = level === 'day' ? `null, null, null, histogram_bytes(${arrays})` : arrays;
   await database.query(
     `insert into rollup_${level}
-     select id, region, at, ${results}, 0, 0, 0, null, sum(us), ${histogram}
+     select id, region, at, ${results}, 0, 0, 0, null, sum(us), array_agg(bucket order by bucket),
+            array_agg(count order by bucket)
        from (select id, region, at, latency_bucket(us) as bucket, count(*), sum(us) as us
                from (select id, ($1::text[])[1 + (2 * n + r) % 3] as region, at, ${LATENCY_US} as us
                        from ${each}, generate_series(1, ${regions}) r, generate_series(1, ${results})) answers

@@ -2,7 +2,6 @@ import { histogramFrom, type Histogram } from '@trustmonitor/alerting';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { selectRows } from '../../src/history/rollup/history-table.ts';
-import { rollUpByRegion } from '../../src/history/rollup/rollups-table.ts';
 import { testStore } from '../support/database.ts';
 
 const { database } = await testStore();
@@ -40,24 +39,4 @@ test('a day from before the upgrade is read from its arrays', async () => {
   await store(histogram);
   await database.query('update rollup_day set histogram = null');
   expect(await read()).toMatchObject([histogram]);
-});
-
-test('a day is rewritten with or without its arrays, whichever it had before', async () => {
-  const day = [{ monitor: 'shop', at: new Date(0) }];
-  const steps = [true, true, false, true, true].map((asBytes, i) => ({
-    asBytes,
-    histogram:
-      i === 4 ? { buckets: [], counts: [] } : { buckets: [250, 300 + i], counts: [i + 1, 700] },
-  }));
-  for (const { asBytes, histogram } of steps) {
-    await database.query('delete from rollup_hour');
-    await database.query(
-      "insert into rollup_hour values ('shop', 'eu', 'epoch', 1, 0, 0, 0, null, 1, $1, $2)",
-      [histogram.buckets, histogram.counts],
-    );
-    await rollUpByRegion(database, 'day', day, asBytes);
-    expect(await read()).toMatchObject([histogram]);
-    const { rows } = await database.query('select buckets from rollup_day');
-    expect(rows).toEqual([{ buckets: asBytes ? null : histogram.buckets }]);
-  }
 });

@@ -11,7 +11,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packRollups } from '../../src/history/packing/pack-rollups.ts';
 import { allRows, type RollupTable } from '../../src/store/blocks/rollup-block.ts';
 import { packDue } from '../../src/history/packing/pack.ts';
-import { unpackHistogram } from '../../src/history/rollup/packed-histogram.ts';
 import { rollUp } from '../../src/history/rollup/roll-up.ts';
 import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
 import { insertResults } from '../../src/store/results.ts';
@@ -201,18 +200,11 @@ async function compare(level: Level, endMs: number, { missing = false } = {}): P
     level === 'day'
       ? `${table}_day`
       : allRows(table, level, { monitor: 'any (select id from monitor)', from: '$1', to: '$2' });
-  const stored = await sql.rows<{ histogram?: Buffer | null }>(
-    `select monitor, region, at, up, down, abstain, slow, failures, total_us, measurements,
-            ${level === 'day' ? 'histogram' : 'buckets, counts'}
+  const regions = await sql.rows(
+    `select monitor, region, at, up, down, abstain, slow, failures, total_us, buckets, counts, measurements
        from ${rowsOf('rollup')} r where at >= $1 and at < $2 order by monitor, at, region`,
     [from, new Date(endMs)],
   );
-  const regions = stored.map(({ histogram, ...row }) => ({
-    buckets: [],
-    counts: [],
-    ...row,
-    ...(histogram && unpackHistogram(histogram)),
-  }));
   const naive = [...raws].flatMap(([monitor, raw]) => byRegion(monitor, raw, width, endMs));
   if (missing) expect(regions).not.toEqual(naive);
   else expect(regions).toEqual(naive);

@@ -16,7 +16,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'history/packing/rollup-blocks-table.ts packParts': PACKED,
   'history/packing/rollup-blocks-table.ts selectOldestInRows': PACKED,
   'history/rollup/measurements-table.ts rollUpByMeasurement': LEVEL,
-  'history/rollup/rollups-table.ts rollUpByRegion': { level: "['day']", asBytes: '[true, false]' },
+  'history/rollup/rollups-table.ts rollUpByRegion': LEVEL,
   'history/rollup/rollups-table.ts rollUpByVerdict': LEVEL,
   'monitors/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
   'slo/slo-sums-table.ts selectBadSlices': { verdicts: "[['down', 'partial', 'degraded']]" },

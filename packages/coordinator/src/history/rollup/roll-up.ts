@@ -60,7 +60,7 @@ export async function rollUp(
   nowMs: number,
 ): Promise<number> {
   const minutes = await rollUpMinutes(database, kept, nowMs, FULL_SPEED);
-  return minutes + (await rollUpCoarse(database, nowMs));
+  return minutes + (await rollUpCoarse(database, nowMs, FULL_SPEED));
 }
 
 /**
@@ -93,15 +93,14 @@ export async function rollUpMinutes(
   }
 }
 
-/** `isLegacy`: in a form that earlier releases read. */
 export async function rollUpCoarse(
   database: Database,
   nowMs: number,
-  { pace = FULL_SPEED, shards = null as Shards, isLegacy = false } = {},
+  pace: Pace,
+  shards: Shards = null,
 ): Promise<number> {
-  const roll = (level: CoarseLevel): Promise<number> =>
-    repeatStep(database, pace, (tx) => rollCoarse(tx, level, nowMs, shards, isLegacy));
-  return (await roll('hour')) + (await roll('day'));
+  const hours = await repeatStep(database, pace, (tx) => rollCoarse(tx, 'hour', nowMs, shards));
+  return hours + (await repeatStep(database, pace, (tx) => rollCoarse(tx, 'day', nowMs, shards)));
 }
 
 async function rollMinutes(
@@ -125,7 +124,6 @@ async function rollCoarse(
   level: CoarseLevel,
   nowMs: number,
   shards: Shards,
-  isLegacy: boolean,
 ): Promise<number> {
   const lastStart = new Date(nowMs - WIDTH_MS[level] - COARSE_SETTLES_MS[level]);
   const due = await selectDueBuckets(tx, level, { lastStart, limit: COARSE_AT_ONCE, shards });
@@ -140,7 +138,7 @@ async function rollCoarse(
     tx,
     buckets.map((bucket) => ({ ...bucket, level })),
   );
-  await rollUpByRegion(tx, level, buckets, level === 'day' && !isLegacy);
+  await rollUpByRegion(tx, level, buckets);
   await rollUpByMeasurement(tx, level, buckets);
   await rollUpByVerdict(tx, level, buckets);
   if (level === 'hour') {

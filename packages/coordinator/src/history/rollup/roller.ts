@@ -71,7 +71,7 @@ export class Roller {
       const pace = async () => (await this.#yield()) && performance.now() < endsAt;
       if (!isUpgraded) this.#probationFromMs = settled();
       const isLegacy = settled() < this.#probationFromMs + PROBATION_MS;
-      await rollUpCoarse(database, clock(), { pace, shards, isLegacy });
+      await rollUpCoarse(database, clock(), pace, shards);
       await packDue(database, clock(), { pace, shards, isLegacy });
       if (!isLegacy) await this.#packRollups(pace, shards);
       return performance.now() >= endsAt;

@@ -23,10 +23,6 @@ const MARK_DUE = `
 const REGION_COLUMNS =
   'monitor, region, at, up, down, abstain, slow, failures, total_us, buckets, counts';
 
-const merged = (column: string): string =>
-  `coalesce(array_agg(${column} order by bucket) filter (where bucket is not null), '{}')`;
-const MERGED_ARRAYS = `${merged('bucket')}, ${merged('n')}`;
-
 const REPLACE_REGION = `
   on conflict (monitor, at, region) do update
      set up = excluded.up, down = excluded.down, abstain = excluded.abstain,
@@ -75,7 +71,8 @@ export async function rollMinutesByRegion(
        select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
               jsonb_object_agg(failure, n) filter (where failure is not null),
               coalesce(sum(total_us) filter (where bucket is not null), 0),
-              ${MERGED_ARRAYS}
+              coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
+              coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
          from part group by monitor, at, region
        ${REPLACE_REGION}
        returning monitor, at)
@@ -203,15 +200,11 @@ export function partsOf(table: 'rollup' | 'verdict', level: CoarseLevel): string
                       and at < d.at + ${width} and at >= $3 and at < $4 offset 0) as p`;
 }
 
-/**
- * A coarse bucket's regions from its parts: counts added, histograms merged. `asBytes`: a day keeps
- * its histogram without the arrays (migration 0126).
- */
+/** A coarse bucket's regions from its parts: counts added, histograms merged. */
 export async function rollUpByRegion(
   tx: Queryable,
   level: CoarseLevel,
   buckets: readonly MonitorBucket[],
-  asBytes: boolean,
 ): Promise<void> {
   const { widthMs } = LEVELS[level];
   await tx.query(
@@ -232,12 +225,13 @@ export async function rollUpByRegion(
        union all
        select monitor, at, region, null, class, sum(n::int)::int, 0, 0, 0, 0, 0
          from part, jsonb_each_text(failures) as f (class, n) group by 1, 2, 3, 5)
-     insert into rollup_${level} (${REGION_COLUMNS}${asBytes ? ', histogram' : ''})
+     insert into rollup_${level} (${REGION_COLUMNS})
      select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
             jsonb_object_agg(class, n) filter (where class is not null), sum(total_us),
-            ${asBytes ? `null, null, histogram_bytes(${MERGED_ARRAYS})` : MERGED_ARRAYS}
+            coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
+            coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
        from fact group by monitor, at, region
-     ${REPLACE_REGION}${asBytes ? ', histogram = excluded.histogram' : ''}`,
+     ${REPLACE_REGION}`,
     [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
   );
 }
