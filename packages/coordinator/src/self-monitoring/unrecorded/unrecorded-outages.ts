@@ -117,9 +117,9 @@ export class UnrecordedOutages {
     try {
       if (await this.#isCurrent()) return;
       const mark = await markRead(database, clock());
+      this.channels = await readNoticeChannels(database, mark.atMs);
       this.#routing = await readRouting(database, mark.atMs);
       this.#sender.channels = this.#routing.channels;
-      this.channels = await readNoticeChannels(database, clock());
       this.#read = mark;
       const rounds = this.#spare?.rounds;
       rounds?.follow(await selectStoppedMonitors(database, rounds.revisions));
