@@ -1,7 +1,7 @@
 /** The check definition: everything an agent needs to probe, and the subject of signed records. */
 import Type, { type Static } from 'typebox';
 import { CHECK_KINDS } from './checks/index.ts';
-import type { CheckKind } from './checks/kind.ts';
+import type { CheckFacts, CheckKind } from './checks/kind.ts';
 
 type Definitions<Kinds> = {
   -readonly [I in keyof Kinds]: Kinds[I] extends { definition: infer D } ? D : never;
@@ -34,6 +34,13 @@ export const LATER_CHECK_TYPES: readonly CheckType[] = CHECK_KINDS.filter(
 )
   .map(({ type }) => type)
   .toSorted();
+
+/** The types whose description passes the test, as a parameter for SQL. */
+export const checkTypesWhere = (test: (facts: CheckFacts) => boolean): CheckType[] =>
+  CHECK_KINDS.filter(test).map(({ type }) => type);
+
+/** The types that no agent probes. */
+export const PUSHED_CHECK_TYPES = checkTypesWhere(({ isPushed }) => isPushed === true);
 
 /** The check's target, for display and for the record's subject. */
 export function targetOf(check: CheckDefinition): string {

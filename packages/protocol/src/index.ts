@@ -103,14 +103,15 @@ export {
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './page-metrics.ts';
 export { ALSO_REACHED, type Destination } from './checks/destination.ts';
 export { CHECK_KINDS } from './checks/index.ts';
-export type { CheckFacts, CheckKind, Embedded } from './checks/kind.ts';
+export type { Embedded } from './checks/embedded.ts';
+export type { CheckFacts, CheckKind } from './checks/kind.ts';
 export { DnsCheck, DnsInput } from './checks/dns.ts';
 export { DnssecCheck, isInZone, parseTrustAnchor, type TrustAnchor } from './checks/dnssec.ts';
 export type { OAuth2 } from './checks/oauth2.ts';
 export { UdpCheck } from './checks/udp.ts';
 export { GrpcCheck, GrpcInput } from './checks/grpc.ts';
 export { HeartbeatCheck } from './checks/heartbeat.ts';
-export { HttpAuth, HttpCheck, HttpInput } from './checks/http.ts';
+export { HttpAuth, HttpCheck, HttpInput } from './checks/http-schema.ts';
 export { HttpProxy } from './checks/proxy.ts';
 export { IcmpCheck } from './checks/icmp.ts';
 export { JourneyCheck, type JourneyStep, StepInput, stepAt } from './checks/journey.ts';

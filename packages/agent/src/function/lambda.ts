@@ -1,7 +1,7 @@
 /** The function agent on AWS Lambda, behind a function URL (payload format 2.0). It probes as any agent does. */
 import { runCheck } from '@trustmonitor/probes';
 import { abstained, unlessCached } from '@trustmonitor/probes/borrowed';
-import type { CheckDefinition, FunctionSettings } from '@trustmonitor/protocol';
+import { checkKindOf, type CheckDefinition, type FunctionSettings } from '@trustmonitor/protocol';
 import { claimInDynamo } from './dynamo.ts';
 import { createHandler } from './handler.ts';
 
@@ -14,22 +14,12 @@ interface UrlEvent {
   readonly isBase64Encoded?: boolean;
 }
 
-/** Lambda has no ICMP, and no programs to run. */
-const TYPES = [
-  'http',
-  'tcp',
-  'tls',
-  'udp',
-  'dns',
-  'dnssec',
-  'grpc',
-  'websocket',
-  'smtp',
-  'journey',
-];
-
 function whyNot(check: CheckDefinition): string | null {
-  if (!TYPES.includes(check.type)) return `Lambda cannot run checks of type ${check.type}`;
+  const { isPushed, program, reachesBy } = checkKindOf(check);
+  // Lambda has no ICMP, and no programs to run.
+  if (isPushed === true || program !== undefined || reachesBy === 'icmp') {
+    return `Lambda cannot run checks of type ${check.type}`;
+  }
   if ('port' in check && check.port === 25) return 'Lambda cannot connect to port 25';
   return check.addresses === 'all' ? 'Lambda cannot reach IPv6 addresses' : null;
 }

@@ -1,5 +1,5 @@
 /** Reports unknown keys, each with the known key that was probably meant. */
-import { nearest } from '@trustmonitor/protocol';
+import { DEFAULT_CHECK_TYPE, nearest } from '@trustmonitor/protocol';
 import type { Path } from './pointer.ts';
 import { knownKeys, memberOf, type SchemaNode } from './schema-node.ts';
 
@@ -36,7 +36,7 @@ const isKeyOf = (schema: SchemaNode | undefined, key: string): boolean =>
 /** For a key one level too high: a check's settings belong in the block of its type. */
 function misplaced(blocks: readonly string[], beside: object): string | null {
   if (blocks.length === 0) return null;
-  const type = 'type' in beside ? beside.type : 'http';
+  const type = 'type' in beside ? beside.type : DEFAULT_CHECK_TYPE;
   const meant = blocks.find((name) => name === type);
   return `belongs under ${meant === undefined ? blocks.map(quoted).join(' or ') : quoted(meant)}`;
 }

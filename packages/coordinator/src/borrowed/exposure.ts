@@ -2,14 +2,8 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { Guard } from '@trustmonitor/probes/borrowed';
-import {
-  exposedSecrets,
-  looksSecret,
-  type CheckDefinition,
-  type Monitor,
-  type Result,
-} from '@trustmonitor/protocol';
-import { addressesIn, asksForAddresses } from '../loop/outside.ts';
+import { checkKindOf, exposedSecrets, looksSecret, type CheckDefinition, type Monitor, type Result } from '@trustmonitor/protocol';
+import { addressesIn } from '../loop/outside.ts';
 
 const LOOK_UP_MS = 1_500;
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/i;
@@ -37,7 +31,8 @@ export async function exposureOf(
   }
   const [host] = hosts;
   if (host === undefined) return 'unknown';
-  if (isIP(host) !== 0 || (check.type === 'dns' && !asksForAddresses(check))) return 'public';
+  const query = checkKindOf(check).nameQueryOf?.(check);
+  if (isIP(host) !== 0 || query?.asksForAddresses === false) return 'public';
   // After a redirect, such as from an intranet to its sign-in provider, a result has only the last host's addresses.
   const own = seen.filter(({ redirects }) =>
     redirects.every((url) => new URL(url).hostname === host),
@@ -51,6 +46,7 @@ export async function exposureOf(
 /** Names what looks like a secret and is not stored as one, such as the key in a webhook's path. */
 export function suspectIn(monitor: Monitor): string | null {
   const { check } = monitor;
+  // Of the types that Globalping runs, no other sends more than the name of its host.
   if (check.type !== 'http') return null;
   const { pathname, search } = new URL(check.url);
   const parts = (pathname + search).split(/[/:;.,?&=]|%[0-9a-f]{2}/i);

@@ -1,6 +1,6 @@
 /** Which domains a monitor depends on, and when a registration is a problem. */
 import { registeredDomain } from '@trustmonitor/probes';
-import { DAY_MS, firstPageOf, type CheckDefinition } from '@trustmonitor/protocol';
+import { checkKindOf, DAY_MS, type CheckDefinition } from '@trustmonitor/protocol';
 import type { Problem } from '../warnings/index.ts';
 import type { StoredDomain } from './domains-table.ts';
 
@@ -8,12 +8,11 @@ import type { StoredDomain } from './domains-table.ts';
 const STAGES_MS = [7 * DAY_MS, DAY_MS, 0];
 
 export function listDomains(check: CheckDefinition): string[] {
-  const own = 'browser' in check ? { url: firstPageOf(check) } : check;
-  const targets = 'journey' in check ? check.journey.steps : [own];
-  const hosts = targets.flatMap((target) => {
-    if ('host' in target && typeof target.host === 'string') return [target.host];
-    return 'url' in target && URL.canParse(target.url) ? [new URL(target.url).hostname] : [];
-  });
+  const urls = 'url' in check ? [check.url] : (checkKindOf(check).urlsOf?.(check) ?? []);
+  const hosts =
+    'host' in check
+      ? [check.host]
+      : urls.flatMap((url) => (URL.canParse(url) ? new URL(url).hostname : []));
   return [...new Set(hosts.flatMap((host) => registeredDomain(host) ?? []))];
 }
 

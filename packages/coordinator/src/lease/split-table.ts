@@ -1,5 +1,5 @@
 /** Adds one shard by splitting another. */
-import { parentOfShard, shardOf } from '@trustmonitor/protocol';
+import { PUSHED_CHECK_TYPES, parentOfShard, shardOf } from '@trustmonitor/protocol';
 import { lock } from '../store/advisory-locks.ts';
 import type { Queryable } from '../store/database.ts';
 import { notify } from '../store/notifications.ts';
@@ -32,8 +32,8 @@ export async function splitNextShard(tx: Queryable, wanted: number): Promise<num
 async function selectMovable(tx: Queryable, shard: number): Promise<string[]> {
   const { rows } = await tx.query<{ id: string }>(
     `select m.id from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where m.shard = $1 and m.deleted_at is null and r.definition #>> '{check,type}' <> 'heartbeat'`,
-    [shard],
+      where m.shard = $1 and m.deleted_at is null and r.definition #>> '{check,type}' <> all($2::text[])`,
+    [shard, PUSHED_CHECK_TYPES],
   );
   return rows.map(({ id }) => id);
 }

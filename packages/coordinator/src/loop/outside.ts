@@ -1,13 +1,7 @@
 /** What a result says about the network of a target that may be private. */
 import { isIP } from 'node:net';
 import { createGuard, isPublicName } from '@trustmonitor/probes';
-import {
-  OWN_REGION,
-  targetOf,
-  type CheckDefinition,
-  type Observation,
-  type Result,
-} from '@trustmonitor/protocol';
+import { checkKindOf, OWN_REGION, targetOf, type CheckDefinition, type Observation, type Result } from '@trustmonitor/protocol';
 import type { CountedVote } from '@trustmonitor/quorum';
 
 const PUBLIC_ONLY = createGuard({ allow: [] });
@@ -26,8 +20,10 @@ export function readFinding(
   { region, outcome, response }: Result,
   check: CheckDefinition,
 ): Pick<CountedVote, 'finds'> {
-  // The addresses of a DNSSEC check are those of the resolver.
-  if (response === null || check.type === 'dnssec') return {};
+  const kind = checkKindOf(check);
+  const isLookUp = kind.reachesBy === 'lookUp';
+  // The addresses of a look-up are those of the resolver, so only its answer can say.
+  if (response === null || (isLookUp && kind.nameQueryOf === undefined)) return {};
   // An agent that may not or cannot probe the target must not displace those that can.
   if (outcome === 'abstain') return {};
   const isOwn = region === OWN_REGION;
@@ -38,26 +34,24 @@ export function readFinding(
   // A public name may have a stray private record, and a machine at home a global IPv6 address.
   const v4 = addresses.filter((address) => isIP(address) === 4);
   const deciding = v4.length > 0 ? v4 : addresses;
-  const isInside = check.type === 'dns' ? addresses.some(isPrivate) : deciding.every(isPrivate);
+  const isInside = isLookUp ? addresses.some(isPrivate) : deciding.every(isPrivate);
   if (isInside) return { finds: 'private' };
   if (!isOwn) return {};
   const isElsewhere = (url: string): boolean => hostnameOf(url) !== hostOf(check);
   return { finds: response.redirects.some(isElsewhere) ? 'redirected' : 'public' };
 }
 
-export const asksForAddresses = ({ dns }: Extract<CheckDefinition, { type: 'dns' }>): boolean =>
-  dns.recordType === 'A' || dns.recordType === 'AAAA';
-
 /** The addresses of the target. */
 export function addressesIn(
   check: CheckDefinition,
   { addresses, dns }: Observation,
 ): readonly string[] {
-  if (check.type !== 'dns') return addresses;
+  const query = checkKindOf(check).nameQueryOf?.(check);
+  if (query === undefined) return addresses;
   // Without a named server, `addresses` are the agent's own resolvers.
   return [
-    ...(check.dns.server === null ? [] : addresses),
-    ...(asksForAddresses(check) ? (dns?.answers ?? []) : []),
+    ...(query.server === null ? [] : addresses),
+    ...(query.asksForAddresses ? (dns?.answers ?? []) : []),
   ];
 }
 

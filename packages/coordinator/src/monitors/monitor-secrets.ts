@@ -3,20 +3,7 @@
  * same destination; otherwise anyone who can edit monitors could send a secret to themselves.
  * Redirects do not matter, since agents never forward secrets to another host.
  */
-import {
-  ALSO_REACHED,
-  TrustMonitorError,
-  checkKindOf,
-  escapePointer,
-  isTrustMonitorError,
-  slugOf,
-  stepAt,
-  type Destination,
-  type CheckDefinition,
-  type FieldError,
-  type Monitor,
-  type Secrets,
-} from '@trustmonitor/protocol';
+import { ALSO_REACHED, TrustMonitorError, checkKindOf, escapePointer, isTrustMonitorError, type Destination, type CheckDefinition, type FieldError, type Monitor, type Secrets } from '@trustmonitor/protocol';
 import { validateClientKeys, writtenAt } from '@trustmonitor/probes/validate';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import type { StoredMonitor } from '../store/monitors.ts';
@@ -144,8 +131,8 @@ function referencesIn(value: unknown, pointer = ''): Reference[] {
 
 /** Identifies a location by index and by name, so that a moved or renamed step keeps its secrets. */
 function namesOfPlace(check: CheckDefinition, pointer: string): string[] {
-  const found = 'journey' in check ? stepAt(check, pointer) : null;
-  return found === null ? [pointer] : [pointer, `${slugOf(found.step.name)}${found.rest}`];
+  const name = checkKindOf(check).placeNameOf?.(check, pointer) ?? null;
+  return name === null ? [pointer] : [pointer, name];
 }
 
 function destinationOf(check: CheckDefinition, pointer: string): Destination {

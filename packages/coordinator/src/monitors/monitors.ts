@@ -68,8 +68,7 @@ export function prepareCheck(
 ): PreparedMonitor {
   const { monitor, secrets } = validateMonitor(input, defaults);
   requirePushKey(monitor, enrolled);
-  const { check } = monitor;
-  if (check.type === 'heartbeat') requireExpectable(check.heartbeat, Date.now());
+  requireExpectable(monitor.check, Date.now());
   requireReachableQuorum(monitor, enrolled);
   return { definition: monitor, secrets };
 }

@@ -1,4 +1,5 @@
 import { warningsOf, type CheckDefinition, type Result } from '@trustmonitor/protocol';
+import { isDegradedByWarning } from './type-rules.ts';
 
 /** Whether an `up` exceeds the latency limit or has a plugin WARNING. Shared by coordinator and verifier. */
 export function isSlow(
@@ -6,5 +7,5 @@ export function isSlow(
   { type, degradedAfterMs }: Pick<CheckDefinition, 'type' | 'degradedAfterMs'>,
 ): boolean {
   if (degradedAfterMs !== null && result.durationMs > degradedAfterMs) return true;
-  return type === 'plugin' && warningsOf(result).some(({ code }) => code === 'plugin_warning');
+  return isDegradedByWarning(type) && warningsOf(result).some(({ code }) => code === 'plugin_warning');
 }

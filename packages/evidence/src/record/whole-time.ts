@@ -1,4 +1,5 @@
 import type { CheckDefinition, JourneyCheck, Result, ResultV2 } from '@trustmonitor/protocol';
+import { mayGiveUpEarly } from './type-rules.ts';
 
 const TIMEOUTS: ReadonlySet<string> = new Set(['dns_timeout', 'connect_timeout', 'read_timeout']);
 /** Timers and phases are read at slightly different moments. */
@@ -23,7 +24,7 @@ export function isCutShort(
   const spentMs = result.phases.totalUs / 1_000;
   if (result.timeoutMs < timeoutMs) return isTimeout || spentMs >= result.timeoutMs;
   if (isTimeout && journey !== undefined) return isStepCutShort(result, journey);
-  return isTimeout && type !== 'icmp' && spentMs < timeoutMs - SLACK_MS;
+  return isTimeout && !mayGiveUpEarly(type) && spentMs < timeoutMs - SLACK_MS;
 }
 
 /** False if the failed step used its full timeout, or the journey its full budget. */
@@ -49,6 +50,6 @@ export function isCutShortInV1(
 ): boolean {
   const { v, attempt, outcome, failure, phases } = result;
   const isTimeout = failure?.class === 'connect_timeout' || failure?.class === 'read_timeout';
-  if (v !== 1 || attempt > 1 || outcome !== 'down' || !isTimeout || type === 'icmp') return false;
+  if (v !== 1 || attempt > 1 || outcome !== 'down' || !isTimeout || mayGiveUpEarly(type)) return false;
   return phases.totalUs / 1_000 < timeoutMs - SLACK_V1_MS;
 }

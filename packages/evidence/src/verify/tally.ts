@@ -15,6 +15,7 @@ import { countOf, type VerifiedRecord, type VerifiedRecords } from './records.ts
 import { requireRelayedApart } from './relayed.ts';
 import { requireSubject, type Subjects } from './subject.ts';
 import type { ProvenVote } from './votes.ts';
+import { takesCoordinatorsVote } from '../record/type-rules.ts';
 
 export function checkVotesDistinct(
   records: VerifiedRecords,
@@ -76,7 +77,7 @@ export function checkMembers(
     }
     requireVotersAreMembers(votesOf(record, votes), regions);
     const { definition } = requireSubject(subjects, record);
-    if (regions.has(PUSH.region) && definition.type !== 'heartbeat') {
+    if (regions.has(PUSH.region) && !takesCoordinatorsVote(definition.type)) {
       throw new CheckFailed('the coordinator itself votes, and the check is not a heartbeat');
     }
   }

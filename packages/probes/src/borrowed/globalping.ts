@@ -107,6 +107,7 @@ function sharedMeasurements({ timeoutMs }: CheckDefinition, service: Measure) {
   };
 }
 
+/** This place's own registry of probes: it has a narrower one for some types, and abstains on all others. */
 function look(run: Run, check: CheckDefinition, own: OwnView, ask: Ask): Promise<Sight> {
   if (JSON.stringify(check).includes('"secretRef":')) {
     throw cannotTell('the check has a secret, and measurements are public');

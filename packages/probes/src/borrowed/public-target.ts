@@ -9,14 +9,12 @@ const SOME_PRIVATE_ADDRESS = '169.254.0.1';
 
 /** The hosts that a check connects to first. */
 export function hostsOf(check: CheckDefinition): string[] {
-  if (check.type === 'dns') {
-    return [
-      check.host,
-      ...(check.dns.server === null ? [] : [splitPort(check.dns.server).address]),
-    ];
+  const kind = checkKindOf(check);
+  if ('host' in check) {
+    const server = kind.nameQueryOf?.(check).server ?? null;
+    return server === null ? [check.host] : [check.host, splitPort(server).address];
   }
-  if ('host' in check) return [check.host];
-  const urls = (checkKindOf(check).embeddedIn?.(check) ?? []).flatMap((part) =>
+  const urls = (kind.embeddedIn?.(check) ?? []).flatMap((part) =>
     'url' in part && URL.canParse(part.url) ? [new URL(part.url)] : [],
   );
   return [...new Set(urls.map((url) => hostAndPort(url).host))];

@@ -21,6 +21,7 @@ export interface WorkerRuntime {
   };
 }
 
+/** This place's own registry of probes: it abstains on the types that it does not name. */
 export function probeInWorker(
   check: CheckDefinition,
   context: ProbeContext,

@@ -1,7 +1,7 @@
 /** Investigates a failure after the vote: DNS delegation and the network path. */
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { lastOriginOf, type CheckDefinition, type Finding } from '@trustmonitor/protocol';
+import { checkKindOf, lastOriginOf, type CheckDefinition, type Finding } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
 import { hostAndPort } from '../net/host-name.ts';
@@ -82,11 +82,12 @@ async function collect(
 /** The last endpoint contacted. Null for proxied, DNS and non-network checks. */
 function endpointOf(check: CheckDefinition, attempt: Attempt): Pick<Plan, 'host' | 'port'> | null {
   if ('host' in check) {
-    if (check.type === 'dns' || check.type === 'dnssec') return null;
+    const { reachesBy } = checkKindOf(check);
+    if (reachesBy === 'lookUp') return null;
     const host = isIP(check.host) === 0 ? domainToASCII(check.host) : check.host;
     return host === ''
       ? null
-      : { host, port: 'port' in check && check.type !== 'udp' ? check.port : null };
+      : { host, port: 'port' in check && reachesBy === undefined ? check.port : null };
   }
   const origin = lastOriginOf(check, attempt);
   return origin !== null && URL.canParse(origin) ? hostAndPort(new URL(origin)) : null;

@@ -19,7 +19,8 @@ import {
 } from './browser-steps.ts';
 import type { Destination, SecretPlace } from './destination.ts';
 import { badField, missing, refuseFields, type TargetInput } from './input.ts';
-import { checkKind, PROBE_SUBJECTS, type Completion, type Embedded } from './kind.ts';
+import type { Embedded } from './embedded.ts';
+import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
 
 /** Starting the browser and taking a screenshot are part of the timeout. */
 const MIN_TIMEOUT_MS = 5_000;
@@ -149,6 +150,7 @@ export const BROWSER = checkKind('browser', {
     const count = browserStepsOf(check).length;
     return `${firstPageOf(check)} (browser${count === 1 ? '' : `, ${count} steps`})`;
   },
+  urlsOf: (check) => [firstPageOf(check)],
   stepsOf: (check) =>
     browserStepsOf(check).map((step, i) => ({ name: browserStepName(step, i), assertions: [] })),
   destinationOf,

@@ -74,6 +74,11 @@ export const DNS = checkKind('dns', {
   definition: DnsCheck,
   subjects: [...PROBE_SUBJECTS, 'dns.answers', 'dns.count', 'dns.rcode'],
   uses: ['ipFamily'],
+  reachesBy: 'lookUp',
+  nameQueryOf: ({ dns: { server, recordType } }) => ({
+    server,
+    asksForAddresses: recordType === 'A' || recordType === 'AAAA',
+  }),
   complete: (input, { common, ipFamily }) =>
     completeDns('dns', input, { ipFamily, ...input.dns }, common),
   written: ({ dns }) => ({ dns: withoutNull(dns) }),

@@ -86,6 +86,7 @@ export const DNSSEC = checkKind('dnssec', {
   definition: DnssecCheck,
   subjects: [...PROBE_SUBJECTS, 'dns.answers', 'dns.count'],
   uses: ['ipFamily'],
+  reachesBy: 'lookUp',
   ownWarnings: ['dnssec'],
   complete(input, { common, ipFamily }): DnssecCheck {
     const { trustAnchors, ...query } = input.dnssec ?? {};

@@ -1,135 +1,16 @@
-import Type, { type Static } from 'typebox';
-import { Nullable, Strict } from '../schema.ts';
 import { cacheHeaders, writtenCache } from './cache.ts';
-import { CheckCommon, IpFamily, SecretRef, SentHeaders, SentText, TlsSettings } from './common.ts';
-import {
-  completeHeaders,
-  completeTls,
-  HeadersInput,
-  IpFamilyInput,
-  badField,
-  missing,
-  TextInput,
-  TlsInput,
-  refuseFields,
-  type EvidenceInput,
-  type SecretCollector,
-  type TargetInput,
-} from './input.ts';
-import { completeProxy, HttpProxy, HttpProxyInput } from './proxy.ts';
-import { SecretQuery, SecretQueryInput, concealQuery } from './query.ts';
+import { CheckCommon } from './common.ts';
+import { completeHeaders, completeTls, badField, missing, refuseFields, type EvidenceInput, type SecretCollector, type TargetInput } from './input.ts';
+import { completeProxy } from './proxy.ts';
+import { concealQuery } from './query.ts';
 import { splitCredentials } from './url-credentials.ts';
-import { HTTP_URL } from '../channels/common.ts';
 import { serverIdentity, virtualHost, type Destination, type SecretPlace } from './destination.ts';
-import {
-  checkKind,
-  CONTENT_SUBJECTS,
-  PROBE_SUBJECTS,
-  TLS_SUBJECTS,
-  type Embedded,
-} from './kind.ts';
+import type { Embedded } from './embedded.ts';
+import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull, type Fields } from '../written-fields.ts';
 import { storedDefaultLimit, withLiteralLimits, writtenLimit } from './redirect-limit.ts';
-import {
-  completeOAuth2,
-  embeddedInOAuth2,
-  OAuth2,
-  OAuth2Input,
-  providerDestination,
-  writtenOAuth2,
-} from './oauth2.ts';
-import { OfFormat5, Since5 } from '../evidence/formats.ts';
-
-const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
-/** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */
-const Version = Type.Enum(['1.1', '2', 'auto']);
-const MaxRedirects = Type.Integer({ minimum: 0, maximum: 20 });
-const MaxBodyBytes = Type.Integer({ minimum: 0, maximum: 16_777_216 });
-
-const Username = Type.String({
-  pattern: '^[^:]*$',
-  patternErrorMessage: 'must not contain a colon',
-  maxLength: 1_024,
-});
-
-export const HttpAuth = Type.Union([
-  Strict({ scheme: Type.Literal('basic'), username: Username, password: SecretRef }),
-  /** RFC 7616: the password itself is never sent. */
-  Strict({ scheme: Type.Literal('digest'), username: Username, password: SecretRef }),
-  Strict({ scheme: Type.Literal('bearer'), token: SecretRef }),
-  Strict({ scheme: Type.Literal('oauth2'), oauth2: OfFormat5(OAuth2) }),
-]);
-export type HttpAuth = Static<typeof HttpAuth>;
-
-/** The settings of one request. */
-export const HttpSettings = Strict({
-  method: Method,
-  headers: SentHeaders,
-  body: Nullable(SentText),
-  auth: Nullable(HttpAuth),
-  version: Version,
-  followRedirects: Type.Boolean(),
-  maxRedirects: MaxRedirects,
-  /** Limit of the content, before and after decompression. */
-  maxBodyBytes: MaxBodyBytes,
-  ipFamily: IpFamily,
-  tls: TlsSettings,
-  /** Send a W3C `traceparent`. */
-  traceparent: Type.Boolean(),
-  /** How much of the body a result keeps. Absent for `hash`, so that older digests are unchanged. */
-  captureBody: Type.Optional(Type.Enum(['none', 'excerpt'])),
-  /** Absent where there are none, so that older definitions keep their digests. */
-  query: Type.Optional(SecretQuery),
-  /** Absent where requests go straight to the target. */
-  proxy: Type.Optional(HttpProxy),
-  /** A POST or PATCH may be retried after it was sent. */
-  idempotent: Since5(Type.Literal(true)),
-});
-
-/** HTTP or HTTPS request; `url` says which. */
-export const HttpCheck = Strict({
-  type: Type.Literal('http'),
-  url: Type.String(HTTP_URL),
-  ...CheckCommon,
-  http: HttpSettings,
-});
-export type HttpCheck = Static<typeof HttpCheck>;
-
-const PasswordInput = Strict({ username: Type.String(), password: TextInput });
-
-export const HttpInput = Strict({
-  method: Type.Optional(Method),
-  headers: Type.Optional(HeadersInput),
-  body: Type.Optional(TextInput),
-  auth: Type.Optional(
-    Type.Union([
-      Strict({ basic: PasswordInput }),
-      Strict({ digest: PasswordInput }),
-      Strict({ bearer: TextInput }),
-      Strict({ oauth2: OAuth2Input }),
-    ]),
-  ),
-  version: Type.Optional(Version),
-  followRedirects: Type.Optional(Type.Boolean()),
-  maxRedirects: Type.Optional(MaxRedirects),
-  maxBodyBytes: Type.Optional(MaxBodyBytes),
-  ipFamily: IpFamilyInput,
-  tls: Type.Optional(TlsInput),
-  traceparent: Type.Optional(Type.Boolean()),
-  cache: Type.Optional(
-    Type.Enum(['allow', 'bypass'], {
-      description: '`bypass` gets past caches to the origin, with a new URL for each request.',
-    }),
-  ),
-  query: Type.Optional(SecretQueryInput),
-  proxy: Type.Optional(HttpProxyInput),
-  idempotent: Type.Optional(
-    Type.Boolean({
-      description: 'Sending this POST or PATCH twice is harmless: it may be retried.',
-    }),
-  ),
-});
-export type HttpInput = Static<typeof HttpInput>;
+import { completeOAuth2, embeddedInOAuth2, providerDestination, writtenOAuth2 } from './oauth2.ts';
+import { HttpCheck, HttpInput, type HttpAuth } from './http-schema.ts';
 
 export function completeHttp(
   target: TargetInput,
@@ -260,6 +141,7 @@ export const HTTP = checkKind('http', {
     '/http/auth/token': '/http/auth/bearer',
     '/http/auth/password': '/http/auth/basic/password',
   },
+  requestsOf: (check) => [check],
   describeTarget: ({ url }) => url,
   destinationOf: requestDestination,
   embeddedIn: ({ url, http }) => [

@@ -43,6 +43,7 @@ export const ICMP = checkKind('icmp', {
   definition: IcmpCheck,
   subjects: [...PROBE_SUBJECTS, 'loss'],
   uses: ['ipFamily', 'addresses', 'expect'],
+  reachesBy: 'icmp',
   complete: (input, { common, ipFamily }) =>
     completeIcmp(input, { ipFamily, ...input.icmp }, common),
   written: ({ icmp }) => ({ icmp: withoutNull(icmp) }),

@@ -5,7 +5,7 @@ import { Strict } from '../schema.ts';
 import { writtenText } from '../text.ts';
 import { CheckCommon, SecretRef, SentText } from './common.ts';
 import { ValueGenerator, ValueGeneratorInput } from './generated-values.ts';
-import { HttpInput, HttpSettings } from './http.ts';
+import { HttpInput, HttpSettings } from './http-schema.ts';
 import { DurationInput, TextInput } from './input.ts';
 import { CssSelector, SAVED_NAME, SavedValue } from './saved-values.ts';
 import { Since5 } from '../evidence/formats.ts';

@@ -1,10 +1,12 @@
 /** `journey`: a sequence of HTTP requests that can reuse values from responses. */
+import { slugOf } from '../slug.ts';
 import { writtenSteps } from '../written-steps.ts';
 import { completeJourney } from './complete-journey.ts';
 import { ALSO_REACHED, type Destination, type SecretPlace } from './destination.ts';
 import { embeddedInAuth, requestDestination } from './http.ts';
 import { JourneyCheck, StepsInput, type JourneyStep } from './journey-schema.ts';
-import { checkKind, PROBE_SUBJECTS, type Embedded } from './kind.ts';
+import type { Embedded } from './embedded.ts';
+import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 import { fillIn } from './saved-values.ts';
 
 export { JourneyCheck, type JourneyStep, StepInput } from './journey-schema.ts';
@@ -65,6 +67,7 @@ export const JOURNEY = checkKind('journey', {
   subjects: PROBE_SUBJECTS,
   uses: ['ipFamily', 'evidence'],
   changesHost: true,
+  savesValues: true,
   publishesExcerpts: ({ journey }) =>
     journey.steps.every(({ http }) => http.captureBody === 'excerpt'),
   complete: completeJourney,
@@ -75,6 +78,12 @@ export const JOURNEY = checkKind('journey', {
   describeTarget: ({ journey: { steps } }) =>
     `${steps[0]?.url ?? ''} (${steps.length === 1 ? '1 step' : `${steps.length} steps`})`,
   stepsOf: ({ journey }) => journey.steps,
+  requestsOf: ({ journey }) => journey.steps,
+  urlsOf: ({ journey }) => journey.steps.map(({ url }) => url),
+  placeNameOf(check, pointer) {
+    const found = stepAt(check, pointer);
+    return found === null ? null : `${slugOf(found.step.name)}${found.rest}`;
+  },
   destinationOf: journeyDestination,
   embeddedIn: ({ journey }) => journey.steps.flatMap(embeddedInStep),
 });

@@ -2,9 +2,12 @@
 import type { Static, TObject, TProperties, TSchema } from 'typebox';
 import type { Assertion } from '../assertion.ts';
 import type { Fields } from '../written-fields.ts';
-import type { CheckCommon, IpFamily, SecretRef, TlsSettings } from './common.ts';
+import type { CheckCommon, IpFamily } from './common.ts';
 import type { Destination, SecretPlace } from './destination.ts';
+import type { Embedded } from './embedded.ts';
+import type { HttpCheck } from './http-schema.ts';
 import type { EvidenceInput, SecretCollector, TargetInput } from './input.ts';
+import type { JourneyStep } from './journey-schema.ts';
 
 export type Subject = Assertion['subject'];
 
@@ -26,17 +29,6 @@ export interface Completion {
   readonly evidence: EvidenceInput | undefined;
   readonly ipFamily: IpFamily;
 }
-
-/** A part of a definition in a syntax that no schema can check, with its JSON pointer. */
-export type Embedded = { readonly pointer: string } & (
-  | { readonly url: string }
-  | { readonly pattern: string }
-  | { readonly jsonPath: string }
-  | { readonly selector: string }
-  | { readonly totpKey: SecretRef }
-  | { readonly assertions: readonly Assertion[] }
-  | { readonly tls: TlsSettings | null }
-);
 
 /** What the editor shows for a type, besides its target and the shared fields. Places are JSON pointers into the input. */
 interface EditorFacts {
@@ -77,6 +69,10 @@ export interface CheckFacts {
   readonly defaultTimeout?: string;
   /** The target reports to the coordinator, and no agent probes it. */
   readonly isPushed?: boolean;
+  /** How it reaches its target, if not over TCP. `lookUp`: it asks a name server about `host`, and never contacts it. */
+  readonly reachesBy?: 'udp' | 'icmp' | 'lookUp';
+  /** `${name}` in its texts stands for a value that an earlier step saved. */
+  readonly savesValues?: boolean;
   /** Its answers have a shape, whose change is an anomaly. */
   readonly hasShape?: boolean;
   /** Its results carry named measurements besides the latency. */
@@ -110,6 +106,16 @@ export interface CheckStep {
   readonly assertions: readonly Assertion[];
 }
 
+/** An HTTP request of a check. Only a step has a name. */
+export type CheckRequest = Pick<HttpCheck, 'url' | 'http' | 'assertions'> & Partial<JourneyStep>;
+
+/** What a check asks a name server. */
+export interface NameQuery {
+  /** Null for the agent's own resolvers. */
+  readonly server: string | null;
+  readonly asksForAddresses: boolean;
+}
+
 interface Behaviour<Input, Check> {
   /** Fills in defaults. A changed byte in the result is a new revision of every such monitor. */
   complete(input: TargetInput & Input, completion: Completion): Check;
@@ -127,6 +133,16 @@ interface Behaviour<Input, Check> {
   readonly program?: Program<Check>;
   /** Only for a type whose results have steps. */
   stepsOf?(check: Check): readonly CheckStep[];
+  /** Its HTTP requests, in order. */
+  requestsOf?(check: Check): readonly CheckRequest[];
+  /** The URLs that it opens, if its definition has neither `url` nor `host`. */
+  urlsOf?(check: Check): readonly string[];
+  /** Only for a look-up whose answer shows in which network the target is. */
+  nameQueryOf?(check: Check): NameQuery;
+  /** What agents must announce for its own settings: see `messages/abilities.ts`. */
+  abilitiesOf?(check: Check): readonly string[];
+  /** Another name for a secret's place, which stays the same when steps are moved. */
+  placeNameOf?(check: Check, pointer: string): string | null;
   /** Pointer prefixes that differ between the definition and the input. */
   readonly writtenAt?: Readonly<Record<string, string>>;
 }

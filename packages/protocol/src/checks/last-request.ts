@@ -1,6 +1,7 @@
 /** Where the last request of an attempt went: redirects and the steps of a journey change hosts. */
-import type { CheckDefinition } from '../check.ts';
+import { checkKindOf, type CheckDefinition } from '../check.ts';
 import type { Step } from '../messages/result.ts';
+import type { CheckRequest } from './kind.ts';
 
 interface Course {
   readonly response: { readonly redirects: readonly string[] } | null;
@@ -12,13 +13,16 @@ const ORIGIN = /^[a-z]+:\/\/(?:[^/?#@$[\]]+|\[[\da-f:.]+\](?::\d+)?)(?=[/?#]|$)/
 
 /** `https://shop.example:8443`; null for checks without a URL, behind a proxy, and where it is not known. */
 export function lastOriginOf(check: CheckDefinition, { response, steps }: Course): string | null {
-  const request =
-    check.type === 'journey'
-      ? check.journey.steps.findLast(
-          ({ name, always }) => always !== true && steps?.some((ran) => ran.name === name) === true,
-        )
-      : check;
-  if (request === undefined || !('url' in request)) return null;
-  if ('http' in request && request.http.proxy !== undefined) return null;
-  return ORIGIN.exec(response?.redirects.at(-1) ?? request.url)?.[0].toLowerCase() ?? null;
+  const url = lastUrlOf(check, steps);
+  if (url === null) return null;
+  return ORIGIN.exec(response?.redirects.at(-1) ?? url)?.[0].toLowerCase() ?? null;
+}
+
+function lastUrlOf(check: CheckDefinition, steps: Course['steps'] = []): string | null {
+  const requests = checkKindOf(check).requestsOf?.(check);
+  if (requests === undefined) return 'url' in check ? check.url : null;
+  const counts = ({ name, always }: CheckRequest): boolean =>
+    name === undefined || (always !== true && steps.some((ran) => ran.name === name));
+  const last = requests.findLast(counts);
+  return last === undefined || last.http.proxy !== undefined ? null : last.url;
 }

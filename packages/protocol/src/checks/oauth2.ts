@@ -8,7 +8,7 @@ import { difference, type Fields } from '../written-fields.ts';
 import { SecretRef, SentText, TlsSettings } from './common.ts';
 import { type Destination, serverIdentity } from './destination.ts';
 import { badField, completeTls, SecretCollector, TextInput, TlsInput } from './input.ts';
-import type { Embedded } from './kind.ts';
+import type { Embedded } from './embedded.ts';
 
 const AT = '/http/auth/oauth2';
 const ClientId = Type.String({ minLength: 1, maxLength: 1_024 });

@@ -3,7 +3,7 @@
  * other credentials become references.
  */
 import { escapePointer } from '../pointer.ts';
-import type { HttpCheck, HttpInput } from './http.ts';
+import type { HttpCheck, HttpInput } from './http-schema.ts';
 import { CREDENTIAL_HEADERS, badField, type TextInput } from './input.ts';
 import { isCredential, partsOfUrl } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';

@@ -34,7 +34,7 @@ export const TcpStep = Type.Union([
 ]);
 export type TcpStep = Static<typeof TcpStep>;
 
-export const isByteStep = (step: TcpStep): boolean => 'sendHex' in step || 'expectHex' in step;
+const isByteStep = (step: TcpStep): boolean => 'sendHex' in step || 'expectHex' in step;
 
 /** A connection, and optionally a conversation over it. */
 export const TcpCheck = Strict({
@@ -92,6 +92,9 @@ function completeTcp(
   };
 }
 
+/** An agent with this ability runs `sendHex` and `expectHex`. */
+export const TCP_BYTES_ABILITY = 'tcp-bytes';
+
 export const TCP = checkKind('tcp', {
   label: 'Port',
   hint: 'TCP',
@@ -113,6 +116,7 @@ export const TCP = checkKind('tcp', {
   complete: (input, { common, secrets, ipFamily }) =>
     completeTcp(input, { ipFamily, ...input.tcp }, common, secrets),
   written: ({ tcp }) => ({ tcp: withoutNull(tcp) }),
+  abilitiesOf: ({ tcp }) => (tcp.script.some(isByteStep) ? [TCP_BYTES_ABILITY] : []),
   describeTarget: describeEndpoint,
   destinationOf: (check) => ({
     ...endpointOf(check),

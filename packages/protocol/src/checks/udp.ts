@@ -72,6 +72,7 @@ export const UDP = checkKind('udp', {
   definition: UdpCheck,
   subjects: [...PROBE_SUBJECTS, ...CONTENT_SUBJECTS],
   uses: ['ipFamily', 'addresses'],
+  reachesBy: 'udp',
   complete(input, { common, secrets, ipFamily }): UdpCheck {
     requireSense(input.udp ?? {});
     const { send, ...given } = input.udp ?? {};

@@ -1,10 +1,9 @@
 /** What agents have learned since the first release. They announce it in `Beat.laterChecks`. */
 import { isAboutUrl } from '../assertion-grammar.ts';
-import { LATER_CHECK_TYPES, type CheckDefinition } from '../check.ts';
+import { checkKindOf, LATER_CHECK_TYPES, type CheckDefinition } from '../check.ts';
 import { bypassesCache } from '../checks/cache.ts';
-import type { HttpCheck } from '../checks/http.ts';
-import type { JourneyStep } from '../checks/journey-schema.ts';
-import { isByteStep } from '../checks/tcp.ts';
+import type { CheckRequest } from '../checks/kind.ts';
+import { TCP_BYTES_ABILITY } from '../checks/tcp.ts';
 
 export { bypassesCache };
 
@@ -20,10 +19,8 @@ export const RINGS_ABILITY = 'log-rings';
 /** It follows a server that was renamed; see `ServerMove`. */
 export const MOVE_ABILITY = 'move';
 
-type Request = Pick<HttpCheck, 'url' | 'http'> & Partial<JourneyStep>;
-
 /** The abilities that requests need, each with the test for it. */
-const REQUEST_ABILITIES = Object.entries<(request: Request) => boolean>({
+const REQUEST_ABILITIES = Object.entries<(request: CheckRequest) => boolean>({
   'cache-bypass': ({ http }) => bypassesCache(http),
   idempotent: ({ http }) => http.idempotent === true,
   oauth2: ({ http }) => http.auth?.scheme === 'oauth2',
@@ -38,7 +35,7 @@ const REQUEST_ABILITIES = Object.entries<(request: Request) => boolean>({
 export const AGENT_ABILITIES: readonly string[] = [
   ...LATER_CHECK_TYPES,
   'final-url',
-  'tcp-bytes',
+  TCP_BYTES_ABILITY,
   ...REQUEST_ABILITIES.map(([ability]) => ability),
   WARN_ABILITY,
   TAIL_ABILITY,
@@ -48,11 +45,12 @@ export const AGENT_ABILITIES: readonly string[] = [
 
 /** The abilities without which an agent would drop the check, or run it wrongly. */
 export function abilitiesFor(check: CheckDefinition): string[] {
-  const requests = 'journey' in check ? check.journey.steps : 'http' in check ? [check] : [];
+  const kind = checkKindOf(check);
+  const requests = kind.requestsOf?.(check) ?? [];
   const asksForUrl = [check, ...requests].some(({ assertions }) => assertions.some(isAboutUrl));
   return [
     ...(LATER_CHECK_TYPES.includes(check.type) ? [check.type] : []),
-    ...('tcp' in check && check.tcp.script.some(isByteStep) ? ['tcp-bytes'] : []),
+    ...(kind.abilitiesOf?.(check) ?? []),
     ...(asksForUrl ? ['final-url'] : []),
     ...REQUEST_ABILITIES.filter(([, needs]) => requests.some(needs)).map(([ability]) => ability),
   ];

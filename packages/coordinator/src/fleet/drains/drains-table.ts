@@ -1,4 +1,5 @@
 /** Regions and agents that operators have taken out for planned work. */
+import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import type { Jury } from './rule.ts';
 import { hasRows } from '../../store/has-rows.ts';
@@ -64,9 +65,10 @@ export async function selectJuries(db: Queryable): Promise<Jury[]> {
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null and (r.definition ->> 'enabled')::boolean
-        and r.definition -> 'check' ->> 'type' <> 'heartbeat'
+        and r.definition -> 'check' ->> 'type' <> all($1::text[])
       group by 1, 2
       order by 4`,
+    [PUSHED_CHECK_TYPES],
   );
   return rows;
 }

@@ -2,13 +2,7 @@
  * Tests quarantined regions on monitors with a stable verdict. These are ordinary jobs in separate
  * rounds, whose results are stored but never counted.
  */
-import {
-  isPush,
-  isTurnedAway,
-  type CheckDefinition,
-  type Member,
-  type Uuid7,
-} from '@trustmonitor/protocol';
+import { checkKindOf, isPush, isTurnedAway, type CheckDefinition, type Member, type Uuid7 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/effects.ts';
 import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
 import type { ResultRow } from '../../store/results.ts';
@@ -140,8 +134,9 @@ export class Probation {
 
 /** The monitor's verdict, if it is stable. */
 function stableVerdictOf({ definition, state }: Watched): StableVerdict {
+  const kind = checkKindOf(definition.check);
   // Steps have side effects, and old agents do not support them.
-  if (['heartbeat', 'journey', 'browser'].includes(definition.check.type)) return null;
+  if (kind.isPushed === true || kind.stepsOf !== undefined) return null;
   const { verdict, streak, unknown, grey } = state;
   if (streak !== null || unknown !== null || grey.score !== 0) return null;
   return verdict === 'up' || verdict === 'down' ? verdict : null;

@@ -1,4 +1,5 @@
 /** Rolls up plugin measurements into each region's rollup row. */
+import { checkTypesWhere } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import {
   LEVELS,
@@ -10,11 +11,13 @@ import {
   type MonitorBucket,
 } from './rollups-table.ts';
 
-/** Few monitors use plugins, and parsing the others' results would take most of the time. */
+const MEASURING = checkTypesWhere(({ hasMeasurements }) => hasMeasurements === true);
+
+/** Few monitors have measurements, and parsing the others' results would take most of the time. */
 const DUE = `due as materialized (
   select d.monitor, d.at from unnest($1::text[], $2::timestamptz[]) as d (monitor, at)
    where (select definition->'check'->>'type' from monitor_revision
-           where monitor = d.monitor order by revision desc limit 1) in ('plugin', 'browser'))`;
+           where monitor = d.monitor order by revision desc limit 1) = any($5::text[]))`;
 
 /** Reads the signed results of closed rounds. The rollup rows must already exist. */
 export async function rollMinutesByMeasurement(
@@ -43,7 +46,7 @@ export async function rollMinutesByMeasurement(
      update rollup_minute p set measurements = w.measurements
        from whole w where p.monitor = w.monitor and p.at = w.at and p.region = w.region
         and p.at >= $3 and p.at < $4`,
-    [...columnsOf(minutes), ...boundsOf(minutes, MINUTE_MS)],
+    [...columnsOf(minutes), ...boundsOf(minutes, MINUTE_MS), MEASURING],
   );
 }
 
@@ -69,6 +72,6 @@ export async function rollUpByMeasurement(
      update rollup_${level} p set measurements = w.measurements
        from whole w where p.monitor = w.monitor and p.at = w.at and p.region = w.region
         and p.at >= $3 and p.at < $4`,
-    [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
+    [...columnsOf(buckets), ...boundsOf(buckets, widthMs), MEASURING],
   );
 }

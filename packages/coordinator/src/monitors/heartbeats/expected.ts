@@ -1,6 +1,6 @@
 /** When a job's next ping is due, by its period or schedule. */
 import { nextRun, requireRuns } from '@trustmonitor/alerting';
-import type { HeartbeatCheck } from '@trustmonitor/protocol';
+import type { HeartbeatCheck, CheckDefinition } from '@trustmonitor/protocol';
 
 export type Expected = HeartbeatCheck['heartbeat'];
 
@@ -18,6 +18,7 @@ export function dueAfter(expected: Expected, afterMs: number): number {
 const FAR_AHEAD_MS = Date.UTC(9999, 0, 1);
 
 /** Throws `input.invalid` for a schedule that is malformed or never runs. */
-export function requireExpectable(expected: Expected, nowMs: number): void {
-  if ('cron' in expected) requireRuns(expected, nowMs, { pointer: '/heartbeat' });
+export function requireExpectable(check: CheckDefinition, nowMs: number): void {
+  if (check.type !== 'heartbeat' || !('cron' in check.heartbeat)) return;
+  requireRuns(check.heartbeat, nowMs, { pointer: '/heartbeat' });
 }

@@ -1,5 +1,5 @@
 /** A zone's signatures expire soon, so its signer has stopped. All monitors of the zone share one warning. */
-import { DAY_MS, type Finding } from '@trustmonitor/protocol';
+import { checkKindOf, DAY_MS, type Finding } from '@trustmonitor/protocol';
 import type { Problem, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
 import { describeEnd, worstOfEach } from './certificate.ts';
@@ -11,7 +11,7 @@ const STAGES = [1 / 2, 1 / 7];
 
 export const DNSSEC = lasting({
   name: 'dnssec',
-  appliesTo: ({ check }) => check.type === 'dnssec',
+  appliesTo: ({ check }) => checkKindOf(check).ownWarnings?.includes('dnssec') === true,
   opensAfterMs: 0,
   endsAfterRounds: 3,
   look: (seen) => {
