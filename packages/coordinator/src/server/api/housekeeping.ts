@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { pruneWarnings } from '../../warnings/warnings-table.ts';
 import { pruneAlerts } from '../../alerts/alerts-table.ts';
 import { pruneTrafficBans } from '../../traffic/bans/bans-table.ts';
-import { pruneBans } from './defence/bans-table.ts';
+import { pruneBans } from '../../api-bans/bans-table.ts';
 import { pruneEvents } from '../../store/events.ts';
 import { pruneIdempotency } from './idempotency-table.ts';
 import { pruneNotices } from '../../self-monitoring/notices/notices-table.ts';

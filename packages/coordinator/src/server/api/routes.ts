@@ -4,7 +4,7 @@ import type { Guard } from './defence/guard.ts';
 import { domainRoutes } from '../../domains/routes.ts';
 import { warningRoutes } from '../../warnings/routes.ts';
 import { auditRoutes } from '../../audit/routes.ts';
-import { banRoutes } from './defence/routes.ts';
+import { banRoutes } from '../../api-bans/routes.ts';
 import { baselineRoutes } from '../../anomalies/routes.ts';
 import { borrowedRoutes } from '../../borrowed/routes.ts';
 import { bulkRoutes } from '../../monitors/routes/bulk.ts';

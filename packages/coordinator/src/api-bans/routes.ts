@@ -1,12 +1,12 @@
 /** Lists and lifts API bans. */
 import { BanResource, PageOf, PageQuery, Strict, Uuid7 } from '@trustmonitor/protocol';
 import { selectBan, selectBanPage, type StoredBan } from './bans-table.ts';
-import type { ApiContext, Router } from '../context.ts';
-import { endpoints } from '../endpoints.ts';
-import type { Guard } from './guard.ts';
+import type { ApiContext, Router } from '../server/api/context.ts';
+import { endpoints } from '../server/api/endpoints.ts';
+import type { Guard } from '../server/api/defence/guard.ts';
 import { lift } from './lift.ts';
-import { paginate, BY_UUID } from '../page.ts';
-import { found } from '../../errors.ts';
+import { paginate, BY_UUID } from '../server/api/page.ts';
+import { found } from '../server/errors.ts';
 
 const Path = Strict({ id: Uuid7 });
 
