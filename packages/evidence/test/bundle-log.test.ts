@@ -176,7 +176,7 @@ describe('a bundle of a network with a log', () => {
   });
 
   it('applies revocation by log index', () => {
-    const ring = loggedNetwork().ring.ring;
+    const ring = loggedNetwork().ring.document;
     const revoked = (kid: string, size: number): Partial<KeyRing> => ({
       keys: ring.keys.map((key) => (key.kid === kid ? { ...key, revokedAtLogSize: size } : key)),
     });
@@ -197,7 +197,7 @@ describe('a bundle of a network with a log', () => {
   });
 
   it('counts what a key signed before it was revoked, if its place in the log is shown', () => {
-    const ring = loggedNetwork().ring.ring;
+    const ring = loggedNetwork().ring.document;
     const vote = ring.keys.find(({ role }) => role === 'agent-vote')!;
     const revoked = (size: number): Partial<KeyRing> => ({
       keys: ring.keys.map((key) => (key === vote ? { ...key, revokedAtLogSize: size } : key)),
@@ -249,7 +249,7 @@ describe('a witness policy in a key ring', () => {
   it('names log keys and witness keys of the ring, not keys of other roles', () => {
     const policy = { witness: POLICY_TEXT, f: 0 };
     expect(() => network({ policy })).toThrow(/is not a log key of the ring/);
-    const keys = loggedNetwork().ring.ring.keys.map((key) =>
+    const keys = loggedNetwork().ring.document.keys.map((key) =>
       key.role === 'agent-witness' ? { ...key, role: 'agent-vote' as const } : key,
     );
     expect(() => network({ keys, policy })).toThrow(/is for agent-vote/);

@@ -59,7 +59,7 @@ function restored({ gap: changes, edit, isFollowed = false }: Restore = {}) {
     records: [LOST_RECORD],
     ...changes,
   };
-  world.publish({ ...world.ring.ring, gaps: [gap] }, ROOT, { atMs: UNTIL });
+  world.publish({ ...world.ring.document, gaps: [gap] }, ROOT, { atMs: UNTIL });
   const { witnesses, logs } = world.ring.policy!;
   const peers = AGENTS.slice(1).map((agent, i) => ({
     name: witnesses[i + 1]!.key.name,
@@ -133,7 +133,7 @@ describe('a witness', () => {
   test('refuses a gap that another root signed', () => {
     const { world, crossing, witness } = restored();
     const forged = [world.envelopes[0]!, { ...world.envelopes[1]! }];
-    forged[1]!.signatures = world.signNext(world.ring.ring, signerOf('thief')).signatures;
+    forged[1]!.signatures = world.signNext(world.ring.document, signerOf('thief')).signatures;
     expect(() => judgeCrossing(crossing, forged, witness, nodeVerifier)).toThrow(/key/);
   });
 
@@ -158,7 +158,7 @@ describe('a witness', () => {
   test('that joined after the backup crosses, by its root, a gap that covers all that it saw', () => {
     const { world, judge, proven, kept } = restored();
     const shown = { anchor: proven(withoutLine(kept, AGENTS[0]!.agent)) };
-    const start = { root: rootFileOf(world.ring.ring), atMs: T0 };
+    const start = { root: rootFileOf(world.ring.document), atMs: T0 };
     expect(judge(shown, { start }).next.size).toBe(3);
     expect(() => judge(shown, { start: { ...start, atMs: T0 - 600_000 } })).toThrow(/began before/);
     const records = [{ index: 0, digest: 'ef'.repeat(32) }];

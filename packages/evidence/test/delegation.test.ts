@@ -87,7 +87,7 @@ describe('the enrolment key', () => {
     expect(ring.hasAgent('eu-central-1')).toBe(false);
     expect(ring.members().map(({ region }) => region)).toEqual(['ap-south', 'us-east']);
     expect(ring.keysOf('agent-vote')[0]).toMatchObject({ revokedAtLogSize: 77 });
-    expect(parsePolicy(ring.ring.policy.witness ?? '').witnesses).toHaveLength(2);
+    expect(parsePolicy(ring.document.policy.witness ?? '').witnesses).toHaveLength(2);
   });
 
   it('allows for a slow agent clock, and dates the agent from its key ring', () => {

@@ -47,6 +47,6 @@ it('refuses it with another origin, size, time or signature', () => {
 
 it('lets a key ring name it as a witness, and not as a log', () => {
   const { ring } = network(vouchedRing(firstRing(), { others: [{ name: key.name, key }] }));
-  expect(otherWitnessesOf(ring.ring)).toMatchObject([{ key }]);
+  expect(otherWitnessesOf(ring.document)).toMatchObject([{ key }]);
   expect(() => parsePolicy(`log ${vkey}\nquorum none\n`)).toThrow('another use');
 });

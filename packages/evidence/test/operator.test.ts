@@ -144,15 +144,15 @@ describe('an honest network whose root vouches for its agents', () => {
 
     world.publish(revokeAgent(world.ring, 'us-east-1', moment(world)), ENROLMENT, when);
     expect(world.ring.hasAgent('us-east-1')).toBe(false);
-    expect(world.ring.ring.policy).toEqual(ring.ring.policy);
+    expect(world.ring.document.policy).toEqual(ring.document.policy);
   });
 
   it('lets the root revoke set-aside keys at their log size and add the new witness', () => {
     const world = new World();
     const index = world.leaves.length;
     world.publish(replace(world), ENROLMENT, when);
-    world.publish(vouchedRing(world.ring.ring), ROOT, when);
-    expect(world.ring.ring.setAside).toBeUndefined();
+    world.publish(vouchedRing(world.ring.document), ROOT, when);
+    expect(world.ring.document.setAside).toBeUndefined();
     const old = world.ring.key(AGENTS[1]!.signer.kid);
     expect(old?.revokedAtLogSize).toBe(index);
     const kids = world.ring.policy!.witnesses.map(({ key }) => key.publicKey);
@@ -165,7 +165,7 @@ describe('an honest network whose root vouches for its agents', () => {
     const before = verify(world, world.incident(AGENTS, OPENED, RESOLVED));
     expect(before.failed).toBeUndefined();
     expect(before.detailOf('keyring.witnessed')).toMatch(/coordinator vouches/);
-    world.publish(vouchedRing(world.ring.ring), ROOT, when);
+    world.publish(vouchedRing(world.ring.document), ROOT, when);
     const after = verify(world, world.incident(AGENTS, OPENED, RESOLVED));
     expect(after.failed).toBeUndefined();
     expect(after.detailOf('keyring.witnessed')).toMatch(/root signed the newest version/);
@@ -173,7 +173,7 @@ describe('an honest network whose root vouches for its agents', () => {
 
   it('is pinned at a version when its witnesses are lost, and no other version passes', () => {
     const world = new World();
-    world.publish(vouchedRing(world.ring.ring), ROOT, { ...when, isHidden: true });
+    world.publish(vouchedRing(world.ring.document), ROOT, { ...when, isHidden: true });
     const bytes = world.incident(AGENTS, OPENED, RESOLVED);
     expect(verify(world, bytes).failed?.code).toBe('keyring.witnessed');
     const bundle = JSON.parse(decodeUtf8(bytes)) as Bundle;

@@ -26,7 +26,7 @@ const WORLDS = {
   'a vouched ring': () => new World(),
   'a ring that was vouched for later': () => {
     const world = new World(firstRing());
-    world.publish(vouchedRing(world.ring.ring), ROOT, { atMs: T0 - 3_700_000 });
+    world.publish(vouchedRing(world.ring.document), ROOT, { atMs: T0 - 3_700_000 });
     return world;
   },
 };

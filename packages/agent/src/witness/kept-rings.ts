@@ -7,7 +7,7 @@ import { writeWhole } from '../spool/disk.ts';
 
 const RING_FILE = /^(\d{16})-([0-9a-f]{64})$/;
 
-type Kept = NonNullable<KeptRing['newest']>;
+type StoredRing = NonNullable<KeptRing['newest']>;
 
 export class KeptRings {
   readonly #folder: string;
@@ -34,7 +34,7 @@ export class KeptRings {
   }
 
   /** Oldest first. */
-  async #list(): Promise<Kept[]> {
+  async #list(): Promise<StoredRing[]> {
     const names = await readdir(this.#folder).catch(() => []);
     return names.toSorted().flatMap((name) => {
       const [, version, digest] = RING_FILE.exec(name) ?? [];
@@ -42,7 +42,7 @@ export class KeptRings {
     });
   }
 
-  #fileOf({ version, digest }: Kept): string {
+  #fileOf({ version, digest }: StoredRing): string {
     return join(this.#folder, `${String(version).padStart(16, '0')}-${digest}`);
   }
 }

@@ -22,7 +22,7 @@ const Times = Strict({ cosignedAtMs: Count, crossedUntilMs: Count });
 type Times = Static<typeof Times>;
 const parser = parserOf(Times, 'message.malformed');
 
-interface Kept extends Pick<SealedRecord, 'index' | 'digest'> {
+interface StoredRecord extends Pick<SealedRecord, 'index' | 'digest'> {
   /** Counts arrivals: indexes start again after a gap. */
   readonly number: number;
 }
@@ -32,11 +32,16 @@ const padded = (number: number): string => String(number).padStart(16, '0');
 export class Tail {
   readonly rings: KeptRings;
   readonly #folder: string;
-  readonly #records: Kept[];
+  readonly #records: StoredRecord[];
   readonly #restored: Restored | null;
   #times: Times;
 
-  private constructor(folder: string, records: Kept[], times: Times, restored: Restored | null) {
+  private constructor(
+    folder: string,
+    records: StoredRecord[],
+    times: Times,
+    restored: Restored | null,
+  ) {
     this.#restored = restored;
     this.rings = new KeptRings(join(folder, 'rings'));
     this.#folder = folder;
@@ -73,7 +78,7 @@ export class Tail {
   }
 
   /** Oldest first. */
-  get records(): readonly Kept[] {
+  get records(): readonly StoredRecord[] {
     return this.#records;
   }
 
@@ -125,7 +130,7 @@ export class Tail {
     );
   }
 
-  #fileOf({ number, index, digest }: Kept): string {
+  #fileOf({ number, index, digest }: StoredRecord): string {
     return join(this.#folder, `${padded(number)}-${padded(index)}-${digest}`);
   }
 

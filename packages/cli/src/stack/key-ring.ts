@@ -120,7 +120,7 @@ interface Wanted {
 
 /** A revoked key stays revoked, even if a process starts with it again. */
 function revokedIn(newest: TrustedKeyRing | null, { kid }: WantedKey): RingKey | undefined {
-  const known = newest?.ring.keys.find((key) => key.kid === kid);
+  const known = newest?.document.keys.find((key) => key.kid === kid);
   return (known?.revokedAtLogSize ?? null) === null ? undefined : known;
 }
 
@@ -133,12 +133,14 @@ function wantedOf(
   const own = keysOf(keys, members).map((key) => revokedIn(newest, key) ?? key);
   const names = new Set(own.map(({ agent }) => agent));
   const kids = new Set(own.map(({ kid }) => kid));
-  const others = (newest?.ring.keys ?? []).filter(({ kid, agent, validFor, revokedAtLogSize }) => {
-    if (kids.has(kid)) return false;
-    // A dropped entry would still be found, unrevoked, in an older version.
-    const isRetired = revokedAtLogSize !== null || validFor.end !== null;
-    return isRetired || (agent !== null && !names.has(agent));
-  });
+  const others = (newest?.document.keys ?? []).filter(
+    ({ kid, agent, validFor, revokedAtLogSize }) => {
+      if (kids.has(kid)) return false;
+      // A dropped entry would still be found, unrevoked, in an older version.
+      const isRetired = revokedAtLogSize !== null || validFor.end !== null;
+      return isRetired || (agent !== null && !names.has(agent));
+    },
+  );
   const local = members.map(({ region, group }) => ({ region, group, operator: LOCAL_OPERATOR }));
   const given = (newest?.ring.delegation?.regions ?? []).filter(
     ({ region }) => !local.some((member) => member.region === region),
@@ -240,6 +242,9 @@ function nextRing(
 
 /** The times of the next version. A clock that was set back must not make it older than `previous`. */
 export function validityAfter(previous: TrustedKeyRing | null, nowMs: number) {
-  const issuedMs = Math.max(nowMs, previous === null ? 0 : parseTimestamp(previous.ring.issuedAt));
+  const issuedMs = Math.max(
+    nowMs,
+    previous === null ? 0 : parseTimestamp(previous.document.issuedAt),
+  );
   return { issuedAt: formatTimestamp(issuedMs), expires: formatTimestamp(issuedMs + LIFETIME_MS) };
 }

@@ -38,7 +38,7 @@ export async function askNetwork(
   const checks = [checkRings(trustedRing(file.keyrings, root), served)];
   if (file.tlogProof !== null) checks.push(await checkLog(file.tlogProof, served, client));
   // The network may not know an incident that it lost in a gap.
-  const isLost = served.ring.gaps !== undefined && checks.some(({ ok }) => !ok);
+  const isLost = served.document.gaps !== undefined && checks.some(({ ok }) => !ok);
   if (incident === null || isLost) return checks;
   const path = `/v1/incidents/${incident}/evidence`;
   return [...checks, checkRecords(file, await send({ method: 'GET', path }).catch(hidden))];
@@ -55,7 +55,7 @@ function checkRings(known: TrustedKeyRing, served: TrustedKeyRing): NetworkCheck
     return { code, ok: false, detail: `the network has another version ${known.version}` };
   }
   const later = served.version - known.version;
-  const gaps = (served.ring.gaps ?? []).slice(known.ring.gaps?.length ?? 0);
+  const gaps = (served.document.gaps ?? []).slice(known.document.gaps?.length ?? 0);
   const since = gaps.map((gap) => `; ${gapInWords(gap)}`).join('');
   return {
     code,

@@ -100,7 +100,7 @@ function removedFrom(newest: TrustedKeyRing): Removed {
     for (const { agent, region } of next.previous.voters()) {
       if (next.regionOf(agent) === region) continue;
       agents.add(agent);
-      if (!regionsAtMs.has(region)) regionsAtMs.set(region, parseTimestamp(next.ring.issuedAt));
+      if (!regionsAtMs.has(region)) regionsAtMs.set(region, parseTimestamp(next.document.issuedAt));
     }
   }
   return { version: newest.version, agents, regionsAtMs };

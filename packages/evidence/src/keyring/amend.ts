@@ -39,7 +39,7 @@ export function enrolAgent(
   const issuedAt = issueTime(previous, nowMs);
   const common = { agent, ...place, validFor: { start: enrolledFrom(issuedAt), end: null } };
   const before =
-    voteKey === null ? { keys: previous.ring.keys } : withoutAgent(previous, agent, logSize);
+    voteKey === null ? { keys: previous.document.keys } : withoutAgent(previous, agent, logSize);
   const keys: RingKey[] = [...before.keys];
   if (voteKey !== null)
     keys.push({ ...voteKey, ...common, role: 'agent-vote', revokedAtLogSize: null });

@@ -59,7 +59,7 @@ export function continuityAfter(
     if ((isLate || isDelayed) && coveredUntilMs(previous.ring, version) < untilMs) {
       added.unshift({ version, until: formatTimestamp(untilMs) });
     }
-    replacedMs = parseTimestamp(one.ring.issuedAt);
+    replacedMs = parseTimestamp(one.document.issuedAt);
     isDelayed = false;
   }
   const { gaps, covers: known = [] } = previous.ring;
@@ -89,7 +89,7 @@ export function witnessableFromMs(
   { version, ring }: TrustedKeyRing,
   newest: TrustedKeyRing,
 ): number {
-  const later = (newest.ring.gaps ?? []).slice(ring.gaps?.length ?? 0);
+  const later = (newest.document.gaps ?? []).slice(ring.gaps?.length ?? 0);
   const gap = later.find(({ from }) => parseTimestamp(from) - MAX_CLOCK_SKEW_MS <= recordedAtMs);
   if (gap === undefined) return recordedAtMs;
   return Math.max(recordedAtMs, parseTimestamp(gap.until), coveredUntilMs(newest.ring, version));
@@ -110,7 +110,7 @@ export function lateRenewalInWords(
   );
   if (late === undefined) return null;
   const { version, expires } = late.ring.document;
-  const renewed = newest.at(version + 1)?.ring.issuedAt ?? '';
+  const renewed = newest.at(version + 1)?.document.issuedAt ?? '';
   return `key ring version ${version} expired at ${expires} and was renewed late, at ${renewed}: the root covers the time in between`;
 }
 
@@ -121,7 +121,7 @@ export function continuityNotes(
 ): string[] {
   const late = lateRenewalInWords(statements, newest);
   return [
-    ...(newest.ring.gaps ?? []).map((gap) => `Gap: ${gapInWords(gap)}.`),
+    ...(newest.document.gaps ?? []).map((gap) => `Gap: ${gapInWords(gap)}.`),
     ...(late === null ? [] : [`Late renewal: ${late}.`]),
   ];
 }

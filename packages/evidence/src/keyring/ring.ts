@@ -24,7 +24,7 @@ export type RingSigner = 'root' | 'enrolment';
 export class TrustedKeyRing implements KeySource {
   /** The signed document itself. */
   readonly document: KeyRing;
-  /** Another name of `document`. */
+  /** The name of `document` in 0.1.0 and 0.2.0. */
   readonly ring: KeyRing;
   /** SHA-256 of the signed payload. */
   readonly digest: string;
@@ -54,16 +54,16 @@ export class TrustedKeyRing implements KeySource {
   }
 
   get network(): string {
-    return this.ring.network;
+    return this.document.network;
   }
 
   get version(): number {
-    return this.ring.version;
+    return this.document.version;
   }
 
   /** Whether the next version needs the cosignatures of this one's witnesses. */
   get isWitnessed(): boolean {
-    return this.ring.succession === 'witnessed';
+    return this.document.succession === 'witnessed';
   }
 
   /** Whether a root has signed a version that lists the key: this one, or an earlier one. */
@@ -74,7 +74,7 @@ export class TrustedKeyRing implements KeySource {
 
   /** Null while the network has no log. */
   get policy(): WitnessPolicy | null {
-    const { witness } = this.ring.policy;
+    const { witness } = this.document.policy;
     this.#policy ??= witness === null ? null : parsePolicy(witness);
     return this.#policy;
   }
@@ -97,7 +97,7 @@ export class TrustedKeyRing implements KeySource {
 
   /** All keys of a role, in the ring's order. */
   keysOf(role: KeyRole): KeyRing['keys'] {
-    return this.ring.keys.filter((key) => key.role === role);
+    return this.document.keys.filter((key) => key.role === role);
   }
 
   /** Excludes keys that are revoked or set aside. */
@@ -107,7 +107,7 @@ export class TrustedKeyRing implements KeySource {
 
   /** Whether the key is neither revoked nor set aside. */
   isStanding({ kid, revokedAtLogSize }: Pick<RingKey, 'kid' | 'revokedAtLogSize'>): boolean {
-    this.#setAside ??= new Set((this.ring.setAside ?? []).map((entry) => entry.kid));
+    this.#setAside ??= new Set((this.document.setAside ?? []).map((entry) => entry.kid));
     return revokedAtLogSize === null && !this.#setAside.has(kid);
   }
 
@@ -134,7 +134,7 @@ export class TrustedKeyRing implements KeySource {
 
   /** Undoes the backdating of a joined agent's key. */
   #votingSince(startMs: number): number {
-    const issuedMs = parseTimestamp(this.ring.issuedAt);
+    const issuedMs = parseTimestamp(this.document.issuedAt);
     return Math.min(startMs + MAX_CLOCK_SKEW_MS, Math.max(startMs, issuedMs));
   }
 
@@ -152,7 +152,8 @@ export class TrustedKeyRing implements KeySource {
   /** Whether the ring was in force at a time: issued, and not yet expired. */
   inForceAt(epochMs: number): boolean {
     return (
-      epochMs >= parseTimestamp(this.ring.issuedAt) && epochMs < parseTimestamp(this.ring.expires)
+      epochMs >= parseTimestamp(this.document.issuedAt) &&
+      epochMs < parseTimestamp(this.document.expires)
     );
   }
 

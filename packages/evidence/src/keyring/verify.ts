@@ -136,7 +136,10 @@ function requireSuccession(ring: KeyRing, network: string, previous: TrustedKeyR
   if (ring.prev !== (previous === null ? null : previous.digest)) {
     throw invalidKeyRing(`key ring version ${version} does not follow from the one before`);
   }
-  if (previous !== null && parseTimestamp(ring.issuedAt) < parseTimestamp(previous.ring.issuedAt)) {
+  if (
+    previous !== null &&
+    parseTimestamp(ring.issuedAt) < parseTimestamp(previous.document.issuedAt)
+  ) {
     throw invalidKeyRing(`key ring version ${version} is older than the one before`);
   }
   if (previous?.isWitnessed === true && ring.succession !== 'witnessed') {

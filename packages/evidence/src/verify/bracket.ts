@@ -80,7 +80,7 @@ function requireAllSeen({ bundle, votes, newest, verifier }: BracketInput): void
   const present = bundle.seenNotes.map((note) => digestOf(encodeUtf8(note), verifier.sha256));
   const named = votes
     .flatMap(({ batch }) => batch.batch.seen ?? [])
-    .filter((seen) => present.includes(seen.note) || !mayBeLost(newest.ring.gaps ?? [], seen));
+    .filter((seen) => present.includes(seen.note) || !mayBeLost(newest.document.gaps ?? [], seen));
   const expected = [...new Set(named.map(({ note }) => note))];
   if (present.length !== expected.length || present.some((digest, at) => digest !== expected[at])) {
     throw new CheckFailed('the checkpoints in the file are not those that the votes had seen');

@@ -131,7 +131,7 @@ function requireLoggedBefore(
   if (options.insecureIgnoreWitnesses !== true) {
     const under = { policy, newest, verifier: options.verifier };
     const witnessed = checkWitnessPolicy({ checkpoint }, under, 0).value;
-    requireFirstEntry(anchor, existedBySeconds(witnessed, anchor.ring.policy.f), verified.root);
+    requireFirstEntry(anchor, existedBySeconds(witnessed, anchor.document.policy.f), verified.root);
   }
   const older = statementsBefore(anchor, file);
   if (older.length !== places.length) {

@@ -122,7 +122,7 @@ export function checkRingExpiry(
 /** Prevents rollback to an older ring, which may lack a key or the log. */
 function requireNotSuperseded(ring: TrustedKeyRing, newest: TrustedKeyRing, at: number): void {
   const next = newest.at(ring.version + 1);
-  if (next !== undefined && parseTimestamp(next.ring.issuedAt) + RING_GRACE_MS < at) {
+  if (next !== undefined && parseTimestamp(next.document.issuedAt) + RING_GRACE_MS < at) {
     throw new CheckFailed(
       `key ring version ${ring.version} had been replaced by version ${next.version} ` +
         `when the record was made`,

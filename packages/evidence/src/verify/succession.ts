@@ -129,7 +129,7 @@ function verifyWitnessed(
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new CheckFailed(`key ring version ${version}: ${why}`, { cause });
   }
-  return existedBySeconds({ times: ascending(cosigned.values()) }, previous.ring.policy.f) ?? 0;
+  return existedBySeconds({ times: ascending(cosigned.values()) }, previous.document.policy.f) ?? 0;
 }
 
 /**

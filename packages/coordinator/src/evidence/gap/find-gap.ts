@@ -64,7 +64,7 @@ export async function findGap(
   const restored: TailPage[] = [];
   for (const tail of tails) {
     // One that joined within the clocks' tolerance after a gap would seem to be before it.
-    const declared = declaring?.hasAgent(tail.agent) ? declaring.ring.gaps?.at(-1) : undefined;
+    const declared = declaring?.hasAgent(tail.agent) ? declaring.document.gaps?.at(-1) : undefined;
     // Such a witness is about to cross the gap that the root has declared.
     if (declared !== undefined && isBeforeGap(tail, declared)) continue;
     if (!(await isBeginning(database, tail.tree))) ahead.push(tail);
@@ -174,7 +174,7 @@ async function newestCosigned(
   const [newest] = await selectCheckpointPage(db, null, 1);
   if (newest === undefined) {
     const kept = { size: 0, root: digestOf(new Uint8Array()) };
-    return { kept, atMs: parseTimestamp((ring.at(1) ?? ring).ring.issuedAt) };
+    return { kept, atMs: parseTimestamp((ring.at(1) ?? ring).document.issuedAt) };
   }
   const { size, root } = parseCheckpoint(parseNote(newest.cosigned).text);
   return { kept: { size, root: encodeHex(root) }, atMs: newest.signedAtMs };

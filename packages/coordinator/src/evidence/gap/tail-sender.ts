@@ -164,7 +164,7 @@ export function declaringRing(ring: TrustedKeyRing): TrustedKeyRing | null {
   const { previous } = ring;
   const count = ring.document.gaps?.length ?? 0;
   if (count === 0) return null;
-  return previous?.ring.gaps?.length === count ? declaringRing(previous) : ring;
+  return previous?.document.gaps?.length === count ? declaringRing(previous) : ring;
 }
 
 function inMessages(all: readonly Envelope[]): { offset: number; envelopes: Envelope[] }[] {

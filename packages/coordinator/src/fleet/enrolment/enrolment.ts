@@ -274,6 +274,6 @@ export async function storeNextRing(
 ): Promise<TrustedKeyRing> {
   const next = verifyNextKeyRing(envelope, root, previous, nodeVerifier);
   await insertKeyRings(tx, [rowOf(envelope, next.version - 1)]);
-  if (next.ring.policy.witness !== null) await appendToLog(tx, [loggableRing(envelope, next)]);
+  if (next.document.policy.witness !== null) await appendToLog(tx, [loggableRing(envelope, next)]);
   return next;
 }

@@ -23,7 +23,7 @@ export type Topic =
   | { readonly story: Story; readonly entries: readonly Due<TimelineItem>[] }
   | MaintenanceTopic;
 
-export type News =
+export type PageUpdate =
   | { readonly story: Story; readonly entries: readonly TimelineItem[] }
   | { readonly occurrence: Occurrence; readonly stage: Stage };
 
@@ -105,10 +105,10 @@ export function newsFor(
   chosen: readonly string[] | null,
   sinceMs: number,
   untilMs: number,
-): News[] {
+): PageUpdate[] {
   const due = <T>(all: readonly Due<T>[]): T[] =>
     all.filter(({ dueMs }) => dueMs > sinceMs && dueMs <= untilMs).map(({ what }) => what);
-  return topics.flatMap((topic): News[] => {
+  return topics.flatMap((topic): PageUpdate[] => {
     const { components } = 'story' in topic ? topic.story : topic.occurrence;
     const isForAll = chosen === null || components.length === 0;
     if (!isForAll && !components.some(({ id }) => chosen.includes(id))) return [];

@@ -10,7 +10,7 @@ import type { Named } from '../view.ts';
 import { fill, formatTime, isolated, leftToRight } from '../words.ts';
 import type { Message } from './deliver.ts';
 import type { Occurrence, Stage } from './maintenance-news.ts';
-import type { News } from './news.ts';
+import type { PageUpdate } from './news.ts';
 import type { Subscriber } from './subscribers-table.ts';
 
 /** One incident or maintenance in a message. */
@@ -25,7 +25,7 @@ interface Part {
 /** People get one message for all the news, and a webhook gets one for each. */
 export function newsMessages(
   page: StatusPage,
-  news: readonly News[],
+  news: readonly PageUpdate[],
   publicUrl: string,
   { kind, secret }: Pick<Subscriber, 'kind' | 'secret'>,
 ): Message[] {

@@ -208,7 +208,7 @@ const batchOf = (payload: Uint8Array): Batch =>
   batchParser.parse(parseCanonical(payload, undefined, 'the batch'), 'the batch');
 
 function gapsDeclaredBy({ ring, digest, previous }: TrustedKeyRing, wanted: string): LogGap[] {
-  if (digest === wanted) return (ring.gaps ?? []).slice(previous?.ring.gaps?.length ?? 0);
+  if (digest === wanted) return (ring.gaps ?? []).slice(previous?.document.gaps?.length ?? 0);
   return previous === null ? [] : gapsDeclaredBy(previous, wanted);
 }
 
