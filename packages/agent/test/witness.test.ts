@@ -261,6 +261,8 @@ describe('the seen checkpoint', () => {
     });
     expect(seen.before(now)).toEqual(seen.newest);
     expect(seen.before(now - 3 * MINUTE_MS), 'the clock was ahead').toBeNull();
+    expect(seen.before(now + 11 * 60 * MINUTE_MS)).toEqual(seen.newest);
+    expect(seen.before(now + 13 * 60 * MINUTE_MS), 'retention may have swept it').toBeNull();
     expect(seen.take(cosigned)).toBe(false);
     expect(seen.take('rubbish')).toBe(false);
   });

@@ -212,6 +212,16 @@ describe('a bundle of a network with a log', () => {
     expect(failure({ ring: revoked(5), change: hidden })).toBe('log.places');
   });
 
+  it('is not built, and says why, if a checkpoint that a vote names has expired', () => {
+    const net = loggedNetwork();
+    const build = () =>
+      bundleOf(net, story(net, seenCheckpoint(SEEN_TIMES).seen), {
+        prove: (record, behind) => logRecord(record, TIMES, behind),
+        seenNotes: [],
+      });
+    expect(build).toThrow(expect.objectContaining({ code: 'gone' }));
+  });
+
   it('is refused with any byte of its log material changed', () => {
     const net = loggedNetwork();
     const seen = seenCheckpoint(SEEN_TIMES);

@@ -13,7 +13,10 @@ import {
   type SignedNote,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import { isTrustMonitorError, type SeenCheckpoint } from '@trustmonitor/protocol';
+import { DAY_MS, isTrustMonitorError, type SeenCheckpoint } from '@trustmonitor/protocol';
+
+/** Retention keeps every checkpoint for a day at least, and after that only those that a stored batch names. */
+const MAX_AGE_MS = DAY_MS / 2;
 
 export class Seen {
   readonly #logKey: NoteKey;
@@ -33,10 +36,12 @@ export class Seen {
 
   /**
    * For a batch that is sealed at `nowMs`. Null after a clock that was ahead is corrected: a vote
-   * that names a checkpoint from its future would never verify.
+   * that names a checkpoint from its future would never verify. Null after a long time offline too: the
+   * vote's evidence would need a checkpoint that the server may have deleted.
    */
   before(nowMs: number): SeenCheckpoint | null {
-    return this.#notBeforeMs > nowMs ? null : this.#newest;
+    const ageMs = nowMs - this.#notBeforeMs;
+    return ageMs < 0 || ageMs > MAX_AGE_MS ? null : this.#newest;
   }
 
   /** After a gap, the log's checkpoints are smaller again. */

@@ -61,7 +61,8 @@ export interface BundleParts extends EvidenceParts {
 
 /**
  * The bundle's bytes: canonical JSON and a line break. The same incident always gives the same
- * bytes. Throws `internal` when a vote that a record names is not among the parts.
+ * bytes. Throws `internal` when a vote that a record names is not among the parts, and `gone`
+ * when a checkpoint that a vote names is not.
  */
 export function buildBundle(parts: BundleParts): Uint8Array {
   const { keyrings, keyringProofs, older } = parts;
@@ -135,8 +136,15 @@ function seenNotesOf(
     .flatMap(({ batch }) => seenBy(batch) ?? [])
     .filter((seen) => byDigest.has(seen.note) || !mayBeLost(gaps, seen));
   return [...new Set(named.map(({ note }) => note))].map(
-    (digest) => byDigest.get(digest) ?? throwMissing(`the checkpoint ${digest} that a vote saw`),
+    (digest) => byDigest.get(digest) ?? throwExpired(digest),
   );
+}
+
+/** Agents of 0.2.0 and earlier name their last checkpoint, however old it is. */
+function throwExpired(digest: string): never {
+  throw new TrustMonitorError('gone', `a vote names the checkpoint ${digest}, which has expired`, {
+    hint: 'Its agent was offline for longer than TM_RETENTION_RAW_DAYS, and no evidence verifies without that checkpoint. Upgrade the agents to prevent this.',
+  });
 }
 
 function throwMissing(what: string): never {
