@@ -303,6 +303,21 @@ describe('when monitors have no quorum', () => {
     ]);
   });
 
+  test('a target that the agents may not probe is notified as such', async () => {
+    const failure = { class: 'blocked_target', attribution: 'policy', detail: 'private' } as const;
+    network.behave('nas', (job, agent) => [agent.resultOf(job, { outcome: 'abstain', failure })]);
+    const before = aboutMonitoring().length;
+    await put('nas');
+    const { body } = await until('the notification', () => aboutMonitoring()[before]);
+    expect(body['summary']).toMatch(/may not probe .*TM_ALLOW_TARGETS/);
+
+    await network.api.call('DELETE', '/v1/monitors/nas');
+    await until(
+      'the recovery',
+      () => aboutMonitoring().at(-1)?.body['type'] === 'monitoring.restored',
+    );
+  });
+
   async function unknownMonitors() {
     const { data } = await network.api.get<{ data: { verdict: string }[] }>(
       '/v1/monitors?limit=200',

@@ -75,6 +75,19 @@ test.each([
   expect(monitoringMessageOf(unknown, T0, 'https://tm.example').summary).toMatch(words);
 });
 
+test.each([
+  [['nas'], [], /^1 monitor is unknown: agents in eu, us may not probe its target\. To/],
+  [['nas'], ['ap'], /no answer from ap\. Also, agents in eu, us may not probe a target\. To/],
+  [['nas', 'shop'], [], /too few regions are voting\. Also, agents in eu, us may not probe a/],
+])(
+  'a forbidden target among %j is named as a cause, with %j silent',
+  (monitors, silentRegions, words) => {
+    const forbidden = [['us', 'eu']];
+    const unknown = { count: monitors.length, sinceMs: T0, monitors, silentRegions, forbidden };
+    expect(monitoringMessageOf(unknown, T0, 'https://tm.example').summary).toMatch(words);
+  },
+);
+
 test('a recovery says that all clocks agree only if they do', () => {
   const wrong = { topic: 'clock.wrong', detail: '', blinds: false } as const;
   const failing: Failing[] = [{ ...wrong, subject: 'PostgreSQL', sinceMs: T0, isNotified: true }];

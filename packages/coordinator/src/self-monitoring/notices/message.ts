@@ -102,18 +102,17 @@ export function recoveriesFor(
 }
 
 export function monitoringMessageOf(
-  { count, sinceMs, monitors, silentRegions, members = [] }: Unknowns,
+  unknowns: Unknowns,
   nowMs: number,
   apiUrl: string,
 ): MonitoringMessage {
+  const { count, sinceMs, monitors, silentRegions } = unknowns;
   const isRestored = count === 0;
   return {
     type: isRestored ? 'monitoring.restored' : 'monitoring.unknown',
     at: formatTimestamp(nowMs),
     since: formatTimestamp(sinceMs ?? nowMs),
-    summary: isRestored
-      ? 'All monitors have a verdict again'
-      : gapSentence(count, silentRegions) + outlook(silentRegions, members),
+    summary: isRestored ? 'All monitors have a verdict again' : gapSentence(unknowns),
     unknown: count,
     monitors: monitors.slice(0, MAX_MONITORS_NAMED),
     silentRegions,
@@ -121,10 +120,18 @@ export function monitoringMessageOf(
   };
 }
 
-function gapSentence(unknown: number, silentRegions: readonly string[]): string {
-  const who = unknown === 1 ? '1 monitor is' : `${unknown} monitors are`;
-  const why = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
-  return `${who} unknown: too few regions are voting${why}`;
+function gapSentence(unknowns: Unknowns): string {
+  const { count, monitors, silentRegions, forbidden = [], members = [] } = unknowns;
+  const who = count === 1 ? '1 monitor is' : `${count} monitors are`;
+  const silent = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
+  const tooFew = `${who} unknown: too few regions are voting${silent}${outlook(silentRegions, members)}`;
+  if (forbidden.length === 0) return tooFew;
+  const regions = [...new Set(forbidden.flat())].toSorted().join(', ');
+  const mayNot = `agents in ${regions} may not probe`;
+  const advice = 'To probe a private address, list it in TM_ALLOW_TARGETS of those agents';
+  return forbidden.length === monitors.length && silentRegions.length === 0
+    ? `${who} unknown: ${mayNot} ${count === 1 ? 'its target' : 'their targets'}. ${advice}`
+    : `${tooFew}. Also, ${mayNot} ${forbidden.length === 1 ? 'a target' : 'some targets'}. ${advice}`;
 }
 
 /** The message goes out with the first monitor, and inhibits the notices that would name the cause. */

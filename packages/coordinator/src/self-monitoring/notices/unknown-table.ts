@@ -15,6 +15,8 @@ export interface Unknown {
 export interface UnknownDetail {
   readonly monitors: readonly string[];
   readonly silentRegions: readonly string[];
+  /** For each of `monitors` whose target some agents may not probe, their regions. */
+  readonly forbidden?: readonly (readonly string[])[];
 }
 
 /** Leaves out deleted and paused monitors. */
@@ -34,23 +36,27 @@ export async function selectUnknown(db: Queryable): Promise<Unknown> {
   return { count, sinceMs: since === null ? null : Number(since) };
 }
 
-/** The first of them, and regions whose vote was missing in their latest rounds. */
+/** The first of them, and regions whose vote was missing in their latest rounds, or whose guard refused. */
 export async function selectUnknownDetail(db: Queryable): Promise<UnknownDetail> {
-  const { rows } = await db.query<{ monitor: string; silent: string[] }>(
+  const { rows } = await db.query<{ monitor: string; silent: string[]; forbidden: string[] }>(
     `select u.monitor, array(
               select member ->> 'region' from jsonb_array_elements(last.members) as member
                where not exists (
                  select 1 from jsonb_array_elements(last.votes) as vote
-                  where vote ->> 'region' = member ->> 'region')) as silent
+                  where vote ->> 'region' = member ->> 'region')) as silent,
+            array(select region from result
+                   where round = last.id and counted and failure = 'blocked_target') as forbidden
        from (select s.monitor ${UNKNOWN} order by s.monitor limit $1) as u
        cross join lateral (
-         select members, votes from round where monitor = u.monitor order by id desc limit 1) as last
+         select id, members, votes from round
+          where monitor = u.monitor order by id desc limit 1) as last
       order by u.monitor`,
     [SAMPLE_SIZE],
   );
   return {
     monitors: rows.map(({ monitor }) => monitor),
     silentRegions: [...new Set(rows.flatMap(({ silent }) => silent))].toSorted(),
+    forbidden: rows.map(({ forbidden }) => forbidden).filter((regions) => regions.length > 0),
   };
 }
 
