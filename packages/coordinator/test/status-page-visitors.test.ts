@@ -201,6 +201,31 @@ test.each(['127.0.0.1', 'localhost'])(
   },
 );
 
+test('a page offers mail only while its channel exists', async () => {
+  const body = {
+    id: 'post',
+    type: 'email',
+    host: '127.0.0.1',
+    from: 'status@example.com',
+    to: ['ops@example.com'],
+  };
+  const addChannel = async () =>
+    expect((await api.call('PUT', '/v1/channels/post', { body })).status).toBeLessThan(300);
+  const form = async () => (await visit('mailing/subscribe')).text();
+  await addChannel();
+  await put('mailing', { updates: { channel: 'post', webhooks: true } });
+  expect(await form()).toContain('name="email"');
+
+  await api.call('DELETE', '/v1/channels/post');
+  expect(await form()).not.toContain('name="email"');
+  expect(await form()).toContain('name="webhook"');
+  expect((await submit('mailing/subscribe', { email: 'ada@example.com' })).status).toBe(400);
+
+  await addChannel();
+  expect(await form()).toContain('name="email"');
+  await api.call('DELETE', '/v1/channels/post');
+});
+
 test('incidents of a deleted monitor stay on the pages that showed it', async () => {
   await put('before', { showBlips: true });
   const past = await outageOf('legacy');

@@ -13,7 +13,7 @@ import {
   subscribeForm,
 } from '../forms.ts';
 import { isPrivate } from '../passwords.ts';
-import { readDestination } from '../subscribers/destination.ts';
+import { asOffered, readDestination } from '../subscribers/destination.ts';
 import {
   confirmSubscription,
   deleteSubscription,
@@ -35,13 +35,13 @@ export function subscribeRoutes(app: Router, context: ApiContext): void {
   app.get<PagePath>('/status/:id/subscribe', PUBLIC_PAGE, async ({ params }, reply) => {
     const stored = await directory.get(params.id);
     if (!(await admit(reply, stored, 'subscribe', context))) return reply;
-    return sendForm(reply, stored.page, subscribeForm(stored.page));
+    return sendForm(reply, stored.page, subscribeForm(await asOffered(database, stored.page)));
   });
   app.post<PagePath>('/status/:id/subscribe', PUBLIC_PAGE, async (request, reply) => {
     // Not from the cache: a subscription would outlast the access that has just ended.
     const stored = published(await requireStatusPage(database, request.params.id));
-    const { page } = stored;
     if (!(await admit(reply, stored, 'subscribe', context))) return reply;
+    const page = await asOffered(database, stored.page);
     if (isPrivate(page) && (request.headers['sec-fetch-site'] ?? 'same-origin') !== 'same-origin') {
       throw new TrustMonitorError('auth.forbidden', 'another site sent this form');
     }

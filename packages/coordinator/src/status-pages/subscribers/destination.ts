@@ -2,6 +2,8 @@
 import { createHmac } from 'node:crypto';
 import type { PageSubscriber, StatusPage } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../runtime/secret-box.ts';
+import { selectChannel } from '../../store/channels.ts';
+import type { Queryable } from '../../store/database.ts';
 
 export type SubscriberKind = PageSubscriber['kind'];
 
@@ -20,6 +22,14 @@ export function kindsOf({ updates }: StatusPage): SubscriberKind[] {
     ...(updates?.channel === undefined ? [] : (['email'] as const)),
     ...(updates?.webhooks === true ? (['slack', 'webhook'] as const) : []),
   ];
+}
+
+/** The page as its visitors may subscribe to it. It goes on naming a mail channel that is deleted, or of another type now. */
+export async function asOffered(db: Queryable, page: StatusPage): Promise<StatusPage> {
+  const { channel, ...updates } = page.updates ?? {};
+  if (channel === undefined) return page;
+  const sender = await selectChannel(db, channel);
+  return sender?.definition.type === 'email' ? page : { ...page, updates };
 }
 
 export function readDestination(
