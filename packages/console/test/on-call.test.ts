@@ -4,6 +4,7 @@ import { newIdOf } from '../src/model/new-id.ts';
 import { bypassing, caveatsOf, dutiesOf, lossesWithout } from '../src/on-call/consequences.ts';
 import { NEXT, withRotation } from '../src/on-call/routing-rule.ts';
 import { keepingTurn, whoseTurn } from '../src/on-call/turns.ts';
+import { valueWords } from '../src/changes/words.ts';
 
 const RULE = { isOn: true, to: NEXT, minutes: '10' };
 const PAY = { labels: { team: 'pay' } };
@@ -88,4 +89,11 @@ test('an accent does not split a new id', () => {
     'equipe-ete',
   ]);
   expect(newIdOf('й')).not.toBe(newIdOf('и'));
+});
+
+test('the history names rotations and people, and keeps the id of one that is gone', () => {
+  const names = new Map([['rotation:primary', 'Primary (on call)']]);
+  expect(valueWords([{ notify: 'rotation:primary' }, { notify: 'rotation:old' }], names)).toBe(
+    'notify: Primary (on call); notify: rotation:old',
+  );
 });

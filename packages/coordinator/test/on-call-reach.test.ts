@@ -1,5 +1,5 @@
 /** Every alert reaches somebody who may see it, and only a person acknowledges it. */
-import type { MonitorResource, OnCallResource } from '@trustmonitor/protocol';
+import type { MonitorResource, OnCallResource, IncidentDetail } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { enqueueForAll } from '../src/alerts/channels/enqueue.ts';
 import type { Message } from '../src/alerts/announce.ts';
@@ -81,12 +81,16 @@ await routing({});
 
 test('with only personal channels, notices reach the admins and who is on call, and alerts the admins', async () => {
   await notify('oncall.gap', 'weekend');
-  await fail('wiki');
+  const incident = await fail('wiki');
   await Promise.all([first('ada', 'weekend'), first('ben', 'weekend'), first('ada', 'wiki')]);
   expect(
     await sql.rows("select from outbox where payload ->> 'topic' = 'oncall.gap'"),
   ).toHaveLength(3);
   await first('ben-later', 'weekend');
+  const { alerts, timeline } = await api.get<IncidentDetail>(`/v1/incidents/${incident}`);
+  const named = { channelName: expect.stringMatching(/^ada.* \(webhook\)$/i) };
+  expect(alerts).toContainEqual(expect.objectContaining(named));
+  expect(timeline).toContainEqual(expect.objectContaining(named));
   await end('wiki');
 });
 

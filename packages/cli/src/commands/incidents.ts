@@ -232,7 +232,7 @@ export function printAlerts(alerts: readonly IncidentAlert[], { terminal }: Cont
   if (alerts.length === 0) return;
   terminal.print('');
   terminal.table(alerts, [
-    { title: 'CHANNEL', cell: ({ channel }) => channel },
+    { title: 'CHANNEL', cell: ({ channel, channelName }) => channelName ?? channel },
     {
       title: 'FIRST',
       cell: ({ firstToldAt }) => (firstToldAt === null ? 'not notified' : instant(firstToldAt)),

@@ -2,6 +2,7 @@
 import type { Address } from '@trustmonitor/client';
 import type { ChangeResource, FieldChange } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
+import { useOnCallRecipients } from '../alerts/recipients.ts';
 import { send } from '../api/client.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';
@@ -83,7 +84,21 @@ export function Changes({
   );
 }
 
-function Difference({ fields }: { readonly fields: readonly FieldChange[] }) {
+interface DifferenceProps {
+  readonly fields: readonly FieldChange[];
+}
+
+/** Asks for the names of rotations and people only if the change mentions one. */
+function Difference({ fields }: DifferenceProps) {
+  const isOnCall = /"(?:rotation|person):/.test(JSON.stringify(fields));
+  return isOnCall ? <NamedFields fields={fields} /> : <Fields fields={fields} />;
+}
+
+function NamedFields({ fields }: DifferenceProps) {
+  return <Fields fields={fields} names={new Map(useOnCallRecipients())} />;
+}
+
+function Fields({ fields, names }: DifferenceProps & { readonly names?: Map<string, string> }) {
   return (
     <dl className="difference">
       {fields.map(({ field, before, after, hidden }) => (
@@ -91,9 +106,9 @@ function Difference({ fields }: { readonly fields: readonly FieldChange[] }) {
           <dt title={field}>{fieldWords(field)}</dt>
           <dd>
             {hidden === true && <span className="muted">changed (secret, not shown)</span>}
-            {before !== undefined && <del>{valueWords(before)}</del>}
+            {before !== undefined && <del>{valueWords(before, names)}</del>}
             {before !== undefined && (after === undefined ? ' removed' : ' → ')}
-            {after !== undefined && <ins>{valueWords(after)}</ins>}
+            {after !== undefined && <ins>{valueWords(after, names)}</ins>}
           </dd>
         </div>
       ))}

@@ -29,17 +29,20 @@ export function fieldWords(field: string): string {
 
 const MAX_CHARACTERS = 400;
 
-export function valueWords(value: unknown): string {
-  const words = wordsOf(value);
+/** Names of rotations and people, by the form that a file has for them, such as `rotation:primary`. */
+type Names = ReadonlyMap<string, string>;
+
+export function valueWords(value: unknown, names: Names = new Map()): string {
+  const words = wordsOf(value, names);
   return words.length > MAX_CHARACTERS ? `${words.slice(0, MAX_CHARACTERS)}…` : words;
 }
 
-function wordsOf(value: unknown): string {
+function wordsOf(value: unknown, names: Names): string {
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (typeof value === 'number') return String(value);
-  if (typeof value === 'string') return value === '' ? 'empty' : value;
+  if (typeof value === 'string') return value === '' ? 'empty' : (names.get(value) ?? value);
   const parts = Array.isArray(value)
-    ? value.map(wordsOf)
-    : Object.entries(value ?? {}).map(([key, one]) => `${key}: ${wordsOf(one)}`);
+    ? value.map((one) => wordsOf(one, names))
+    : Object.entries(value ?? {}).map(([key, one]) => `${key}: ${wordsOf(one, names)}`);
   return parts.length === 0 ? 'none' : parts.join(Array.isArray(value) ? '; ' : ', ');
 }

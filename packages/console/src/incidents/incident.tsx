@@ -128,9 +128,9 @@ export function Alerts({ incident }: { readonly incident: Pick<IncidentDetail, '
   }
   return (
     <ul className="rows">
-      {incident.alerts.map(({ channel, firstToldAt, held }) => (
+      {incident.alerts.map(({ channel, channelName = channel, firstToldAt, held }) => (
         <li key={channel}>
-          <b>{channel}</b>
+          <b>{channelName}</b>
           <span className="grow muted">
             {held === null ? '' : `held back (${held.kind}): ${held.why}`}
           </span>

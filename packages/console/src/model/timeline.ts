@@ -155,7 +155,7 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
       return [{ at: entry.at, kind: 'note', tone: null, title, detail: entry.note ?? '' }];
     }
     case 'notified': {
-      const { at, channel, message, state, attempts, lastError } = entry;
+      const { at, channel, channelName = channel, message, state, attempts, lastError } = entry;
       const words = {
         delivered: 'Notified',
         pending: 'Not delivered yet to',
@@ -167,7 +167,7 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
           at,
           kind: state === 'delivered' ? 'notified' : 'waiting',
           tone: state === 'given_up' ? 'down' : null,
-          title: `${words[state]} ${channel}`,
+          title: `${words[state]} ${channelName}`,
           detail: [message, tries, state === 'delivered' ? '' : (lastError ?? '')]
             .filter(Boolean)
             .join(' · '),

@@ -27,8 +27,7 @@ export async function loadPeople(
 ): Promise<Person[]> {
   const shared = known ?? (await selectSealedChannels(db));
   return (await selectPeople(db)).map((person) => {
-    const rows = person.rows.length > 0 ? person.rows : defaultRows(person);
-    const channels = rows.map((row) => ({
+    const channels = rowsOf(person).map((row) => ({
       id: row.id,
       afterMs: row.afterMs,
       label: labelOf(row.definition),
@@ -44,6 +43,9 @@ export function personalId({ id, email, name }: PersonRow, suffix: string): stri
   const who = slugOf(email?.split('@')[0] ?? name).slice(0, 16);
   return `${PREFIX}${who}-${id.slice(-8)}-${suffix}`;
 }
+
+const rowsOf = (person: PersonRow): readonly PersonalRow[] =>
+  person.rows.length > 0 ? person.rows : defaultRows(person);
 
 function defaultRows(person: PersonRow): PersonalRow[] {
   if (person.email === null) return [];
@@ -110,6 +112,30 @@ export async function findPersonalChannel(db: Queryable, id: string) {
     if (stored !== null) return { person, stored };
   }
   return null;
+}
+
+/**
+ * Adds to the entries about a personal channel whose it is, without its address. Call it after
+ * redaction: what a reader may not see has no id left to be named by.
+ */
+export async function withChannelNames<Entry extends object>(
+  db: Queryable,
+  entries: readonly Entry[],
+): Promise<Entry[]> {
+  const idOf = (entry: Entry): string => ('channel' in entry ? String(entry.channel) : '');
+  if (!entries.some((entry) => idOf(entry).startsWith(PREFIX))) return [...entries];
+  const names = new Map(
+    (await selectPeople(db)).flatMap((person) =>
+      rowsOf(person).map(({ id, definition }) => {
+        const way = definition.by === 'channel' ? definition.channel.type : definition.by;
+        return [id, `${person.name} (${way})`] as const;
+      }),
+    ),
+  );
+  return entries.map((entry) => {
+    const channelName = names.get(idOf(entry));
+    return channelName === undefined ? entry : { ...entry, channelName };
+  });
 }
 
 export const storedChannelsOf = (people: readonly Person[]): StoredChannel[] =>

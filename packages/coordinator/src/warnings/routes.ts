@@ -22,6 +22,7 @@ import { idIn, outOfReach, reachIn, type TeamGuard } from '../server/api/access/
 import type { Reach } from '../teams/index.ts';
 import type { Queryable } from '../store/database.ts';
 import { redactAlerts } from '../incidents/routes/limits.ts';
+import { withChannelNames } from '../on-call/people.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -77,10 +78,8 @@ export function warningRoutes(app: Router, { database, clock, settings }: ApiCon
       const warning = found(stored, `warning ${id}`);
       const alert = warning.concernsOthers ? null : await selectAlert(database, warning.alertKey);
       const alerts = alert?.tracks.map(showTrack) ?? [];
-      return {
-        ...showWarning(warning),
-        alerts: await redactAlerts(database, reachIn(request), alerts),
-      };
+      const visible = await redactAlerts(database, reachIn(request), alerts);
+      return { ...showWarning(warning), alerts: await withChannelNames(database, visible) };
     },
   });
 

@@ -43,6 +43,11 @@ export const IncidentFinding = Strict({
 });
 export type IncidentFinding = Static<typeof IncidentFinding>;
 
+/** Only for a personal channel that still exists. */
+const ChannelName = Type.Optional(
+  Type.String({ description: 'Whose personal channel it is.', examples: ['Ada Lovelace (mail)'] }),
+);
+
 export const TimelineEntry = Type.Union([
   Strict({
     at: Timestamp,
@@ -62,6 +67,7 @@ export const TimelineEntry = Type.Union([
     at: Timestamp,
     type: Type.Literal('notified'),
     channel: Slug,
+    channelName: ChannelName,
     message: Type.String(),
     state: DeliveryState,
     attempts: Type.Integer({ minimum: 0 }),
@@ -73,6 +79,7 @@ export type TimelineEntry = Static<typeof TimelineEntry>;
 /** A channel that an incident is routed to: when it was notified, or what holds that back. */
 export const IncidentAlert = Strict({
   channel: Slug,
+  channelName: ChannelName,
   /** When the first and last notification were queued. The timeline shows their delivery. */
   firstToldAt: Nullable(Timestamp),
   lastToldAt: Nullable(Timestamp),

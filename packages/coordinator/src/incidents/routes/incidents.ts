@@ -32,6 +32,7 @@ import { showIncident, loadIncidentDetail } from './show.ts';
 import { found } from '../../server/errors.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 import { ofIncident, redactAlerts, redactTimeline, redactorFor } from './limits.ts';
+import { withChannelNames } from '../../on-call/people.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -104,7 +105,11 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       const incident = found(await selectIncident(database, id), `incident ${id}`);
       const detail = await loadIncidentDetail(database, redact(incident), settings.publicUrl);
       const alerts = await redactAlerts(database, reach, detail.alerts);
-      return { ...detail, alerts, timeline: redactTimeline(reach, detail.timeline) };
+      return {
+        ...detail,
+        alerts: await withChannelNames(database, alerts),
+        timeline: await withChannelNames(database, redactTimeline(reach, detail.timeline)),
+      };
     },
   });
 
