@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { listDomains } from '../../src/domains/problem.ts';
 
 const checkOf = (input: object) =>
-  completeMonitor({ name: 'shop', ...input } as MonitorInput).monitor.check;
+  completeMonitor({ name: 'shop', ...input } as MonitorInput).check;
 const step = (name: string) => ({ name, request: { url: `https://www.${name}.com/` } });
 
 test.each([
