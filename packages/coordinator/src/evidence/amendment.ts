@@ -2,7 +2,7 @@
 import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, formatTimestamp, type IncidentStatement } from '@trustmonitor/protocol';
 import type { Clock } from '../runtime/clock.ts';
-import type { StoredRecord } from '../store/incidents.ts';
+import type { StoredRecord } from '../store/records.ts';
 import type { RingReference } from './record.ts';
 
 interface AmendingParts {

@@ -46,7 +46,7 @@ import { placesOf, tlogProofOf } from './log/proofs.ts';
 import type { Transparency } from './log/transparency.ts';
 import { selectRules, type StoredRule } from './rules/rules-table.ts';
 import { timestampsOf } from './timestamps/proofs.ts';
-import { selectRecords, type StoredRecord } from '../store/incidents.ts';
+import { selectRecords, type StoredRecord } from '../store/records.ts';
 import { selectNotes } from '../store/checkpoints.ts';
 import { selectRevision } from '../store/revisions.ts';
 import { selectBatches, selectResults } from '../store/results.ts';

@@ -12,7 +12,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { About, IncidentEffect } from '../loop/effects.ts';
-import type { StoredRecord } from '../store/incidents.ts';
+import type { StoredRecord } from '../store/records.ts';
 import type { BatchRow, StoredResult } from '../store/results.ts';
 
 /** The key ring that the votes were verified against. */

@@ -8,7 +8,7 @@ import {
 } from '../evidence/proof-links-table.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
 import type { Database } from '../store/database.ts';
-import { selectRecords } from '../store/incidents.ts';
+import { selectRecords } from '../store/records.ts';
 import { noEvidence } from './no-evidence.ts';
 
 /** Returns the first link if it is shared already. Throws `not_found` without a signed record. */

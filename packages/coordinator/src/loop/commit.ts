@@ -29,8 +29,8 @@ import {
   updateIncident,
   updateReason,
   type IncidentSummary,
-  type StoredRecord,
 } from '../store/incidents.ts';
+import type { StoredRecord } from '../store/records.ts';
 import { selectNewestVersion } from '../store/keyrings.ts';
 import { selectLastGood, type Before } from './last-good-table.ts';
 import { holdShards, noteTurn, type Epochs } from '../lease/lease-table.ts';

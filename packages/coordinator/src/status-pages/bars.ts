@@ -4,7 +4,8 @@
  */
 import { markup, type Markup } from '../runtime/markup.ts';
 import type { Words } from './languages/index.ts';
-import { DAYS, type ComponentView, type DayView } from './view.ts';
+import { DAYS, type DayView } from './day-view.ts';
+import type { ComponentView } from './view.ts';
 import { fill, formatDay, formatMinutes } from './words.ts';
 
 /** Thin lines between the days, which all bars of a document use. */

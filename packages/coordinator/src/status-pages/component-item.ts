@@ -5,7 +5,8 @@ import { barsOf } from './bars.ts';
 import { declaredMark, sign } from './items.ts';
 import type { Words } from './languages/index.ts';
 import type { ResponseTimes } from './response-times-table.ts';
-import { DAYS, type ComponentView, type PageView } from './view.ts';
+import { DAYS } from './day-view.ts';
+import type { ComponentView, PageView } from './view.ts';
 import { coverage, fill, formatMilliseconds, formatMinutes, percent } from './words.ts';
 
 /** The style sheet isolates names here, as `said` does, in fewer bytes. */

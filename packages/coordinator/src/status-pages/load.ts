@@ -14,7 +14,8 @@ import { selectResponseTimes } from './response-times-table.ts';
 import type { Site } from './site.ts';
 import { addressOf } from './address.ts';
 import { readVerdictDays } from './verdict-days.ts';
-import { DAYS, pageView, type PageView } from './view.ts';
+import { DAYS } from './day-view.ts';
+import { pageView, type PageView } from './view.ts';
 
 const MAX_PAST_WINDOWS = 500;
 const SCRIPT = new URL('../../pages/status-live.js', import.meta.url);

@@ -4,11 +4,11 @@ import { headFromInclusion, encodeHex } from '@trustmonitor/evidence';
 import { describe, expect, test, afterAll } from 'vitest';
 import {
   insertIncident,
-  insertRecord,
   resolveIncident,
   selectIncident,
   updateIncident,
 } from '../../src/store/incidents.ts';
+import { insertRecord } from '../../src/store/records.ts';
 import { insertRevisions, selectRevision } from '../../src/store/revisions.ts';
 import {
   insertBatches,

@@ -2,7 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { SYSTEM, insertAudit } from '../../store/audit.ts';
 import type { Queryable } from '../../store/database.ts';
-import { insertRecord, selectRecords, type StoredRecord } from '../../store/incidents.ts';
+import { insertRecord, selectRecords, type StoredRecord } from '../../store/records.ts';
 
 export const CONFIRM_HINT =
   "The server's date has jumped. If it is right, restart the server with TM_CONFIRM_DATE set to today's date in UTC.";

@@ -20,13 +20,8 @@ import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
 import { requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
 import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
 import type { Queryable } from '../../store/database.ts';
-import {
-  insertRecord,
-  lockIncident,
-  selectRecords,
-  type StoredIncident,
-  type StoredRecord,
-} from '../../store/incidents.ts';
+import { lockIncident, type StoredIncident } from '../../store/incidents.ts';
+import { insertRecord, selectRecords, type StoredRecord } from '../../store/records.ts';
 import { amendmentOf } from '../amendment.ts';
 import { predicateOf } from '../evidence.ts';
 import { appendToLog } from '../log/append.ts';

@@ -12,7 +12,8 @@ import {
 } from '@trustmonitor/protocol';
 import { selectDeliveriesOf, type StoredDelivery } from '../../alerts/deliveries-table.ts';
 import { selectIncidentNotes, type IncidentNote } from '../../alerts/incident-notes-table.ts';
-import { selectRecords, type StoredIncident, type StoredRecord } from '../../store/incidents.ts';
+import type { StoredIncident } from '../../store/incidents.ts';
+import { selectRecords, type StoredRecord } from '../../store/records.ts';
 import { selectCosignedPlaces, type CosignedPlace } from '../../store/checkpoints.ts';
 import { selectWarnings, type StoredWarnings } from '../../store/results.ts';
 import { selectProofLink, type ProofLink } from '../../evidence/proof-links-table.ts';
