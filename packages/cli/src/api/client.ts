@@ -140,7 +140,8 @@ export class ApiClient {
   async *check(body: CheckInput): AsyncGenerator<CheckEvent> {
     const parser = answerParser(CheckEvent);
     const accept = 'application/x-ndjson';
-    const lines = streamLines(this.#location, { method: 'POST', path: '/v1/checks', body, accept });
+    const path = route('/v1/checks', {});
+    const lines = streamLines(this.#location, { method: 'POST', path, body, accept });
     for await (const line of lines) yield parser.parseJson(line, 'a step of the check');
   }
 

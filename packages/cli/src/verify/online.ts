@@ -1,4 +1,5 @@
 /** `verify --url`: checks a verified file for later records, newer key rings and a forked log. */
+import { route } from '@trustmonitor/client';
 import {
   gapInWords,
   mayExplain,
@@ -40,7 +41,7 @@ export async function askNetwork(
   // The network may not know an incident that it lost in a gap.
   const isLost = served.document.gaps !== undefined && checks.some(({ ok }) => !ok);
   if (incident === null || isLost) return checks;
-  const path = `/v1/incidents/${incident}/evidence`;
+  const path = route('/v1/incidents/{id}/evidence', { id: incident });
   return [...checks, checkRecords(file, await send({ method: 'GET', path }).catch(hidden))];
 }
 

@@ -2,6 +2,7 @@
  * Loads the trusted root from a file or from `dns:example.com`. The DNS record has the root's
  * fingerprint and URL, so the download itself need not be trusted.
  */
+import type { Path } from '@trustmonitor/client';
 import { Resolver } from 'node:dns/promises';
 import { isFingerprint, rootFingerprint, rootNamedBy } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
@@ -31,7 +32,7 @@ export function readRoot(
 async function rootOfDomain(domain: string, resolver: Resolver): Promise<RootFile> {
   const name = `_trustmonitor.${domain}`;
   const { fingerprint, url } = published(name, await recordsOf(name, resolver));
-  const path = '/v1/keys/root';
+  const path = '/v1/keys/root' satisfies Path;
   const bytes = await fetchFrom({ url, token: null })({ method: 'GET', path });
   const root = parser.parseJson(decodeText(bytes), `the root file of ${url}`);
   const named = rootNamedBy(fingerprint, root);

@@ -1,5 +1,5 @@
 /** The console's API client, authenticated only by the session cookie. */
-import type { Address, Answer, Entry, ListPath, PathWith, RequestBody } from '@trustmonitor/client';
+import type { Address, Answer, Entry, ListPath, PathWith, RequestBody, Path } from '@trustmonitor/client';
 import type { Problem } from '@trustmonitor/protocol';
 import { readUpTo, type Page } from '../model/paged.ts';
 import { served } from '../base.ts';
@@ -35,7 +35,7 @@ export interface RequestOptions {
 /** Throws `ApiProblem` if the server refuses, and a plain error if it is unreachable. */
 export async function send(
   method: string,
-  path: string,
+  path: Address<Path>,
   sent: RequestOptions = {},
 ): Promise<Response> {
   const { body, headers, signal } = sent;
@@ -83,7 +83,7 @@ export function get<P extends PathWith<'get'>>(
   return readJson(path, signal);
 }
 
-async function readJson<T>(path: string, signal?: AbortSignal): Promise<T> {
+async function readJson<T>(path: Address<Path>, signal?: AbortSignal): Promise<T> {
   const limit = AbortSignal.timeout(READ_TIMEOUT_MS);
   const either = signal === undefined ? limit : AbortSignal.any([signal, limit]);
   try {
@@ -151,7 +151,9 @@ export function getUpTo<P extends ListPath>(
 ): Promise<{ readonly rows: readonly Entry<P>[]; readonly hasMore: boolean }> {
   const [list = '', query] = path.split('?');
   const filter = Object.fromEntries(new URLSearchParams(query));
-  return readUpTo((page) => readJson<Page<Entry<P>>>(page, signal), list, filter, max);
+  // A page's address differs from the list's only in its query.
+  const read = (page: string) => readJson<Page<Entry<P>>>(page as Address<P>, signal);
+  return readUpTo(read, list, filter, max);
 }
 
 /** All pages of a list, up to `max` entries. */

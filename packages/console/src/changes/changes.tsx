@@ -1,5 +1,5 @@
 /** Who changed a resource, what they changed, and restoring a version. */
-import type { Address } from '@trustmonitor/client';
+import type { Address, Path } from '@trustmonitor/client';
 import type { ChangeResource, FieldChange } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useOnCallRecipients } from '../alerts/recipients.ts';
@@ -11,9 +11,12 @@ import { showToast } from '../parts/notice.tsx';
 import { Ago } from '../parts/time.tsx';
 import { fieldWords, valueWords } from './words.ts';
 
+/** The resources that have a history. */
+type WithChanges = { [P in Path]: `${P}/changes` extends Path ? P : never }[Path];
+
 export interface ChangesProps {
   /** The resource's address in the API. */
-  readonly path: string;
+  readonly path: Address<WithChanges>;
   readonly mayRestore: boolean;
   /** The list is read again when this changes. */
   readonly version?: unknown;

@@ -1,4 +1,5 @@
 /** Requests about reports. */
+import type { PathWith, Address } from '@trustmonitor/client';
 import { ApiProblem, send } from '../api/client.ts';
 import { save } from '../parts/downloadable.tsx';
 
@@ -21,7 +22,7 @@ export async function whenWitnessed<T>(request: () => Promise<T>): Promise<T> {
   }
 }
 
-export async function download(path: string): Promise<void> {
+export async function download(path: Address<PathWith<'get'>>): Promise<void> {
   const response = await whenWitnessed(() => send('GET', path));
   const [, name = 'report'] =
     /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '') ?? [];

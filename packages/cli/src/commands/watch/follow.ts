@@ -5,6 +5,7 @@
  *
  * A failure is an error only before the first connection; later ones are retried.
  */
+import type { Path } from '@trustmonitor/client';
 import {
   isTrustMonitorError,
   LIVE_EVENT_TYPES,
@@ -65,7 +66,7 @@ async function* connection(
 ): AsyncGenerator<Notice> {
   const lines = streamLines(await locate(), {
     method: 'GET',
-    path: '/v1/events',
+    path: '/v1/events' satisfies Path,
     accept: 'text/event-stream',
     query: monitor === null ? undefined : { monitor },
     lastEventId,
