@@ -1,7 +1,6 @@
 /** What a check definition, and so its evidence, shows in clear. */
 import { isListed, looksSecret, secretFieldsIn } from './checks/looks-secret.ts';
 import type { Monitor } from './monitor.ts';
-import { checkKindOf } from './check.ts';
 
 export interface ShownValue {
   /** The names that lead to it, such as `['http', 'headers', 'accept']`. */
@@ -31,15 +30,16 @@ export function exposedSecrets({
   check,
   publicFields = [],
 }: Pick<Monitor, 'check' | 'publicFields'>): string[] {
-  const { savesValues = false } = checkKindOf(check);
+  // Not from its description: the console's first load has this function, and the descriptions would add 45 kB.
+  const isJourney = 'journey' in check;
   const names = shownValues(check).flatMap(({ path, value }) => {
     if (value === null) return [];
     const [name = '', parent = ''] = path.toReversed();
     // A value that a step saves is not in the definition.
     if (NAMED_VALUES.has(parent)) {
-      return looksSecret(name, value) && !(savesValues && value.includes('${')) ? [name] : [];
+      return looksSecret(name, value) && !(isJourney && value.includes('${')) ? [name] : [];
     }
-    const text = savesValues ? value.replace(/[^"&=<>?]{0,64}\$\{\w{1,64}\}[^"&<]*/g, '') : value;
+    const text = isJourney ? value.replace(/[^"&=<>?]{0,64}\$\{\w{1,64}\}[^"&<]*/g, '') : value;
     return TEXTS.has(name) ? secretFieldsIn(text) : [];
   });
   return [...new Set(names)].filter((name) => !isListed(name, publicFields));

@@ -67,7 +67,6 @@ export const JOURNEY = checkKind('journey', {
   subjects: PROBE_SUBJECTS,
   uses: ['ipFamily', 'evidence'],
   changesHost: true,
-  savesValues: true,
   publishesExcerpts: ({ journey }) =>
     journey.steps.every(({ http }) => http.captureBody === 'excerpt'),
   complete: completeJourney,

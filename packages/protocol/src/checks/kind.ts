@@ -71,8 +71,6 @@ export interface CheckFacts {
   readonly isPushed?: boolean;
   /** How it reaches its target, if not over TCP. `lookUp`: it asks a name server about `host`, and never contacts it. */
   readonly reachesBy?: 'udp' | 'icmp' | 'lookUp';
-  /** `${name}` in its texts stands for a value that an earlier step saved. */
-  readonly savesValues?: boolean;
   /** Its answers have a shape, whose change is an anomaly. */
   readonly hasShape?: boolean;
   /** Its results carry named measurements besides the latency. */
