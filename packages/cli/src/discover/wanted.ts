@@ -1,5 +1,12 @@
 /** The monitors that deployed objects ask for. */
-import { DEFAULT_CHECK_TYPE, MONITOR_KIND, CHECK_KINDS, slugOf, type MonitorInput, type MonitorResource } from '@trustmonitor/protocol';
+import {
+  DEFAULT_CHECK_TYPE,
+  MONITOR_KIND,
+  CHECK_KINDS,
+  slugOf,
+  type MonitorInput,
+  type MonitorResource,
+} from '@trustmonitor/protocol';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, LineCounter } from 'yaml';
@@ -88,7 +95,8 @@ function addLabelled(object: Deployed, { prefix, all, stored }: Choice, found: F
   }
 }
 
-const kindOf = ({ type = DEFAULT_CHECK_TYPE }: Fields) => CHECK_KINDS.find((kind) => kind.type === type);
+const kindOf = ({ type = DEFAULT_CHECK_TYPE }: Fields) =>
+  CHECK_KINDS.find((kind) => kind.type === type);
 
 /** Whether the fields need no route. Validation reports an unknown type. */
 function hasTarget(fields: Fields): boolean {

@@ -1,5 +1,13 @@
 /** The console's API client, authenticated only by the session cookie. */
-import type { Address, Answer, Entry, ListPath, PathWith, RequestBody, Path } from '@trustmonitor/client';
+import type {
+  Address,
+  Answer,
+  Entry,
+  ListPath,
+  PathWith,
+  RequestBody,
+  Path,
+} from '@trustmonitor/client';
 import type { Problem } from '@trustmonitor/protocol';
 import { readUpTo, type Page } from '../model/paged.ts';
 import { served } from '../base.ts';

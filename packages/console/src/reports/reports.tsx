@@ -158,7 +158,8 @@ function Actions({
 }: ActionsProps & { readonly onShare: () => void }) {
   const mayShare = useMay('incidents:write');
   const period = { from: list?.from ?? '', to: list?.to ?? '' };
-  const getFile = (path: Parameters<typeof download>[0]) => () => download(path).then(() => onSigned(period));
+  const getFile = (path: Parameters<typeof download>[0]) => () =>
+    download(path).then(() => onSigned(period));
   return (
     <div className="actions">
       <ActionButton

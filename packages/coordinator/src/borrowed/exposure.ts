@@ -2,7 +2,14 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { Guard } from '@trustmonitor/probes/borrowed';
-import { checkKindOf, exposedSecrets, looksSecret, type CheckDefinition, type Monitor, type Result } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  exposedSecrets,
+  looksSecret,
+  type CheckDefinition,
+  type Monitor,
+  type Result,
+} from '@trustmonitor/protocol';
 import { addressesIn } from '../loop/outside.ts';
 
 const LOOK_UP_MS = 1_500;

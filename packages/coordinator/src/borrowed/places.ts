@@ -1,7 +1,14 @@
 /** The borrowed places that are switched on. Nothing polls: they are read again when a check fails. */
 import { jwkOf, signerFromSeed, type Signer } from '@trustmonitor/evidence';
 import type { Guard } from '@trustmonitor/probes/borrowed';
-import { isProbed, GLOBALPING, isFunction, matchRegions, type BorrowedPlacesResource, type Monitor } from '@trustmonitor/protocol';
+import {
+  isProbed,
+  GLOBALPING,
+  isFunction,
+  matchRegions,
+  type BorrowedPlacesResource,
+  type Monitor,
+} from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
 import type { TaskParts } from '../lease/periodic-task.ts';
 import type { SecretBox } from '../runtime/secret-box.ts';
@@ -98,8 +105,7 @@ export class BorrowedPlaces {
   /** A monitor borrows only the places that its `regions` match. Runs for every round. */
   borrowedFor({ check, regions }: Monitor): Borrowed | undefined {
     const { isRelaying } = this;
-    if ((!isRelaying && this.#functions.length === 0) || !isProbed(check))
-      return undefined;
+    if ((!isRelaying && this.#functions.length === 0) || !isProbed(check)) return undefined;
     const keys = matchRegions(
       regions,
       this.functions.map(({ key }) => key),

@@ -1,7 +1,14 @@
 /** What a result says about the network of a target that may be private. */
 import { isIP } from 'node:net';
 import { createGuard, isPublicName } from '@trustmonitor/probes';
-import { checkKindOf, OWN_REGION, targetOf, type CheckDefinition, type Observation, type Result } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  OWN_REGION,
+  targetOf,
+  type CheckDefinition,
+  type Observation,
+  type Result,
+} from '@trustmonitor/protocol';
 import type { CountedVote } from '@trustmonitor/quorum';
 
 const PUBLIC_ONLY = createGuard({ allow: [] });

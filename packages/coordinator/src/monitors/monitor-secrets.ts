@@ -3,7 +3,18 @@
  * same destination; otherwise anyone who can edit monitors could send a secret to themselves.
  * Redirects do not matter, since agents never forward secrets to another host.
  */
-import { ALSO_REACHED, TrustMonitorError, checkKindOf, escapePointer, isTrustMonitorError, type Destination, type CheckDefinition, type FieldError, type Monitor, type Secrets } from '@trustmonitor/protocol';
+import {
+  ALSO_REACHED,
+  TrustMonitorError,
+  checkKindOf,
+  escapePointer,
+  isTrustMonitorError,
+  type Destination,
+  type CheckDefinition,
+  type FieldError,
+  type Monitor,
+  type Secrets,
+} from '@trustmonitor/protocol';
 import { validateClientKeys, writtenAt } from '@trustmonitor/probes/validate';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import type { StoredMonitor } from '../store/monitors.ts';

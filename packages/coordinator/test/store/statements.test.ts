@@ -21,8 +21,8 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'monitors/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
   'slo/slo-sums-table.ts selectBadSlices': { verdicts: "[['down', 'partial', 'degraded']]" },
   'store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
-  'store/incidents.ts insertRecord': RECORDS,
-  'store/incidents.ts selectRecords': RECORDS,
+  'store/records.ts insertRecord': RECORDS,
+  'store/records.ts selectRecords': RECORDS,
   'store/monitor-lists.ts selectMonitorPlaces': {
     by: 'Object.keys(KEYS)',
     isDescending: '[true, false]',

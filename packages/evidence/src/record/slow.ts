@@ -7,5 +7,7 @@ export function isSlow(
   { type, degradedAfterMs }: Pick<CheckDefinition, 'type' | 'degradedAfterMs'>,
 ): boolean {
   if (degradedAfterMs !== null && result.durationMs > degradedAfterMs) return true;
-  return isDegradedByWarning(type) && warningsOf(result).some(({ code }) => code === 'plugin_warning');
+  return (
+    isDegradedByWarning(type) && warningsOf(result).some(({ code }) => code === 'plugin_warning')
+  );
 }

@@ -50,6 +50,7 @@ export function isCutShortInV1(
 ): boolean {
   const { v, attempt, outcome, failure, phases } = result;
   const isTimeout = failure?.class === 'connect_timeout' || failure?.class === 'read_timeout';
-  if (v !== 1 || attempt > 1 || outcome !== 'down' || !isTimeout || mayGiveUpEarly(type)) return false;
+  if (v !== 1 || attempt > 1 || outcome !== 'down' || !isTimeout || mayGiveUpEarly(type))
+    return false;
   return phases.totalUs / 1_000 < timeoutMs - SLACK_V1_MS;
 }

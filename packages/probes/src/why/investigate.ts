@@ -1,7 +1,12 @@
 /** Investigates a failure after the vote: DNS delegation and the network path. */
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { checkKindOf, lastOriginOf, type CheckDefinition, type Finding } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  lastOriginOf,
+  type CheckDefinition,
+  type Finding,
+} from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
 import { hostAndPort } from '../net/host-name.ts';

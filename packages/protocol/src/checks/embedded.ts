@@ -11,4 +11,3 @@ export type Embedded = { readonly pointer: string } & (
   | { readonly assertions: readonly Assertion[] }
   | { readonly tls: TlsSettings | null }
 );
-

@@ -99,4 +99,3 @@ export const HttpInput = Strict({
   ),
 });
 export type HttpInput = Static<typeof HttpInput>;
-

@@ -1,6 +1,15 @@
 import { cacheHeaders, writtenCache } from './cache.ts';
 import { CheckCommon } from './common.ts';
-import { completeHeaders, completeTls, badField, missing, refuseFields, type EvidenceInput, type SecretCollector, type TargetInput } from './input.ts';
+import {
+  completeHeaders,
+  completeTls,
+  badField,
+  missing,
+  refuseFields,
+  type EvidenceInput,
+  type SecretCollector,
+  type TargetInput,
+} from './input.ts';
 import { completeProxy } from './proxy.ts';
 import { concealQuery } from './query.ts';
 import { splitCredentials } from './url-credentials.ts';

@@ -2,7 +2,14 @@
  * Tests quarantined regions on monitors with a stable verdict. These are ordinary jobs in separate
  * rounds, whose results are stored but never counted.
  */
-import { checkKindOf, isPush, isTurnedAway, type CheckDefinition, type Member, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  isPush,
+  isTurnedAway,
+  type CheckDefinition,
+  type Member,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/effects.ts';
 import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
 import type { ResultRow } from '../../store/results.ts';
