@@ -1,11 +1,10 @@
 /** What the coordinator derives from the descriptions of the check types. */
 import { hostsOf } from '@trustmonitor/probes/borrowed';
-import { completeMonitor, type MonitorInput } from '@trustmonitor/protocol';
+import { completeMonitor } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { listDomains } from '../../src/domains/problem.ts';
 
-const checkOf = (input: object) =>
-  completeMonitor({ name: 'shop', ...input } as MonitorInput).check;
+const checkOf = (input: object) => completeMonitor({ name: 'shop', ...input }).check;
 const step = (name: string) => ({ name, request: { url: `https://www.${name}.com/` } });
 
 test.each([

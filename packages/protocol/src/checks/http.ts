@@ -1,5 +1,5 @@
 import { cacheHeaders, writtenCache } from './cache.ts';
-import { CheckCommon } from './common.ts';
+import type { CheckCommon } from './common.ts';
 import {
   completeHeaders,
   completeTls,
