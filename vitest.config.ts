@@ -42,7 +42,7 @@ const shared = {
   // What tests import is loaded once a worker, not once a file: half of their time else.
   isolate: false,
   setupFiles: ['test/support/property-seed.ts'],
-  tags: [{ name: 'long', description: 'Runs only in npm run test:long.', skip: !isLongRun }],
+  tags: [{ name: 'long', ...(isLongRun ? {} : { skip: true }) }],
   // V8 optimizes much that a test never calls again, for a fifth of a worker's CPU time. Only Node 20 has this flag.
   execArgv: process.version.startsWith('v20.') ? ['--ticks-before-optimization=60'] : [],
 };

@@ -14,7 +14,12 @@ try {
     configFile: false,
     logLevel: 'error',
     resolve: { conditions: ['@trustmonitor/source', 'node'] },
-    ssr: { noExternal: true, resolve: { conditions: ['@trustmonitor/source', 'node'] } },
+    ssr: {
+      noExternal: true,
+      // Bundled, they would fail for lack of their optional add-ons.
+      external: ['pg', 'ws'],
+      resolve: { conditions: ['@trustmonitor/source', 'node'] },
+    },
     build: {
       ssr: join(ROOT, 'test/sim/main.ts'),
       outDir: folder,
