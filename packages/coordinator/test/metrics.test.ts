@@ -5,6 +5,8 @@ import { testNetwork } from './support/network.ts';
 import { promtoolCheck } from './support/promtool.ts';
 import { until } from './support/until.ts';
 
+const CPU_BEFORE = process.cpuUsage();
+
 const network = await testNetwork();
 afterAll(() => network.close());
 await network.start();
@@ -232,5 +234,8 @@ test('the exposition has consistent histograms and unique series, and passes pro
   expect(values.at(-1)).toBe(buckets.at(-1));
   expect(values.at(-1)).toBeGreaterThan(0);
   expect(text).toContain('process_resident_memory_bytes');
+  // Counted from the start of the process, not from its first scrape.
+  const cpuSeconds = Number(/^process_cpu_user_seconds_total (.+)$/m.exec(text)?.[1]);
+  expect(cpuSeconds).toBeGreaterThanOrEqual(CPU_BEFORE.user / 1e6 - 0.001);
   expect(promtoolCheck(text) ?? '').toBe('');
 });

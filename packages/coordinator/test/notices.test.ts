@@ -290,7 +290,8 @@ test('quarantined regions are reported at once, except lost ones', async () => {
     'monitoring.recovered region.quarantined ap',
     'monitoring.failing quarantine.withheld',
   ]);
-  await database.query(`update quarantine set withheld_at = null`);
+  // The other was only lost, and is back.
+  await database.query(`update quarantine set withheld_at = null where region = 'ap'`);
   expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered quarantine.withheld']);
 });
 

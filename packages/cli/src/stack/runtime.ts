@@ -61,7 +61,8 @@ export async function runStack(
     await start(runtime);
     await stop.wait();
   } catch (error) {
-    if (!(error instanceof StopRequested)) throw error;
+    // Ctrl-C also ends the program that a step is running, such as initdb.
+    if (!(stop.signal.reason instanceof StopRequested)) throw error;
   } finally {
     // From here on, child exits are expected.
     stop.fail(new StopRequested('stopping'));

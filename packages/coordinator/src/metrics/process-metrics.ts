@@ -3,7 +3,7 @@
  * times a second, which costs more than a small network's work, so it begins with the first scrape.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Registry } from 'prom-client';
+import type { Counter, Registry } from 'prom-client';
 
 /** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
 const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
@@ -23,6 +23,17 @@ async function startCollecting(): Promise<Registry> {
   const register = new client.Registry();
   client.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: SAMPLE_EVERY_MS });
   for (const name of MISNAMED) register.removeSingleMetric(name);
+  countEarlierCpu(register);
   for (let i = 0; i < FIRST_SAMPLES; i += 1) await sleep(SAMPLE_EVERY_MS + 1);
   return register;
+}
+
+/** prom-client counts from now on. */
+function countEarlierCpu(register: Registry): void {
+  const { user, system } = process.cpuUsage();
+  const used = { user_: user, system_: system, '': user + system };
+  for (const [kind, microseconds] of Object.entries(used)) {
+    const counter = register.getSingleMetric(`process_cpu_${kind}seconds_total`) as Counter;
+    counter.inc(microseconds / 1e6);
+  }
 }

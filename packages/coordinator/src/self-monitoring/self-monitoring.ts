@@ -97,6 +97,7 @@ export class SelfMonitoring implements OwnState {
         name: `agent ${agent}`,
         startedAtMs: roster.status(agent)?.startedAtMs ?? 0,
         shortages: roster.shortagesOf(agent)?.filter((one) => !this.#shortages.covers(one)) ?? null,
+        covered: roster.shortagesOf(agent)?.filter((one) => this.#shortages.covers(one)) ?? [],
       })),
     ];
   }

@@ -30,3 +30,12 @@ test('a disk is notified once at each step, and recovers only when there is room
   expect(report(undefined), 'an agent that does not report has not recovered').toEqual([]);
   expect(report(null)).toHaveLength(3);
 });
+
+test('a full disk that the coordinator reports too raises no notice, and ends none', () => {
+  const covered = [{ kind: 'disk', detail: 'the disk of /data/agents/eu-1 is full' }];
+  const agent = { name: 'agent eu-1', startedAtMs: 0, shortages: [], covered };
+  const notice = { topic: 'resource.exhausted', subject: 'agent eu-1, disk', detail: '', blinds: false, sinceMs: 1, isNotified: true } as const;
+  expect(shortageTroubles([agent], [], 2)).toEqual([]);
+  expect(shortageTroubles([agent], [notice], 2)).toEqual([notice]);
+  expect(shortageTroubles([{ ...agent, covered: [] }], [notice], 2)).toEqual([]);
+});

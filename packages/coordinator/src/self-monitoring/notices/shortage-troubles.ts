@@ -9,6 +9,8 @@ export interface Machine {
   readonly startedAtMs: number;
   /** Null while it does not report. */
   readonly shortages: readonly Shortage[] | null;
+  /** Those that another machine reports too. They raise no notice, but keep one open. */
+  readonly covered?: readonly Shortage[];
 }
 
 /** From mild to severe. */
@@ -23,19 +25,22 @@ export function shortageTroubles(
   open: readonly Failing[],
   nowMs: number,
 ) {
-  return machines.flatMap(({ name, startedAtMs, shortages }): Trouble[] => {
+  return machines.flatMap(({ name, startedAtMs, shortages, covered = [] }): Trouble[] => {
     const own = open.filter(({ subject }) => subject.startsWith(`${name}, `));
     if (shortages === null) return own;
     // An earlier warning stays open as the disk gets fuller: ending it would announce a recovery.
-    const worst = Math.max(-1, ...shortages.map(({ kind }) => DISK_KINDS.indexOf(kind)));
-    const earlier = DISK_KINDS.slice(0, Math.max(0, worst)).map((kind) => keyOf(name, kind));
+    const kinds = [...shortages, ...covered].map(({ kind }) => kind);
+    const worst = Math.max(-1, ...kinds.map((kind) => DISK_KINDS.indexOf(kind)));
+    const lasting = DISK_KINDS.slice(0, worst + 1)
+.filter((kind) => !shortages.some((one) => one.kind === kind))
+.map((kind) => keyOf(name, kind));
     const isUnjudged = (notice: Failing): boolean =>
       notice.topic === 'disk.filling' &&
       notice.sinceMs < startedAtMs &&
       nowMs - startedAtMs < FORECAST_AFTER_MS &&
       !shortages.some(({ kind }) => isSame(keyOf(name, kind), notice));
     return [
-      ...own.filter((notice) => isUnjudged(notice) || earlier.some((key) => isSame(key, notice))),
+      ...own.filter((notice) => isUnjudged(notice) || lasting.some((key) => isSame(key, notice))),
       ...shortages.map(({ kind, detail }) => ({
         ...keyOf(name, kind),
         detail: `On the ${name}, ${detail}`,

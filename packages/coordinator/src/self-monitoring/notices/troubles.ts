@@ -91,7 +91,7 @@ export async function findTroubles(
   return [
     ...(await brokerTroubles(parts, known, lost, drained)).filter(isNews),
     ...wrongClocks(parts, nowMs),
-    ...withheldRegions([...quarantine.values()], nowMs),
+    ...withheldRegions([...quarantine.values()], lost, nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
     ...shortageTroubles(machinesOf(parts, others), known, nowMs),
     ...failingSelfCheck(parts.own ?? null),
@@ -170,9 +170,11 @@ function quarantinedRegion({ region: subject, reason }: RegionRecord): Trouble {
   };
 }
 
-function withheldRegions(records: readonly RegionRecord[], nowMs: number): Trouble[] {
+/** A region that was only lost is reliable as soon as it is back. */
+function withheldRegions(records: readonly RegionRecord[], lost: readonly string[], nowMs: number): Trouble[] {
   const regions = records
     .filter(({ withheldAtMs: at }) => at !== null && nowMs - at < WITHHELD_FOR_MS)
+    .filter(({ region, reason }) => reason !== 'lost' || lost.includes(region))
     .map(({ region }) => region);
   if (regions.length === 0) return [];
   const detail =
