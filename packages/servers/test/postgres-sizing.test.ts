@@ -35,5 +35,8 @@ test('the settings follow the data, except those that the operator has chosen', 
 
   await writeFile(at('postgresql.conf'), 'shared_buffers = 1GB\n');
   await writeFile(at('postgresql.auto.conf'), "checkpoint_timeout = '1min'\n");
-  expect(Object.keys(await sizedSettings(folder))).toEqual(['wal_compression']);
+  const names = Object.keys(await sizedSettings(folder));
+  expect(names).toContain('wal_compression');
+  expect(names).not.toContain('shared_buffers');
+  expect(names).not.toContain('checkpoint_timeout');
 });

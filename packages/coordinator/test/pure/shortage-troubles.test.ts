@@ -34,7 +34,14 @@ test('a disk is notified once at each step, and recovers only when there is room
 test('a full disk that the coordinator reports too raises no notice, and ends none', () => {
   const covered = [{ kind: 'disk', detail: 'the disk of /data/agents/eu-1 is full' }];
   const agent = { name: 'agent eu-1', startedAtMs: 0, shortages: [], covered };
-  const notice = { topic: 'resource.exhausted', subject: 'agent eu-1, disk', detail: '', blinds: false, sinceMs: 1, isNotified: true } as const;
+  const notice = {
+    topic: 'resource.exhausted',
+    subject: 'agent eu-1, disk',
+    detail: '',
+    blinds: false,
+    sinceMs: 1,
+    isNotified: true,
+  } as const;
   expect(shortageTroubles([agent], [], 2)).toEqual([]);
   expect(shortageTroubles([agent], [notice], 2)).toEqual([notice]);
   expect(shortageTroubles([{ ...agent, covered: [] }], [notice], 2)).toEqual([]);

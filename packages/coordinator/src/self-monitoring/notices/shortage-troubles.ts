@@ -32,8 +32,8 @@ export function shortageTroubles(
     const kinds = [...shortages, ...covered].map(({ kind }) => kind);
     const worst = Math.max(-1, ...kinds.map((kind) => DISK_KINDS.indexOf(kind)));
     const lasting = DISK_KINDS.slice(0, worst + 1)
-.filter((kind) => !shortages.some((one) => one.kind === kind))
-.map((kind) => keyOf(name, kind));
+      .filter((kind) => !shortages.some((one) => one.kind === kind))
+      .map((kind) => keyOf(name, kind));
     const isUnjudged = (notice: Failing): boolean =>
       notice.topic === 'disk.filling' &&
       notice.sinceMs < startedAtMs &&

@@ -171,7 +171,11 @@ function quarantinedRegion({ region: subject, reason }: RegionRecord): Trouble {
 }
 
 /** A region that was only lost is reliable as soon as it is back. */
-function withheldRegions(records: readonly RegionRecord[], lost: readonly string[], nowMs: number): Trouble[] {
+function withheldRegions(
+  records: readonly RegionRecord[],
+  lost: readonly string[],
+  nowMs: number,
+): Trouble[] {
   const regions = records
     .filter(({ withheldAtMs: at }) => at !== null && nowMs - at < WITHHELD_FOR_MS)
     .filter(({ region, reason }) => reason !== 'lost' || lost.includes(region))
