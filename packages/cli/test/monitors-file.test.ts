@@ -64,6 +64,22 @@ describe('a bad file is refused with every fault at its place:', () => {
     expect(others).toEqual([]);
   });
 
+  test('a cycle of dependencies is named at each of its links', async () => {
+    const monitor = (id: string, others: string) =>
+      `  - { id: ${id}, url: "http://${id}", dependsOn: [${others}] }\n`;
+    const monitors = [
+      monitor('self', 'self'),
+      monitor('web', 'stored-elsewhere, db'),
+      monitor('db', 'web'),
+      monitor('cdn', 'web'),
+    ];
+    expect(await faultsOf(`${HEAD}monitors:\n${monitors.join('')}`)).toEqual([
+      'm.yaml:3:49 monitors[0].dependsOn[0]: forms a cycle: self -> self',
+      'm.yaml:4:65 monitors[1].dependsOn[1]: forms a cycle: web -> db -> web',
+      'm.yaml:5:45 monitors[2].dependsOn[0]: forms a cycle: db -> web -> db',
+    ]);
+  });
+
   test('exponential aliases are rejected', async () => {
     const levels = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`);
     expect(await faultsOf(`${HEAD}a0: &a0 x\n${levels.join('\n')}`)).toEqual([

@@ -7,6 +7,7 @@ export * from './borrowed.ts';
 export * from './channel.ts';
 export { CHANNEL_KINDS } from './channels/index.ts';
 export * from './check.ts';
+export * from './dependencies.ts';
 export * from './duration.ts';
 export * from './failure.ts';
 export * from './filed-monitor.ts';

@@ -9,6 +9,7 @@ import {
   type PlanInput,
   type ResourceKind,
 } from '@trustmonitor/protocol';
+import { cycles } from './cycles.ts';
 import { SourceDocument } from './document.ts';
 import { duplicates, type Placed } from './duplicates.ts';
 import type { Environment } from './environment.ts';
@@ -93,8 +94,9 @@ function readSections(
     sections.set(kind, items);
   }
   if (faults.length === 0) faults.push(...nothingToDo(sources, [...sections.values()]));
-  // Windows inside monitors can be read only if the monitors are valid.
+  // The windows and dependencies of monitors can be read only if the monitors are valid.
   const isValid = faults.length + duplicates(MONITOR_KIND, monitorsIn(sections)).length === 0;
+  if (isValid) faults.push(...cycles(monitorsIn(sections)));
   const inside = isValid ? windowsOf(monitorsIn(sections)) : [];
   sections.set(MAINTENANCE_KIND, [...(sections.get(MAINTENANCE_KIND) ?? []), ...inside]);
   for (const [kind, items] of sections) {

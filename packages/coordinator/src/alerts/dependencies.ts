@@ -1,5 +1,11 @@
 /** Validates dependencies between monitors: they must exist and form no cycle. */
-import { TrustMonitorError, isSelected, type Selector } from '@trustmonitor/protocol';
+import {
+  dependencyIdsOf,
+  dependencyPath,
+  TrustMonitorError,
+  isSelected,
+  type Selector,
+} from '@trustmonitor/protocol';
 import { lock } from '../store/advisory-locks.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectDependents, type Dependent } from '../store/monitors.ts';
@@ -69,10 +75,6 @@ function afterChange(
   return all;
 }
 
-/** Explicit ids only. A selector's matches change over time, and may become empty. */
-const idsOf = ({ dependsOn = [] }: Pick<Dependent, 'dependsOn'>): string[] =>
-  dependsOn.filter((one) => typeof one === 'string');
-
 const nameOf = (monitor: Dependent, reach: Reach | undefined): string =>
   reach?.has(monitor) === false ? 'a monitor of another team' : monitor.id;
 
@@ -80,7 +82,9 @@ function refuseNeeded({ written, removed, reach }: DependencyChange, all: Depend
   const rewritten = new Set(written.map(({ id }) => id));
   const others = [...all.values()].filter(({ id }) => !rewritten.has(id));
   const needed = removed.flatMap((id) => {
-    const by = others.filter((one) => idsOf(one).includes(id)).map((other) => nameOf(other, reach));
+    const by = others
+      .filter((one) => dependencyIdsOf(one).includes(id))
+      .map((other) => nameOf(other, reach));
     return by.length === 0 ? [] : [`${id} is needed by ${listSome(by)}`];
   });
   if (needed.length === 0) return;
@@ -113,23 +117,7 @@ function faultOfSelector(id: string, selector: Selector, all: Dependents): strin
 
 function faultOf(id: string, other: string, all: Dependents, reach?: Reach): string | null {
   if (!all.has(other)) return `there is no monitor ${other}`;
-  const path = pathBetween(other, id, all);
+  const path = dependencyPath(other, id, all);
   const names = path?.flatMap((step) => all.get(step) ?? []).map((step) => nameOf(step, reach));
   return names === undefined ? null : `forms a cycle: ${[id, ...names].join(' -> ')}`;
-}
-
-/** A path of dependencies between two monitors, or null. */
-function pathBetween(from: string, to: string, all: Dependents): string[] | null {
-  const seen = new Set([from]);
-  let paths: string[][] = [[from]];
-  while (paths.length > 0) {
-    const found = paths.find((path) => path.at(-1) === to);
-    if (found !== undefined) return found;
-    paths = paths.flatMap((path) =>
-      idsOf(all.get(path.at(-1) ?? '') ?? {})
-        .filter((next) => !seen.has(next) && seen.add(next))
-        .map((next) => [...path, next]),
-    );
-  }
-  return null;
 }
