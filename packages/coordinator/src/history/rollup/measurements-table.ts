@@ -2,6 +2,7 @@
 import { checkTypesWhere } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import {
+  DUE,
   LEVELS,
   MINUTE_MS,
   boundsOf,
@@ -14,28 +15,42 @@ import {
 const MEASURING = checkTypesWhere(({ hasMeasurements }) => hasMeasurements === true);
 
 /** Few monitors have measurements, and parsing the others' results would take most of the time. */
-const DUE = `due as materialized (
-  select d.monitor, d.at from unnest($1::text[], $2::timestamptz[]) as d (monitor, at)
-   where (select definition->'check'->>'type' from monitor_revision
-           where monitor = d.monitor order by revision desc limit 1) = any($5::text[]))`;
+async function withMeasurements(
+  tx: Queryable,
+  buckets: readonly MonitorBucket[],
+): Promise<MonitorBucket[]> {
+  const { rows } = await tx.query<MonitorBucket>(
+    `with ${DUE}
+     select monitor, at from due d
+      where (select definition->'check'->>'type' from monitor_revision
+              where monitor = d.monitor order by revision desc limit 1) = any($3::text[])`,
+    [...columnsOf(buckets), MEASURING],
+  );
+  return rows;
+}
 
-/** Reads the signed results of closed rounds. The rollup rows must already exist. */
+/**
+ * Reads the signed results of closed rounds, by index lookups as `rollMinutesByRegion` does. The rollup rows must
+ * already exist.
+ */
 export async function rollMinutesByMeasurement(
   tx: Queryable,
-  minutes: readonly MonitorBucket[],
+  all: readonly MonitorBucket[],
 ): Promise<void> {
+  const minutes = await withMeasurements(tx, all);
+  if (minutes.length === 0) return;
   await tx.query(
     `with ${DUE},
      seen as (
        select d.monitor, d.at, s.region, f->>'name' as name, f->>'unit' as unit,
               (f->>'value')::float8 as value
-         from due d
-         join round r on r.monitor = d.monitor
-                     and r.id >= uuid7_floor(d.at) and r.id < uuid7_floor(d.at + interval '1 minute')
-                     and r.id >= uuid7_floor($3) and r.id < uuid7_floor($4)
-         join result s on s.round = r.id and s.monitor = d.monitor and s.final
-                      and s.round >= uuid7_floor($3) and s.round < uuid7_floor($4)
-         cross join json_array_elements(s.leaf::json->'measurements') as f),
+         from due d,
+         lateral (select id from round where monitor = d.monitor and id >= uuid7_floor(d.at)
+                     and id < uuid7_floor(d.at + interval '1 minute') offset 0) as r,
+         lateral (select monitor, region, leaf from result where round = r.id and final
+                     and round >= uuid7_floor($3) and round < uuid7_floor($4) offset 0) as s,
+         json_array_elements(s.leaf::json->'measurements') as f
+        where s.monitor = d.monitor),
      figure as (
        select monitor, at, region, name, jsonb_build_object('unit', max(unit), 'n', count(*),
                 'sum', sum(value), 'min', min(value), 'max', max(value)) as stored
@@ -46,7 +61,7 @@ export async function rollMinutesByMeasurement(
      update rollup_minute p set measurements = w.measurements
        from whole w where p.monitor = w.monitor and p.at = w.at and p.region = w.region
         and p.at >= $3 and p.at < $4`,
-    [...columnsOf(minutes), ...boundsOf(minutes, MINUTE_MS), MEASURING],
+    [...columnsOf(minutes), ...boundsOf(minutes, MINUTE_MS)],
   );
 }
 
@@ -54,8 +69,10 @@ export async function rollMinutesByMeasurement(
 export async function rollUpByMeasurement(
   tx: Queryable,
   level: CoarseLevel,
-  buckets: readonly MonitorBucket[],
+  all: readonly MonitorBucket[],
 ): Promise<void> {
+  const buckets = await withMeasurements(tx, all);
+  if (buckets.length === 0) return;
   const { widthMs } = LEVELS[level];
   await tx.query(
     `with ${DUE},
@@ -72,6 +89,6 @@ export async function rollUpByMeasurement(
      update rollup_${level} p set measurements = w.measurements
        from whole w where p.monitor = w.monitor and p.at = w.at and p.region = w.region
         and p.at >= $3 and p.at < $4`,
-    [...columnsOf(buckets), ...boundsOf(buckets, widthMs), MEASURING],
+    [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
   );
 }

@@ -11,7 +11,8 @@ export interface MonitorBucket {
   readonly at: Date;
 }
 
-const MINUTES = `due as (select * from unnest($1::text[], $2::timestamptz[]) as d (monitor, at))`;
+/** The buckets that `columnsOf` passes. */
+export const DUE = `due as (select * from unnest($1::text[], $2::timestamptz[]) as d (monitor, at))`;
 
 /** Marks the hours and days of the written minutes as outdated. */
 const MARK_DUE = `
@@ -41,7 +42,7 @@ export async function rollMinutesByRegion(
   minutes: readonly MonitorBucket[],
 ): Promise<void> {
   await tx.query(
-    `with ${MINUTES},
+    `with ${DUE},
      seen as (
        select d.monitor, d.at, s.region, s.outcome, s.failure,
               coalesce(s.total_us, s.duration_ms * 1000) as total_us,
@@ -123,7 +124,7 @@ export async function rollMinutesByVerdict(
   oldest: Date,
 ): Promise<void> {
   await tx.query(
-    `with ${MINUTES},
+    `with ${DUE},
      stretch as (
        select monitor, min(at) as lo, uuid7_floor(min(at)) as lo_id,
               max(at) + interval '1 minute' as hi from due group by 1),
@@ -208,7 +209,7 @@ export async function rollUpByRegion(
 ): Promise<void> {
   const { widthMs } = LEVELS[level];
   await tx.query(
-    `with ${MINUTES},
+    `with ${DUE},
      part as (
        select p.monitor, d.at, p.region, p.up, p.down, p.abstain, p.slow, p.failures, p.total_us,
               p.buckets, p.counts
@@ -244,7 +245,7 @@ export async function rollUpByVerdict(
 ): Promise<void> {
   const { widthMs } = LEVELS[level];
   await tx.query(
-    `with ${MINUTES}
+    `with ${DUE}
      insert into verdict_${level} as stored (monitor, at, ${VERDICT_COLUMNS.join(', ')})
      select d.monitor, d.at, ${SUM_VERDICTS}
        from due d, ${partsOf('verdict', level)}
