@@ -5,7 +5,7 @@ import { openLogOutput } from '@trustmonitor/tracing';
 import { pino } from 'pino';
 import { readConfig } from './config.ts';
 import { startCoordinator } from './coordinator.ts';
-import { limitHeapGrowth } from './runtime/heap.ts';
+import { tuneHeap } from './runtime/heap.ts';
 import { readTrustSettings } from './server/tls-settings.ts';
 
 const EXIT_FAILED = 1;
@@ -16,7 +16,7 @@ const STOP_GRACE_MS = 10_000;
 const output = openLogOutput();
 
 async function main(): Promise<void> {
-  limitHeapGrowth();
+  tuneHeap();
   const { general, trust } = readAll({
     general: () => readConfig(process.env),
     trust: () => readTrustSettings(process.env),

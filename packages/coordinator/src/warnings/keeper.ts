@@ -84,7 +84,8 @@ export class WarningKeeper {
       const watched = watchList.get(result.monitor);
       if (watched?.checkDigest !== result.check || (result.final && !counted)) continue;
       const followed = this.#follow(watched);
-      if (followed.results.length < MAX_RESULTS) followed.results.push(result);
+      // Not `push`: the list has grown old, and even as garbage it would keep the result until a full collection.
+      if (followed.results.length < MAX_RESULTS) followed.results = [...followed.results, result];
     }
     for (const { watched, effect } of rounds) {
       const now = watchList.get(watched.definition.id);
