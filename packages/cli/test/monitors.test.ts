@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { completeMonitor } from '@trustmonitor/protocol';
 import { monitor, tmWith, type Asked } from './fake-api.ts';
 
 const ROUND = {
@@ -50,4 +51,17 @@ test('a heartbeat is shown with its ping URL', async () => {
       : { body: monitor('job', { pingUrl }) };
   const { stdout } = await tmWith(['monitors', 'show', 'job'], answer);
   expect(stdout).toContain(`\nPing URL    ${pingUrl}\n`);
+});
+
+test('a heartbeat is not listed as unconfirmed: no region checks it', async () => {
+  const { check } = completeMonitor(
+    { name: 'job', type: 'heartbeat', heartbeat: { period: '1h' } },
+    {},
+  );
+  const data = [
+    monitor('job', { check, unconfirmed: true }),
+    monitor('shop', { unconfirmed: true }),
+  ];
+  const { stdout } = await tmWith(['monitors'], () => ({ body: { data, nextCursor: null } }));
+  expect(stdout).toMatch(/\njob +up +its pings .*\nshop +up +one region, unconfirmed /);
 });

@@ -1,6 +1,7 @@
 /** `trustmonitor monitors [show]` */
 import { route } from '@trustmonitor/client';
 import {
+  isProbed,
   formatDuration,
   targetOf,
   MonitorResource,
@@ -89,11 +90,7 @@ function printMonitors(monitors: readonly MonitorResource[], { terminal }: Conte
       title: 'VERDICT',
       cell: stateCell,
     },
-    {
-      title: 'DECIDED BY',
-      cell: ({ policy, unconfirmed }) =>
-        unconfirmed ? { text: 'one region, unconfirmed', colour: 'yellow' } : policy.quorum,
-    },
+    { title: 'DECIDED BY', cell: deciderCell },
     { title: 'EVERY', cell: ({ intervalMs }) => formatDuration(intervalMs), align: 'right' },
     { title: 'LAST ROUND', cell: ({ lastRoundAt }) => ago(lastRoundAt, nowMs) },
     { title: 'TARGET', cell: ({ check }) => targetOf(check) },
@@ -104,4 +101,11 @@ function printMonitors(monitors: readonly MonitorResource[], { terminal }: Conte
       terminal.print(terminal.paint('yellow', `${id}: ${summary} (since ${since})`));
     }
   }
+}
+
+function deciderCell({ check, policy, unconfirmed }: MonitorResource): Cell {
+  if (!isProbed(check)) return { text: 'its pings' };
+  return unconfirmed
+    ? { text: 'one region, unconfirmed', colour: 'yellow' }
+    : { text: policy.quorum };
 }
