@@ -41,7 +41,7 @@ const patience = {
 const shared = {
   // What tests import is loaded once a worker, not once a file: half of their time else.
   isolate: false,
-  setupFiles: ['test/support/property-seed.ts'],
+  setupFiles: ['test/support/property-seed.ts', 'test/support/stop-on-interrupt.ts'],
   tags: [{ name: 'long', ...(isLongRun ? {} : { skip: true }) }],
   // V8 optimizes much that a test never calls again, for a fifth of a worker's CPU time. Only Node 20 has this flag.
   execArgv: process.version.startsWith('v20.') ? ['--ticks-before-optimization=60'] : [],

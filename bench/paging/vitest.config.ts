@@ -9,6 +9,7 @@ export default defineConfig({
     root: '.',
     include: ['bench/paging/paging.ts'],
     globalSetup: ['packages/testkit/src/servers/global-setup.ts', 'test/support/program-setup.ts'],
+    setupFiles: ['test/support/stop-on-interrupt.ts'],
     testTimeout: 600_000,
     hookTimeout: 120_000,
     reporters: ['dot'],
