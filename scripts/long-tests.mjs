@@ -55,6 +55,7 @@ const SCENARIOS = [
     'people',
     'restore',
     'secrets',
+    'server-install',
     'server-rename',
     'several',
     'shared-history',
@@ -73,6 +74,7 @@ const SCENARIOS = [
   'test/released/backup.test.ts',
   'test/released/gap.test.ts',
   'test/released/overlap.test.ts',
+  'test/second-verifier/agreement.test.ts',
 ];
 
 /** In full, these wait for minutes on end, and keep their limits on time beside each other. */
