@@ -61,6 +61,7 @@ test('load', async () => {
   // Until agents have had every definition, and the first rounds are rolled up.
   await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
   await until('baselines to be loaded', hasBaselines, 900_000, 15_000);
+  await until('the rollups of the import', isRolledUp, 900_000, 15_000);
   await until('the backlog of the import to be cleared', isOnSchedule, 600_000, PAUSE_MS);
   print(`measuring from ${seconds(performance.now() - started)} s on`);
 
@@ -75,7 +76,7 @@ test('load', async () => {
     loads.push(loadavg()[0] ?? 0);
   }
   const used = await usage();
-  const unrolled = await sql.count('rollup_dirty', "minute < now() - interval '3 minutes'");
+  const unrolled = await countUnrolled();
   const ranS = (performance.now() - began) / 1_000;
   for (const id of ids) if (truth.isDown(id)) truth.set(id, UP);
   await pause(CLOSING_MS);
@@ -84,10 +85,6 @@ test('load', async () => {
   print(
     `through the broker: ${Math.round((used.published - usedBefore.published) / rounds)} bytes a round`,
   );
-  print(
-    (await packed) ??
-      `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
-  );
   print('| process | CPU for a round | of a core | memory at most |\n| --- | ---: | ---: | ---: |');
   for (const [name, pid] of processes()) {
     const cpuS = (used.cpu.get(name) ?? 0) - (usedBefore.cpu.get(name) ?? 0);
@@ -95,6 +92,10 @@ test('load', async () => {
     const mb = pid === postgres.pid ? null : await peakMb(pid);
     printCost(name, (cpuS * 1_000) / rounds, rounds / ranS, mb);
   }
+  print(
+    (await packed) ??
+      `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
+  );
   expect(unrolled, 'notes of minutes whose rollup is overdue').toBe(0);
   // One that is unknown is asked again at its next tick.
   await expectInvariants(world, 'load', before, 2 * INTERVAL_MS + 60_000);
@@ -155,6 +156,11 @@ async function hasBaselines(): Promise<true | null> {
   const metrics = await Promise.all(apis.map(({ url }) => metricsOf(url)));
   return metrics.every((valueOf) => valueOf('trustmonitor_baselines_loading') === 0) || null;
 }
+
+const countUnrolled = (): Promise<number> =>
+  sql.count('rollup_dirty', "minute < now() - interval '3 minutes'");
+
+const isRolledUp = async (): Promise<true | null> => (await countUnrolled()) === 0 || null;
 
 async function isOnSchedule(): Promise<true | null> {
   const [newest] = await sql.rows<{ monitor: string; at: Date }>(
