@@ -18,6 +18,7 @@ import { AnomalyTracker } from '../src/anomalies/tracker.ts';
 import { openDatabase, type Database } from '../src/store/database.ts';
 import { selectMonitor } from '../src/store/monitors.ts';
 import type { Watched } from '../src/loop/watch-list.ts';
+import { freezeLeasesOf } from './support/freeze-lease.ts';
 import { HOUR, MINUTE, NOW, REGIONS, quietHalfHour, rolledUp } from './support/latency-history.ts';
 import { testNetwork, THREE } from './support/network.ts';
 import { until } from './support/until.ts';
@@ -35,6 +36,7 @@ const network = await testNetwork();
 let database: Database;
 beforeAll(async () => {
   database = await openDatabase({ url: network.config.databaseUrl });
+  await freezeLeasesOf(network.sql, OWNER);
   await network.sql.rows(
     `update shard set owner = $2, epoch = $3, expires_at = now() + interval '1 day' where id = $1`,
     [SHARD, OWNER, EPOCH],

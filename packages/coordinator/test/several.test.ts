@@ -1,6 +1,7 @@
 /** Two coordinators on one database and broker: sharing shards, takeovers and notifications. */
 import { DUTY_SHARD, PUSH, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { beforeEach, expect, test } from 'vitest';
+import { freezeLeasesOf } from './support/freeze-lease.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
 import { expectVerified } from './support/verify.ts';
@@ -150,6 +151,7 @@ test('a coordinator that loses a shard stops writing for it, and continues with 
   const shard = shardOf('lost');
   expect(shard).not.toBe(shardOf('kept'));
   // An absent owner, whose lease outlasts the test.
+  await freezeLeasesOf(sql, 'nobody');
   await sql.rows(
     `with locked as (select id from shard where id = $1 for update)
      update shard set owner = 'nobody', epoch = epoch + 1, expires_at = now() + interval '1 hour'
