@@ -33,7 +33,10 @@ export function watchStalls(): () => void {
     if (!isWatching) return;
     isWatching = false;
     watchers -= 1;
-    if (watchers === 0) clearInterval(timer);
+    if (watchers > 0) return;
+    // No tick follows to record a stall that has just ended.
+    noteStall(performance.now());
+    clearInterval(timer);
   };
 }
 

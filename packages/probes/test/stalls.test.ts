@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, expect, test } from 'vitest';
+import { stalledMs, watchStalls } from '../src/stalls.ts';
 import { type Monitored, type Options, probeAt, wordFor } from './support/probing.ts';
 
 const ANSWER_MS = 1_000;
@@ -20,10 +21,14 @@ afterAll(() => server.kill());
 const [port] = (await once(server.stdout, 'data')) as [Buffer];
 const url = `http://127.0.0.1:${port.toString().trim()}/`;
 
+function stall(ms: number): void {
+  const until = performance.now() + ms;
+  while (performance.now() < until);
+}
+
 function probeWithStall(monitored: Partial<Monitored>, options: Options = {}) {
   const probing = probeAt({ url, ...monitored }, { withinMs: TIMEOUT_MS, ...options });
-  const until = performance.now() + STALL_MS;
-  while (performance.now() < until);
+  stall(STALL_MS);
   return probing;
 }
 
@@ -38,4 +43,12 @@ test('the agent abstains if the deadline cannot be extended', async () => {
   const attempt = await probeWithStall({}, { leftMs: TIMEOUT_MS + 100 });
   expect([attempt.outcome, wordFor(attempt)]).toEqual(['abstain', 'job_late']);
   expect(attempt.failure?.detail).toMatch(/^no answer, but this agent stalled for \d+ ms/);
+});
+
+test('a stall that lasts to the end of the only attempt is recorded', () => {
+  const from = performance.now();
+  const unwatch = watchStalls();
+  stall(300);
+  unwatch();
+  expect(stalledMs(from, performance.now())).toBeGreaterThan(250);
 });
