@@ -302,7 +302,6 @@ test('a ping that cannot be stored is answered 503, and the address is not logge
   const path = pathOf(await write('away', DAILY));
   await ping(path);
   await network.api.verdict('away', 'up');
-  const rounds = (await network.api.rounds('away')).data.length;
   proxy.cut();
   expect(await ping(`${path}/fail`)).toBe(503);
   const secret = path.split('/').at(-1)!;
@@ -310,7 +309,10 @@ test('a ping that cannot be stored is answered 503, and the address is not logge
   expect(network.logs.filter((line) => JSON.stringify(line).includes(secret))).toEqual([]);
   proxy.restore();
   await until('a ping to be stored', async () => (await ping(path)) === 200);
-  expect((await network.api.rounds('away')).data).toHaveLength(rounds);
+  const pings = await network.api.get<{ data: PingResource[] }>('/v1/monitors/away/pings');
+  expect(new Set(pings.data.map(({ kind }) => kind))).toEqual(new Set(['ok']));
+  const { data: rounds } = await network.api.rounds('away');
+  expect(rounds.map(({ verdict }) => verdict)).not.toContain('down');
 });
 
 test('a token that may only read does not see the address', async () => {
