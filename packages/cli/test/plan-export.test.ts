@@ -194,4 +194,7 @@ monitors: [{ name: cart, url: '${HERE}', enabled: false, interval: ${n}m }]
      password: (not shown)
 `);
   expect(stderr).toBe('\nPlan: 3 to update. Nothing was changed.\n');
+  await write(2);
+  const same = await tm(['plan', path], { env: { ...env, PIN: '12345678' } });
+  expect(same.stderr).toBe('\nPlan: 3 unchanged. Nothing was changed.\n');
 });

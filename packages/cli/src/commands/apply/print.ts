@@ -125,7 +125,7 @@ function takenFrom({ action, previousOwner }: Change, owner: string): string {
 /** `2 to create, 1 unchanged`, or `2 created, 1 unchanged` once it is done. */
 export function summarise(result: PlanResult, isDone: boolean): string {
   const { changes, slos = [], resources = [] } = result;
-  const all = [...changes, ...slos, ...resources.filter(({ action }) => action !== 'unchanged')];
+  const all = [...changes, ...slos, ...resources];
   const count = (action: Action) => all.filter((c) => c.action === action).length;
   const parts = [
     [count('create'), isDone ? 'created' : 'to create'],
@@ -136,6 +136,5 @@ export function summarise(result: PlanResult, isDone: boolean): string {
   const summaries = parts
     .filter(([number]) => number > 0)
     .map(([number, word]) => `${number} ${word}`);
-  const nothing = resources.length === 0 ? 'no monitors' : 'no changes';
-  return summaries.length === 0 ? nothing : summaries.join(', ');
+  return summaries.length === 0 ? 'no monitors' : summaries.join(', ');
 }
