@@ -169,7 +169,9 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
   [
     'a url without a scheme',
     `${HEAD}monitors:\n  - name: x\n    url: shop.example\n`,
-    ['m.yaml:4:10 monitors[0].url: "shop.example" is not an http or https URL'],
+    [
+      'm.yaml:4:10 monitors[0].url: "shop.example" is not an http or https URL: put https:// before it',
+    ],
   ],
   [
     'no duration',

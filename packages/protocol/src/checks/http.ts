@@ -64,10 +64,15 @@ export function completeHttp(
 }
 
 function httpUrlOf(target: TargetInput): string {
-  refuseFields(target, ['host', 'port'], 'is not used by http: give `url`');
+  refuseFields(
+    target,
+    ['host', 'port'],
+    'is not used by http: give `url`, or another `type`, such as tcp',
+  );
   if (target.url === undefined) throw missing('/url', 'is required by http');
   if (!/^https?:\/\/[^/?#\s]+/i.test(target.url)) {
-    throw badField('/url', `"${target.url}" is not an http or https URL`);
+    const advice = /^[\w.-]+(:\d+)?([/?]|$)/.test(target.url) ? ': put https:// before it' : '';
+    throw badField('/url', `"${target.url}" is not an http or https URL${advice}`);
   }
   return target.url.replace(/^https?/i, (scheme) => scheme.toLowerCase());
 }
