@@ -71,6 +71,16 @@ describe('an outage is confirmed within interval + timeout + confirm.after + 3 s
   });
 });
 
+test.each(['quarantined', 'drained'])('a region %s during a hang does not confirm it', (how) => {
+  const run = new TimedRun(settingOf(3), outage(299_000, {}));
+  run.run(303_000);
+  run.excluded = { [how]: ['r0'] };
+  run.run(330_000, () => run.incidents.length > 0);
+  const confirming = run.incidents[0]!.rounds[1]!;
+  expect(confirming.votes.map(({ region }) => region).toSorted()).toEqual(['r1', 'r2']);
+  expectVerifiable(run);
+});
+
 test('a hang that ends within confirm.after opens no incident', () => {
   for (let fromMs = 299_000; fromMs < 303_000; fromMs += 250) {
     const hangs = (atMs: number): boolean => atMs >= fromMs && atMs < fromMs + 4_900;

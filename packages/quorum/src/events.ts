@@ -13,18 +13,22 @@ import type {
   Standing,
 } from './types.ts';
 
+/** Members that are not to be asked. They remain members, so k is unchanged. */
+export interface Excluded {
+  /** Asked only if needed to reach k. */
+  readonly quarantined?: readonly string[];
+  /** Never asked. */
+  readonly drained?: readonly string[];
+}
+
 export type EngineEvent =
-  | {
+  | ({
       readonly type: 'round.due';
       readonly at: number;
       readonly round: Uuid7;
       readonly members: readonly Member[];
-      /** Not asked unless needed to reach k. They remain members, so k is unchanged. */
-      readonly quarantined?: readonly string[];
-      /** Never asked, but they remain members too. */
-      readonly drained?: readonly string[];
       readonly borrowed?: Borrowed | undefined;
-    }
+    } & Excluded)
   /** All borrowed places have answered, and the functions' votes are cast. */
   | ({ readonly type: 'opinion'; readonly at: number; readonly round: Uuid7 } & Opinion)
   /** A region's final vote, verified. `region` comes from the signing key. */
@@ -36,12 +40,12 @@ export type EngineEvent =
       readonly round: Uuid7;
       readonly votes: readonly CountedVote[];
     }
-  | {
+  | ({
       readonly type: 'time';
       readonly at: number;
       /** Lets a late round ask for more. An unused id, dated by `spareIdAt`. */
       readonly spare?: Uuid7;
-    }
+    } & Excluded)
   | {
       readonly type: 'revised';
       readonly at: number;

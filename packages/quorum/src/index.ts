@@ -6,7 +6,14 @@ export { LONGEST_HOLD_MS } from './pace.ts';
 export { regionsOutside } from './lan.ts';
 export { isHeldBack } from './second-opinion.ts';
 export { replay } from './replay.ts';
-export type { Effect, EngineEvent, IncidentStep, RefusalReason, Stepped } from './events.ts';
+export type {
+  Effect,
+  EngineEvent,
+  Excluded,
+  IncidentStep,
+  RefusalReason,
+  Stepped,
+} from './events.ts';
 export type { ReplayClaim, ReplayRound, Replayed } from './replay.ts';
 export type {
   Borrowed,

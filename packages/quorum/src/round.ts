@@ -25,6 +25,7 @@
  */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
+import type { EngineEvent } from './events.ts';
 import { leaves, membersInside } from './outside.ts';
 import { hasAskedAll, spareIdAt } from './overlap.ts';
 import { NO_ANSWER } from './second-opinion.ts';
@@ -106,12 +107,16 @@ export function endOverduePhase(draft: Draft, { inclusive }: { inclusive: boolea
 }
 
 /** Lets a late round ask the other regions or, if it has, ask the next round ahead under the id `spare`. */
-export function askEarly(draft: Draft, spare: Uuid7 | undefined): void {
+export function askEarly(draft: Draft, time: Extract<EngineEvent, { type: 'time' }>): void {
   const { round, clock: at, config } = draft.state;
   const openedAt = spareIdAt(draft.state, at);
   if (round === null || openedAt === null || at >= round.deadlineAt) return;
   const { members, required, unasked, asked, borrowed, ahead = [] } = round;
-  if (spare === undefined) change(draft, { round: { ...round, patient: true } });
+  const { spare } = time;
+  // A round that is asked ahead asks the same regions, so there is none if one has been excluded since.
+  const isOutdated =
+    hasAskedAll(round) && unaskedOf(members, time, required).some((one) => asked.includes(one));
+  if (spare === undefined || isOutdated) change(draft, { round: { ...round, patient: true } });
   else if (hasAskedAll(round)) {
     const same = {
       members,

@@ -68,7 +68,7 @@ export function step(
       if (draft.state.round?.id === event.round) takeOpinion(draft, event);
       break;
     case 'time':
-      askEarly(draft, event.spare);
+      askEarly(draft, event);
       endOverduePhase(draft, { inclusive: true });
       resendWhenDue(draft);
       break;

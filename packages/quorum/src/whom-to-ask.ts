@@ -1,6 +1,6 @@
 /** Which of a round's members are asked, and which one first. */
 import type { Member } from '@trustmonitor/protocol';
-import type { EngineEvent } from './events.ts';
+import type { EngineEvent, Excluded } from './events.ts';
 import type { MonitorState } from './types.ts';
 
 export type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
@@ -15,7 +15,7 @@ export function inOrder(members: readonly Member[]): Member[] {
 /** Drained regions, plus quarantined ones unless that would leave fewer than k groups. */
 export function unaskedOf(
   members: readonly Member[],
-  { quarantined = [], drained = [] }: RoundDue,
+  { quarantined = [], drained = [] }: Excluded,
   required: number,
 ): string[] {
   if (quarantined.length + drained.length === 0) return [];

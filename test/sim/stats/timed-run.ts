@@ -8,6 +8,7 @@ import {
   type Effect,
   type EngineConfig,
   type EngineEvent,
+  type Excluded,
   type MonitorState,
 } from '@trustmonitor/quorum';
 import { holdMs } from '../../../packages/coordinator/src/loop/dispatch.ts';
@@ -37,6 +38,7 @@ export class TimedRun {
   state: MonitorState;
   atMs = 0;
   requests = 0;
+  excluded: Excluded = {};
   readonly incidents: Extract<Effect, { type: 'incident' }>[] = [];
   readonly #setting: Setting;
   readonly #answers: Answers;
@@ -72,12 +74,19 @@ export class TimedRun {
     const at = this.atMs;
     while (this.#nextTickMs <= at) this.#nextTickMs += intervalMs;
     this.#taken = new Set();
-    this.#feed({ type: 'round.due', at, round: this.#id(at), members: groups(regions) });
+    this.#feed({
+      type: 'round.due',
+      at,
+      round: this.#id(at),
+      members: groups(regions),
+      ...this.excluded,
+    });
   }
 
   #wake(): void {
     const idAt = spareIdAt(this.state, this.atMs);
-    this.#feed({ type: 'time', at: this.atMs, ...(idAt !== null && { spare: this.#id(idAt) }) });
+    const early = idAt !== null && { spare: this.#id(idAt), ...this.excluded };
+    this.#feed({ type: 'time', at: this.atMs, ...early });
   }
 
   #id(atMs: number): string {

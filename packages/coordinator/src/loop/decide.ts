@@ -16,6 +16,7 @@ import {
   step,
   type Effect,
   type EngineEvent,
+  type Excluded,
   type MonitorState,
 } from '@trustmonitor/quorum';
 import type { Loggable } from '../evidence/log/append.ts';
@@ -173,12 +174,13 @@ export class Decisions {
   }
 
   /** A late round gets an id to ask ahead with, unless too many are late. */
-  #spareFor(watched: Watched, nowMs: number): { spare?: Uuid7 } {
+  #spareFor(watched: Watched, nowMs: number): Excluded & { spare?: Uuid7 } {
     const { state } = this.#current(watched);
     const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
     if (idAt === null) return {};
     if (!hasAskedEarly(state) && (this.#roomForEarly -= 1) < 0) return {};
-    return { spare: this.#newRoundId(idAt) };
+    const { quarantined, drained } = regionsFor(watched.definition, this.#enrolled, this.#guard);
+    return { spare: this.#newRoundId(idAt), quarantined, drained };
   }
 
   #openRound(watched: Watched, nowMs: number): void {
