@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
+import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/alerts/channels/outbox-table.ts';
 import { CLI } from '../../support/program.ts';
 import { until } from '../../support/until.ts';
 import { say, promisedMs } from './scale.ts';
@@ -169,9 +170,14 @@ async function expectNotified({ sql, receiver }: World): Promise<number> {
     return true;
   });
   return until('all messages to arrive', async () => {
-    const ids = await sql.rows<{ id: string }>('select id from outbox');
+    // A self-check that a fault cut short leaves its message, which goes to no receiver.
+    const queued = await sql.rows<{ id: string }>(
+      'select id, channel, payload from outbox where channel <> $1',
+      [SELF_CHECK_CHANNEL],
+    );
     const arrived = new Set(receiver.received.map(({ headers }) => headers['webhook-id']));
-    return ids.every(({ id }) => arrived.has(id)) ? ids.length : null;
+    expect(queued.filter(({ id }) => !arrived.has(id))).toEqual([]);
+    return queued.length;
   });
 }
 
