@@ -155,8 +155,10 @@ let lostIncident: string;
 
 test('without the root key, alerts work, and agents and key rings since the backup come back', async () => {
   targets.set('cart', await outages.watch('cart'));
-  await network.addAgent('second', 'eu-west', 'stolen', canary.url);
+  // The backup lacks its witness key, which the restored server must not add by itself.
+  await network.enrol('second', 'eu-west', 'stolen');
   await succeed(server('second', 'backup', at('second.tar.age')));
+  network.startAgent('stolen', canary.url);
   await succeed(['agents', 'revoke', 'stolen', '--data', data('second')]);
   await network.addAgent('second', 'us-east', 'late', canary.url);
   await until('its witness key', async () =>

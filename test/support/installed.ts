@@ -58,8 +58,7 @@ export async function installNetwork(regions: readonly string[], env = {}) {
   const token = (await readFile(data('first', 'admin.token'), 'utf8')).trim();
   const agents: TestProcess[] = [];
   /** The agent joins the server on `machine`, and asks `canary` whether it has a network. */
-  async function addAgent(machine: string, region: string, name: string, canary: string) {
-    const settings = { TM_ALLOW_TARGETS: '127.0.0.0/8', TM_CANARIES: canary };
+  async function enrol(machine: string, region: string, name: string) {
     const invited = await succeed([
       'agents',
       'invite',
@@ -68,16 +67,24 @@ export async function installNetwork(regions: readonly string[], env = {}) {
       '--data',
       data(machine),
     ]);
-    const own = ['--data', at(name)];
     const line = `${/tmj_\S+/.exec(invited.said)?.[0]}\n`;
-    await succeed(['agent', 'join', '--name', name, ...own], {}, line);
-    agents.push(new TestProcess(name, CLI, settings, ['agent', ...own]));
+    await succeed(['agent', 'join', '--name', name, '--data', at(name)], {}, line);
+  }
+  function startAgent(name: string, canary: string): void {
+    const settings = { TM_ALLOW_TARGETS: '127.0.0.0/8', TM_CANARIES: canary };
+    agents.push(new TestProcess(name, CLI, settings, ['agent', '--data', at(name)]));
+  }
+  async function addAgent(machine: string, region: string, name: string, canary: string) {
+    await enrol(machine, region, name);
+    startAgent(name, canary);
   }
   return {
     at,
     data,
     said,
     api: new ApiClient(`http://127.0.0.1:${http}`, token),
+    enrol,
+    startAgent,
     addAgent,
     async join(canary: string): Promise<void> {
       for (const region of regions) await addAgent('first', region, `${region}-1`, canary);

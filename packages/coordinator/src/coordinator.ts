@@ -220,12 +220,13 @@ async function openFleet(common: Common, run: Run, config: CoordinatorConfig) {
   run.closing.add(takeCaptures(common));
   const witnesses = new NewWitnesses({
     ...common,
+    roster,
     recoverRings: (agent) => recoverRings(agent, common),
   });
   roster.onStranger = (beat) => witnesses.noteStranger(beat);
   roster.onKeepalive = (beat, nowMs) => {
     clocks.observe(beat, nowMs);
-    witnesses.noteConnected(beat);
+    witnesses.noteConnected(beat.agent);
   };
   return { drains, roster, clocks: await launch(clocks, run.closing) };
 }

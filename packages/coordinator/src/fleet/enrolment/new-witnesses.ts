@@ -6,10 +6,13 @@
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { RINGS_ABILITY, type Beat } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
+import type { AgentRoster } from '../agents.ts';
 import type { KeyRings } from '../keyrings.ts';
 import type { Enrolment } from './enrolment.ts';
 
 const RETRY_MS = 30_000;
+/** How long after the start a silent witness may hold up a new one. */
+const PATIENCE_MS = 120_000;
 const MAX_STRANGERS = 1_000;
 
 const keepsRings = ({ laterChecks = [] }: Beat): boolean => laterChecks.includes(RINGS_ABILITY);
@@ -17,6 +20,7 @@ const keepsRings = ({ laterChecks = [] }: Beat): boolean => laterChecks.includes
 interface Parts {
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly enrolment: Pick<Enrolment, 'addWitness'>;
+  readonly roster: Pick<AgentRoster, 'announces'>;
   /** Takes back the key rings that the agent has beyond ours. False if it does not answer. */
   readonly recoverRings: (agent: string) => Promise<boolean>;
   readonly log: Logger;
@@ -28,6 +32,7 @@ export class NewWitnesses {
   /** Agents of that key ring without a witness key, each with the time of its next attempt. */
   #waiting = new Map<string, number>();
   readonly #ringAtStart: TrustedKeyRing;
+  readonly #startedAt = performance.now();
   /** Strangers that were asked for key rings, each with the time of its next attempt. */
   readonly #strangers = new Map<string, number>();
 
@@ -47,8 +52,7 @@ export class NewWitnesses {
     });
   }
 
-  noteConnected(beat: Beat): void {
-    const { agent } = beat;
+  noteConnected(agent: string): void {
     const { keyRings, log } = this.#parts;
     if (this.#ring !== keyRings.ring) {
       this.#ring = keyRings.ring;
@@ -59,16 +63,38 @@ export class NewWitnesses {
     const waiting = this.#waiting;
     if (performance.now() < (waiting.get(agent) ?? Infinity)) return;
     waiting.delete(agent);
-    this.#add(beat).catch((error: unknown) => {
-      waiting.set(agent, performance.now() + RETRY_MS);
-      log.warn({ err: error, agent }, 'an agent cannot be made a witness yet');
-    });
+    this.#add(agent).then(
+      (isAdded) => isAdded || waiting.set(agent, 0),
+      (error: unknown) => {
+        waiting.set(agent, performance.now() + RETRY_MS);
+        log.warn({ err: error, agent }, 'an agent cannot be made a witness yet');
+      },
+    );
   }
 
-  async #add(beat: Beat): Promise<void> {
-    const { enrolment, recoverRings } = this.#parts;
-    // It may have become a witness after a restored backup.
-    if (keepsRings(beat) && this.#ringAtStart.hasAgent(beat.agent)) await recoverRings(beat.agent);
-    await enrolment.addWitness(beat.agent);
+  /** False if it must wait. */
+  async #add(agent: string): Promise<boolean> {
+    // After a restored backup it may have become a witness, or been revoked: a version of our own would fork the key ring.
+    if (this.#ringAtStart.hasAgent(agent)) {
+      const hasHeardAll = await this.#recoverFromAll(agent);
+      if (!hasHeardAll && performance.now() - this.#startedAt < PATIENCE_MS) return false;
+    }
+    await this.#parts.enrolment.addWitness(agent);
+    return true;
+  }
+
+  /** Whether the agent and all witnesses have given back what they keep. */
+  async #recoverFromAll(agent: string): Promise<boolean> {
+    const { roster, recoverRings } = this.#parts;
+    const witnesses = this.#ringAtStart
+      .standingKeysOf('agent-witness')
+      .flatMap((key) => key.agent ?? []);
+    const answers = await Promise.all(
+      [agent, ...witnesses].map(async (one) => {
+        const keeps = roster.announces(one, RINGS_ABILITY);
+        return keeps === true ? recoverRings(one) : keeps === false;
+      }),
+    );
+    return answers.every(Boolean);
   }
 }
