@@ -84,6 +84,7 @@ export const WAITING = [
     'broker',
     'canaries',
     'clocks',
+    'coordinator-kills',
     'coordinators',
     'database',
     'packets',
