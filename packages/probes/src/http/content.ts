@@ -10,6 +10,9 @@ const RATIO_FREE_BYTES = 65_536;
 /** Up to this size, a one-shot hash costs half as much as a streaming one. */
 const ONE_SHOT_BYTES = 65_536;
 
+/** Each chunk costs about 100 bytes of memory, and a target may send chunks of one byte. */
+const MAX_LOOSE_CHUNKS = 1_024;
+
 const EMPTY = Buffer.alloc(0);
 
 export interface ContentPlan {
@@ -34,6 +37,8 @@ export interface Content {
 export class ContentCollector {
   private readonly plan: ContentPlan;
   private chunks: Buffer[] = [];
+  /** How many of the first chunks are merged ones. */
+  private merged = 0;
   private bytes = 0;
   private hasher: Hash | null = null;
   private isComplete = true;
@@ -51,7 +56,9 @@ export class ContentCollector {
       this.stop(`the content is larger than ${maxBytes} bytes`);
       return false;
     }
-    this.chunks.push(chunk);
+    if (this.chunks.push(chunk) - this.merged >= MAX_LOOSE_CHUNKS) {
+      this.merged = this.chunks.push(Buffer.concat(this.chunks.splice(this.merged)));
+    }
     if (codings.length === 0 && this.bytes > Math.max(ONE_SHOT_BYTES, keepBytes)) this.feedHash();
     return true;
   }
@@ -110,5 +117,6 @@ export class ContentCollector {
     this.hasher ??= createHash('sha256');
     for (const chunk of this.chunks) this.hasher.update(chunk);
     this.chunks = [];
+    this.merged = 0;
   }
 }
