@@ -18,7 +18,7 @@ function refuses(file: Uint8Array): void {
   expect(report.checks.at(-1)?.detail).not.toMatch(/could not be made/);
 }
 
-describe('hostile input', { timeout: Math.max(120_000, RUNS * 20) }, () => {
+describe('hostile input', () => {
   it('of any bytes is refused', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (file) => refuses(file)),
