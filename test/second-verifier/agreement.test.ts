@@ -135,6 +135,12 @@ test.each([253, 499])(
   },
 );
 
+test('both refuse by its format a file whose records are out of order', async () => {
+  const forged = forge(552);
+  expect(ours(forged).detail).toBe('the fields are not those of format 1');
+  expect(await theirs([forged])).toEqual(['bundle.format']);
+});
+
 async function compare(kind: Kind, count: number) {
   const differences: string[] = [];
   const reached = new Set<string>();

@@ -2,16 +2,7 @@
 
 from itertools import pairwise
 
-from documents import (
-    Json,
-    Refused,
-    canonical,
-    envelopes_in,
-    from_base64,
-    has_marked_field,
-    parse,
-    sha256,
-)
+from documents import Json, Refused, envelopes_in, from_base64, has_marked_field, parse
 from envelopes import PAYLOAD_TYPES, STATEMENT_TYPE
 
 STATEMENTS = ("IncidentStatement", "RuleStatement", "MaintenanceStatement", "UptimeStatement")
@@ -43,15 +34,8 @@ def _documents(file: Json) -> list[tuple[str, Json]]:
 
 def is_format_5(file: Json, kind: str) -> bool:
     documents = _documents(file)
-    records = {
-        sha256(canonical(one)).hex(): one["predicate"]
-        for name, one in documents
-        if name == "IncidentStatement"
-    }
-    rounds = [one["rounds"] for one in records.values()]
+    records = [one["predicate"] for name, one in documents if name == "IncidentStatement"]
+    rounds = [one["rounds"] for one in records]
     overlaps = any(b["openedAt"] < a["closedAt"] for each in rounds for a, b in pairwise(each))
-    repeats = any(
-        one["step"] == "update" and records.get(one["previous"], {}).get("verdict") == one["verdict"]
-        for one in records.values()
-    )
+    repeats = any(b["step"] == "update" and b["verdict"] == a["verdict"] for a, b in pairwise(records))
     return overlaps or repeats or any(has_marked_field(one, name) for name, one in [(kind, file), *documents])
