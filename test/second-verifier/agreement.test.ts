@@ -135,11 +135,14 @@ test.each([253, 499])(
   },
 );
 
-test('both refuse by its format a file whose records are out of order', async () => {
-  const forged = forge(552);
-  expect(ours(forged).detail).toBe('the fields are not those of format 1');
-  expect(await theirs([forged])).toEqual(['bundle.format']);
-});
+test.each([552, 2134])(
+  'both refuse by its format a file with records out of order (seed %i)',
+  async (seed) => {
+    const forged = forge(seed);
+    expect(ours(forged).detail).toBe('the fields are not those of format 1');
+    expect(await theirs([forged])).toEqual(['bundle.format']);
+  },
+);
 
 async function compare(kind: Kind, count: number) {
   const differences: string[] = [];
