@@ -18,6 +18,7 @@ function started() {
   let steps: string[] = [];
   const witnesses = new NewWitnesses({
     keyRings: { ring },
+    log: { warn: () => steps.push('warn') },
     roster: { announces: (agent: string) => agent === 'new' || state.keepsRings },
     enrolment: { addWitness: (agent: string) => Promise.resolve(steps.push(`add ${agent}`)) },
     recoverRings(agent: string) {
@@ -55,5 +56,5 @@ test('a silent witness is waited for two minutes', async () => {
   vi.advanceTimersByTime(119_000);
   expect(await keepalive()).toEqual(['ask new']);
   vi.advanceTimersByTime(1_000);
-  expect(await keepalive()).toEqual(['ask new', 'add new']);
+  expect(await keepalive()).toEqual(['ask new', 'warn', 'add new']);
 });

@@ -75,9 +75,9 @@ export class NewWitnesses {
   /** False if it must wait. */
   async #add(agent: string): Promise<boolean> {
     // After a restored backup it may have become a witness, or been revoked: a version of our own would fork the key ring.
-    if (this.#ringAtStart.hasAgent(agent)) {
-      const hasHeardAll = await this.#recoverFromAll(agent);
-      if (!hasHeardAll && performance.now() - this.#startedAt < PATIENCE_MS) return false;
+    if (this.#ringAtStart.hasAgent(agent) && !(await this.#recoverFromAll(agent))) {
+      if (performance.now() - this.#startedAt < PATIENCE_MS) return false;
+      this.#parts.log.warn({ agent }, 'adding a witness although not all witnesses have answered');
     }
     await this.#parts.enrolment.addWitness(agent);
     return true;
