@@ -100,11 +100,10 @@ async function expectStoredOnce({ sql, regions }: World): Promise<void> {
     },
   );
   expect(ends.length).toBeGreaterThanOrEqual(regions.length);
-  // Results are packed into blocks an hour after their round, which a spool delays by up to ten minutes here.
+  // A test file must end within an hour: older results are packed into blocks, and would look lost.
   const missing = await sql.rows(
     `select b.agent, b.seq, octet_length(b.leaf_hashes) / 32 as sealed, count(r.*) as stored
        from batch b left join result r on r.batch = b.digest
-      where b.received_at > now() - interval '45 minutes'
       group by b.digest having count(r.*) <> octet_length(b.leaf_hashes) / 32`,
   );
   expect(missing, 'batches whose results are not all there').toEqual([]);

@@ -1,6 +1,7 @@
 /** Fault 16. Its 200 points take over an hour, so two test files share them and run beside each other. */
 import { writeFile } from 'node:fs/promises';
 import { expect } from 'vitest';
+import { Rng } from '../../sim/kernel/rng.ts';
 import { until } from '../../support/until.ts';
 import { expectInvariants, footprint } from './invariants.ts';
 import { TAKEOVER_MS, type Pair } from './pair.ts';
@@ -17,12 +18,12 @@ export const KILLS_LIMIT_MS = limitFor(POINTS, 40_000);
 export async function killAtSeededPoints(pair: Pair, seed: number): Promise<void> {
   const { world, dieAt, roles, takeover, replace } = pair;
   const { truth } = world;
-  const next = random(seed);
+  const rng = new Rng(seed);
   const taken: number[] = [];
   const before = await footprint(world);
   const count = scaled(`fault 16 (seed ${seed})`, POINTS);
   for (let i = 0; i < count; i++) {
-    const point = { at: 1 + Math.floor(next() * STATEMENTS), after: next() < 0.5 };
+    const point = { at: 1 + rng.below(STATEMENTS), after: rng.chance(0.5) };
     await writeFile(dieAt, JSON.stringify(point));
     const { holder, other } = await roles('failing');
     const wanted = i % 2 === 0 ? 'down' : 'up';
@@ -38,15 +39,4 @@ export async function killAtSeededPoints(pair: Pair, seed: number): Promise<void
   say('fault 16', `taken over ${Math.round(Math.max(...taken))} ms after, at most`);
   expect(Math.max(...taken)).toBeLessThan(TAKEOVER_MS);
   await expectInvariants(world, 'fault 16', before);
-}
-
-/** Seeded, so that a run can be repeated (mulberry32). */
-function random(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
 }
