@@ -59,20 +59,41 @@ test('a result that arrives after its minute was written in the same pass is cou
   ]);
 });
 
-test('the rows that a minute touches grow with the monitors, not with their square', async () => {
-  const minutes = MONITORS.map((monitor) => ({ monitor, at: new Date(T0) }));
-  const plans: Plan[] = [];
-  const explaining: Queryable = {
-    async query(text, values) {
-      const explain = `explain (analyze, timing off, format json) ${text}`;
-      const [row] = await sql.rows<{ 'QUERY PLAN': [{ Plan: Plan }] }>(explain, values);
-      plans.push(row!['QUERY PLAN'][0].Plan);
-      return { rows: [], rowCount: 0 };
-    },
-  };
-  await rollMinutesByRegion(explaining, minutes);
-  await rollMinutesByVerdict(explaining, minutes, new Date(T0));
-  expect(plans.map((plan) => mostRows(plan) < 10 * MONITORS.length)).toEqual([true, true]);
+/** For each statement of a minute's rollup, the most rows that one of its steps reads. */
+function rowsRead(atMs: number): Promise<number[]> {
+  const minutes = MONITORS.map((monitor) => ({ monitor, at: new Date(atMs) }));
+  return database.transaction(async (tx) => {
+    const read: number[] = [];
+    const explaining: Queryable = {
+      async query(text, values) {
+        if (text.startsWith('set ')) return tx.query(text);
+        const explain = `explain (analyze, timing off, format json) ${text}`;
+        const { rows } = await tx.query<{ 'QUERY PLAN': [{ Plan: Plan }] }>(explain, values);
+        read.push(mostRows(rows[0]!['QUERY PLAN'][0].Plan));
+        return { rows: [], rowCount: 0 };
+      },
+    };
+    await rollMinutesByRegion(explaining, minutes);
+    await rollMinutesByVerdict(explaining, minutes, new Date(T0));
+    return read;
+  });
+}
+
+test('the rows that a minute reads grow with the monitors, not with their square', async () => {
+  expect((await rowsRead(T0)).map((rows) => rows < 10 * MONITORS.length)).toEqual([true, true]);
+});
+
+test('they do not grow with the rounds before and after the minute', async () => {
+  await sql.rows(
+    `insert into round
+     select (left(uuid7_floor(at)::text, 14) || right(id::text, 22))::uuid,
+            monitor, revision, at, at, verdict, required, members, votes
+       from generate_series(1, 30) as n, round, lateral (select opened_at + n * interval '1 minute') as t (at)`,
+  );
+  const isFew = (rows: number) => rows < 10 * MONITORS.length;
+  expect((await rowsRead(T0 + 15 * MINUTE_MS)).map(isFew)).toEqual([true, true]);
+  await sql.rows('analyze round');
+  expect((await rowsRead(T0 + 15 * MINUTE_MS)).map(isFew)).toEqual([true, true]);
 });
 
 interface Plan {

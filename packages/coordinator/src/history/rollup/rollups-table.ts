@@ -123,6 +123,8 @@ export async function rollMinutesByVerdict(
   minutes: readonly MonitorBucket[],
   oldest: Date,
 ): Promise<void> {
+  // The planner expects one round between two bounds. It would read and sort hundreds to find the nearest.
+  await tx.query('set local enable_sort = off');
   await tx.query(
     `with ${DUE},
      stretch as (
@@ -156,7 +158,7 @@ export async function rollMinutesByVerdict(
        select monitor, since, hi, verdict, t,
               lead(t) over later as next, coalesce(interval_ms, 60000) as interval_ms,
               -- Only another revision can have paused it.
-              case when lead(revision) over later is distinct from revision
+              case when t < hi and lead(revision) over later is distinct from revision
                    then ${endedAfter('near.monitor', 'near.revision')} end as ended
          from near window later as (partition by monitor collate "C" order by id)),
      span as (
@@ -184,6 +186,7 @@ export async function rollMinutesByVerdict(
      ${MARK_DUE}`,
     [...columnsOf(minutes), oldest, ...boundsOf(minutes, MINUTE_MS)],
   );
+  await tx.query('set local enable_sort to default');
 }
 
 export type CoarseLevel = 'hour' | 'day';
