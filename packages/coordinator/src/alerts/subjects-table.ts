@@ -51,8 +51,8 @@ export async function selectSubjects(
               'group', r.definition -> 'group', 'labels', r.definition -> 'labels'),
             nullif(r.definition -> 'alerts', 'null')
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where 'slo/monitor:' || m.id = any($1::text[])`,
-    [keys],
+      where m.id = any($2::text[])`,
+    [keys, keys.flatMap((key) => /^slo\/monitor:(.*)/.exec(key)?.[1] ?? [])],
   );
   return new Map([
     ...monitors.map((row): [string, Subject] => [row.id, subjectOfMonitor(row)]),
