@@ -12,7 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { NewBatch } from '../src/spool/file.ts';
+import { draftName } from '../src/spool/draft.ts';
+import { encodeFile, type NewBatch } from '../src/spool/file.ts';
 import { Spool } from '../src/spool/spool.ts';
 import { logTo, type LogLine } from './kit/network.ts';
 
@@ -110,6 +111,42 @@ describe('a write', () => {
     expect(spool.head?.seq).toBe(1);
     await spool.keep([batch(2)]);
     expect(numbers(await openSpool())).toEqual([1, 2]);
+  });
+});
+
+describe('a power cut that undoes renames', () => {
+  /** Returns the newest draft. The settled first file may be gone. */
+  async function twoDrafts(): Promise<string> {
+    const spool = await openSpool();
+    for (const seal of [[1], [2, 3], [4]]) await spool.keep(seal.map((seq) => batch(seq)));
+    const [first, second, third] = (await files()).map((name) => join(folder, name));
+    await rm(first!);
+    await rename(second!, join(folder, draftName(2)));
+    await rename(third!, join(folder, draftName(4)));
+    return join(folder, draftName(4));
+  }
+
+  test('loses no batch, and frees no number', async () => {
+    await twoDrafts();
+    const spool = await openSpool();
+    expect(spool.head).toEqual({ seq: 4, digest: digestOf(4) });
+    expect(await Promise.all(spool.unsettled().map((kept) => spool.read(kept)))).toEqual(
+      [2, 3, 4].map((seq) => Buffer.from(batch(seq).message)),
+    );
+  });
+
+  test('frees the numbers of a draft that was not written whole', async () => {
+    const newest = await twoDrafts();
+    await truncate(newest, (await stat(newest)).size - 1);
+    expect((await openSpool()).head?.seq).toBe(3);
+    expect(await readdir(join(folder, 'damaged'))).toEqual([]);
+  });
+
+  test('revives no failed attempt whose numbers were used again', async () => {
+    const spool = await openSpool();
+    await writeFile(join(folder, draftName(1)), encodeFile([batch(1), batch(2)]).bytes);
+    await spool.keep([batch(1)]);
+    expect(numbers(await openSpool())).toEqual([1]);
   });
 });
 

@@ -2,6 +2,17 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
+/** A new file's name is durable only after `syncFolder`. */
+export async function writeSynced(path: string, data: Uint8Array | string): Promise<void> {
+  const file = await open(path, 'w', 0o600);
+  try {
+    await file.writeFile(data);
+    await file.datasync();
+  } finally {
+    await file.close();
+  }
+}
+
 /**
  * Writes a temporary file, syncs it and renames it. The rename is durable only after `syncFolder`.
  * Leaves nothing behind on error.
@@ -9,13 +20,7 @@ import { dirname } from 'node:path';
 export async function writeWhole(path: string, data: Uint8Array | string): Promise<void> {
   const draft = `${path}.tmp`;
   try {
-    const file = await open(draft, 'w', 0o600);
-    try {
-      await file.writeFile(data);
-      await file.datasync();
-    } finally {
-      await file.close();
-    }
+    await writeSynced(draft, data);
     await rename(draft, path);
   } catch (error) {
     await rm(draft, { force: true }).catch(() => undefined);
@@ -28,7 +33,7 @@ export async function writeDurably(path: string, text: string): Promise<void> {
   await syncFolder(dirname(path));
 }
 
-/** Makes renames in this folder durable. */
+/** Makes the names in this folder durable. */
 export async function syncFolder(folder: string): Promise<void> {
   // Windows cannot open a folder, and journals renames by itself.
   if (process.platform === 'win32') return;

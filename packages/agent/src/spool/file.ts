@@ -48,7 +48,7 @@ const decoder = new TextDecoder();
 export const sha256Hex = (bytes: Uint8Array): string => digestOf(bytes, nodeVerifier.sha256);
 
 /** The batches must be consecutive. */
-export function fileName(batches: readonly NewBatch[]): string {
+export function fileName(batches: readonly ChainHead[]): string {
   const [first, last] = [batches[0], batches.at(-1)];
   if (first === undefined || last === undefined) throw new RangeError('no batches to name');
   return `${digits(first.seq)}-${digits(last.seq)}-${last.digest}.spool`;

@@ -4,16 +4,16 @@
  * The states of a batch:
  *
  *     sealed    in memory only; its number is not taken yet
- *       | draft written and synced, renamed, folder synced
+ *       | draft written and synced, folder synced, draft renamed
  *     kept      survives kill -9 and a power cut; only now may it be published
  *       | receipt `committed`        | receipt `refused`
  *     settled   may be removed     set aside   copied to refused/, then settled
  *
  * What the next start finds after a crash:
  *
- *     before the rename     a draft, which is removed. Its batches were never sent, so their
- *                           numbers are reused.
- *     after the rename      the file, whole. It is published, perhaps for a second time:
+ *     during the write      part of a draft, which is removed. Its batches were never sent, so
+ *                           their numbers are reused.
+ *     after it              the whole draft or file. It is published, perhaps for a second time:
  *                           receivers know a batch by its digest.
  *     between receipt and   the same: published and receipted again.
  *     removal
@@ -30,14 +30,14 @@
  *
  * Removals are not synced: a file that comes back is sent, and receipted, again.
  */
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureFolder, unwritable } from '../data-directory.ts';
 import { openAside, type Aside } from './aside.ts';
-import { readSlice, syncFolder, writeWhole } from './disk.ts';
+import { readSlice, syncFolder, writeSynced } from './disk.ts';
+import { draftName, recoverDrafts } from './draft.ts';
 import {
   decodeFile,
   encodeFile,
@@ -64,8 +64,6 @@ interface Place {
   readonly offset: number;
   readonly entry: SpoolEntry;
 }
-
-const SYNC_RETRY_MS = 1_000;
 
 /** Size limit of refused/ and of damaged/, as a share of the spool's. */
 const ASIDE_SHARE = 0.125;
@@ -131,24 +129,25 @@ export class Spool {
   /**
    * Writes the batches of one seal. Resolves when they may be published.
    *
-   * If it throws (`data.unwritable`), nothing was written and the chain is unchanged. The rename
-   * cannot be undone, since the next start may find the file, so the sync after it is retried until
-   * it succeeds.
+   * If it throws (`data.unwritable`), nothing was written and the chain is unchanged.
    */
   async keep(batches: readonly NewBatch[]): Promise<readonly KeptBatch[]> {
     const { bytes, content } = encodeFile(batches);
     if (this.#bytes + bytes.length > this.#maxBytes) throw this.#full();
     const name = fileName(batches);
+    const draft = join(this.#folder, draftName((this.#head?.seq ?? 0) + 1));
     try {
-      await writeWhole(join(this.#folder, name), bytes);
+      await writeSynced(draft, bytes);
+      await syncFolder(this.#folder);
+      await rename(draft, join(this.#folder, name));
     } catch (cause) {
+      await rm(draft, { force: true }).catch(() => undefined);
       throw new TrustMonitorError('data.unwritable', `${name} cannot be written`, {
         where: this.#folder,
         hint: 'Is the disk full, or read-only?',
         cause,
       });
     }
-    await this.#syncFolder();
     const formerHead = this.#headFile;
     this.#register(name, bytes.length, content);
     if (formerHead?.unsettled === 0) this.#remove(formerHead);
@@ -189,10 +188,8 @@ export class Spool {
   }
 
   async #recover(): Promise<void> {
+    await recoverDrafts(this.#folder);
     const names = (await readdir(this.#folder)).toSorted();
-    for (const draft of names.filter((name) => name.endsWith('.tmp'))) {
-      await rm(join(this.#folder, draft), { force: true });
-    }
     for (const name of names.filter((candidate) => headOfName(candidate) !== null)) {
       const path = join(this.#folder, name);
       const bytes = await readFile(path);
@@ -233,18 +230,6 @@ export class Spool {
     rm(join(this.#folder, file.name), { force: true }).catch((error: unknown) => {
       this.#log.warn({ err: error, file: file.name }, 'settled spool file cannot be removed');
     });
-  }
-
-  async #syncFolder(): Promise<void> {
-    for (;;) {
-      try {
-        await syncFolder(this.#folder);
-        return;
-      } catch (error) {
-        this.#log.error({ err: error }, 'cannot sync the spool folder; sending is paused');
-        await sleep(SYNC_RETRY_MS, undefined, { ref: false });
-      }
-    }
   }
 
   #full(): TrustMonitorError {
