@@ -5,14 +5,9 @@ import {
   inboxPrefix,
   isGatewayUrl,
 } from '@trustmonitor/protocol';
-import {
-  jwtAuthenticator,
-  nkeyAuthenticator,
-  type Authenticator,
-  type ConnectionOptions,
-  type NatsConnection,
-} from '@nats-io/transport-node';
+import type { Authenticator, ConnectionOptions, NatsConnection } from '@nats-io/transport-node';
 import { finishesWithin } from '@trustmonitor/timeouts';
+import { keyPairOf } from './nkeys.ts';
 import { tlsOptionsFor } from './tls.ts';
 import { connect } from './transport.ts';
 import { GatewayDialer } from './websocket.ts';
@@ -191,10 +186,12 @@ async function open(options: Dialling): Promise<NatsConnection> {
 }
 
 function authenticatorOf({ credential }: BusOptions, seed: string): Authenticator {
-  const key = new TextEncoder().encode(seed);
-  const byNkey = nkeyAuthenticator(key);
-  const byCredential = jwtAuthenticator(() => credential?.() ?? '', key);
-  return (nonce) => ((credential?.() ?? null) === null ? byNkey(nonce) : byCredential(nonce));
+  return (nonce = '') => {
+    const pair = keyPairOf(seed);
+    const sig = nonce === '' ? '' : Buffer.from(pair.sign(Buffer.from(nonce))).toString('base64');
+    const jwt = credential?.() ?? null;
+    return { nkey: pair.getPublicKey(), sig, ...(jwt !== null && { jwt }) };
+  };
 }
 
 function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling): Bus {

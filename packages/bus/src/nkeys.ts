@@ -1,5 +1,25 @@
 /** NKeys identify clients to the broker. */
-import { createUser, fromPublic, fromSeed } from '@nats-io/nkeys';
+import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
+import { Prefix, createUser, fromPublic, fromSeed, type KeyPair } from '@nats-io/nkeys';
+import { Codec } from '@nats-io/nkeys/lib/codec.js';
+
+/** What precedes an Ed25519 seed in PKCS #8 (RFC 8410). */
+const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
+
+/** The library derives the key in JavaScript at each use, which stalls the event loop at every connection. */
+export function keyPairOf(seed: string): KeyPair {
+  const encoded = Buffer.from(seed);
+  const { prefix, buf } = Codec.decodeSeed(encoded);
+  const der = Buffer.concat([PKCS8_HEAD, buf]);
+  const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+  const { x = '' } = createPublicKey(key).export({ format: 'jwk' });
+  const publicKey = Buffer.from(x, 'base64url');
+  return Object.assign(fromSeed(encoded), {
+    getPublicKey: () => new TextDecoder().decode(Codec.encode(prefix, publicKey)),
+    getPrivateKey: () => Codec.encode(Prefix.Private, Buffer.concat([buf, publicKey])),
+    sign: (data: Uint8Array) => new Uint8Array(sign(null, data, key)),
+  });
+}
 
 /** A new NKey seed (`SU...`), which is a private key. */
 export function createNkeySeed(): string {
@@ -8,12 +28,12 @@ export function createNkeySeed(): string {
 
 /** The public NKey (`U...`) of a seed. */
 export function publicNkey(seed: string): string {
-  return fromSeed(new TextEncoder().encode(seed)).getPublicKey();
+  return keyPairOf(seed).getPublicKey();
 }
 
 /** An Ed25519 signature, as proof of possession of the seed. */
 export function signWithNkey(seed: string, data: Uint8Array): Uint8Array {
-  return fromSeed(new TextEncoder().encode(seed)).sign(data);
+  return keyPairOf(seed).sign(data);
 }
 
 /** False for a wrong signature, or if `nkey` is not a user's public NKey. */

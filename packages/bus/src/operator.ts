@@ -14,8 +14,9 @@ import {
   fmtCreds,
   type User,
 } from '@nats-io/jwt';
-import { fromSeed, type KeyPair } from '@nats-io/nkeys';
+import type { KeyPair } from '@nats-io/nkeys';
 import { TrustMonitorError, type Permissions } from '@trustmonitor/protocol';
+import { keyPairOf } from './nkeys.ts';
 
 /** NKey seeds, private: the account's can admit any client. */
 export interface BrokerSeeds {
@@ -159,7 +160,7 @@ function seedOf(pair: KeyPair): string {
 
 function pairOf(seed: string, kind: 'O' | 'A' | 'U'): KeyPair {
   try {
-    const pair = fromSeed(new TextEncoder().encode(seed.trim()));
+    const pair = keyPairOf(seed.trim());
     if (pair.getPublicKey().startsWith(kind)) return pair;
   } catch (cause) {
     throw notASeed(kind, cause);
