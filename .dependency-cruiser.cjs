@@ -197,6 +197,7 @@ module.exports = {
     // Type-only imports are dependencies too.
     tsPreCompilationDeps: true,
     combinedDependencies: false,
+    skipAnalysisNotInRules: true,
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['@trustmonitor/source', 'types', 'import', 'node', 'default'],

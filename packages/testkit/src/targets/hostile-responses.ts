@@ -1,5 +1,5 @@
 /** Malformed and malicious responses. Each must end as a typed failure, in bounded memory. */
-import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
+import { brotliCompressSync, constants, deflateSync, gzipSync } from 'node:zlib';
 import type { Behaviour } from './raw-target.ts';
 
 export interface HostileResponse {
@@ -22,7 +22,7 @@ function bombs(): HostileResponse[] {
   const packed = {
     gzip: gzipSync(zeros),
     deflate: deflateSync(zeros),
-    br: brotliCompressSync(zeros),
+    br: brotliCompressSync(zeros, { params: { [constants.BROTLI_PARAM_QUALITY]: 4 } }),
   };
   const twice = gzipSync(packed.gzip);
   const tooLarge = ['body_too_large'];

@@ -75,9 +75,13 @@ export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<A
 export async function addRoutes(app: Api, context: ApiContext, guard: Guard): Promise<void> {
   await app.register(swagger, SWAGGER);
   for (const routes of ROUTES) {
-    await app.register((scoped, _options, done) => {
+    const plugin = (scoped: Api, _options: unknown, done: () => void): void => {
       routes(scoped, context, guard);
       done();
-    });
+    };
+    // Fastify searches all loaded modules for a plugin that has no name.
+    await app.register(
+      Object.assign(plugin, { [Symbol.for('fastify.display-name')]: routes.name }),
+    );
   }
 }
