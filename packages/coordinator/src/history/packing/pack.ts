@@ -105,6 +105,9 @@ async function packSome(
 const keyOf = ({ monitor, id }: { readonly monitor: string; readonly id: string }): string =>
   `${monitor} ${hourOf(uuid7Time(id)).getTime()}`;
 
+export const mayBePacked = ({ at }: MonitorBucket, nowMs: number): boolean =>
+  at.getTime() <= nowMs - NEW_MS;
+
 /** Restores the rows that the rollup of these minutes will read. */
 export async function unpackFor(
   tx: Queryable,
@@ -113,7 +116,6 @@ export async function unpackFor(
 ): Promise<void> {
   const stretches = new Map<string, Stretch>();
   for (const { monitor, at } of minutes) {
-    if (at.getTime() > nowMs - NEW_MS) continue;
     const known = stretches.get(monitor);
     const from = known === undefined || at < known.from ? at : known.from;
     const to = known === undefined || at > known.to ? at : known.to;

@@ -17,7 +17,7 @@
  * delay.
  */
 import { insertDueHours } from '../packing/packing-table.ts';
-import { unpackFor } from '../packing/pack.ts';
+import { mayBePacked, unpackFor } from '../packing/pack.ts';
 import { selectDueBlocks, unpackParts } from '../packing/rollup-blocks-table.ts';
 import type { Retention } from '../retention.ts';
 import { lockMonitors, type Shards } from '../share-table.ts';
@@ -111,10 +111,15 @@ async function rollMinutes(
 ): Promise<number> {
   const monitors = minutes.map(({ monitor }) => monitor);
   await lockMonitors(tx, monitors);
-  await unpackFor(tx, minutes, nowMs);
+  const late = minutes.filter((minute) => mayBePacked(minute, nowMs));
+  const recent = minutes.filter((minute) => !mayBePacked(minute, nowMs));
+  await unpackFor(tx, late, nowMs);
   await rollMinutesByRegion(tx, minutes);
   await rollMinutesByMeasurement(tx, minutes);
-  await rollMinutesByVerdict(tx, minutes, since);
+  // Apart, because the hours between the two stay packed.
+  for (const some of [late, recent]) {
+    if (some.length > 0) await rollMinutesByVerdict(tx, some, since);
+  }
   await unpackParts(tx, await selectDueBlocks(tx, monitors));
   return minutes.length;
 }

@@ -116,7 +116,8 @@ function previousRound(monitor: string, before: string, oldest: string): string 
  * active monitor's last round has no end yet.
  *
  * A minute's first round settles the time since the previous round, so the minutes since that round
- * are rewritten too. `oldest` bounds the search for it.
+ * are rewritten too. `oldest` bounds the search for it. So is everything between a monitor's first and last
+ * minute, whose rounds must all be in rows.
  */
 export async function rollMinutesByVerdict(
   tx: Queryable,
