@@ -1,7 +1,8 @@
 /** Lets background work wait while checks are late. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const LATE_MS = 150;
+/** Above the length of a busy turn, which counts as lag: otherwise a large network's work would always wait. */
+const LATE_MS = 500;
 const POLL_MS = 25;
 
 /**

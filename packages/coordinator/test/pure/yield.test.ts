@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { yieldToChecks } from '../../src/runtime/yield.ts';
 
 test('background work waits exactly until checks have caught up', async () => {
-  const lags = [900, 151, 150, 900];
+  const lags = [900, 501, 500, 900];
   await yieldToChecks(() => lags.shift() ?? 0, Infinity);
   expect(lags).toEqual([900]);
 });
