@@ -3,6 +3,7 @@
  * were ever published must form one chain.
  */
 import { fork, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +18,9 @@ const POINTS = [
   'before-write',
   'half-written',
   'after-write',
+  // The run before left a whole draft.
+  'before-rename at start',
+  'after-rename at start',
   'before-rename',
   'after-rename',
   'before-publishing',
@@ -55,7 +59,7 @@ async function runProcess(
   const exited = new Promise<NodeJS.Signals | null>((resolve) => {
     child.once('exit', (_code, signal) => resolve(signal));
   });
-  await new Promise<void>((resolve) => child.once('message', () => resolve()));
+  await Promise.race([once(child, 'message'), exited]);
   const feeding = feed(child);
   end(child);
   const signal = await exited;
@@ -96,7 +100,7 @@ function union(runs: readonly ProcessRun[]): OpenedBatch[] {
 test('after a kill at any step, the chain has no gaps or reused numbers', async () => {
   const runs: ProcessRun[] = [];
   for (const [index, point] of POINTS.entries()) {
-    const run = await runProcess(point, (index % 3) + 1);
+    const run = await runProcess(point, point.endsWith('at start') ? 1 : (index % 3) + 1);
     expect([point, run.signal]).toEqual([point, 'SIGKILL']);
     runs.push(run);
   }

@@ -7,6 +7,7 @@ import { writeSync } from 'node:fs';
 
 const [folder, keyFile, point, countText] = process.argv.slice(2);
 let countdown = Number(countText);
+let isStarting = true;
 
 function die() {
   process.kill(process.pid, 'SIGKILL');
@@ -15,7 +16,7 @@ function die() {
 
 /** Dies at the n-th time that the process comes to its point. */
 function at(name) {
-  if (name !== point) return undefined;
+  if ((isStarting ? `${name} at start` : name) !== point) return undefined;
   countdown -= 1;
   return countdown <= 0 ? die() : undefined;
 }
@@ -54,6 +55,7 @@ const { pino } = await import('pino');
 
 const log = pino({ level: 'silent' });
 const spool = await Spool.open(folder, 50_000_000, log);
+isStarting = false;
 
 function publish(batch, message) {
   writeSync(1, `${Buffer.from(message).toString('base64')}\n`);
