@@ -41,14 +41,13 @@ async function runAll(options, passed) {
     say(`${title}: ${due.length} of ${names.length} files to run`);
     if (due.length > 0) tests.add(await runVitest([...flags, ...options, ...due], [recorder()]));
   };
+  await runPart('Tests that need a quiet machine', ALONE, ONE_AT_A_TIME);
   const simulating = simulate(isDue);
   await runPart('Tests that mostly wait', WAITING, ['--maxWorkers=4', '--isolate']);
   const others = files.filter((name) => ![...WAITING, ...ALONE].includes(name));
   await runPart('Tests without limits on time', others, []);
-  const simulated = await simulating;
-  await runPart('Tests that need a quiet machine', ALONE, ONE_AT_A_TIME);
 
-  const code = conclude(tests, simulated);
+  const code = conclude(tests, await simulating);
   if (code !== 0) say('To run only what has not passed: npm run test:long -- --continue');
   return code;
 }
