@@ -1,6 +1,7 @@
 /**
  * Registers this coordinator and maintains its leases: every two seconds, and at once when another
- * joins, leaves or releases a shard. See `plan.ts` for shards and `tenancy.ts` for their monitors.
+ * joins, leaves, releases a shard or lets it expire. See `plan.ts` for shards and `tenancy.ts` for
+ * their monitors.
  *
  *     fresh -- no renewal succeeded for a lease's length, less a margin --> stale
  *     stale -- renewed --------------------------------------------------> fresh
@@ -34,7 +35,7 @@ import { releaseShards, takeShards, type Epochs } from './lease-table.ts';
 import { notify } from '../store/notifications.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import type { BrokerLink } from './broker-link.ts';
-import { planLeases } from './plan.ts';
+import { planLeases, untilExpiry } from './plan.ts';
 import { renew } from './renewal-table.ts';
 
 export interface LeaseTimes {
@@ -42,7 +43,7 @@ export interface LeaseTimes {
   readonly stepMs: number;
 }
 
-/** A killed coordinator's shards are free after 10 s, and taken within 2 s more. */
+/** A killed coordinator's shards are taken within 10 s. */
 const TIMES: LeaseTimes = { ttlMs: 10_000, stepMs: 2_000 };
 
 /** The allowance for clock drift, as a fraction of the lease. */
@@ -71,11 +72,11 @@ export class LeaseKeeper {
   readonly #times: LeaseTimes;
   readonly #repeater = new Repeater(async () => {
     try {
-      await this.#step();
+      return (await this.#step()).nextInMs;
     } catch (error) {
       this.#parts.log.warn({ err: error }, 'cannot renew leases');
+      return this.#times.stepMs;
     }
-    return this.#times.stepMs;
   });
   /** The shards given to the tenant, with their epochs. */
   readonly #mine = new Map<number, number>();
@@ -103,9 +104,9 @@ export class LeaseKeeper {
     const { database, me } = this.#parts;
     await forgetDeadCoordinators(database);
     await evictNamesakes(database, me);
-    const { watched } = await this.#step();
+    const { watched, nextInMs } = await this.#step();
     await notify(database, 'lease', me.id);
-    this.#repeater.start(this.#times.stepMs);
+    this.#repeater.start(nextInMs);
     await watched;
   }
 
@@ -128,7 +129,7 @@ export class LeaseKeeper {
   }
 
   /** `watched` resolves once new shards are loaded; renewals do not wait for it. */
-  async #step(): Promise<{ watched: Promise<unknown> }> {
+  async #step(): Promise<{ watched: Promise<unknown>; nextInMs: number }> {
     const { database, me, brokerLink } = this.#parts;
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
@@ -138,13 +139,14 @@ export class LeaseKeeper {
     this.#renewed(askedAt);
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
-    const { take, release } = planLeases({ leases, live, me: me.id, nowMs });
+    const view = { leases, live, me: me.id, nowMs };
+    const { take, release } = planLeases(view);
     for (const [shard, epoch] of await takeShards(database, me.id, take, ttlSeconds)) {
       owned.set(shard, epoch);
     }
     const watched = Promise.all(this.#follow(owned));
     for (const shard of release) void this.#release(shard);
-    return { watched };
+    return { watched, nextInMs: Math.min(this.#times.stepMs, untilExpiry(view)) };
   }
 
   #renewed(askedAt: number): void {

@@ -89,6 +89,14 @@ export function planLeases(view: LeaseView): LeasePlan {
   return { take: take.map(({ shard }) => shard), release };
 }
 
+/** Milliseconds until another coordinator's lease expires, unless it is renewed. Infinity without one. */
+export function untilExpiry({ leases, me, nowMs }: LeaseView): number {
+  const left = leases
+    .filter(({ owner }) => owner !== null && owner !== me)
+    .map(({ expiresAtMs }) => Math.ceil(expiresAtMs - nowMs));
+  return Math.min(...left.filter((ms) => ms > 0));
+}
+
 interface Share {
   readonly held: number;
   readonly fair: number;

@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { AWAY_MS, BrokerLink, SETTLED_MS, type BrokerState } from '../../src/lease/broker-link.ts';
-import { planLeases, type LeaseRow, type LiveCoordinator } from '../../src/lease/plan.ts';
+import {
+  planLeases,
+  untilExpiry,
+  type LeaseRow,
+  type LiveCoordinator,
+} from '../../src/lease/plan.ts';
 
 const NOW = 1_000_000;
 const TTL_MS = 10_000;
@@ -35,6 +40,16 @@ const liveOf = (text: string): LiveCoordinator[] =>
 
 const plan = (text: string, live: string, me = 'A') =>
   planLeases({ leases: leasesOf(text), live: liveOf(live), me, nowMs: NOW });
+
+test.each([
+  ['another’s lease', 'AABB', 9_300, 700],
+  ['none for its own', 'AAAA', 9_300, Infinity],
+  ['none for leases that are free already', 'Ab._', 0, Infinity],
+  ['a part of a millisecond counts as one', 'AbBB', 9_999.6, 1],
+])('the time until an expiry: %s', (_, text, laterMs, expected) => {
+  const view = { leases: leasesOf(text), live: liveOf('A'), me: 'A', nowMs: NOW + laterMs };
+  expect(untilExpiry(view)).toBe(expected);
+});
 
 describe('planLeases', () => {
   test.each([
