@@ -1,5 +1,5 @@
 /** Fetching from hosted services, against servers that page as their API documents say. */
-import { truncate, writeFile } from 'node:fs/promises';
+import { mkdir, truncate, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -133,7 +133,9 @@ async function fetchBetterStack(own: Parameters<typeof startService>[0]) {
 }
 
 async function importSaved(responses: Readonly<Record<string, object>>) {
-  const folder = await scratchFolder();
+  // The folder's number is also a schedule's.
+  const folder = join(await scratchFolder(), 'export-7');
+  await mkdir(folder);
   for (const [name, response] of Object.entries(responses)) {
     await writeFile(join(folder, name), JSON.stringify(response));
   }
