@@ -42,7 +42,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'find problems in every part of the network',
       () => import('./doctor/doctor.ts'),
     ],
-    ['demo', 'break and fix the demo target', () => import('./demo.ts')],
+    ['demo', 'break and restore the demo target', () => import('./demo.ts')],
   ],
   'Monitors as code:': [
     [
