@@ -171,9 +171,14 @@ test('better-stack: saved rotations find their schedule, and give a valid file',
   const { stdout } = await importSaved({
     'on-calls.json': SCHEDULES,
     'rotation-8.json': ROTATION,
-    'nights.json': { ...ROTATION, timezone: null, rotation_length: 8, rotation_interval: 'hour' },
+    'rotation-nights.json': {
+      ...ROTATION,
+      timezone: null,
+      rotation_length: 8,
+      rotation_interval: 'hour',
+    },
   });
-  const nights = { id: 'nights', timezone: 'UTC', start: '2027-07-04T22:30', every: '8h' };
+  const nights = { id: 'rotation-nights', timezone: 'UTC', start: '2027-07-04T22:30', every: '8h' };
   expect(parse(stdout)).toMatchObject({ rotations: [TIER_2, nights] });
   const file = join(await scratchFolder(), 'trustmonitor.yaml');
   await writeFile(file, stdout);

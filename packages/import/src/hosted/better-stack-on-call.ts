@@ -22,7 +22,7 @@ export const isRotation = ({ text }: SourceText): boolean =>
   text.includes('"rotation_interval"') && 'rotation_interval' in fieldsOf(jsonOf(text));
 
 /** In `rotation-8.json` or `8/rotation`. Digits in other folders mean nothing. */
-const SCHEDULE_ID = /(?<!\d)(\d+)(?:[\\/]rotation)?[^\d\\/]*$/;
+const SCHEDULE_ID = /(?<!\d)\d+(?=[^\d\\/]*$)|(?<![^\\/])\d+(?=[\\/]rotation[^\d\\/]*$)/;
 
 const USE_FEED = 'write a rotation whose `ical` is the address of its calendar feed';
 
@@ -47,7 +47,7 @@ export function rotationsOf(
     const note = notesAt(notes, `on-call schedule ${id} "${nameOf(attributes)}"`);
     // A rotation does not say whose it is, but the name of its file or its address does.
     const isOnly = schedules.length === 1 && files.length === 1;
-    const source = [...unpaired].find(({ file }) => isOnly || SCHEDULE_ID.exec(file)?.[1] === id);
+    const source = [...unpaired].find(({ file }) => isOnly || SCHEDULE_ID.exec(file)?.[0] === id);
     if (source === undefined) {
       const save = `save ${SCHEDULES}/${id}/rotation as rotation-${id}.json`;
       note(
