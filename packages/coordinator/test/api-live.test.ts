@@ -121,6 +121,18 @@ describe('a one-off check', () => {
     expect(last(one)).toMatchObject({ verdict: 'down', required: 1 });
   });
 
+  test('may have the timeout that Uptime Kuma gives a monitor of five minutes', async () => {
+    network.voteAll(ONE_OFF, 'up');
+    expect(last(steps(await check({ timeout: '240s' })))).toMatchObject({ verdict: 'up' });
+  });
+
+  test('keeps a long stream alive, and each line is still a step', { tags: 'long' }, async () => {
+    network.vote(ONE_OFF, {});
+    const answer = await check({ timeout: '48s' });
+    expect(answer.text).toContain('}\n {');
+    expect(last(steps(answer))).toMatchObject({ verdict: 'unknown' });
+  });
+
   test('is streamed as server-sent events on request', async () => {
     network.voteAll(ONE_OFF, 'up');
     const answer = await check({}, { accept: 'text/event-stream' });
@@ -144,7 +156,7 @@ describe('a one-off check', () => {
   });
 
   test.each([
-    [{ timeout: '31s' }, '/timeout'],
+    [{ timeout: '301s' }, '/timeout'],
     [{ interval: '1s' }, '/interval'],
     [{ regions: ['mars'] }, '/regions'],
     [{ quorum: 4 }, '/quorum'],

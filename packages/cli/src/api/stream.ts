@@ -3,7 +3,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ApiLocation } from './locate.ts';
 import { asApiError, createApiClient, open, type ApiRequest } from './transport.ts';
 
-/** The server sends a keepalive every 15 s. */
+/** The server sends keepalives more often. */
 const SILENCE_LIMIT_MS = 60_000;
 /** A line is one event or result, a few kilobytes at most. */
 const LINE_LIMIT_CHARACTERS = 1024 * 1024;

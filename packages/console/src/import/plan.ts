@@ -118,6 +118,6 @@ function freeId(wanted: string, taken: Set<string>): string {
 /** A one-off check for the monitor. Null if it is paused, or no agent probes it. */
 export function trialOf(spec: FiledMonitor): object | null {
   if (spec.enabled === false || checkKindOf(spec).isPushed === true) return null;
-  // One-off checks have a shorter limit than most tools' timeouts.
+  // With most tools' timeouts, each target that hangs would hold up the import for a minute.
   return { ...testedFields(spec), timeout: undefined, retries: 0 };
 }

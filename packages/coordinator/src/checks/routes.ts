@@ -18,6 +18,8 @@ import type { Queryable } from '../store/database.ts';
 
 const SSE = 'text/event-stream';
 const NDJSON = 'application/x-ndjson';
+/** Proxies and the command line give up on a stream that is silent for a minute. */
+const KEEPALIVE_MS = 40_000;
 
 export function checkRoutes(app: Router, context: ApiContext): void {
   const running = new Set<{ token: string }>();
@@ -59,10 +61,13 @@ export function checkRoutes(app: Router, context: ApiContext): void {
         leave();
         throw error;
       }
+      // JSON allows spaces before a value, but not every reader allows an empty line.
+      const keepalive = setInterval(() => stream.write(isSse ? ':\n\n' : ' '), KEEPALIVE_MS);
       void new CheckRun(check, context, emit)
         .run(abort.signal)
         .catch((error: unknown) => context.log.warn({ err: error }, 'a one-off check was aborted'))
         .finally(() => {
+          clearInterval(keepalive);
           leave();
           stream.end();
         });

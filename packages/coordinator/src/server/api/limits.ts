@@ -18,7 +18,7 @@ export const LIMITS = {
   'event-streams': { value: 500, of: 'open event streams at one coordinator' },
   checks: { value: 32, of: 'one-off checks that run at one coordinator' },
   'checks-per-token': { value: 4, of: 'one-off checks that run for one token' },
-  'check-seconds': { value: 30, of: 'seconds that a one-off check may take' },
+  'check-seconds': { value: 300, of: 'seconds that a one-off check may take' },
   requests: { value: 10_000, of: 'requests of one address or token in 10 s' },
 } as const;
 
