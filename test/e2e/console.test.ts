@@ -260,6 +260,10 @@ describe('the console', async () => {
     target.fail([]);
     await page.getByText('Recovered', { exact: true }).waitFor();
     await page.getByText('resolved', { exact: true }).waitFor();
+    // The outage is too recent to be rolled up.
+    await page.getByRole('link', { name: 'Overview' }).first().click();
+    await page.getByRole('heading', { name: 'All monitors up' }).waitFor();
+    await page.getByRole('img', { name: /^Shop, history: .*down in/ }).waitFor();
     expect(faults).toEqual([]);
   });
 

@@ -15,6 +15,7 @@ const quorum = (timeMs: object) => ({
 });
 const region = (counts: object) => ({ up: 0, down: 0, abstain: 0, slow: 0, ...counts });
 const history = {
+  to: minute(0),
   regions: ['eu', 'us'],
   buckets: [
     {
@@ -57,7 +58,7 @@ describe('bars', () => {
     ];
     const now = { verdict: 'down' as const, lastRoundMs: NOW - 1_000 };
     const { quorum: all, regions } = barsOf(history, grid, live, now, ['ap']);
-    expect(all.at(-1)).toMatchObject({ state: 'down', words: 'down now' });
+    expect(all.at(-1)).toMatchObject({ state: 'down', words: 'down' });
     expect(regions.map(({ region: name, cells }) => [name, cells.at(-1)?.state])).toEqual([
       ['ap', null],
       ['eu', 'down'],
@@ -75,6 +76,29 @@ describe('bars', () => {
     expect(states(barsOf(steady, grid, [], now).quorum)).toEqual(['down', 'up', null, 'down']);
     const stale = barsOf(null, grid, [], { verdict: 'up', lastRoundMs: NOW - 300_000 });
     expect(states(stale.quorum)).toEqual([null, null, null, null]);
+  });
+
+  test('show an outage that has ended before it was rolled up', () => {
+    const buckets = [{ at: minute(4), quorum: quorum({ up: 60_000 }), regions: {} }];
+    const rounds = [{ openedAt: minute(3), verdict: 'down' as const, votes: [] }];
+    const before = { ...history, to: minute(3), buckets } as unknown as History;
+    const bars = barsOf(before, grid, [], { verdict: 'up', lastRoundMs: NOW, rounds });
+    expect(states(bars.quorum)).toEqual(['down', null, null, 'up']);
+  });
+
+  test('add recent checks to an hour that is partly rolled up, and count none twice', () => {
+    const regions = { eu: region({ up: 27 }) };
+    const buckets = [{ at: minute(30), quorum: quorum({ up: 27 * 60_000 }), regions }];
+    const before = { regions: ['eu'], to: minute(3), buckets } as unknown as History;
+    const live = [
+      { atMs: Date.parse(minute(4)), region: 'eu', vote: 'up' as const },
+      { atMs: NOW, region: 'eu', vote: 'down' as const },
+    ];
+    const bars = barsOf(before, gridOf('24h', NOW), live, { verdict: 'down', lastRoundMs: NOW });
+    expect(readingOf(bars, null).lines).toEqual([
+      { name: 'quorum', state: 'down', words: 'up 27 min, recently down' },
+      { name: 'eu', state: 'partial', words: '1 down, 27 up' },
+    ]);
   });
 
   test('are read at one time, falling back to the latest cell', () => {

@@ -1,16 +1,29 @@
-/** The checks that history does not have yet: it is rolled up a few minutes late. */
+/** The checks that history does not have yet: it ends two intervals and a minute before now. */
 import { route } from '@trustmonitor/client';
 import type { History, RoundResource } from '@trustmonitor/protocol';
+import type { FeedEvent } from './feed.ts';
 import { useFirstPage, useLastSeen } from './resource.ts';
 
 const NONE: readonly RoundResource[] = [];
+/** The overview's uptime may end this much earlier than history. */
+const OVERLAP_MS = 120_000;
 
-/** From the end of `history` to `toMs`. */
-export function useRecentRounds(history: History | null, toMs: number): readonly RoundResource[] {
-  const isShort = history?.step === '1m' && Date.parse(history.to) < toMs;
+/** From shortly before the end of `history` to `toMs`. A change of the verdict reloads them. */
+export function useRecentRounds(
+  history: History | null,
+  toMs: number,
+  everyMs = 15_000,
+): readonly RoundResource[] {
+  const isShort = history !== null && Date.parse(history.to) < toMs;
   const path = isShort
-    ? route('/v1/monitors/{id}/rounds', { id: history.monitor, limit: 200, from: history.to })
+    ? route('/v1/monitors/{id}/rounds', {
+        id: history.monitor,
+        limit: 200,
+        from: new Date(Date.parse(history.to) - OVERLAP_MS).toISOString(),
+      })
     : null;
-  const rounds = useLastSeen(useFirstPage(path, { everyMs: 15_000 }));
-  return isShort ? (rounds ?? NONE) : NONE;
+  const on = (event: FeedEvent): boolean =>
+    event.type === 'verdict.changed' && event.monitor === history?.monitor;
+  const rounds = useLastSeen(useFirstPage(path, { everyMs, on }));
+  return isShort && rounds?.[0]?.monitor === history.monitor ? rounds : NONE;
 }

@@ -49,7 +49,7 @@ export function IncidentPicture({ incident, events }: PictureProps) {
     ? route('/v1/deployments', { limit: 50, from, to })
     : null;
   const deployments = useLastSeen(useFirstPage(deployed));
-  const rounds = useRecentRounds(history, span.toMs);
+  const rounds = useRecentRounds(history?.step === '1m' ? history : null, span.toMs);
   const lanes = useMemo(
     () => (history === null ? null : lanesOf(history, rounds)),
     [history, rounds],

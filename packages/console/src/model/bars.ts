@@ -93,22 +93,27 @@ export function barsOf(
   const starts = Array.from({ length: grid.cells }, (_, i) => grid.fromMs + i * grid.stepMs);
   const voted = [...(history?.regions ?? []), ...live.map(({ region }) => region)];
   const regions = [...new Set([...asked, ...voted])];
-  const isSteady = history !== null && endsWith(history, now.verdict);
+  const rolledUpToMs = history === null ? -Infinity : Date.parse(history.to);
+  const isRecent = ({ atMs }: Timed): boolean => atMs >= rolledUpToMs;
+  const verdicts = verdictsOf(now).filter(isRecent);
+  const votes = live.filter(isRecent);
+  const steady = steadyVerdict(history, verdicts, now.verdict);
   return {
     quorum: starts.map((atMs) => {
       const known = buckets.get(atMs)?.quorum ?? null;
-      if (known !== null) return quorumCell(atMs, known);
-      const isPending = isSteady && atMs >= Date.parse(history.to);
-      return roundsCell(atMs, grid, now) ?? quorumNow(atMs, grid, now, isPending);
+      const recent = worstOf(within(verdicts, atMs, grid).map(({ verdict }) => verdict));
+      if (known !== null) return quorumCell(atMs, known, recent);
+      const state = recent ?? (isRecent({ atMs }) ? steady : null);
+      return { atMs, state, words: state ?? 'no data' };
     }),
-    regions: regions.toSorted().map((region) => ({
-      region,
-      cells: starts.map((atMs) => {
-        const known = buckets.get(atMs)?.regions[region] ?? null;
-        if (known !== null) return regionCell(atMs, known);
-        return votesCell(atMs, votesIn(live, region, atMs, grid.stepMs));
-      }),
-    })),
+    regions: regions.toSorted().map((region) => {
+      const own = votes.filter((one) => one.region === region);
+      const cells = starts.map((atMs) => {
+        const recent = within(own, atMs, grid).map(({ vote }) => vote);
+        return votesCell(atMs, recent, buckets.get(atMs)?.regions[region] ?? NO_VOTES);
+      });
+      return { region, cells };
+    }),
     measuredMs: sum(starts.map((at) => buckets.get(at)?.quorum?.measuredMs ?? 0)),
   };
 }
@@ -118,60 +123,61 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) =>
 /** A cell shows its worst verdict, so a brief outage is not averaged away. */
 const WORST_FIRST = ['down', 'partial', 'degraded', 'up', 'unknown'] as const;
 
-function quorumCell(atMs: number, { rounds, timeMs }: QuorumHistory): Cell {
-  const state = WORST_FIRST.find((verdict) => timeMs[verdict] > 0 || rounds[verdict] > 0) ?? null;
-  const parts = WORST_FIRST.filter((verdict) => timeMs[verdict] > 0).map(
-    (verdict) => `${verdict} ${duration(timeMs[verdict])}`,
-  );
+const worstOf = (verdicts: readonly (Verdict | null)[]): Verdict | null =>
+  WORST_FIRST.find((one) => verdicts.includes(one)) ?? null;
+
+interface Timed {
+  readonly atMs: number;
+}
+
+interface TimedVerdict extends Timed {
+  readonly verdict: Verdict;
+}
+
+const within = <T extends Timed>(all: readonly T[], startMs: number, { stepMs }: Grid): T[] =>
+  all.filter(({ atMs }) => atMs >= startMs && atMs < startMs + stepMs);
+
+function verdictsOf({ rounds = [], verdict, lastRoundMs }: Now): TimedVerdict[] {
+  const read = rounds.map((one) => ({ atMs: Date.parse(one.openedAt), verdict: one.verdict }));
+  return verdict === null || lastRoundMs === null
+    ? read
+    : [...read, { atMs: lastRoundMs, verdict }];
+}
+
+/** `recent`: the worst verdict in the part of the cell that is not rolled up yet. */
+function quorumCell(atMs: number, { rounds, timeMs }: QuorumHistory, recent: Verdict | null): Cell {
+  const seen = WORST_FIRST.filter((verdict) => timeMs[verdict] > 0 || rounds[verdict] > 0);
+  const state = worstOf([...seen, recent]);
+  const parts = seen
+    .filter((verdict) => timeMs[verdict] > 0)
+    .map((verdict) => `${verdict} ${duration(timeMs[verdict])}`);
+  if (recent !== null && !seen.includes(recent)) parts.push(`recently ${recent}`);
   return { atMs, state, words: state === null ? 'no data' : parts.join(', ') || state };
 }
 
-function roundsCell(
-  atMs: number,
-  { stepMs }: Grid,
-  { rounds = [], verdict, lastRoundMs }: Now,
-): Cell | null {
-  const isIn = (ms: number): boolean => ms >= atMs && ms < atMs + stepMs;
-  const verdicts = rounds
-    .filter(({ openedAt }) => isIn(Date.parse(openedAt)))
-    .map((one) => one.verdict);
-  if (verdicts.length > 0 && verdict !== null && isIn(lastRoundMs ?? 0)) verdicts.push(verdict);
-  const state = WORST_FIRST.find((one) => verdicts.includes(one));
-  return state === undefined ? null : { atMs, state, words: state };
-}
-
 /**
- * The current cell is not rolled up yet; its verdict is known if it has a round. It and the pending
- * cells before it (`isPending`) repeat the previous cell if the verdict is unchanged.
+ * The current verdict, if the latest bucket and every round since had no other. It fills the recent
+ * cells between two rounds.
  */
-function quorumNow(
-  atMs: number,
-  { stepMs }: Grid,
-  { verdict, lastRoundMs }: Now,
-  isPending: boolean,
-): Cell {
-  const isIn = lastRoundMs !== null && lastRoundMs >= atMs && lastRoundMs < atMs + stepMs;
-  if (verdict === null || !(isIn || isPending)) return { atMs, state: null, words: 'no data' };
-  return { atMs, state: verdict, words: isIn ? `${verdict} now` : verdict };
-}
-
-/** Whether the latest bucket had only this verdict. */
-function endsWith({ buckets }: History, verdict: Verdict | null): boolean {
-  const last = buckets.at(-1)?.quorum ?? null;
-  if (last === null || verdict === null) return false;
-  return WORST_FIRST.every((one) => one === verdict || last.timeMs[one] === 0);
+function steadyVerdict(
+  history: History | null,
+  since: readonly TimedVerdict[],
+  current: Verdict | null,
+): Verdict | null {
+  const last = history?.buckets.at(-1)?.quorum ?? null;
+  if (last === null || since.some(({ verdict }) => verdict !== current)) return null;
+  return WORST_FIRST.every((one) => one === current || last.timeMs[one] === 0) ? current : null;
 }
 
 type VoteCounts = Pick<RegionHistory, 'up' | 'down' | 'abstain' | 'slow'>;
 
-function regionCell(atMs: number, counts: VoteCounts): Cell {
-  return { atMs, state: stateOfVotes(counts), words: wordsOf(counts) };
-}
+const NO_VOTES: VoteCounts = { up: 0, down: 0, abstain: 0, slow: 0 };
 
-export function votesCell(atMs: number, votes: readonly Vote[]): Cell {
-  const count = (vote: Vote) => votes.filter((one) => one === vote).length;
-  const counts = { up: count('up'), down: count('down'), abstain: count('abstain'), slow: 0 };
-  return regionCell(atMs, counts);
+/** `votes` are added to those that are `rolledUp`. */
+export function votesCell(atMs: number, votes: readonly Vote[], rolledUp = NO_VOTES): Cell {
+  const count = (vote: Vote) => rolledUp[vote] + votes.filter((one) => one === vote).length;
+  const counts = { ...rolledUp, up: count('up'), down: count('down'), abstain: count('abstain') };
+  return { atMs, state: stateOfVotes(counts), words: wordsOf(counts) };
 }
 
 export function stateOfVotes({ up, down, abstain, slow }: VoteCounts): Verdict | null {
@@ -188,12 +194,6 @@ function wordsOf({ up, down, abstain, slow }: VoteCounts): string {
     abstain > 0 ? plural(abstain, 'abstention') : '',
   ].filter(Boolean);
   return parts.length === 0 ? 'no data' : parts.join(', ');
-}
-
-function votesIn(live: readonly LiveVote[], region: string, atMs: number, stepMs: number): Vote[] {
-  return live
-    .filter((one) => one.region === region && one.atMs >= atMs && one.atMs < atMs + stepMs)
-    .map(({ vote }) => vote);
 }
 
 /** The bar's text for screen readers. */

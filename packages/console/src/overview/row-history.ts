@@ -3,6 +3,7 @@ import type { History, MonitorUptime } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { barsOf, stateOfVotes, type Cell, type Grid } from '../model/bars.ts';
 import { historyPath } from '../api/history.ts';
+import { useRecentRounds } from '../api/recent-rounds.ts';
 import { recordVote } from '../api/region-votes.ts';
 import { useLastSeen, useResource } from '../api/resource.ts';
 
@@ -15,6 +16,8 @@ export interface RowHistory {
   readonly cells: readonly Cell[];
   /** Median latency by cell, µs. */
   readonly latencies: readonly (number | null)[];
+  /** Whether it is down, or was too recently for its uptime figure. */
+  readonly isRecentlyDown: boolean;
 }
 
 type Shown = Pick<MonitorUptime, 'monitor' | 'state' | 'lastRoundAt'>;
@@ -24,16 +27,21 @@ export function useRowHistory({ monitor, state, lastRoundAt }: Shown, grid: Grid
   const path = isSettled ? historyPath(monitor, grid) : null;
   const last = useLastSeen(useResource(path, { everyMs: READ_EVERY_MS }));
   const history = last?.step === grid.step ? last : null;
+  const rounds = useRecentRounds(history, grid.toMs, READ_EVERY_MS);
   useRegionsOf(monitor, history);
   return useMemo(() => {
     const verdict = state === 'pending' || state === 'paused' ? null : state;
     const lastRoundMs = lastRoundAt === null ? null : Date.parse(lastRoundAt);
-    const { quorum } = barsOf(history, grid, [], { verdict, lastRoundMs });
+    const { quorum } = barsOf(history, grid, [], { verdict, lastRoundMs, rounds });
     const known = new Map(
       history?.buckets.map(({ at, quorum: all }) => [Date.parse(at), all?.latency?.p50Us ?? null]),
     );
-    return { cells: quorum, latencies: quorum.map(({ atMs }) => known.get(atMs) ?? null) };
-  }, [history, grid, state, lastRoundAt]);
+    return {
+      cells: quorum,
+      latencies: quorum.map(({ atMs }) => known.get(atMs) ?? null),
+      isRecentlyDown: state === 'down' || rounds.some((one) => one.verdict === 'down'),
+    };
+  }, [history, rounds, grid, state, lastRoundAt]);
 }
 
 function useSettled(): boolean {

@@ -69,7 +69,7 @@ export function MonitorRow(props: RowProps) {
   const { monitor: id, name, state, uptime, measuredMs, expectedMs, latencyUs } = monitor;
   const silence = silenceOf(monitor, quiet.silences);
   const coverage = uptime === null ? null : lowCoverage(measuredMs, expectedMs);
-  const { cells, latencies } = useRowHistory(monitor, grid);
+  const { cells, latencies, isRecentlyDown } = useRowHistory(monitor, grid);
   return (
     <div
       role="row"
@@ -96,8 +96,8 @@ export function MonitorRow(props: RowProps) {
         <Reason monitor={monitor} incident={incident} quiet={quiet} />
       </div>
       <div role="cell" className="uptime">
-        {/* The figure ends two minutes ago, and must not deny an outage that has just begun. */}
-        {state === 'down' && uptime === 1 ? '< 100 %' : percent(uptime)}
+        {/* The figure ends two minutes ago, and must not deny an outage since then. */}
+        {isRecentlyDown && uptime === 1 ? '< 100 %' : percent(uptime)}
         {coverage !== null && <small>{coverage}</small>}
       </div>
       <div role="cell" className="history">
