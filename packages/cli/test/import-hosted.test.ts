@@ -186,6 +186,18 @@ test('better-stack: saved rotations find their schedule, and give a valid file',
 });
 
 test.each([
+  ['Prague', 'Europe/Prague'],
+  ['Eastern Time (US & Canada)', 'America/New_York'],
+  [null, 'UTC'],
+])('better-stack: a rotation in the zone %s gets %s', async (written, timezone) => {
+  const { stdout, stderr } = await importSaved({
+    'rotation.json': { ...ROTATION, timezone: written },
+  });
+  expect(parse(stdout)).toMatchObject({ rotations: [{ timezone }] });
+  expect(stderr.includes('hands over in UTC')).toBe(written === null);
+});
+
+test.each([
   [{ rotation_interval: 'hour' }, 'every'],
   [{ rotation_length: 5 }, 'every'],
   [{ timezone: 'Mars/Olympus' }, 'timezone'],

@@ -1,6 +1,7 @@
 /** The daily maintenance window of a Better Stack monitor or heartbeat. */
 import type { AddNote } from '../notes.ts';
 import { listOf, textOf, type Fields } from '../values.ts';
+import { ianaZone } from './better-stack-zones.ts';
 
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 
@@ -20,20 +21,6 @@ export function windowOf(monitor: Fields, note: AddNote): Fields[] {
   const minutes = end > start ? end - start : end - start + 1_440;
   const cron = `${start % 60} ${Math.floor(start / 60)} * * ${on}`;
   return [{ cron, duration: `${minutes}m`, timezone, reason: 'Planned maintenance' }];
-}
-
-const US_ZONES: Readonly<Record<string, string>> = {
-  'Eastern Time (US & Canada)': 'New York',
-  'Central Time (US & Canada)': 'Chicago',
-  'Mountain Time (US & Canada)': 'Denver',
-  'Pacific Time (US & Canada)': 'Los Angeles',
-};
-
-/** Better Stack uses the names of Rails, most of which are the city of an IANA zone. */
-function ianaZone(name: string): string | undefined {
-  if (name === 'UTC' || name.includes('/')) return name;
-  const city = `/${(US_ZONES[name] ?? name).replaceAll(' ', '_')}`;
-  return Intl.supportedValuesOf('timeZone').find((zone) => zone.endsWith(city));
 }
 
 function minutesOf(text: string | null | undefined): number | null {

@@ -11,6 +11,7 @@ import { claimId, faultOf, type SourceText } from '../draft.ts';
 import { notesAt, type AddNote, type Note } from '../notes.ts';
 import { readFields } from '../read-fields.ts';
 import { at, fieldsOf, jsonOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
+import { ianaZone } from './better-stack-zones.ts';
 import { BETTER_STACK_ROTATION, BETTER_STACK_SCHEDULE } from './fields.ts';
 import { itemsIn, type Page } from './read.ts';
 
@@ -86,7 +87,8 @@ function rotationIn(source: SourceText, name: string, ids: Set<string>, note: Ad
     BETTER_STACK_ROTATION,
     note,
     (one): Rotation[] => {
-      const timezone = textOf(one['timezone']) ?? 'UTC';
+      const zone = textOf(one['timezone']);
+      const timezone = zone === null ? 'UTC' : (ianaZone(zone) ?? zone);
       const startMs = parseInstant(textOf(one['start_rotations_at']) ?? '');
       const hours =
         (numberOf(one['rotation_length']) ?? 0) * (HOURS.get(one['rotation_interval']) ?? 0);
@@ -112,7 +114,13 @@ function rotationIn(source: SourceText, name: string, ids: Set<string>, note: Ad
       }
       const rotation = written(claimId(slugOf(name), ids));
       const end = textOf(one['end_rotations_at']);
-      if (end !== null) note(`has no end here; in Better Stack it lasts until ${end.slice(0, 10)}`);
+      if (end !== null) {
+        note(
+          `has no end here, but ${end.slice(0, 10)} in Better Stack: delete it once that has passed`,
+        );
+      }
+      if (zone === null)
+        note('hands over in UTC: set `timezone` and `start` to follow daylight saving');
       note('has only its regular turns: write `overrides` for shifts that were changed by hand');
       note(`gets alerts once \`routing\` names it: notify: ['rotation:${rotation.id}']`);
       return [rotation];
