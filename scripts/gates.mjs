@@ -36,12 +36,10 @@ export async function runGates(names, run) {
   return tally;
 }
 
-/** The compiler and the linter are Go programs: one thread and fewer collections save a third of their CPU time. */
-const FRUGAL = { GOMAXPROCS: '1', GOGC: '300' };
-
 /** Runs a gate's script at a low priority; at the lowest it would never end on a busy machine. */
 export function runBesideTests(name) {
-  const env = { ...process.env, ...FRUGAL, FORCE_COLOR: '0' };
+  // With more threads, the compiler and the linter check the same types in each.
+  const env = { ...process.env, GOMAXPROCS: '1', FORCE_COLOR: '0' };
   return runQuietly('nice', ['-n', '5', 'npm', 'run', '--silent', name], env);
 }
 

@@ -7,6 +7,9 @@ import { leftOut } from './long-tests.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from './steps.mjs';
 
+// The compiler, the linter and esbuild are Go programs: fewer collections trade memory for CPU time.
+process.env.GOGC ??= '300';
+
 await runMain(async () => {
   await Promise.all([bootstrap(), installDebianPackages().then(installCondaPackages)]);
   const given = process.argv.slice(2);

@@ -10,26 +10,29 @@ import type { Spell } from './model/target.ts';
 import type { Plan } from './scenario/plan.ts';
 import { SCENARIOS, type ScenarioName } from './scenario/scenarios.ts';
 
+/** `npm test` takes the first half. */
+const sample = (count: number): number[] => seeds(1, isLongRun ? count : Math.ceil(count / 2));
+
 test('holds every invariant while everything goes wrong', () => {
-  const outcomes = seeds(1, 8).map((seed) => runPlan(SCENARIOS.chaos(seed), seed));
+  const outcomes = sample(8).map((seed) => runPlan(SCENARIOS.chaos(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
-  expect(sum(outcomes.map(({ incidents }) => incidents))).toBeGreaterThan(8);
+  expect(sum(outcomes.map(({ incidents }) => incidents))).toBeGreaterThan(outcomes.length);
 });
 
 test('finds every outage of a healthy network in time', () => {
-  const outcomes = seeds(1, 4).map((seed) => runPlan(SCENARIOS.healthy(seed), seed));
+  const outcomes = sample(4).map((seed) => runPlan(SCENARIOS.healthy(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
-  expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(4 * 3);
+  expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(outcomes.length * 3);
 });
 
 test('finds every hung target within 48 s', () => {
-  const outcomes = seeds(1, 3).map((seed) => runPlan(SCENARIOS.hung(seed), seed));
+  const outcomes = sample(3).map((seed) => runPlan(SCENARIOS.hung(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
-  expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(3 * 12);
+  expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(outcomes.length * 12);
 });
 
 test('opens no incident for healthy targets over lossy uplinks', () => {
-  const outcomes = seeds(1, 4).map((seed) => runPlan(SCENARIOS.noise(seed), seed));
+  const outcomes = sample(4).map((seed) => runPlan(SCENARIOS.noise(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
 });
 
@@ -48,7 +51,7 @@ test('quarantines a region that votes wrongly, and restores it', () => {
 });
 
 test('opens no incident while processes pause and targets respond in time', () => {
-  const outcomes = seeds(1, 6).map((seed) => runPlan(SCENARIOS.pauses(seed), seed));
+  const outcomes = sample(6).map((seed) => runPlan(SCENARIOS.pauses(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
   expect(outcomes.map(({ incidents }) => incidents)).toEqual(outcomes.map(() => 0));
 });

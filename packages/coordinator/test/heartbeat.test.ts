@@ -22,7 +22,10 @@ afterAll(async () => {
 await network.start();
 const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
-afterEach(() => proxy.restore());
+afterEach(async () => {
+  proxy.restore();
+  await network.api.pauseAll();
+});
 
 /** Waits for `count` more rounds, and returns their verdicts. */
 async function nextVerdicts(id: string, count: number): Promise<string[]> {

@@ -1,7 +1,7 @@
 /** The life of a monitor and its incident: restarts, edits, takeovers, and gaps in the monitoring. */
 import { parseStatement, payloadOf } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES } from '@trustmonitor/protocol';
-import { onTestFinished, afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { onTestFinished, afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
 import { startReceiver } from './support/receiver.ts';
 import { until } from './support/until.ts';
@@ -15,6 +15,7 @@ afterAll(() => receiver.close());
 await network.start();
 const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
+afterEach(() => network.api.pauseAll());
 
 const put = (id: string, settings: Record<string, unknown> = {}) =>
   network.api.create(id, settings);
@@ -272,7 +273,6 @@ describe('when monitors have no quorum', () => {
     receiver.messages.filter(({ body }) => String(body['type']).startsWith('monitoring.'));
 
   test('one notification covers all monitors, and one the recovery', async () => {
-    await until('all to be known', async () => (await unknownMonitors()).length === 0);
     await network.api.call('PUT', '/v1/channels/ops', { body: hook });
     const ids = ['gap-1', 'gap-2', 'gap-3', 'gap-4'];
     for (const id of ids) {
@@ -321,11 +321,4 @@ describe('when monitors have no quorum', () => {
 
     await network.api.call('DELETE', '/v1/monitors/nas');
   });
-
-  async function unknownMonitors() {
-    const { data } = await network.api.get<{ data: { verdict: string }[] }>(
-      '/v1/monitors?limit=200',
-    );
-    return data.filter(({ verdict }) => verdict === 'unknown');
-  }
 });

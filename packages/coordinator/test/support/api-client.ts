@@ -88,6 +88,13 @@ export class ApiClient {
     return body;
   }
 
+  /** Ten monitors that earlier tests have left running take a fifth of a core. */
+  async pauseAll(): Promise<void> {
+    const body = { match: { monitors: ['*'] }, action: 'pause' };
+    const { status, text } = await this.call('POST', '/v1/bulk', { body });
+    if (status !== 200) throw new Error(`pausing all monitors: ${status} ${text}`);
+  }
+
   verdict = (id: string, verdict: MonitorResource['verdict']) =>
     until(`${id} to be ${verdict}`, async () => (await this.monitor(id)).verdict === verdict);
 
