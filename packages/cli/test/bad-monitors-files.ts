@@ -314,6 +314,8 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
   [
     'nothing to apply',
     `${HEAD}monitors: []\n`,
-    ['m.yaml:2:11 monitors: is missing or empty: there is nothing to apply'],
+    [
+      'm.yaml:2:11 monitors: is missing or empty: there is nothing to apply; delete the last monitors in the console',
+    ],
   ],
 ];

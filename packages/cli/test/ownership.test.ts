@@ -83,7 +83,9 @@ describe('the output', () => {
       '-  old      delete',
       '',
     ]);
-    expect(planned.stderr).toContain('1 to create, 1 to update, 1 to delete, 2 unchanged');
+    expect(planned.stderr).toContain(
+      '1 to create, 1 to update, 1 to delete, 2 unchanged; 2 with a new owner',
+    );
     const applied = await run(['apply', folder, '--prune'], { body });
     expect(applied.stderr).toContain('1 created, 1 updated, 1 deleted, 2 unchanged');
   });

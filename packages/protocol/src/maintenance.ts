@@ -43,6 +43,10 @@ export type MaintenanceInput = Static<typeof MaintenanceInput>;
 export const MonitorMaintenanceInput = Strict({ id: Type.Optional(Slug), ...When, ...About });
 export type MonitorMaintenanceInput = Static<typeof MonitorMaintenanceInput>;
 
+/** The id of such a window without one. `position` counts from 1. */
+export const nestedWindowId = (monitor: string, position: number): string =>
+  `${monitor.slice(0, 56)}-m${position}`;
+
 export const MaintenanceSchedule = Type.Union([
   Strict({ type: Type.Literal('once'), from: Timestamp, until: Timestamp }),
   Strict({ type: Type.Literal('cron'), cron: Cron, durationMs: Millis, timezone: Timezone }),

@@ -149,7 +149,13 @@ const COLUMNS: Column<MaintenanceResource>[] = [
   { title: 'NEXT', cell: ({ nextAt }) => instant(nextAt) },
   {
     title: 'ANNOUNCED',
-    cell: ({ occurrences }) => instant(occurrences.at(-1)?.startsAt ?? null),
+    cell: ({ occurrences }) =>
+      instant(
+        occurrences
+          .map((one) => one.announcedAt)
+          .toSorted()
+          .at(-1) ?? null,
+      ),
   },
   { title: 'UPTIME', cell: ({ uptime }) => uptime },
   { title: 'REASON', cell: ({ reason }) => reason },

@@ -5,6 +5,7 @@ import {
   isTrustMonitorError,
   maintenanceInputParser,
   monitorIdOf,
+  nestedWindowId,
   TrustMonitorError,
   type FieldError,
   type FiledMonitor,
@@ -62,7 +63,7 @@ export function windowsOf(monitors: readonly Placed<FiledMonitor>[]): Placed<Mai
   return monitors.flatMap(({ source, path, item }) =>
     (item.maintenance ?? []).map((window, i) => {
       const monitor = monitorIdOf(item);
-      const id = window.id ?? `${monitor.slice(0, 56)}-m${i + 1}`;
+      const id = window.id ?? nestedWindowId(monitor, i + 1);
       const whole = { ...window, id, selector: { monitors: [monitor] } };
       return { source, path: [...path, 'maintenance', String(i)], item: whole };
     }),

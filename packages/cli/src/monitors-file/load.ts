@@ -163,5 +163,10 @@ function nothingToDo(
   sections: readonly (readonly unknown[])[],
 ): Fault[] {
   if (source === undefined || sections.some(({ length }) => length > 0)) return [];
-  return [source.fault(['monitors'], 'is missing or empty: there is nothing to apply')];
+  return [
+    source.fault(
+      ['monitors'],
+      'is missing or empty: there is nothing to apply; delete the last monitors in the console',
+    ),
+  ];
 }

@@ -20,6 +20,7 @@ import {
 import { CHANNELS } from '../alerts/channels/resource.ts';
 import { ROUTING } from '../alerts/routing.ts';
 import { WINDOWS } from '../maintenance/resource.ts';
+import { withStableIds } from '../maintenance/stable-ids.ts';
 import type { Change } from '../maintenance/windows.ts';
 import { withEarlierIds } from '../monitors/earlier-ids.ts';
 import type { Writer } from '../monitors/monitors.ts';
@@ -86,8 +87,8 @@ export class Plan {
     parts: Omit<Run, 'body' | 'owner' | 'channels'>,
     onChecked = ignore,
   ): Promise<Plan> {
-    const body = await withEarlierIds(db, written);
-    const asked = { body, owner: ownerOf(body) };
+    const named = { body: await withEarlierIds(db, written), owner: ownerOf(written) };
+    const asked = { ...named, body: await withStableIds(db, named, parts.nowMs) };
     const run = { ...parts, ...asked, channels: await channelsAfter(db, asked) };
     const plan = new Plan(run);
     let faults: FieldError[] = [];

@@ -41,6 +41,12 @@ export async function selectWindowsById(
   return new Map(rows.map((row) => [row.definition.id, row]));
 }
 
+/** Those whose ids end as `nestedWindowId` makes them, by id. */
+export async function selectNumberedWindows(db: Queryable): Promise<StoredWindow[]> {
+  const { rows } = await db.query<StoredWindow>(`${SELECT} and id ~ '-m[0-9]+$' order by id`);
+  return rows;
+}
+
 /** The sorted ids of the owner's windows, except `beside`. */
 export async function selectWindowsOwned(
   db: Queryable,

@@ -140,6 +140,6 @@ export function exists(id: string, where: string, owner: OwnerName | null): Trus
 
 function begun(id: string): TrustMonitorError {
   return new TrustMonitorError('maintenance.begun', `${id} has started and cannot be changed`, {
-    hint: `End it early with POST /v1/maintenance/${id}/end, or create a window with another id.`,
+    hint: `End it early (\`trustmonitor maintenance end ${id}\`, or POST /v1/maintenance/${id}/end), or create a window with another id.`,
   });
 }

@@ -1,16 +1,11 @@
 /** `trustmonitor plan PATH` and `trustmonitor apply PATH` */
-import {
-  DEFAULT_OWNER,
-  TrustMonitorError,
-  type PlanResult,
-  type PlanInput,
-} from '@trustmonitor/protocol';
+import { DEFAULT_OWNER, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../api/client.ts';
 import type { Context } from '../../context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../../input/options.ts';
 import type { LoadedMonitors } from '../../monitors-file/load.ts';
-import { renderChanges, summarise } from './print.ts';
+import { renderChanges, summarise, withMovedOwners } from './print.ts';
 import { loadOrReport, sendOrReport } from './send.ts';
 
 const PLAN_HELP = `
@@ -59,25 +54,12 @@ export function command(context: Context, name: string): Command {
       const result = await sendOrReport(api, method, plan, loaded, context);
       if (options.json === true) terminal.json(result);
       else {
-        terminal.print(renderChanges(withMovedOwners(result, plan), terminal.paint));
-        if (method === 'apply') terminal.say(`\nApplied: ${summarise(result, true)}.`);
-        else terminal.say(`\nPlan: ${summarise(result, false)}. Nothing was changed.`);
+        const shown = withMovedOwners(result, plan);
+        terminal.print(renderChanges(shown, terminal.paint));
+        if (method === 'apply') terminal.say(`\nApplied: ${summarise(shown, true)}.`);
+        else terminal.say(`\nPlan: ${summarise(shown, false)}. Nothing was changed.`);
       }
     });
-}
-
-/** With `keepOwners`, what another owner has stays theirs, and must not be shown as taken over. */
-function withMovedOwners(result: PlanResult, { keepOwners, takeOver }: PlanInput): PlanResult {
-  if (keepOwners !== true || takeOver === true) return result;
-  const unmoved = <T extends { previousOwner?: string | null }>(change: T): T =>
-    typeof change.previousOwner === 'string' ? { ...change, previousOwner: result.owner } : change;
-  const { changes, slos = [], resources = [] } = result;
-  return {
-    ...result,
-    changes: changes.map(unmoved),
-    slos: slos.map(unmoved),
-    resources: resources.map(unmoved),
-  };
 }
 
 /** The request body. Throws `config.invalid` for `--prune` without an owner. */

@@ -2,6 +2,7 @@
 import {
   RESOURCE_KINDS,
   type FieldChange,
+  type PlanInput,
   type PlanResult,
   type Published,
   type SloChange,
@@ -23,6 +24,23 @@ const MARKS: Readonly<Record<Action, { mark: string; colour: Colour }>> = {
 
 /** Longer values, such as a logo or a template, are shown from just before their first difference. */
 const MAX_VALUE_CHARS = 120;
+
+/** With `keepOwners`, what another owner has stays theirs, and must not be shown as taken over. */
+export function withMovedOwners(
+  result: PlanResult,
+  { keepOwners, takeOver }: PlanInput,
+): PlanResult {
+  if (keepOwners !== true || takeOver === true) return result;
+  const unmoved = <T extends { previousOwner?: string | null }>(change: T): T =>
+    typeof change.previousOwner === 'string' ? { ...change, previousOwner: result.owner } : change;
+  const { changes, slos = [], resources = [] } = result;
+  return {
+    ...result,
+    changes: changes.map(unmoved),
+    slos: slos.map(unmoved),
+    resources: resources.map(unmoved),
+  };
+}
 
 /** A table for monitors, one for SLOs, and one for the rest. Changed fields follow their row. */
 export function renderChanges(result: PlanResult, paint: Paint): string {
@@ -136,5 +154,9 @@ export function summarise(result: PlanResult, isDone: boolean): string {
   const summaries = parts
     .filter(([number]) => number > 0)
     .map(([number, word]) => `${number} ${word}`);
-  return summaries.length === 0 ? 'no monitors' : summaries.join(', ');
+  if (summaries.length === 0) return 'no monitors';
+  const moved = [...changes, ...slos, ...othersOf(result)].filter(
+    (change) => takenFrom(change, result.owner) !== '',
+  );
+  return summaries.join(', ') + (moved.length === 0 ? '' : `; ${moved.length} with a new owner`);
 }

@@ -5,6 +5,7 @@ import type { Context } from '../../context.ts';
 import { ReportedError } from '../../exit.ts';
 import { formatFault, type Fault } from '../../monitors-file/fault.ts';
 import { loadMonitors, type LoadedMonitors } from '../../monitors-file/load.ts';
+import { pastWindows } from '../../monitors-file/past-windows.ts';
 import { faultsOfRefusal } from '../../monitors-file/server-faults.ts';
 import { printable } from '../../output/printable.ts';
 import { plural } from '../../output/words.ts';
@@ -28,6 +29,9 @@ export async function sendOrReport(
   loaded: LoadedMonitors,
   { terminal }: Context,
 ): Promise<PlanResult> {
+  for (const past of pastWindows(loaded.origin, Date.now())) {
+    terminal.say(printable(`Warning: ${formatFault(past)}`));
+  }
   try {
     return await api[method](plan);
   } catch (error) {

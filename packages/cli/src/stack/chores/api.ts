@@ -1,7 +1,7 @@
 /** The chores that call the API of the stack's first coordinator. */
 import { ApiClient, readinessAt } from '../../api/client.ts';
 import { readToken } from '../../api/locate.ts';
-import { summarise } from '../../commands/apply/print.ts';
+import { summarise, withMovedOwners } from '../../commands/apply/print.ts';
 import { loadOrReport, sendOrReport } from '../../commands/apply/send.ts';
 import { missingBrowser } from '../../commands/doctor/browser.ts';
 import type { Context } from '../../context.ts';
@@ -63,7 +63,9 @@ async function applyMonitors(
   const summaries: string[] = [];
   if (own !== null) {
     const result = await sendOrReport(api, 'apply', own.body, own, context);
-    summaries.push(`${own.files.join(', ')}: ${summarise(result, true)}`);
+    summaries.push(
+      `${own.files.join(', ')}: ${summarise(withMovedOwners(result, own.body), true)}`,
+    );
   }
   if (demo !== null) {
     const body = { owner: 'demo', monitors: demoMonitors(demo) };

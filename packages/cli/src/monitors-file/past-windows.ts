@@ -1,0 +1,13 @@
+/** The server skips maintenance that is over, since files often keep it. But its date may be mistyped. */
+import { MAINTENANCE_KIND, parseInstant, type MaintenanceInput } from '@trustmonitor/protocol';
+import type { Fault } from './fault.ts';
+import type { BodyOrigin } from './load.ts';
+
+export function pastWindows({ sections }: BodyOrigin, nowMs: number): Fault[] {
+  return (sections.get(MAINTENANCE_KIND) ?? []).flatMap(({ source, path, item }) => {
+    const untilMs = parseInstant((item as MaintenanceInput).until ?? '');
+    if (untilMs === null || untilMs > nowMs) return [];
+    const what = 'has passed, so the window holds no alerts; correct the date or delete the window';
+    return [source.fault([...path, 'until'], what)];
+  });
+}
