@@ -11,23 +11,25 @@ import {
   type PlanInput,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
+import { grouped } from '../history/rollup/summary.ts';
 import { attempt, mayWrite, type Ownership } from '../resources/index.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectNumberedWindows } from './maintenance-table.ts';
 import { isPast } from './windows.ts';
 
-type Likeness = (written: MaintenanceWindow, stored: MaintenanceWindow, nowMs: number) => boolean;
+/** Windows with the same key are alike. Null: like no other. */
+type Likeness = (window: MaintenanceWindow, nowMs: number) => string | null;
+
+/** PostgreSQL returns the fields in an order of its own. */
+const scheduleKey = ({ schedule }: MaintenanceWindow): string =>
+  JSON.stringify(schedule, Object.keys(schedule).toSorted());
 
 /** When a written window is taken for a stored one, from the surest sign down. */
 const LIKENESSES: readonly Likeness[] = [
-  (written, stored) => isDeepStrictEqual({ ...written, id: stored.id }, stored),
-  (written, stored) => isDeepStrictEqual(written.schedule, stored.schedule),
-  (written, stored, nowMs) =>
-    written.reason === stored.reason &&
-    written.schedule.type === stored.schedule.type &&
-    !isPast(written, nowMs) &&
-    !isPast(stored, nowMs),
-  (written, stored) => written.schedule.type === 'cron' && stored.schedule.type === 'cron',
+  (window) => `${scheduleKey(window)} ${window.uptime} ${window.reason}`,
+  scheduleKey,
+  (window, nowMs) => (isPast(window, nowMs) ? null : `${window.schedule.type} ${window.reason}`),
+  ({ schedule }) => (schedule.type === 'cron' ? 'cron' : null),
 ];
 
 /** Returns the plan with the stored ids of such windows. */
@@ -40,25 +42,29 @@ export async function withStableIds(
   if (!maintenance.some((window) => positionOf(window) !== null)) return plan.body;
   const rows = await selectNumberedWindows(db);
   const writable = rows.filter(({ owner }) => mayWrite(plan, MAINTENANCE_KIND, owner));
-  const stored = byMonitor(writable.map(({ definition }) => definition));
+  const stored = grouped(
+    writable.map(({ definition }) => definition),
+    monitorOf,
+  );
   const listed = new Set(maintenance.map(({ id }) => id));
   const used = new Set([...listed, ...rows.map(({ definition }) => definition.id)]);
   const ids = new Map<string, string>();
-  for (const [monitor, inputs] of byMonitor(maintenance)) {
+  for (const [monitor, inputs] of grouped(maintenance, monitorOf)) {
+    if (monitor === null) continue;
     const written = inputs
       // A higher number is no position, but was chosen by the author.
       .filter((input) => (positionOf(input) ?? Infinity) <= inputs.length)
       // Its section reports an invalid one.
       .flatMap((input) => attempt('', [], () => completeMaintenance(input)));
-    const isOpen = ({ id }: MaintenanceWindow) =>
-      !listed.has(id) || written.some((one) => one.id === id);
+    const own = new Set(written.map(({ id }) => id));
     const candidates = (stored.get(monitor) ?? []).filter(
-      (one) => positionOf(one) !== null && isOpen(one),
+      (one) => positionOf(one) !== null && (own.has(one.id) || !listed.has(one.id)),
     );
     const matches = matchesOf(written, candidates, nowMs);
     const matched = new Set(matches.values());
+    const free = freeIds(monitor, used);
     for (const { id } of written) {
-      ids.set(id, matches.get(id) ?? (matched.has(id) ? claimId(monitor, used) : id));
+      ids.set(id, matches.get(id) ?? (matched.has(id) ? free.next().value : id));
     }
   }
   return {
@@ -75,25 +81,28 @@ function matchesOf(
 ): Map<string, string> {
   const matches = new Map<string, string>();
   const left = new Map(stored.map((one) => [one.id, one]));
-  const match = (find: (window: MaintenanceWindow) => MaintenanceWindow | undefined): void => {
-    for (const window of written.filter(({ id }) => !matches.has(id))) {
-      const found = find(window);
-      if (found !== undefined && left.delete(found.id)) matches.set(window.id, found.id);
-    }
-  };
-  for (const isLike of LIKENESSES) {
-    match((window) => [left.get(window.id) ?? []].flat().find((one) => isLike(window, one, nowMs)));
-    match((window) => [...left.values()].find((one) => isLike(window, one, nowMs)));
+  const unmatched = () => written.filter(({ id }) => !matches.has(id));
+  for (const likeness of LIKENESSES) {
+    const keyOf = (window: MaintenanceWindow) => likeness(window, nowMs);
+    const match = (window: MaintenanceWindow, found: MaintenanceWindow | undefined): void => {
+      if (found === undefined || keyOf(window) === null || keyOf(window) !== keyOf(found)) return;
+      left.delete(found.id);
+      matches.set(window.id, found.id);
+    };
+    for (const window of unmatched()) match(window, left.get(window.id));
+    const alike = grouped([...left.values()], keyOf);
+    for (const window of unmatched()) match(window, alike.get(keyOf(window))?.shift());
   }
   return matches;
 }
 
-function claimId(monitor: string, used: Set<string>): string {
+/** Adds each to `used`, since the ids of two monitors may begin alike. */
+function* freeIds(monitor: string, used: Set<string>): Generator<string, never> {
   for (let position = 1; ; position += 1) {
     const id = nestedWindowId(monitor, position);
     if (used.has(id)) continue;
     used.add(id);
-    return id;
+    yield id;
   }
 }
 
@@ -109,13 +118,4 @@ function monitorOf({ selector }: Selecting): string | null {
 function positionOf(window: Selecting): number | null {
   const [monitor, position] = [monitorOf(window), Number(/\d+$/.exec(window.id)?.[0])];
   return monitor !== null && window.id === nestedWindowId(monitor, position) ? position : null;
-}
-
-function byMonitor<T extends Selecting>(windows: readonly T[]): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const window of windows) {
-    const monitor = monitorOf(window);
-    if (monitor !== null) groups.set(monitor, [...(groups.get(monitor) ?? []), window]);
-  }
-  return groups;
 }
