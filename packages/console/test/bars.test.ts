@@ -56,7 +56,7 @@ describe('bars', () => {
       { atMs: NOW, region: 'eu', vote: 'down' as const },
       { atMs: NOW - 3_600_000, region: 'eu', vote: 'up' as const },
     ];
-    const now = { verdict: 'down' as const, lastRoundMs: NOW - 1_000 };
+    const now = { verdict: 'down' as const, lastRoundMs: NOW - 1_000, rounds: [] };
     const { quorum: all, regions } = barsOf(history, grid, live, now, ['ap']);
     expect(all.at(-1)).toMatchObject({ state: 'down', words: 'down' });
     expect(regions.map(({ region: name, cells }) => [name, cells.at(-1)?.state])).toEqual([
@@ -71,7 +71,9 @@ describe('bars', () => {
       ...known,
       buckets: [...history.buckets.slice(0, 2), { ...last!, at: minute(2) }],
     };
-    const standing = { verdict: 'up' as const, lastRoundMs: NOW };
+    const standing = { verdict: 'up' as const, lastRoundMs: NOW, rounds: [] };
+    const unread = { ...standing, rounds: null };
+    expect(states(barsOf(steady, grid, [], unread).quorum)).toEqual(['down', 'up', null, 'up']);
     expect(states(barsOf(steady, grid, [], standing).quorum)).toEqual(['down', 'up', 'up', 'up']);
     expect(states(barsOf(steady, grid, [], now).quorum)).toEqual(['down', 'up', null, 'down']);
     const stale = barsOf(null, grid, [], { verdict: 'up', lastRoundMs: NOW - 300_000 });

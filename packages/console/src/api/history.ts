@@ -51,8 +51,8 @@ export function useBars(
   });
   const bars = useMemo(() => {
     const now = { verdict, lastRoundMs: lastRoundAt === null ? null : Date.parse(lastRoundAt) };
-    const read = new Set(rounds.map((one) => one.id));
-    const votes = [...votesOf(rounds), ...live.filter(({ round }) => !read.has(round))];
+    const read = new Set(rounds?.map((one) => one.id));
+    const votes = [...votesOf(rounds ?? []), ...live.filter(({ round }) => !read.has(round))];
     return barsOf(history, grid, votes, { ...now, rounds }, asked);
   }, [history, grid, live, rounds, verdict, lastRoundAt, asked]);
   return { grid, bars, history };

@@ -4,16 +4,15 @@ import type { History, RoundResource } from '@trustmonitor/protocol';
 import type { FeedEvent } from './feed.ts';
 import { useFirstPage, useLastSeen } from './resource.ts';
 
-const NONE: readonly RoundResource[] = [];
 /** The overview's uptime may end this much earlier than history. */
 const OVERLAP_MS = 120_000;
 
-/** From shortly before the end of `history` to `toMs`. A change of the verdict reloads them. */
+/** From shortly before the end of `history` to `toMs`. A change of the verdict reloads them. Null unless they were read. */
 export function useRecentRounds(
   history: History | null,
   toMs: number,
   everyMs = 15_000,
-): readonly RoundResource[] {
+): readonly RoundResource[] | null {
   const isShort = history !== null && Date.parse(history.to) < toMs;
   const path = isShort
     ? route('/v1/monitors/{id}/rounds', {
@@ -25,5 +24,7 @@ export function useRecentRounds(
   const on = (event: FeedEvent): boolean =>
     event.type === 'verdict.changed' && event.monitor === history?.monitor;
   const rounds = useLastSeen(useFirstPage(path, { everyMs, on }));
-  return isShort && rounds?.[0]?.monitor === history.monitor ? rounds : NONE;
+  return isShort && rounds?.every((one) => one.monitor === history.monitor) === true
+    ? rounds
+    : null;
 }

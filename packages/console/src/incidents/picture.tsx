@@ -51,7 +51,7 @@ export function IncidentPicture({ incident, events }: PictureProps) {
   const deployments = useLastSeen(useFirstPage(deployed));
   const rounds = useRecentRounds(history?.step === '1m' ? history : null, span.toMs);
   const lanes = useMemo(
-    () => (history === null ? null : lanesOf(history, rounds)),
+    () => (history === null ? null : lanesOf(history, rounds ?? [])),
     [history, rounds],
   );
   const flags = useMemo(() => flagsOf(events, deployments ?? []), [events, deployments]);

@@ -77,8 +77,8 @@ export const votesOf = (rounds: readonly RecentRound[]): LiveVote[] =>
 export interface Now {
   readonly verdict: Verdict | null;
   readonly lastRoundMs: number | null;
-  /** Rounds that are not rolled up yet. */
-  readonly rounds?: readonly RecentRound[];
+  /** Rounds that are not rolled up yet. Without them, the cells of that time stay empty. */
+  readonly rounds?: readonly RecentRound[] | null;
 }
 
 /** `asked`: regions that get a bar even without data. */
@@ -97,7 +97,7 @@ export function barsOf(
   const isRecent = ({ atMs }: Timed): boolean => atMs >= rolledUpToMs;
   const verdicts = verdictsOf(now).filter(isRecent);
   const votes = live.filter(isRecent);
-  const steady = steadyVerdict(history, verdicts, now.verdict);
+  const steady = now.rounds ? steadyVerdict(history, verdicts, now.verdict) : null;
   return {
     quorum: starts.map((atMs) => {
       const known = buckets.get(atMs)?.quorum ?? null;
@@ -137,8 +137,11 @@ interface TimedVerdict extends Timed {
 const within = <T extends Timed>(all: readonly T[], startMs: number, { stepMs }: Grid): T[] =>
   all.filter(({ atMs }) => atMs >= startMs && atMs < startMs + stepMs);
 
-function verdictsOf({ rounds = [], verdict, lastRoundMs }: Now): TimedVerdict[] {
-  const read = rounds.map((one) => ({ atMs: Date.parse(one.openedAt), verdict: one.verdict }));
+function verdictsOf({ rounds, verdict, lastRoundMs }: Now): TimedVerdict[] {
+  const read = (rounds ?? []).map((one) => ({
+    atMs: Date.parse(one.openedAt),
+    verdict: one.verdict,
+  }));
   return verdict === null || lastRoundMs === null
     ? read
     : [...read, { atMs: lastRoundMs, verdict }];

@@ -39,7 +39,7 @@ export function useRowHistory({ monitor, state, lastRoundAt }: Shown, grid: Grid
     return {
       cells: quorum,
       latencies: quorum.map(({ atMs }) => known.get(atMs) ?? null),
-      isRecentlyDown: state === 'down' || rounds.some((one) => one.verdict === 'down'),
+      isRecentlyDown: state === 'down' || (rounds ?? []).some((one) => one.verdict === 'down'),
     };
   }, [history, rounds, grid, state, lastRoundAt]);
 }
