@@ -16,6 +16,7 @@ import {
 import { DEFAULT_LIMITS } from '../../src/server/api/limits.ts';
 import { ApiClient } from './api-client.ts';
 import { Sql, template } from './database.ts';
+import './example-names.ts';
 import { HandAgent, type Behaviour } from './hand-agent.ts';
 import { NETWORK, makeKeys, type AgentSpec, type NetworkKeys } from './keys.ts';
 import { PUBLIC_URL } from './test-browser.ts';
