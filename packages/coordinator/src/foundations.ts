@@ -23,7 +23,7 @@ import { Credentials } from './fleet/enrolment/credentials.ts';
 import { Enrolment } from './fleet/enrolment/enrolment.ts';
 import { requireFreePort } from './server/listen.ts';
 import { BrokerLink } from './lease/broker-link.ts';
-import { Expiries, type EndingsParts } from './self-monitoring/expiry/expiries.ts';
+import { Expiries, type ExpiriesParts } from './self-monitoring/expiry/expiries.ts';
 import { KeyRingKeeper } from './fleet/keyring-keeper.ts';
 import { loadKeyRings, type KeyRings } from './fleet/keyrings.ts';
 import { ReportKey } from './evidence/report-key.ts';
@@ -153,7 +153,7 @@ async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
   parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
   closing: Closing,
-): Promise<Pick<EndingsParts, 'leaves'> & Pick<Foundations, 'credentials'>> {
+): Promise<Pick<ExpiriesParts, 'leaves'> & Pick<Foundations, 'credentials'>> {
   if (account === null) return { leaves: new Map(), credentials: null };
   const revoker = seeds ? new Revoker(natsUrl, { ...seeds, account }, network) : null;
   const access = await launch(new BrokerAccess({ ...parts, client: CLIENT, revoker }), closing);

@@ -19,10 +19,10 @@ import type { Logger } from 'pino';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import { firstKeptMs, type Retention } from '../history/retention.ts';
 import { isFinal } from '../loop/intake.ts';
-import { BanIntake, type BanDeskParts } from './bans/intake.ts';
+import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
 
-export interface TrafficIntakeParts extends BanDeskParts {
+export interface TrafficIntakeParts extends BanIntakeParts {
   readonly bus: Bus;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly retention: Pick<Retention, 'minuteDays'>;

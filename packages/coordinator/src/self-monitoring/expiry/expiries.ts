@@ -30,7 +30,7 @@ export function stepsPassed({ endsAtMs, issuedAtMs = -Infinity }: Ending, nowMs:
   );
 }
 
-export interface EndingsParts {
+export interface ExpiriesParts {
   readonly settings: Pick<
     CoordinatorConfig,
     'natsUrl' | 'natsAdvertise' | 'databaseUrl' | 'publicUrl'
@@ -46,7 +46,7 @@ export interface EndingsParts {
 }
 
 export class Expiries {
-  readonly #parts: EndingsParts;
+  readonly #parts: ExpiriesParts;
   /** The last known expiries, kept while a server is unreachable. */
   readonly #certificates = new Map<string, number>();
   readonly #chains = new Map<string, readonly X509Certificate[]>();
@@ -60,7 +60,7 @@ export class Expiries {
     return TOKENS_EVERY_MS;
   });
 
-  constructor(parts: EndingsParts) {
+  constructor(parts: ExpiriesParts) {
     this.#parts = parts;
   }
 
@@ -147,7 +147,7 @@ const USUAL_PORTS: Readonly<Record<string, [number, Greeting]>> = {
   'postgresql:': [5432, 'postgres'],
 };
 
-function peersOf(settings: EndingsParts['settings']): Peer[] {
+function peersOf(settings: ExpiriesParts['settings']): Peer[] {
   const { natsUrl, natsAdvertise, databaseUrl, publicUrl } = settings;
   const urls = [...natsUrl.split(','), ...natsAdvertise.split(','), databaseUrl, publicUrl];
   const peers = urls.flatMap((text): Peer[] => {

@@ -18,7 +18,7 @@ import {
   upsertBans,
 } from './bans-table.ts';
 
-export interface BanDeskParts {
+export interface BanIntakeParts {
   readonly database: Database;
   readonly roster: Pick<AgentRoster, 'addresses'>;
   readonly clock: Clock;
@@ -28,11 +28,11 @@ const OPERATOR_MS = 30 * 86_400_000;
 const CACHED_MS = 30_000;
 
 export class BanIntake {
-  readonly #parts: BanDeskParts;
+  readonly #parts: BanIntakeParts;
   #audited: readonly string[] = [];
   #readAtMs = -Infinity;
 
-  constructor(parts: BanDeskParts) {
+  constructor(parts: BanIntakeParts) {
     this.#parts = parts;
   }
 
