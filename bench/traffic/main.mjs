@@ -116,5 +116,9 @@ const run = spawnSync(
   { encoding: 'utf8' },
 );
 const [user, system] = run.stderr.trim().split(' ').map(Number);
-console.log(`goaccess, combined: ${(user + system).toFixed(1)} s of CPU`);
+console.log(
+  run.status === 0
+    ? `goaccess, combined: ${(user + system).toFixed(1)} s of CPU`
+    : `no reference: goaccess exited with ${run.status}; install Debian's package of that name`,
+);
 await rm(folder, { recursive: true });
