@@ -45,7 +45,9 @@ function faultOf(line: string): string | null {
 test('every alert has a runbook', () => {
   expect(FILES).toEqual(expect.arrayContaining(RUNBOOK_NAMES.map((name) => `${name}.md`)));
   expect(RUNBOOK_NAMES.length).toBeGreaterThan(10);
-  const listed = [...pageOf('README.md').matchAll(/\]\(([^)]+)\)/g)].map(([, file]) => file);
+  const listed = [...pageOf('README.md').matchAll(/^\| .*?\]\(([^)]+)\)/gm)].map(
+    ([, file]) => file,
+  );
   expect(listed).toEqual(FILES);
 });
 
@@ -64,8 +66,9 @@ describe.each(FILES)('%s', (file) => {
     for (const [name, text] of sections) expect([name, text.length > 20]).toEqual([name, true]);
   });
 
-  test('leaves units and the database’s address to the page of installations', () => {
-    expect(page).not.toMatch(/journalctl -u|systemctl|\$DATABASE_URL/);
+  test('leaves what differs between installations to their page', () => {
+    expect(page).toContain('](installations.md)');
+    expect(page).not.toMatch(/journalctl -u|systemctl|\$DATABASE_URL|\.env|server (restart|stop)`/);
   });
 
   test('has three steps with valid commands', () => {
@@ -108,9 +111,11 @@ test('the page of installations names only units, services and commands that exi
   );
 
   const usedUnits = named(/(?:journalctl -u|systemctl \w+) (\S+)/g);
-  const usedServices = named(/docker compose \w+(?: --tail \d+)? (.+?)(?: psql .*)?$/gm);
+  const usedServices = named(/docker compose \w+(?: --tail \d+)? (\w.*?)(?: psql .*)?$/gm);
   expect([usedUnits.length > 3, usedServices.length > 3]).toEqual([true, true]);
   expect(usedUnits.filter((unit) => !units.includes(unit))).toEqual([]);
   expect(usedServices.filter((service) => !services.includes(service))).toEqual([]);
-  for (const [line] of page.matchAll(/^trustmonitor .+/gm)) expect(faultOf(line)).toBeNull();
+  const commands = page.match(/(?<=^sudo |-it trustmonitor )trustmonitor [^#\n]+/gm) ?? [];
+  expect(commands.map(faultOf)).toEqual([null, null, null]);
+  expect(page).not.toMatch(/^(kubectl|helm) (?!--namespace)/m);
 });

@@ -40,8 +40,13 @@ export const RUNBOOK_BY_TYPE = {
 
 const BY_VERDICT = ['incident.down', 'incident.partial', 'incident.degraded'] as const;
 
-/** For floods, bans and the Prometheus alert rules. */
-const OTHERS = ['traffic.flood', 'dora.change_failure_rate', 'dora.time_to_restore'] as const;
+/** For floods, bans, the agents' last-resort alert and the Prometheus alert rules. */
+const OTHERS = [
+  'traffic.flood',
+  'server.lost',
+  'dora.change_failure_rate',
+  'dora.time_to_restore',
+] as const;
 
 type OfType = Exclude<(typeof RUNBOOK_BY_TYPE)[keyof typeof RUNBOOK_BY_TYPE], null>;
 export type RunbookName = OfType | NoticeTopic | (typeof BY_VERDICT | typeof OTHERS)[number];

@@ -123,7 +123,9 @@ function coordinatorFinding({ health, coordinator, stored }: SystemResource): Fi
 /** One finding per problem, or a single one if all agents are healthy. */
 function agentFindings({ agents, system }: NetworkSnapshot): Finding[] {
   if (agents.length === 0) {
-    return [fail('agents', 'none is enrolled', 'add one: `trustmonitor agents invite`')];
+    return [
+      fail('agents', 'none is enrolled', 'add one: `trustmonitor agents invite --region REGION`'),
+    ];
   }
   if (!system.broker.connected) {
     return [warn('agents', 'unknown while the broker is unreachable', 'fix the broker first')];

@@ -35,5 +35,11 @@ export function votingGroupFindings(agents: readonly Pick<AgentResource, 'group'
   const groups = [...new Set(agents.map(({ group }) => group))].toSorted();
   if (groups.length !== 2) return [];
   const seen = `only two (${groups.join(', ')}): if either is lost, no outage can be confirmed`;
-  return [warn('voting groups', seen, 'add an agent in a third: `trustmonitor agents invite`')];
+  return [
+    warn(
+      'voting groups',
+      seen,
+      'add an agent in a third: `trustmonitor agents invite --region REGION`',
+    ),
+  ];
 }
