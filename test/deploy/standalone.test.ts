@@ -1,5 +1,5 @@
 /** The command and the settings of the image's `standalone` stage, as a process with a folder for its volume. */
-import { chmod, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { chmod, copyFile, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JoinTokenResource } from '@trustmonitor/protocol';
@@ -26,7 +26,7 @@ async function stageWith(volume: string, port: number) {
   return { env: Object.fromEntries(pairs), args: JSON.parse(valuesOf('CMD').join()) as string[] };
 }
 
-test('one container monitors with its own agent, lets another join on its one port, and resumes', async () => {
+test('one container monitors with its own agent, lets another join on its one port, resumes, and is restored', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-standalone-'));
   // PostgreSQL runs as another user when this is root, and has to reach its data.
   await chmod(folder, 0o755);
@@ -77,7 +77,7 @@ test('one container monitors with its own agent, lets another join on its one po
   await until('a check from the new region', () => target.requests.get('eu-west'));
 
   await first.end('SIGTERM');
-  await start();
+  const second = await start();
   const before = new Map(target.requests);
   await until(
     'checks from both',
@@ -85,4 +85,15 @@ test('one container monitors with its own agent, lets another join on its one po
       [...before].every(([region, count]) => (target.requests.get(region) ?? 0) > count) || null,
   );
   expect(await readdir(join(folder, 'data/agents'))).toEqual(['local-1']);
+
+  const [backup, key] = [join(folder, 'saved.tar.age'), join(folder, 'saved.key')];
+  await succeed(['server', 'backup', backup], env);
+  await copyFile(join(folder, 'data/backup.key'), key);
+  await api.call('DELETE', '/v1/monitors/nas');
+  expect((await api.call('GET', '/v1/monitors/nas')).status).toBe(404);
+  await second.end('SIGTERM');
+  await succeed(['server', 'restore', backup, '--key', key, '--replace'], env);
+  await start();
+  await succeed(['log', 'continue'], env);
+  expect((await api.call('GET', '/v1/monitors/nas')).status).toBe(200);
 });
