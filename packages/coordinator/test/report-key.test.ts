@@ -22,11 +22,12 @@ beforeEach(() => network.showLogsOnFailure());
 const reportKey = async () => (await api.get<SystemResource>('/v1/system')).keyring.reportKey;
 
 /** Publishes a version in which every report key ends, and `fresh` begins. */
-async function replaceReportKeys(fresh: Signer | null): Promise<void> {
+async function replaceReportKeys(fresh: Signer | null, overlapMs = 0): Promise<void> {
   const envelopes = await api.get<Envelope[]>('/.well-known/trustmonitor/keyring.json');
   const payload = payloadOf(envelopes.at(-1)!, PAYLOAD_TYPES.keyring);
   const ring = JSON.parse(Buffer.from(payload).toString()) as KeyRing;
   const now = formatTimestamp(Date.now());
+  const end = formatTimestamp(Date.parse(now) + overlapMs);
   const old = ring.keys.find(({ role }) => role === 'coordinator-report')!;
   const next: KeyRing = {
     ...ring,
@@ -36,7 +37,7 @@ async function replaceReportKeys(fresh: Signer | null): Promise<void> {
     keys: [
       ...ring.keys.map((key) =>
         key.role === 'coordinator-report' && key.validFor.end === null
-          ? { ...key, validFor: { ...key.validFor, end: now } }
+          ? { ...key, validFor: { ...key.validFor, end } }
           : key,
       ),
       ...(fresh === null
@@ -73,4 +74,13 @@ test('a new key is used without a restart; without one nothing is signed, but al
   saveSigner(network.keys.reportKeyFile, fresh);
   await until('the new key to be used', async () => (await reportKey())?.kid === fresh.kid);
   await expectVerified(network, await incidentOf('signed'));
+});
+
+test('during an overlap, only a newer key is missed', async () => {
+  const fresh = generateSigner();
+  await replaceReportKeys(fresh, 3_600_000);
+  expect(await reportKey()).toMatchObject({ missing: [fresh.kid] });
+
+  saveSigner(network.keys.reportKeyFile, fresh);
+  await expect.poll(reportKey).toEqual({ kid: fresh.kid, endsAt: null, missing: [] });
 });

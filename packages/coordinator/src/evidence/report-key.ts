@@ -17,7 +17,7 @@ export interface ReportKeyState {
   readonly kid: string | null;
   /** Its expiry, if any. */
   readonly endsAt: string | null;
-  /** Valid keys that this coordinator lacks. */
+  /** Valid keys that are newer than any that this coordinator has. */
   readonly missing: readonly string[];
 }
 
@@ -90,8 +90,8 @@ export class ReportKey {
 
   state(): ReportKeyState {
     const valid = this.#valid();
-    const missing = valid.filter((key) => !this.#has(key));
-    const used = valid.findLast((key) => this.#has(key));
+    const newest = valid.findLastIndex((key) => this.#has(key));
+    const [used, missing] = [valid[newest], valid.slice(newest + 1)];
     return {
       kid: used?.kid ?? null,
       endsAt: used?.validFor.end ?? null,

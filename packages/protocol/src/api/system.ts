@@ -73,7 +73,7 @@ export const SystemResource = Strict({
         kid: Nullable(Type.String()),
         /** Its expiry in the key ring, if any. */
         endsAt: Nullable(Timestamp),
-        /** Report keys that are in force and that this coordinator does not have. */
+        /** Report keys that are in force, and newer than any that this coordinator has. */
         missing: Type.Array(Type.String()),
       }),
     ),

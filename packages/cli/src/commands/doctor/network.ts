@@ -243,7 +243,7 @@ function reportKeyFindings({ system: { keyring, at } }: NetworkSnapshot): Findin
   if (reportKey === undefined) return [];
   const { kid, endsAt, missing } = reportKey;
   const advice =
-    'copy the coordinator-report key that the key ring names to TM_REPORT_KEY_FILE on each coordinator; no restart is needed';
+    'copy the coordinator-report key that the key ring names to TM_REPORT_KEY_FILE on each coordinator; restart it only if systemd passes the key on';
   if (kid === null) {
     return [fail('report key', 'no installed key is valid: incidents are not signed', advice)];
   }
