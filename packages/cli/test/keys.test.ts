@@ -139,6 +139,7 @@ describe('keys rotate and revoke', () => {
     for (const role of ['coordinator-report', 'push', 'enrolment', 'root']) {
       const ran = await keys('rotate', role, '--overlap-days', '3');
       expect([role, ran.code, ran.stderr]).toEqual([role, 0, expect.stringContaining('.key.')]);
+      expect(ran.stderr).toContain('but no coordinator was asked');
     }
     const after = await ring();
     expect(after.version).toBe(5);

@@ -25,8 +25,8 @@ export interface Chain {
   readonly ring: TrustedKeyRing;
   /** All versions as they were signed, oldest first. */
   readonly envelopes: readonly Envelope[];
-  /** Its location, for messages. */
-  readonly where: string;
+  /** What has become of a published version, as the end of a sentence. */
+  readonly outcome: string;
   /** Verifies and activates the next versions. */
   publish(envelopes: readonly Envelope[]): Promise<void>;
 }
@@ -46,7 +46,7 @@ export async function openChain(options: ApiOptions, settings: Settings): Promis
     root,
     ring: trustedRing(served, root),
     envelopes: served,
-    where: 'the running coordinator',
+    outcome: 'is active (the running coordinator).',
     publish: async (envelopes) => {
       await api.post('/v1/keyrings', KeyRingResource, { envelopes });
     },
@@ -69,7 +69,10 @@ async function onDisk(paths: StackPaths, root: RootFile): Promise<Chain> {
     root,
     ring: trustedRing(known, root),
     envelopes: known,
-    where: paths.keyringFile,
+    outcome:
+      `is saved in ${paths.keyringFile}, but no coordinator was asked.\n` +
+      'Warning: it counts only if coordinators start from this file. If they run already, do not copy ' +
+      'files to them: repeat the command with --url and --token-file.',
     publish: async (envelopes) => {
       const all = [...known, ...envelopes];
       trustedRing(all, root);

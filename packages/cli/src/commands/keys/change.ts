@@ -85,7 +85,7 @@ export async function changeRing(
     return next;
   }
   await chain.publish([envelope]);
-  terminal.say(`Key ring version ${next.version} is active (${chain.where}).`);
+  terminal.say(`Key ring version ${next.version} ${chain.outcome}`);
   return next;
 }
 

@@ -81,7 +81,7 @@ export function publishCommand(context: Context): Command {
       const chain = await openChain(options, context.settings);
       requireCurrent(ring, chain.ring, draft);
       await chain.publish([envelope]);
-      context.terminal.say(`Key ring version ${ring.version} is active (${chain.where}).`);
+      context.terminal.say(`Key ring version ${ring.version} ${chain.outcome}`);
     });
 }
 
