@@ -37,7 +37,11 @@ export async function handOutBackupKey(places: Places): Promise<boolean> {
 export async function readBackupKey(file: string): Promise<string> {
   const hint = 'name the backup.key that was kept off the server with --key';
   const bytes = await readFile(file).catch((cause: unknown) => {
-    throw new TrustMonitorError('config.invalid', `${file} cannot be read`, { hint, cause });
+    const isDenied = (cause as NodeJS.ErrnoException).code === 'EACCES';
+    throw new TrustMonitorError('config.invalid', `${file} cannot be read`, {
+      hint: isDenied ? 'give this user permission to read it' : hint,
+      cause,
+    });
   });
   const key = /^\s*(AGE-SECRET-KEY-1\w+)\s*$/m.exec(decodeText(bytes, file))?.[1] ?? '';
   try {
