@@ -15,6 +15,13 @@ const PAST = { from: inHours(-50), until: inHours(-49), reason: 'past' };
 const RUNNING = { from: inHours(-1), until: inHours(2), reason: 'running' };
 const LATER = { from: inHours(50), until: inHours(51), reason: 'later' };
 const WEEKLY = { cron: '0 3 * * 0', duration: '1h', timezone: 'UTC', reason: 'weekly' };
+const DAILY = {
+  ...WEEKLY,
+  cron: `0 ${new Date().getUTCHours()} * * *`,
+  duration: '4h',
+  reason: 'daily',
+};
+const OTHER_HOUR = { ...WEEKLY, cron: `0 ${(new Date().getUTCHours() + 12) % 24} * * *` };
 
 async function run(...args: string[]) {
   const ran = await tm(args, { env });
@@ -59,6 +66,28 @@ test.each([
   await apply(id, after);
   const found = (await windowsOf(id)).map((one) => `${one.id} ${one.reason}`);
   expect(found).toEqual(expected.map((one) => `${id}-${one}`));
+});
+
+test('an ended occurrence stays ended when its line is moved and rewritten', async () => {
+  await apply('moved', [DAILY]);
+  await run('maintenance', 'end', 'moved-m1');
+  const { stderr } = await apply('moved', [
+    OTHER_HOUR,
+    { ...DAILY, duration: '5h', reason: 'new' },
+  ]);
+  expect(await windowsOf('moved')).toMatchObject([{ state: 'planned' }, { state: 'planned' }]);
+  expect(stderr).not.toContain('holds alerts');
+});
+
+test.each([
+  ['added', [], [RUNNING], 'running'],
+  ['dropped', [RUNNING], [], 'running'],
+  ['rescheduled', [DAILY], [OTHER_HOUR], 'daily'],
+])('apply says that one holds alerts after it was %s', async (id, before, after, reason) => {
+  await apply(id, before);
+  const { stderr } = await apply(id, after);
+  const said = [...stderr.matchAll(/(\S+) holds alerts until .*: (.*)/g)];
+  expect(said.map((one) => one.slice(1))).toEqual([[`${id}-m1`, reason]]);
 });
 
 test('one in the past is skipped with a warning', async () => {

@@ -20,8 +20,9 @@ export const Changes = Strict({
 /** The server validates the monitors, and its errors name the fields. */
 export const planOf = (changes: Static<typeof Changes>): PlanInput => changes;
 
-export const summarisePlan = ({ changes, published }: PlanResult) => ({
+export const summarisePlan = ({ changes, published, inMaintenance }: PlanResult) => ({
   ...(published && { published }),
+  ...(inMaintenance && { inMaintenance }),
   changes: changes.filter(({ action }) => action !== 'unchanged'),
   unchanged: changes.filter(({ action }) => action === 'unchanged').length,
 });

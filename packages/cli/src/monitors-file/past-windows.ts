@@ -7,7 +7,7 @@ export function pastWindows({ sections }: BodyOrigin, nowMs: number): Fault[] {
   return (sections.get(MAINTENANCE_KIND) ?? []).flatMap(({ source, path, item }) => {
     const untilMs = parseInstant((item as MaintenanceInput).until ?? '');
     if (untilMs === null || untilMs > nowMs) return [];
-    const what = 'has passed, so the window holds no alerts; correct the date or delete the window';
+    const what = 'has passed, so the window will not start; correct the date or delete the window';
     return [source.fault([...path, 'until'], what)];
   });
 }

@@ -1,9 +1,11 @@
 /** Applies a prepared plan in one transaction, and tells the running parts what has changed. */
 import type { PlanResult } from '@trustmonitor/protocol';
 import { changeSigned } from '../evidence/signed-change.ts';
+import { runningOfOwner } from '../maintenance/running.ts';
 import type { MonitorChangeParts } from '../monitors/change.ts';
 import type { Applying } from '../resources/index.ts';
 import type { PageDirectory } from '../status-pages/directory.ts';
+import type { Reach } from '../teams/index.ts';
 import type { Plan } from './plan.ts';
 
 interface ApplyParts extends MonitorChangeParts {
@@ -11,6 +13,7 @@ interface ApplyParts extends MonitorChangeParts {
 }
 
 interface Applier extends Applying {
+  readonly reach: Reach;
   /** Called with the number of monitors written so far. It may throw, which undoes everything. */
   readonly onWritten: (done: number) => void;
   /** Asked last before the commit: a long apply may outlive its permission. */
@@ -18,11 +21,12 @@ interface Applier extends Applying {
 }
 
 export async function applyPlan(parts: ApplyParts, plan: Plan, by: Applier): Promise<PlanResult> {
-  const { actor, requireScope, onWritten, confirm } = by;
+  const { actor, reach, requireScope, onWritten, confirm } = by;
   const result = await changeSigned(parts, actor, async (tx, change) => {
     const applied = await plan.apply(tx, { ...change, requireScope }, onWritten);
+    const running = await runningOfOwner(tx, applied.owner, change.nowMs, reach);
     await confirm();
-    return applied;
+    return { ...applied, ...running };
   });
   const written = result.changes.filter(({ action }) => action !== 'unchanged');
   parts.cycle.monitorsChanged(written.map(({ id }) => id));

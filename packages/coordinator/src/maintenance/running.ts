@@ -1,7 +1,14 @@
 /** Which monitors are in maintenance now. */
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
-import { formatTimestamp, type MonitorResource, type Selectable } from '@trustmonitor/protocol';
+import {
+  formatTimestamp,
+  type MonitorResource,
+  type OwnerName,
+  type PlanResult,
+  type Selectable,
+} from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { selectWindowsOwned } from './maintenance-table.ts';
 import { selectRunning, type StoredOccurrence } from './occurrences-table.ts';
 import { selectSelectable } from './selectable-table.ts';
 import type { Reach } from '../teams/index.ts';
@@ -24,6 +31,23 @@ export function shownMaintenance(
   const found = maintenanceOf(running, monitor, nowMs);
   if (found === null) return null;
   return { window: found.id, until: formatTimestamp(found.until), reason: found.reason };
+}
+
+/** A file does not show these: an occurrence outlives an edit of its window, and the deletion of its line. */
+export async function runningOfOwner(
+  db: Queryable,
+  owner: OwnerName,
+  nowMs: number,
+  reach: Reach,
+): Promise<Pick<PlanResult, 'inMaintenance'>> {
+  const running = await runningWindows(db, nowMs);
+  if (running.length === 0) return {};
+  const owned = new Set(await selectWindowsOwned(db, owner, []));
+  const contains = await reach.containing(db);
+  const inMaintenance = running
+    .filter(({ id, selector }) => owned.has(id) && contains(selector))
+    .map(({ id, untilMs, reason }) => ({ window: id, until: formatTimestamp(untilMs), reason }));
+  return inMaintenance.length === 0 ? {} : { inMaintenance };
 }
 
 export async function countInMaintenance(

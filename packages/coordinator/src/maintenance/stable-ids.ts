@@ -29,6 +29,7 @@ const LIKENESSES: readonly Likeness[] = [
   (window) => `${scheduleKey(window)} ${window.uptime} ${window.reason}`,
   scheduleKey,
   (window, nowMs) => (isPast(window, nowMs) ? null : `${window.schedule.type} ${window.reason}`),
+  ({ schedule }) => (schedule.type === 'cron' ? `${schedule.cron} ${schedule.timezone}` : null),
   ({ schedule }) => (schedule.type === 'cron' ? 'cron' : null),
 ];
 

@@ -78,7 +78,7 @@ function requireAfter(window: MaintenanceWindow, begunUntilMs: number | null, no
   if (begunUntilMs === null) return;
   const isRunning = begunUntilMs > nowMs;
   const isEarlier = schedule.type === 'once' && parseTimestamp(schedule.from) < begunUntilMs;
-  if (isRunning || (isEarlier && !isPast(window, nowMs))) throw begun(id);
+  if (isRunning || (isEarlier && !isPast(window, nowMs))) throw begun(id, isRunning);
 }
 
 /**
@@ -138,8 +138,10 @@ export function exists(id: string, where: string, owner: OwnerName | null): Trus
   });
 }
 
-function begun(id: string): TrustMonitorError {
+function begun(id: string, isRunning: boolean): TrustMonitorError {
   return new TrustMonitorError('maintenance.begun', `${id} has started and cannot be changed`, {
-    hint: `End it early (\`trustmonitor maintenance end ${id}\`, or POST /v1/maintenance/${id}/end), or create a window with another id.`,
+    hint: isRunning
+      ? `End it early (\`trustmonitor maintenance end ${id}\`, or POST /v1/maintenance/${id}/end), or create a window with another id.`
+      : 'It is over: undo the change, delete the window, or give it a start after its end.',
   });
 }

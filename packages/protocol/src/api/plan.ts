@@ -7,6 +7,7 @@ import { RoutingInput } from '../routing.ts';
 import { SloInput } from '../slo.ts';
 import { PublicPlace, StatusPage } from '../status-page.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
+import { InMaintenanceResource } from './maintenance.ts';
 import { OwnerName } from './owner.ts';
 import { Problem } from './problem.ts';
 import { FiledPersonalChannel, Rotation } from './on-call.ts';
@@ -119,6 +120,8 @@ export const PlanResult = Strict({
   resources: Type.Optional(Type.Array(ResourceChange)),
   /** Absent if nothing goes public. */
   published: Type.Optional(Type.Array(Published)),
+  /** After an apply, the owner's windows that hold alerts; absent if there are none. */
+  inMaintenance: Type.Optional(Type.Array(InMaintenanceResource)),
 });
 export type PlanResult = Static<typeof PlanResult>;
 
@@ -137,6 +140,7 @@ export const ApplyEvent = Type.Union([
     slos: Type.Optional(Type.Array(SloChange)),
     resources: Type.Optional(Type.Array(ResourceChange)),
     published: Type.Optional(Type.Array(Published)),
+    inMaintenance: PlanResult.properties.inMaintenance,
   }),
   /** Nothing was changed. */
   Strict({ type: Type.Literal('apply.failed'), problem: Problem }),

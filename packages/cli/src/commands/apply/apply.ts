@@ -5,6 +5,8 @@ import { connectApi } from '../../api/client.ts';
 import type { Context } from '../../context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../../input/options.ts';
 import type { LoadedMonitors } from '../../monitors-file/load.ts';
+import { printable } from '../../output/printable.ts';
+import { instant } from '../../output/words.ts';
 import { renderChanges, summarise, withMovedOwners } from './print.ts';
 import { loadOrReport, sendOrReport } from './send.ts';
 
@@ -58,6 +60,12 @@ export function command(context: Context, name: string): Command {
         terminal.print(renderChanges(shown, terminal.paint));
         if (method === 'apply') terminal.say(`\nApplied: ${summarise(shown, true)}.`);
         else terminal.say(`\nPlan: ${summarise(shown, false)}. Nothing was changed.`);
+      }
+      for (const { window, until, reason } of result.inMaintenance ?? []) {
+        terminal.say(
+          printable(`Maintenance ${window} holds alerts until ${instant(until)}: ${reason}`),
+        );
+        terminal.say(`  To end it now: ${settings.commandName} maintenance end ${window}`);
       }
     });
 }

@@ -137,6 +137,7 @@ async function applyRequest(
   const plan = await prepare(request, context, (done) => onProgress('checked', done));
   return applyPlan(context, plan, {
     actor: request.actor,
+    reach: reachIn(request),
     requireScope: (scope) => requireToApply(request, scope),
     onWritten: (done) => {
       request.permission?.throwIfEnded();
