@@ -140,6 +140,7 @@ describe('keys rotate and revoke', () => {
       const ran = await keys('rotate', role, '--overlap-days', '3');
       expect([role, ran.code, ran.stderr]).toEqual([role, 0, expect.stringContaining('.key.')]);
       expect(ran.stderr).toContain('but no coordinator was asked');
+      expect(ran.stderr).not.toContain('Copy it');
     }
     const after = await ring();
     expect(after.version).toBe(5);

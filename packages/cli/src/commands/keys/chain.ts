@@ -25,8 +25,8 @@ export interface Chain {
   readonly ring: TrustedKeyRing;
   /** All versions as they were signed, oldest first. */
   readonly envelopes: readonly Envelope[];
-  /** What has become of a published version, as the end of a sentence. */
-  readonly outcome: string;
+  /** Whether it comes from a running coordinator, and not from a file that may be outdated. */
+  readonly isServed: boolean;
   /** Verifies and activates the next versions. */
   publish(envelopes: readonly Envelope[]): Promise<void>;
 }
@@ -46,11 +46,20 @@ export async function openChain(options: ApiOptions, settings: Settings): Promis
     root,
     ring: trustedRing(served, root),
     envelopes: served,
-    outcome: 'is active (the running coordinator).',
+    isServed: true,
     publish: async (envelopes) => {
       await api.post('/v1/keyrings', KeyRingResource, { envelopes });
     },
   };
+}
+
+export function describePublished({ isServed, paths }: Chain, version: number): string {
+  if (isServed) return `Key ring version ${version} is active (the running coordinator).`;
+  return (
+    `Key ring version ${version} is saved in ${paths.keyringFile}, but no coordinator was asked.\n` +
+    'Warning: it counts only if coordinators start from this file. If they run already, do not copy ' +
+    'files to them: repeat the command with --url and --token-file.'
+  );
 }
 
 async function readRoot(paths: StackPaths): Promise<RootFile> {
@@ -69,10 +78,7 @@ async function onDisk(paths: StackPaths, root: RootFile): Promise<Chain> {
     root,
     ring: trustedRing(known, root),
     envelopes: known,
-    outcome:
-      `is saved in ${paths.keyringFile}, but no coordinator was asked.\n` +
-      'Warning: it counts only if coordinators start from this file. If they run already, do not copy ' +
-      'files to them: repeat the command with --url and --token-file.',
+    isServed: false,
     publish: async (envelopes) => {
       const all = [...known, ...envelopes];
       trustedRing(all, root);

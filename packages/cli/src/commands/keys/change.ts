@@ -15,7 +15,7 @@ import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Context } from '../../context.ts';
 import { validityAfter } from '../../stack/key-ring.ts';
-import { openChain, type Chain } from './chain.ts';
+import { describePublished, openChain, type Chain } from './chain.ts';
 import { writeRequest } from './request.ts';
 import { changesInWords } from './review.ts';
 import { readPassphrase, type ChangeOptions } from './options.ts';
@@ -85,7 +85,7 @@ export async function changeRing(
     return next;
   }
   await chain.publish([envelope]);
-  terminal.say(`Key ring version ${next.version} ${chain.outcome}`);
+  terminal.say(describePublished(chain, next.version));
   return next;
 }
 

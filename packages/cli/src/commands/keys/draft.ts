@@ -20,7 +20,7 @@ import type { Context } from '../../context.ts';
 import { withApi } from '../../input/options.ts';
 import { writeAtomically } from '../../stack/files.ts';
 import { ringOf } from '../../stack/key-ring-file.ts';
-import { openChain } from './chain.ts';
+import { describePublished, openChain } from './chain.ts';
 import { rootSigners } from './change.ts';
 import { withRootKey, type ChangeOptions } from './options.ts';
 import { isRequest, openRequest } from './request.ts';
@@ -81,7 +81,7 @@ export function publishCommand(context: Context): Command {
       const chain = await openChain(options, context.settings);
       requireCurrent(ring, chain.ring, draft);
       await chain.publish([envelope]);
-      context.terminal.say(`Key ring version ${ring.version} ${chain.outcome}`);
+      context.terminal.say(describePublished(chain, ring.version));
     });
 }
 

@@ -44,14 +44,14 @@ export function rotateCommand(context: Context): Command {
     .addHelpText('after', NOTES)
     .action(async (role: Role, options: ChangeOptions & { overlapDays: number }) => {
       const { terminal } = context;
-      const file = await rotate(role, options, context);
+      const { file, isServed } = await rotate(role, options, context);
       if (!isDeferred(options)) terminal.say(`The new key is in ${file}.`);
       else
         terminal.say(
           `The new key is in ${file}: once the change is published, rename it without ".next".`,
         );
       const next = NEXT_STEP[role];
-      if (next !== null) terminal.say(next);
+      if (next !== null && (isServed || isDeferred(options))) terminal.say(next);
     });
 }
 
@@ -59,27 +59,29 @@ const NOTES = `
 An agent's keys are replaced by joining again: agents invite --region REGION --agent NAME.
 The log's key names the log: it is not rotated.`;
 
-/** Returns the file that holds the new key. */
+/** `file` holds the new key. Unless the ring `isServed`, a running coordinator would refuse it. */
 async function rotate(
   role: Role,
   options: ChangeOptions & { readonly overlapDays: number },
   context: Context,
-): Promise<string> {
+): Promise<{ file: string; isServed: boolean }> {
   const file = localPaths(options, context.settings)[KEY_FILES[role]];
   const next = `${file}.next`;
-  await changeRing(options, context, async ({ ring: { ring } }, issuedAt) => {
+  let isServed = false;
+  await changeRing(options, context, async (chain, issuedAt) => {
+    isServed = chain.isServed;
     const signer = generateSigner();
     const isLocked = role === 'root' && isEncrypted(options.rootKey?.[0] ?? file);
     const passphrase = isLocked
       ? await readPassphrase(options.passphraseFile, 'Passphrase for the new key: ')
       : undefined;
     saveSigner(next, signer, passphrase);
-    return changeOf(role, ring, signer, issuedAt, options.overlapDays * DAY_MS);
+    return changeOf(role, chain.ring.document, signer, issuedAt, options.overlapDays * DAY_MS);
   });
-  if (isDeferred(options)) return next;
+  if (isDeferred(options)) return { file: next, isServed };
   await rename(file, `${file}.before`).catch(() => undefined);
   await rename(next, file);
-  return file;
+  return { file, isServed };
 }
 
 function changeOf(
