@@ -90,6 +90,12 @@ test.each([
   expect(said.map((one) => one.slice(1))).toEqual([[`${id}-m1`, reason]]);
 });
 
+test('a new owner is told of the window that the former one left', async () => {
+  await apply('taken', [RUNNING]);
+  const { stderr } = await apply('taken', [], '--owner', 'other', '--take-over');
+  expect(stderr.match(/\S+ holds alerts/g)).toEqual(['taken-m1 holds alerts']);
+});
+
 test('one in the past is skipped with a warning', async () => {
   const { stderr } = await apply('mistyped', [LATER, PAST]);
   expect(stderr.match(/\S+: has passed/g)).toEqual([

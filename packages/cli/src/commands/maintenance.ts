@@ -137,7 +137,10 @@ function endCommand(context: Context): Command {
       }
       const window = await api.post(route('/v1/maintenance/{id}/end', { id }), MaintenanceResource);
       if (options.json === true) terminal.json(window);
-      else terminal.say(`${id} has ended; alerts of its monitors are sent again.`);
+      else
+        terminal.say(
+          `${id} has ended; alerts of its monitors are sent again, unless another window or a silence holds them.`,
+        );
     });
 }
 

@@ -1,7 +1,7 @@
 /** Applies a prepared plan in one transaction, and tells the running parts what has changed. */
 import type { PlanResult } from '@trustmonitor/protocol';
 import { changeSigned } from '../evidence/signed-change.ts';
-import { runningOfOwner } from '../maintenance/running.ts';
+import { runningAfter } from '../maintenance/running.ts';
 import type { MonitorChangeParts } from '../monitors/change.ts';
 import type { Applying } from '../resources/index.ts';
 import type { PageDirectory } from '../status-pages/directory.ts';
@@ -24,7 +24,7 @@ export async function applyPlan(parts: ApplyParts, plan: Plan, by: Applier): Pro
   const { actor, reach, requireScope, onWritten, confirm } = by;
   const result = await changeSigned(parts, actor, async (tx, change) => {
     const applied = await plan.apply(tx, { ...change, requireScope }, onWritten);
-    const running = await runningOfOwner(tx, applied.owner, change.nowMs, reach);
+    const running = await runningAfter(tx, applied, change.nowMs, reach);
     await confirm();
     return { ...applied, ...running };
   });

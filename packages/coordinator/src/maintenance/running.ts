@@ -3,7 +3,6 @@ import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
   type MonitorResource,
-  type OwnerName,
   type PlanResult,
   type Selectable,
 } from '@trustmonitor/protocol';
@@ -33,19 +32,28 @@ export function shownMaintenance(
   return { window: found.id, until: formatTimestamp(found.until), reason: found.reason };
 }
 
-/** A file does not show these: an occurrence outlives an edit of its window, and the deletion of its line. */
-export async function runningOfOwner(
+/**
+ * The running windows of an apply's owner and of its monitors. The file does not show them all: an occurrence
+ * outlives an edit of its window, and the deletion of its line.
+ */
+export async function runningAfter(
   db: Queryable,
-  owner: OwnerName,
+  { owner, changes }: PlanResult,
   nowMs: number,
   reach: Reach,
 ): Promise<Pick<PlanResult, 'inMaintenance'>> {
-  const running = await runningWindows(db, nowMs);
+  const running = await selectRunning(db, nowMs);
   if (running.length === 0) return {};
+  const applied = new Set(changes.flatMap(({ id, action }) => (action === 'delete' ? [] : id)));
   const owned = new Set(await selectWindowsOwned(db, owner, []));
   const contains = await reach.containing(db);
   const inMaintenance = running
-    .filter(({ id, selector }) => owned.has(id) && contains(selector))
+    .filter(
+      ({ window, definition, monitors }) =>
+        monitors.some((id) => applied.has(id)) ||
+        (owned.has(window) && contains(definition.selector)),
+    )
+    .map(planned)
     .map(({ id, untilMs, reason }) => ({ window: id, until: formatTimestamp(untilMs), reason }));
   return inMaintenance.length === 0 ? {} : { inMaintenance };
 }

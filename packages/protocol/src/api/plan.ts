@@ -120,7 +120,7 @@ export const PlanResult = Strict({
   resources: Type.Optional(Type.Array(ResourceChange)),
   /** Absent if nothing goes public. */
   published: Type.Optional(Type.Array(Published)),
-  /** After an apply, the owner's windows that hold alerts; absent if there are none. */
+  /** After an apply, the running windows of its owner and its monitors; absent if there are none. */
   inMaintenance: Type.Optional(Type.Array(InMaintenanceResource)),
 });
 export type PlanResult = Static<typeof PlanResult>;
