@@ -78,6 +78,7 @@ export async function installNetwork(regions: readonly string[], env = {}) {
     await enrol(machine, region, name);
     startAgent(name, canary);
   }
+  const stopAgents = () => Promise.all(agents.splice(0).map((agent) => agent.end('SIGTERM')));
   return {
     at,
     data,
@@ -86,11 +87,12 @@ export async function installNetwork(regions: readonly string[], env = {}) {
     enrol,
     startAgent,
     addAgent,
+    stopAgents,
     async join(canary: string): Promise<void> {
       for (const region of regions) await addAgent('first', region, `${region}-1`, canary);
     },
     async remove(): Promise<void> {
-      await Promise.all(agents.map((agent) => agent.end('SIGTERM')));
+      await stopAgents();
       for (const machine of await readdir(folder)) {
         await trustmonitor(['server', 'stop', '--root', at(machine)]);
       }

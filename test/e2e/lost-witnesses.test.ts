@@ -1,0 +1,131 @@
+/** "If witnesses are lost for good" in docs/log.md: a server and its only other agent are both lost. */
+import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
+import { Outages } from '../support/outages.ts';
+import { startTarget } from '../support/target.ts';
+import { until } from '../support/until.ts';
+
+test('a pinned key ring brings evidence back', { tags: 'long' }, async () => {
+  const canary = await startTarget();
+  onTestFinished(() => canary.close());
+  const network = await installNetwork([]);
+  onTestFinished(() => network.remove());
+  const { api, at, data } = network;
+  const [oldRoot, newRoot] = [at('root.json'), data('second', 'root.json')];
+  const withRoot = ['--root-key', at('root.key')];
+  const outages = new Outages({ api, rootFile: newRoot });
+
+  let machine = 'first';
+  const server = (...args: string[]) => succeed(['server', ...args, '--root', at(machine)]);
+  const command = (...args: string[]) => succeed([...args, '--data', data(machine)]);
+  const checkpoint = async () => (await fetch(`${api.url}/log/checkpoint`)).text();
+
+  /** Returns a function that starts the monitor's outage, and gives its incident. */
+  async function watch(monitor: string): Promise<() => Promise<string>> {
+    const target = await outages.watch(monitor, { interval: '3s', timeout: '3s' });
+    onTestFinished(() => target.close());
+    await outages.verdictOf(monitor, 'up');
+    return async () => {
+      target.fail('all');
+      return (await outages.incidentOf(monitor, 'open')).id;
+    };
+  }
+
+  /** `verified`, or the check that failed. */
+  async function verify(evidence: Uint8Array, root = newRoot, ...more: string[]): Promise<string> {
+    await writeFile(at('evidence.json'), evidence);
+    const { code, said } = await trustmonitor([
+      'verify',
+      at('evidence.json'),
+      '--root',
+      root,
+      ...more,
+    ]);
+    return code === 0 ? 'verified' : (/FAILED: ([\w.]+)/.exec(said)?.[1] ?? said);
+  }
+
+  async function report(monitor: string): Promise<Uint8Array> {
+    // A report cannot cover the last seconds.
+    const endedAt = new Date(Date.now() - 5_000).toISOString();
+    await command(
+      'report',
+      '--monitor',
+      monitor,
+      '--from',
+      startedAt,
+      '--to',
+      endedAt,
+      '--out',
+      at('report.json'),
+    );
+    return readFile(at('report.json'));
+  }
+
+  const startedAt = new Date().toISOString();
+  const settingsFile = at('first/etc/trustmonitor/server.env');
+  const onLoopback = (await readFile(settingsFile, 'utf8')).replace(
+    /^(TM_TLS_ADDR=['"]?).*:/m,
+    '$1127.0.0.1:',
+  );
+  await writeFile(settingsFile, `${onLoopback}TM_RDAP_BOOTSTRAP_URL=off\n`);
+  await server('restart');
+  for (const key of ['backup.key', 'root.key']) {
+    await copyFile(at('first/etc/trustmonitor/offline', key), at(key));
+  }
+  await copyFile(data('first', 'root.json'), oldRoot);
+  await command('regions', 'add', 'eu-west', ...withRoot);
+  await network.addAgent('first', 'eu-west', 'outside', canary.url);
+  await until('its witness key', async () =>
+    /agent-witness.*outside|outside.*agent-witness/.exec((await command('keys', 'list')).said),
+  );
+  await command('keys', 'vouch', ...withRoot);
+  await until('its cosignature', async () => /\/outside /.exec(await checkpoint()));
+  const [failEarlier, failBetween, failVouched, failLater] = await Promise.all([
+    watch('earlier'),
+    watch('between'),
+    watch('vouched'),
+    watch('later'),
+  ]);
+  const recovering = await outages.watch('ended', { interval: '3s', timeout: '3s' });
+  onTestFinished(() => recovering.close());
+  recovering.fail('all');
+  await api.evidence((await outages.incidentOf('ended', 'open')).id);
+  const earlier = await failEarlier();
+  const saved = await api.evidence(earlier);
+  await server('backup', at('backup.age'));
+  await server('stop');
+  await network.stopAgents();
+  await rm(at('first'), { recursive: true });
+
+  machine = 'second';
+  await server('restore', at('backup.age'), '--key', at('backup.key'), ...withRoot);
+  const refused = await trustmonitor(['log', 'continue', ...withRoot, '--data', data(machine)]);
+  expect(refused.said).toMatch(/bring outside online[^]*If witnesses are lost for good/);
+
+  await command('agents', 'revoke', 'outside');
+  const between = await failBetween();
+  recovering.fail([]);
+  const ended = (await outages.incidentOf('ended', 'resolved')).id;
+  await command('keys', 'vouch', ...withRoot);
+  const vouched = await failVouched();
+  await command('keys', 'root', '--pin', '-o', newRoot);
+  await server('restart');
+  expect((await command('log', 'continue', ...withRoot)).said).toContain(
+    'Evidence is available again',
+  );
+
+  const later = await api.evidence(await failLater());
+  expect(await verify(later, newRoot, '--require-rule')).toBe('verified');
+  expect(await verify(later, oldRoot)).toBe('keyring.witnessed');
+  expect(await verify(await api.evidence(vouched))).toBe('verified');
+  expect(await verify(await api.evidence(between))).toBe('witness.policy');
+  expect(await verify(await api.evidence(ended))).toBe('witness.policy');
+  expect(await verify(await api.evidence(earlier))).toBe('verified');
+  expect(await verify(saved)).toBe('keyring.strict');
+  expect(await verify(saved, oldRoot)).toBe('verified');
+  expect((await command('log', 'audit', '--root', newRoot)).said).toContain('1 declared gap');
+  expect((await command('doctor')).said).not.toContain('log.refused');
+  expect(await verify(await report('earlier'))).toBe('verified');
+  expect(await verify(await report('between'))).toBe('report.incidents');
+});
