@@ -179,11 +179,12 @@ async function continueAfterRestore(
     } catch (error) {
       if (!isTrustMonitorError(error)) throw error;
       terminal.say(`The log is not continued yet: ${error.message}.`);
+      if (error.hint !== undefined) terminal.say(`  try: ${error.hint}`);
     }
   }
   const command = `${settings.commandName} log continue --root-key FILE`;
   terminal.say(
-    `Alerts work now. For evidence of new incidents, run with the agents back: ${command}`,
+    `Alerts work once enough agents are back. For evidence of new incidents, then run: ${command}`,
   );
   terminal.say('It also returns the incidents since the backup to the history.');
 }
