@@ -236,7 +236,7 @@ const succeeds = (work: () => void): boolean => {
 
 test('the recipes’ monitors are valid, and use only allowed arguments', () => {
   const monitors = blocks
-    .filter(({ language, text }) => language === 'yaml' && /^(?:monitors:|- )/.test(text))
+    .filter(({ language, text }) => language === 'yaml' && /^(?:apiVersion:|- )/.test(text))
     .flatMap(({ text }) => {
       const read = parse(text) as MonitorInput[] | { monitors: MonitorInput[] };
       return Array.isArray(read) ? read : read.monitors;
