@@ -1,4 +1,4 @@
-/** "If witnesses are lost for good" in docs/log.md: a server and its only other agent are both lost. */
+/** "If witnesses are lost permanently" in docs/log.md: a server and its only other agent are both lost. */
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
@@ -101,7 +101,7 @@ test('a pinned key ring brings evidence back', { tags: 'long' }, async () => {
   machine = 'second';
   await server('restore', at('backup.age'), '--key', at('backup.key'), ...withRoot);
   const refused = await trustmonitor(['log', 'continue', ...withRoot, '--data', data(machine)]);
-  expect(refused.said).toMatch(/bring outside online[^]*If witnesses are lost for good/);
+  expect(refused.said).toMatch(/bring outside online[^]*If witnesses are lost permanently/);
 
   await command('agents', 'revoke', 'outside');
   const between = await failBetween();

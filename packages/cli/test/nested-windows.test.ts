@@ -90,6 +90,12 @@ test.each([
   expect(said.map((one) => one.slice(1))).toEqual([[`${id}-m1`, reason]]);
 });
 
+test('an owner is told of its window on a monitor that has left the file', async () => {
+  await apply('left', [RUNNING]);
+  const { stderr } = await apply('remaining', [], '--owner', 'left');
+  expect(stderr.match(/\S+ holds alerts/g)).toEqual(['left-m1 holds alerts']);
+});
+
 test('a new owner is told of the window that the former one left', async () => {
   await apply('taken', [RUNNING]);
   const { stderr } = await apply('taken', [], '--owner', 'other', '--take-over');

@@ -115,7 +115,7 @@ test('the page of installations names only units, services and commands that exi
   expect([usedUnits.length > 3, usedServices.length > 3]).toEqual([true, true]);
   expect(usedUnits.filter((unit) => !units.includes(unit))).toEqual([]);
   expect(usedServices.filter((service) => !services.includes(service))).toEqual([]);
-  const commands = page.match(/(?<=^sudo |-it trustmonitor )trustmonitor [^#\n]+/gm) ?? [];
+  const commands = page.match(/(?<=^|^sudo |-it trustmonitor )trustmonitor [^#\n]+/gm) ?? [];
   expect(commands.map(faultOf)).toEqual([null, null, null]);
   expect(page).not.toMatch(/^(kubectl|helm) (?!--namespace)/m);
 });

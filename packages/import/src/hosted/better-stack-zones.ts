@@ -18,6 +18,7 @@ const OTHER_NAMES: Readonly<Record<string, readonly string[]>> = {
   'America/Regina': ['Saskatchewan'],
   'America/Sao_Paulo': ['Brasilia'],
   'America/St_Johns': ['Newfoundland'],
+  // Rails 6 has Dhaka, which is an hour ahead of Kazakhstan.
   'Asia/Almaty': ['Astana'],
   'Asia/Bangkok': ['Hanoi'],
   'Asia/Chongqing': ['Chongqing'],

@@ -114,7 +114,7 @@ async function askWitnesses(api: ApiClient): Promise<LogGapResource> {
       'evidence.pending',
       'too few witnesses can say what they have seen',
       {
-        hint: `${steps.join(' and ')}, then run this again. If they cannot come back, see "If witnesses are lost for good" in docs/log.md`,
+        hint: `${steps.join(' and ')}, then run this again. If they cannot come back, see "If witnesses are lost permanently" in docs/log.md`,
       },
     );
   }
