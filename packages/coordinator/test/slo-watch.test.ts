@@ -4,7 +4,6 @@ import type { Verdict } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { SloMessage } from '../src/slo/message.ts';
 import { AlertRouter } from '../src/alerts/router.ts';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
 import { loadObjectives, type SloSelection } from '../src/slo/objectives.ts';
@@ -22,6 +21,7 @@ import { upsertSlo } from '../src/slo/slos-table.ts';
 import { Sql, testStore } from './support/database.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from './store/rows.ts';
 import { monitorOf } from './support/watched.ts';
+import type { SloMessage } from '../src/alerts/payloads.ts';
 
 const CLOSED_PORT = await closedPort();
 

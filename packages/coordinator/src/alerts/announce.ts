@@ -16,17 +16,20 @@ import type { FlappingMessage, GroupMessage, WithheldMessage } from './message.t
 import type { About, IncidentEffect } from '../loop/effects.ts';
 import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
-import type { AnomalyMessage } from '../anomalies/message.ts';
-import type { MonitoringMessage, NoticeMessage } from '../self-monitoring/notices/message.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';
-import type { SloMessage } from '../slo/message.ts';
 import type { IncidentNote } from './incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../store/incidents.ts';
-import type { GapMessage } from '../self-monitoring/self-check/gap-message.ts';
-import type { FlagMessage } from '../fleet/trust/message.ts';
-import type { WarningMessage } from '../warnings/message.ts';
 import type { StoredResult } from '../store/results.ts';
+import type {
+  AnomalyMessage,
+  WarningMessage,
+  SloMessage,
+  FlagMessage,
+  MonitoringMessage,
+  NoticeMessage,
+  GapMessage,
+} from './payloads.ts';
 
 /** The body of a notification. Each channel renders it in its own format. */
 export type Message =

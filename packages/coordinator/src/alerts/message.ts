@@ -2,12 +2,10 @@
 import type { Item, Life } from '@trustmonitor/alerting';
 import type { Story } from '@trustmonitor/channels';
 import { formatTimestamp, type Timestamp, type Verdict } from '@trustmonitor/protocol';
-import type { AnomalyMessage } from '../anomalies/message.ts';
 import { runbookUrl } from './runbooks.ts';
-import type { SloMessage } from '../slo/message.ts';
 import type { IncidentMessage } from './incident-message.ts';
-import type { WarningMessage } from '../warnings/message.ts';
 import { listSome } from './channels/text.ts';
+import type { AnomalyMessage, WarningMessage, SloMessage } from './payloads.ts';
 
 /** A message about one alert. Add new alert types here. */
 export type AlertMessage =

@@ -1,32 +1,8 @@
 /** Builds the notification for an anomaly. */
-import {
-  formatTimestamp,
-  targetOf,
-  type AnomalyKind,
-  type Monitor,
-  type Timestamp,
-} from '@trustmonitor/protocol';
+import { formatTimestamp, targetOf, type AnomalyKind, type Monitor } from '@trustmonitor/protocol';
 import { pagesOf } from '../alerts/links.ts';
 import { runbookUrl } from '../alerts/runbooks.ts';
-
-export interface AnomalyMessage {
-  readonly type: 'monitor.anomalous' | 'monitor.normal';
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  /** The last three describe user traffic: see docs/traffic.md. */
-  readonly kind: AnomalyKind | 'traffic' | 'flood' | 'ban';
-  readonly monitor: { readonly id: string; readonly name: string; readonly target: string };
-  readonly summary: string;
-  /** The observed values and the rule that they triggered. */
-  readonly reason: string;
-  readonly regions: readonly string[];
-  readonly runbook: string | null;
-  readonly links: {
-    readonly baseline: string;
-    /** The built-in runbook, for monitors without one. */
-    readonly runbook: string;
-  };
-}
+import type { AnomalyMessage } from '../alerts/payloads.ts';
 
 /** Why an anomaly is over. */
 export type AnomalyEnd = 'usual' | 'accepted' | 'changed' | 'unwatched';

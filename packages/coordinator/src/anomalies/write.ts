@@ -5,8 +5,9 @@ import { deleteAnomaly, insertAnomaly } from '../store/anomalies.ts';
 import type { Queryable } from '../store/database.ts';
 import { insertEvents } from '../store/events.ts';
 import { reportAnomaly } from '../warnings/index.ts';
-import { anomalyMessageOf, type AnomalyMessage } from './message.ts';
+import { anomalyMessageOf } from './message.ts';
 import type { AnomalyChange } from './changes.ts';
+import type { AnomalyMessage } from '../alerts/payloads.ts';
 
 export async function writeChanges(
   tx: Queryable,

@@ -1,52 +1,11 @@
 /** The notifications for the start and end of a burn rate alert. */
-import {
-  budgetWords,
-  burnPairOf,
-  burningWords,
-  type BurnNews,
-  type Budget,
-} from '@trustmonitor/alerting';
-import {
-  formatDuration,
-  formatTimestamp,
-  type SliStatus,
-  type Timestamp,
-} from '@trustmonitor/protocol';
+import { budgetWords, burnPairOf, burningWords, type BurnNews } from '@trustmonitor/alerting';
+import { formatDuration, formatTimestamp } from '@trustmonitor/protocol';
 import { pagesOf } from '../alerts/links.ts';
 import { runbookUrl } from '../alerts/runbooks.ts';
 import type { BurnChange } from './burns.ts';
 import { targetOf, type Spent } from './status.ts';
-
-export interface SloMessage {
-  readonly type: 'slo.burning' | 'slo.recovered';
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  readonly slo: string;
-  readonly name: string;
-  readonly sli: SliStatus['sli'];
-  /** Null for an SLO of several monitors. */
-  readonly monitor: string | null;
-  readonly severity: 'critical' | 'warning';
-  readonly summary: string;
-  /** Null if the SLO was deleted. */
-  readonly objective: {
-    /** Per cent. */
-    readonly target: number;
-    /** `30d` */
-    readonly window: string;
-  } | null;
-  /** The pair of windows that is reported; a rate is null where nothing was measured. */
-  readonly burn: {
-    readonly pair: string;
-    readonly long: string;
-    readonly short: string;
-    readonly longRate: number | null;
-    readonly shortRate: number | null;
-  };
-  /** Null if the SLO was deleted. */
-  readonly budget: Omit<Budget, 'leftRatio'> | null;
-  readonly links: { readonly slo: string; readonly runbook: string };
-}
+import type { SloMessage } from '../alerts/payloads.ts';
 
 /** `spent` covers the SLO's full window; null if it was deleted. */
 export function sloMessage(

@@ -7,7 +7,6 @@ import {
   type Monitor,
   type TrafficBanResource,
 } from '@trustmonitor/protocol';
-import type { AnomalyMessage } from '../anomalies/message.ts';
 import { isAlertOpen } from '../alerts/alerts-table.ts';
 import { anomalyKey } from '../alerts/facts.ts';
 import { pagesOf } from '../alerts/links.ts';
@@ -16,6 +15,7 @@ import type { Database, Queryable } from '../store/database.ts';
 import { reportAnomaly } from '../warnings/index.ts';
 import { selectAlerting } from './traffic-table.ts';
 import { markNotified, selectNotifiedBans } from './bans/bans-table.ts';
+import type { AnomalyMessage } from '../alerts/payloads.ts';
 
 /** `traffic`: an assertion is broken. `flood`: far more requests than usual. `ban`: new bans. */
 export type TrafficAlertKind = 'traffic' | 'flood' | 'ban';

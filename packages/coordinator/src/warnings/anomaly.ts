@@ -2,9 +2,9 @@
 import type { Monitor } from '@trustmonitor/protocol';
 import { insertAlertEvents, isAlertOpen } from '../alerts/alerts-table.ts';
 import { anomalyKey, warningFacts } from '../alerts/facts.ts';
-import type { AnomalyMessage } from '../anomalies/message.ts';
 import type { Queryable } from '../store/database.ts';
 import { reportProblems } from './report.ts';
+import type { AnomalyMessage } from '../alerts/payloads.ts';
 
 /** Notifies of every `monitor.anomalous`, and of a `monitor.normal` whose alert is open. */
 export async function reportAnomaly(

@@ -1,38 +1,10 @@
 /** The notification about a warning; also the webhook payload. */
-import type { Item, Severity } from '@trustmonitor/alerting';
-import {
-  formatTimestamp,
-  targetOf,
-  type Monitor,
-  type Timestamp,
-  type Uuid7,
-} from '@trustmonitor/protocol';
+import type { Item } from '@trustmonitor/alerting';
+import { formatTimestamp, targetOf, type Monitor } from '@trustmonitor/protocol';
 import { pagesOf } from '../alerts/links.ts';
 import { runbookUrl } from '../alerts/runbooks.ts';
 import type { StoredWarning } from './warnings-table.ts';
-
-export interface WarningMessage {
-  readonly type: `warning.${Item['step']}`;
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  readonly warning: Uuid7;
-  /** The alert's name at receivers that track alerts. */
-  readonly key: string;
-  readonly kind: string;
-  readonly severity: Severity;
-  /** One of the monitors that see it. */
-  readonly monitor: { readonly id: string; readonly name: string; readonly target: string };
-  readonly summary: string;
-  readonly reason: string;
-  readonly advice: string | null;
-  readonly regions: readonly string[];
-  readonly runbook: string | null;
-  readonly links: {
-    readonly warning: string;
-    /** The built-in runbook, for monitors without one. */
-    readonly runbook: string;
-  };
-}
+import type { WarningMessage } from '../alerts/payloads.ts';
 
 export function warningMessage(
   step: Item['step'],

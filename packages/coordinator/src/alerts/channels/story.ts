@@ -5,7 +5,6 @@
 import { isWorse, rateWords, severityOf, type Severity } from '@trustmonitor/alerting';
 import type { Timestamp } from '@trustmonitor/protocol';
 import { anomalyKey, burnKey } from '../facts.ts';
-import type { AnomalyMessage } from '../../anomalies/message.ts';
 import type { IncidentMessage } from '../incident-message.ts';
 import {
   isWarning,
@@ -13,11 +12,7 @@ import {
   type GroupMessage,
   type WithheldMessage,
 } from '../message.ts';
-import type { WarningMessage } from '../../warnings/message.ts';
 import type { Message } from '../announce.ts';
-import type { MonitoringMessage, NoticeMessage } from '../../self-monitoring/notices/message.ts';
-import type { SloMessage } from '../../slo/message.ts';
-import type { FlagMessage } from '../../fleet/trust/message.ts';
 import {
   commonOf,
   timeFacts,
@@ -33,6 +28,14 @@ import {
   type Link,
   type Story,
 } from './facts.ts';
+import type {
+  AnomalyMessage,
+  WarningMessage,
+  SloMessage,
+  FlagMessage,
+  MonitoringMessage,
+  NoticeMessage,
+} from '../payloads.ts';
 
 /** One story per alert, for receivers that track alerts individually. */
 export function storiesOf(message: Message): Story[] {

@@ -1,24 +1,10 @@
 /** The notification about agents that vote against the quorum. */
-import { formatTimestamp, type Timestamp } from '@trustmonitor/protocol';
+import { formatTimestamp } from '@trustmonitor/protocol';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
 import type { StoredTrust } from './trust-table.ts';
 import { agreementOf, doubtfulMonitors } from './score.ts';
-
-/** Flagged agents' votes still count; the quorum protects against them. */
-export interface FlagMessage {
-  readonly type: 'monitoring.agents_flagged';
-  readonly at: Timestamp;
-  readonly summary: string;
-  readonly agents: readonly {
-    readonly agent: string;
-    /** Share of its recent votes that agreed with the quorum. */
-    readonly agreement: number | null;
-    /** The monitors that it disagrees on, worst first; empty for forged batches. */
-    readonly monitors: readonly string[];
-  }[];
-  readonly links: { readonly agents: string; readonly runbook: string };
-}
+import type { FlagMessage } from '../../alerts/payloads.ts';
 
 export function flagMessageOf(
   flagged: readonly StoredTrust[],

@@ -13,8 +13,9 @@ import { vapidKeysOf } from '../../alerts/channels/vapid.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { channelIdOf, type StoredChannel } from '../../store/channels.ts';
 import type { DirectNotices } from './direct-notices.ts';
-import { failingMessages, type NoticeMessage } from './message.ts';
+import { failingMessages } from './message.ts';
 import { HOLD_MS, type Failing } from './notices.ts';
+import type { NoticeMessage } from '../../alerts/payloads.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
 const RETRY_MS = 30_000;

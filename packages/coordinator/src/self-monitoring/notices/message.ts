@@ -1,43 +1,13 @@
 /** The notifications about problems of the monitoring itself, and about their recovery. */
-import {
-  formatTimestamp,
-  isPush,
-  type Member,
-  type NoticeTopic,
-  type Timestamp,
-} from '@trustmonitor/protocol';
+import { formatTimestamp, isPush, type Member, type NoticeTopic } from '@trustmonitor/protocol';
 import { listSome } from '../../alerts/channels/text.ts';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
 import { UNKNOWN_MONITORS, type Evaluation, type Failing } from './notices.ts';
 import type { Unknown, UnknownDetail } from './unknown-table.ts';
+import type { MonitoringMessage, NoticeMessage } from '../../alerts/payloads.ts';
 
 const MAX_MONITORS_NAMED = 20;
-
-/** The notification that monitors have no verdict, or have one again. */
-export interface MonitoringMessage {
-  readonly type: 'monitoring.unknown' | 'monitoring.restored';
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  readonly summary: string;
-  /** How many monitors are unknown now, and the first of those that this message is about. */
-  readonly unknown: number;
-  readonly monitors: readonly string[];
-  /** Regions that did not answer in the rounds that could not be decided. */
-  readonly silentRegions: readonly string[];
-  readonly links: { readonly agents: string; readonly runbook: string };
-}
-
-export interface NoticeMessage {
-  readonly type: 'monitoring.failing' | 'monitoring.recovered';
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  readonly topic: NoticeTopic;
-  readonly summary: string;
-  /** The affected regions, channels or coordinators; empty if the topic has a single instance. */
-  readonly subjects: readonly string[];
-  readonly links: { readonly notices: string; readonly runbook: string };
-}
 
 const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'rounds.overdue': 'All monitors are checked on schedule again',

@@ -8,7 +8,6 @@ import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
 import type { Database } from '../../store/database.ts';
 import { endNotices, upsertNotices } from '../notices/notices-table.ts';
-import { GAP, type GapMessage } from './gap-message.ts';
 import {
   countWatched,
   extendLastWatched,
@@ -16,6 +15,7 @@ import {
   upsertLastWatched,
   type LastWatched,
 } from './self-check-table.ts';
+import { GAP, type GapMessage } from '../../alerts/payloads.ts';
 
 const THIS_PROCESS = randomUUID();
 

@@ -15,7 +15,7 @@ import type { TaskParts } from '../../lease/periodic-task.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import type { StoredChannel } from '../../store/channels.ts';
 import type { DirectParts } from '../notices/direct.ts';
-import { failingMessages, recoveredMessages, type NoticeMessage } from '../notices/message.ts';
+import { failingMessages, recoveredMessages } from '../notices/message.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
 import { SpareRounds, type SpareRoundParts } from './spare-rounds.ts';
 import { SpareRouter, type SpareMessage } from './spare-router.ts';
@@ -23,6 +23,7 @@ import { SpareSender } from './spare-sender.ts';
 import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../alerts/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
+import type { NoticeMessage } from '../../alerts/payloads.ts';
 
 const ROUNDS_EVERY_MS = 500;
 /** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */
