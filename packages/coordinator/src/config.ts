@@ -18,7 +18,6 @@ import { readStages } from './gate/stages-file.ts';
 import { readLimits, type ApiLimits } from './server/api/limits.ts';
 import { readOidcSettings, type OidcSettings } from './sign-in/oidc/settings.ts';
 import { readConfirmedDate } from './clocks/index.ts';
-import type { Retention } from './history/retention.ts';
 import type { RemoteWriteSettings } from './metrics/remote-write/receiver.ts';
 import {
   address,
@@ -37,7 +36,7 @@ import {
   wholeNumber,
   type Environment,
 } from './runtime/environment.ts';
-import { SETTINGS, type DefaultedName } from './runtime/settings.ts';
+import { SETTINGS, type DefaultedName, type Retention } from './runtime/settings.ts';
 import { invalid } from './runtime/setting-problem.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerts/links.ts';
 

@@ -3,8 +3,8 @@ import type { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { replaceRecipients, selectDigest } from './digest-table.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
-import { requireEmailChannel } from '../server/errors.ts';
 import type { Database } from '../store/database.ts';
+import { requireEmailChannel } from '../store/channels.ts';
 
 export async function setRecipients(
   database: Database,

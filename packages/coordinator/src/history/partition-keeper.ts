@@ -2,7 +2,7 @@
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clocks } from '../runtime/clock.ts';
-import { applyRetention, archiveLog, type Retention } from './retention.ts';
+import { applyRetention, archiveLog } from './retention.ts';
 import { selectOldestPending } from './retention-table.ts';
 import { IN_ROWS_MS } from '../store/blocks/rollup-block.ts';
 import type { Database } from '../store/database.ts';
@@ -13,6 +13,7 @@ import {
   rewriteSparse,
   selectWholeSince,
 } from '../store/partitions.ts';
+import type { Retention } from '../runtime/settings.ts';
 
 const EVERY_MS = 3_600_000;
 

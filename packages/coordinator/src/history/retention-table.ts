@@ -3,7 +3,7 @@ import { selectPacked } from '../store/blocks/blocks-table.ts';
 import type { PartitionedTable } from '../store/partitions.ts';
 import type { Queryable } from '../store/database.ts';
 import { restoreRows } from './packing/packing-table.ts';
-import { LINK_DAYS } from '../alerts/channels/outbox-table.ts';
+import { LINK_DAYS } from '../runtime/settings.ts';
 
 /**
  * Rounds since `sinceMs` that evidence needs or may need: those cited by a record, or in a streak

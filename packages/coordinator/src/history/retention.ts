@@ -35,15 +35,7 @@ import {
   sweepCheckpoints,
   type Pending,
 } from './retention-table.ts';
-
-/** Retention periods in days. Daily rollups and incident evidence are kept permanently. */
-export interface Retention {
-  readonly rawDays: number;
-  readonly minuteDays: number;
-  readonly hourDays: number;
-  /** For notifications, counted from when they were delivered or abandoned. */
-  readonly deliveryDays: number;
-}
+import type { Retention } from '../runtime/settings.ts';
 
 const ROWS_AT_ONCE = 5_000;
 const TILES_AT_ONCE = 100;

@@ -163,19 +163,3 @@ function movedBetween(before: Destination, now: Destination): string | null {
   const moved = fields.find((field) => before[field] !== now[field] && !isStricter(field));
   return moved === undefined ? null : `/${moved}`;
 }
-
-/** An unreadable secret counts as different, so that it is sealed again. */
-export function isSealedValue(
-  box: SecretBox,
-  owner: string,
-  name: string,
-  sealed: string,
-  value: string,
-): boolean {
-  try {
-    return box.open(owner, name, sealed) === value;
-  } catch (error) {
-    if (isTrustMonitorError(error, 'key.invalid')) return false;
-    throw error;
-  }
-}

@@ -19,11 +19,11 @@ import {
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import { isDeepStrictEqual } from 'node:util';
 import type { Closings } from '../evidence/close-incidents.ts';
-import { isSealedValue, sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
+import { sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from './heartbeats/expected.ts';
 import { expectReports } from './heartbeats/expect.ts';
 import { auditedFields, type View } from '../resources/index.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
+import { type SecretBox, isSealedValue } from '../runtime/secret-box.ts';
 import { insertAudits, type Actor, type AuditEntry } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
 import {

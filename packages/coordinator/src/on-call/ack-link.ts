@@ -6,7 +6,7 @@ import { createHmac } from 'node:crypto';
 import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
 import { hasAckLapsed } from '../alerts/alerts-table.ts';
 import type { Message } from '../alerts/announce.ts';
-import { LINK_DAYS, selectOutboxRow } from '../alerts/channels/outbox-table.ts';
+import { selectOutboxRow } from '../alerts/channels/outbox-table.ts';
 import { selectAcks } from '../alerts/incident-notes-table.ts';
 import { isIncident, isWarning, type AlertMessage } from '../alerts/message.ts';
 import { acknowledge } from '../incidents/notes.ts';
@@ -19,6 +19,7 @@ import { selectWarningPage } from '../warnings/warnings-table.ts';
 import { findPersonalChannel, type Person } from './people.ts';
 import { ACK_PURPOSE, alertsFor, isAcknowledgeable } from './personal-message.ts';
 import { claimedId, isSigned } from '../runtime/signed-id.ts';
+import { LINK_DAYS } from '../runtime/settings.ts';
 
 const VALID_MS = LINK_DAYS * DAY_MS;
 /** These post to the link itself, from a button or a program. */

@@ -1,6 +1,6 @@
 /** Secrets of monitors at rest: AES-256-GCM, bound to the monitor and the name they belong to. */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 import { readOrCreate } from './private-file.ts';
 
 const NONCE_BYTES = 12;
@@ -78,4 +78,20 @@ export const newSecretKey = (): string => randomBytes(KEY_BYTES).toString('hex')
 
 function owner(monitor: string, name: string): Buffer {
   return Buffer.from(`${monitor}\n${name}`);
+}
+
+/** An unreadable secret counts as different, so that it is sealed again. */
+export function isSealedValue(
+  box: SecretBox,
+  owner: string,
+  name: string,
+  sealed: string,
+  value: string,
+): boolean {
+  try {
+    return box.open(owner, name, sealed) === value;
+  } catch (error) {
+    if (isTrustMonitorError(error, 'key.invalid')) return false;
+    throw error;
+  }
 }

@@ -182,3 +182,15 @@ export type SettingName = keyof typeof SETTINGS;
 export type DefaultedName = {
   [Name in SettingName]: (typeof SETTINGS)[Name] extends { fallback: string } ? Name : never;
 }[SettingName];
+
+/** Retention periods in days. Daily rollups and incident evidence are kept permanently. */
+export interface Retention {
+  readonly rawDays: number;
+  readonly minuteDays: number;
+  readonly hourDays: number;
+  /** For notifications, counted from when they were delivered or abandoned. */
+  readonly deliveryDays: number;
+}
+
+/** The link in a personal message needs its row, which retention keeps at least so long. */
+export const LINK_DAYS = 14;

@@ -1,7 +1,5 @@
 /** Errors and input checks that many routes share. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { selectChannel } from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
 
 /** `what` names the resource: `monitor checkout`. */
 export const notFound = (what: string, hint?: string) =>
@@ -19,12 +17,6 @@ export const invalidInput = (where: string, message: string, hint?: string) =>
 export function requireSameId(inBody: string | undefined, inPath: string, hint?: string): void {
   if (inBody === undefined || inBody === inPath) return;
   throw invalidInput('/id', `/id is ${inBody}, the path says ${inPath}`, hint);
-}
-
-export async function requireEmailChannel(db: Queryable, id: string | undefined, where: string) {
-  if (id === undefined || (await selectChannel(db, id))?.definition.type === 'email') return;
-  const hint = 'Add it under Notifications first. `trustmonitor channels` lists existing ones.';
-  throw invalidInput(where, `there is no email channel ${id}`, hint);
 }
 
 export function requireInstant(text: string, pointer: string): Date {

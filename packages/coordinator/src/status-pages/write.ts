@@ -14,7 +14,8 @@ import {
   type StoredPage,
 } from './status-pages-table.ts';
 import { deleteAllSubscribers, skipUnsent } from './subscribers/subscribers-table.ts';
-import { invalidInput, requireEmailChannel } from '../server/errors.ts';
+import { invalidInput } from '../server/errors.ts';
+import { requireEmailChannel } from '../store/channels.ts';
 
 type Held = Pick<StoredPage, 'page' | 'passwordDigest'>;
 

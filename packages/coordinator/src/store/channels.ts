@@ -1,3 +1,4 @@
+import { invalidInput } from '../server/errors.ts';
 import type { Channel, OwnerName, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
@@ -169,4 +170,10 @@ export async function upsertChannel(
 export async function deleteChannel(tx: Queryable, id: string): Promise<boolean> {
   const { rowCount } = await tx.query('delete from channel where id = $1', [id]);
   return rowCount === 1;
+}
+
+export async function requireEmailChannel(db: Queryable, id: string | undefined, where: string) {
+  if (id === undefined || (await selectChannel(db, id))?.definition.type === 'email') return;
+  const hint = 'Add it under Notifications first. `trustmonitor channels` lists existing ones.';
+  throw invalidInput(where, `there is no email channel ${id}`, hint);
 }

@@ -17,10 +17,11 @@ import {
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import { firstKeptMs, type Retention } from '../history/retention.ts';
+import { firstKeptMs } from '../history/retention.ts';
 import { isFinal } from '../loop/intake.ts';
 import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
+import type { Retention } from '../runtime/settings.ts';
 
 export interface TrafficIntakeParts extends BanIntakeParts {
   readonly bus: Bus;

@@ -15,7 +15,7 @@ import {
 } from '@trustmonitor/protocol';
 import { checkTemplate } from '@trustmonitor/channels';
 import { auditedFields, type View } from '../../resources/index.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
+import { type SecretBox, isSealedValue } from '../../runtime/secret-box.ts';
 import { digestOfState } from '../../runtime/state-digest.ts';
 import { isAdmin } from '../../sign-in/tokens-table.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
@@ -26,7 +26,6 @@ import {
   type StoredChannel,
 } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
-import { isSealedValue } from '../../monitors/monitor-secrets.ts';
 
 /** The fields that determine where a channel's secret is sent. */
 const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca', 'oauth'] as const;

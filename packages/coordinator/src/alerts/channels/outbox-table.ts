@@ -9,9 +9,6 @@ export const SELF_CHECK_CHANNEL = '(self-check)';
 /** The error of a message that was not sent on purpose. */
 export const WITHHELD = 'withheld: the person may no longer see this alert';
 
-/** The link in a personal message needs its row, which retention keeps at least so long. */
-export const LINK_DAYS = 14;
-
 export interface NewMessage {
   readonly channels: readonly string[];
   /** Empty for messages about the monitoring itself. */

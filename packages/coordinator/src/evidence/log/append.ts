@@ -1,7 +1,15 @@
 /** Appends to the transparency log, in the transaction that stores the documents. */
-import { appendLeaves, leafHash, logLeafOf } from '@trustmonitor/evidence';
+import {
+  appendLeaves,
+  leafHash,
+  logLeafOf,
+  digestOf,
+  payloadOf,
+  ringSignersOf,
+  type TrustedKeyRing,
+} from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import type { Envelope } from '@trustmonitor/protocol';
+import { type Envelope, PAYLOAD_TYPES, TrustMonitorError } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import {
   appendTiles,
@@ -40,4 +48,14 @@ export async function appendToLog(
   await appendTiles(tx, rows);
   await updateLogTree(tx, tree);
   return new Map(entries.map(({ digest, index }) => [digest, index]));
+}
+
+export function loggableRing(envelope: Envelope, ring: TrustedKeyRing | undefined): Loggable {
+  if (ring === undefined) throw new TrustMonitorError('internal', 'a key ring is not verified');
+  return {
+    kind: 'keyring',
+    digest: digestOf(payloadOf(envelope, PAYLOAD_TYPES.keyring)),
+    envelope,
+    publicKeys: ringSignersOf(envelope, ring),
+  };
 }

@@ -1,19 +1,13 @@
 /** Opens the network's transparency log, and ensures that every key ring is logged. */
-import {
-  digestOf,
-  payloadOf,
-  ringSignersOf,
-  type Signer,
-  type TrustedKeyRing,
-} from '@trustmonitor/evidence';
+import type { Signer, TrustedKeyRing } from '@trustmonitor/evidence';
 import { loadSigner } from '@trustmonitor/evidence/node';
 import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
-import { PAYLOAD_TYPES, TrustMonitorError, type Envelope } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { Database, Queryable } from '../../store/database.ts';
 import { selectLogIndexes } from '../../store/log.ts';
 import { selectRecoveredProofs } from '../gap/gap-table.ts';
-import { appendToLog, type Loggable } from './append.ts';
+import { appendToLog, loggableRing } from './append.ts';
 import { witnessSetOf, logIdentityOf, type WitnessSet, type LogIdentity } from './witnesses.ts';
 
 export class Transparency {
@@ -123,14 +117,4 @@ async function logKeyRings(tx: Queryable, { envelopes, ring }: KeyRings): Promis
     tx,
     rings.filter(({ digest }) => !known.has(digest)),
   );
-}
-
-export function loggableRing(envelope: Envelope, ring: TrustedKeyRing | undefined): Loggable {
-  if (ring === undefined) throw new TrustMonitorError('internal', 'a key ring is not verified');
-  return {
-    kind: 'keyring',
-    digest: digestOf(payloadOf(envelope, PAYLOAD_TYPES.keyring)),
-    envelope,
-    publicKeys: ringSignersOf(envelope, ring),
-  };
 }

@@ -3,13 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { TrustMonitorError, type Sla } from '@trustmonitor/protocol';
 import type { Clock } from '../../runtime/clock.ts';
 import { digestOfState } from '../../runtime/state-digest.ts';
-import { notFound, requireEmailChannel } from '../../server/errors.ts';
+import { notFound } from '../../server/errors.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Database, Queryable } from '../../store/database.ts';
 import { selectMonitor } from '../../store/monitors.ts';
 import { selectRevisionsNumbered } from '../uptime/history-table.ts';
 import { startOfMonth } from '../uptime/period.ts';
 import { deleteSla, selectSla, upsertSla, type StoredSla } from './sla-table.ts';
+import { requireEmailChannel } from '../../store/channels.ts';
 
 /** Called only if the recipients change, with the new ones. Throws if the caller may not do that. */
 export type EmailGuard = (email: Sla['email']) => void;

@@ -35,7 +35,7 @@ import { predicateOf } from '../evidence.ts';
 import { CONFIRM_HINT, hasHeldBefore } from '../held/held-table.ts';
 import { requireNewestRing } from '../../fleet/keyrings.ts';
 import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
-import { firstKeptMs, type Retention } from '../../history/retention.ts';
+import { firstKeptMs } from '../../history/retention.ts';
 import { termsFor } from '../monthly/terms.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Queryable } from '../../store/database.ts';
@@ -49,6 +49,7 @@ import {
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
 import { logSigned, signing, type SigningParts } from '../signing.ts';
+import type { Retention } from '../../runtime/settings.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;

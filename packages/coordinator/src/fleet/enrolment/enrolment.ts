@@ -37,8 +37,7 @@ import {
 } from './enrolment-table.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import { joinTokenHash } from './token.ts';
-import { appendToLog } from '../../evidence/log/append.ts';
-import { loggableRing } from '../../evidence/log/transparency.ts';
+import { appendToLog, loggableRing } from '../../evidence/log/append.ts';
 import { insertKeyRings } from '../../store/keyrings.ts';
 import { lockLogTree } from '../../store/log.ts';
 

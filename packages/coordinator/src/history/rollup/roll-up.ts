@@ -19,7 +19,6 @@
 import { insertDueHours } from '../packing/packing-table.ts';
 import { mayBePacked, unpackFor } from '../packing/pack.ts';
 import { selectDueBlocks, unpackParts } from '../packing/rollup-blocks-table.ts';
-import type { Retention } from '../retention.ts';
 import { lockMonitors, type Shards } from '../share-table.ts';
 import { FULL_SPEED, repeatStep, runStep, type Pace } from '../steps.ts';
 import type { Database, Queryable } from '../../store/database.ts';
@@ -34,6 +33,7 @@ import {
   type CoarseLevel,
   type MonitorBucket,
 } from './rollups-table.ts';
+import type { Retention } from '../../runtime/settings.ts';
 
 const MINUTE_MS = 60_000;
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */

@@ -1,12 +1,16 @@
 /** Finds the problems of the monitoring itself that take minutes or days to arise. None of them stops verdicts. */
 import { listSome } from '../../alerts/channels/text.ts';
-import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-table.ts';
 import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
 import { findOnCallGaps } from '../../on-call/gaps.ts';
 import type { Queryable } from '../../store/database.ts';
 import { findBackupTroubles } from './backup-troubles.ts';
 import { findDiscardTroubles } from './discard-troubles.ts';
-import { selectGivenUp, selectStuckChannels, type GivenUp } from './notices-table.ts';
+import {
+  selectGivenUp,
+  selectStuckChannels,
+  type GivenUp,
+  selectUnreportedMonitors,
+} from './notices-table.ts';
 import type { Failing, Trouble } from './notices.ts';
 import { findFailingPages } from './subscribers-table.ts';
 
