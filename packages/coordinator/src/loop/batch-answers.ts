@@ -5,14 +5,14 @@ import { PUSH, type Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { CycleStats } from './cycle-stats.ts';
 import { isFinal, type Intake } from './intake.ts';
-import type { PushVoter } from '../monitors/heartbeats/voter.ts';
+import type { HeartbeatVoter } from './plug-ins.ts';
 import { committed, refused, refusedUnopened } from './receipts.ts';
 import { refusalOf, type Observation } from '../fleet/trust/judge.ts';
 
 export interface BatchAnswersParts {
   readonly bus: Bus;
   /** The heartbeat voter, which also sends batches; null if unavailable. */
-  readonly push: Pick<PushVoter, 'receive'> | null;
+  readonly push: Pick<HeartbeatVoter, 'receive'> | null;
   readonly stats: Pick<CycleStats, 'refusedBatches'>;
   /** Called with observations of rejected batches. */
   readonly onSeen: (seen: readonly Observation[]) => void;

@@ -22,19 +22,18 @@ import type { CommitContext } from './commit.ts';
 import { countTurn, type CycleStats } from './cycle-stats.ts';
 import { Decisions } from './decide.ts';
 import type { About, Ask } from './effects.ts';
-import type { Guard, Lender } from './round-members.ts';
+import type { Lender } from './round-members.ts';
 import type { JobSender } from './job-sender.ts';
 import type { ReportKey } from '../evidence/report-key.ts';
 import { RingSuperseded, type KeyRings, type KeyRingSnapshot } from '../fleet/keyrings.ts';
 import { takeIn, type ReceivedBatch } from './intake.ts';
 import { Isolation, isPassing, type Turn } from './isolation.ts';
 import type { Tenancy } from '../lease/tenancy.ts';
-import type { PushVoter } from '../monitors/heartbeats/voter.ts';
+import type { Brake, HeartbeatVoter, Quarantine } from './plug-ins.ts';
 import { observationsOf, type Observation } from '../fleet/trust/judge.ts';
 import { TurnWriter } from './turn-writer.ts';
 import { UnknownLimit } from './unknown-limit.ts';
 import type { WatchList } from './watch-list.ts';
-import type { FleetBrake } from '../fleet/brake/brake.ts';
 import { newRoundId } from './round-id.ts';
 import { Wakeup } from '../runtime/wakeup.ts';
 
@@ -65,13 +64,13 @@ export interface CycleParts {
   readonly bus: Bus;
   readonly jobs: Pick<JobSender, 'send'>;
   /** Regions to exclude. Observes every stored result. */
-  readonly quarantine: Guard & { observe(results: Decisions['results']): void };
+  readonly quarantine: Quarantine;
   /** Asks borrowed places. Observes every turn. */
   readonly opinions?: Lender & { observe(turn: Decisions): void };
   /** Delays incidents during a fleet-wide change. Observes every closed round. */
-  readonly brake: Pick<FleetBrake, 'sinceMs' | 'observe'>;
+  readonly brake: Brake;
   /** Votes on heartbeat monitors; null if unavailable. */
-  readonly push: Pick<PushVoter, 'ask' | 'receive'> | null;
+  readonly push: HeartbeatVoter | null;
   readonly clock: Clock;
   readonly commit: Omit<CommitContext, 'ring' | 'signer' | 'isDateDoubtful'> & {
     readonly reportKey: Pick<ReportKey, 'forRecords'>;

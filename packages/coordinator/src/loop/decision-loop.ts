@@ -52,7 +52,7 @@ export function openDecisionLoop(
   foundations: Foundations,
   parts: LoopParts,
   closing: Closing,
-): DecisionLoop {
+): DecisionLoop & { readonly anomalies: AnomalyKeeper } {
   const { database, bus, me } = foundations;
   const { clock, duties, log } = parts;
   const stats = emptyStats();

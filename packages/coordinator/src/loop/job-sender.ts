@@ -1,6 +1,6 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
 import type { AgentRoster } from '../fleet/agents.ts';
-import type { FleetBrake } from '../fleet/brake/brake.ts';
+import type { Brake } from './plug-ins.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { Tenancy } from '../lease/tenancy.ts';
 import type { Clock } from '../runtime/clock.ts';
@@ -18,7 +18,7 @@ export interface JobSenderParts extends Pick<DispatchContext, 'bus' | 'log'> {
   readonly watchList: Pick<WatchList, 'get'>;
   readonly tenancy: Pick<Tenancy, 'held'>;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
-  readonly brake: Pick<FleetBrake, 'sinceMs'>;
+  readonly brake: Pick<Brake, 'sinceMs'>;
   readonly clock: Clock;
 }
 

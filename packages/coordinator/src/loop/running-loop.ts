@@ -1,16 +1,13 @@
 /** What other parts see of the decision loop. */
-import type { AnomalyKeeper } from '../anomalies/keeper.ts';
-import type { FleetBrake } from '../fleet/brake/brake.ts';
-import type { QuarantineKeeper } from '../fleet/quarantine/keeper.ts';
+import type { Brake, Quarantine } from './plug-ins.ts';
 import type { Cycle } from './cycle.ts';
 import type { WatchList } from './watch-list.ts';
 
 export interface DecisionLoop {
-  readonly anomalies: AnomalyKeeper;
   readonly cycle: Cycle;
-  readonly quarantine: Pick<QuarantineKeeper, 'regions'>;
+  readonly quarantine: Pick<Quarantine, 'regions'>;
   /** Whether incidents are held back. */
-  readonly brake: Pick<FleetBrake, 'sinceMs'>;
+  readonly brake: Pick<Brake, 'sinceMs'>;
   /** The monitors of the shards that are held. */
   readonly monitors: Pick<WatchList, 'all'>;
   /** Resolves once the first shards are loaded, or none is available. */

@@ -28,7 +28,6 @@ import {
 } from '../../store/checkpoints.ts';
 import { selectLogTree } from '../../store/log.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import type { TailSender } from '../gap/tail-sender.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
 import { isCheckpointDue } from './pace.ts';
 import { consistencyPath, batchProofsFor, proofsOfBatches } from './proofs.ts';
@@ -53,7 +52,11 @@ export interface CheckpointerParts extends TaskParts {
   readonly transparency: Pick<Transparency, 'signer' | 'witnessSet'>;
   /** Overrides the policy's URLs of public witnesses, by name. */
   readonly witnessUrls: ReadonlyMap<string, string>;
-  readonly tail?: Pick<TailSender, 'handOver' | 'noteRefusal'>;
+  /** Gives witnesses what a restore would lose. */
+  readonly tail?: {
+    handOver(witnesses: readonly Witness[], from: number, to: number): Promise<void>;
+    noteRefusal(witness: Witness, note: string): Promise<void>;
+  };
 }
 
 /** The head that awaits cosignatures. */
