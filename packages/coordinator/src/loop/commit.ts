@@ -3,46 +3,33 @@
  * with their signed records, and alert events. Nothing leaves this process before the commit.
  */
 import type { Signer } from '@trustmonitor/evidence';
-import { TrustMonitorError, isTrustMonitorError, type Result } from '@trustmonitor/protocol';
+import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Clock } from '../runtime/clock.ts';
-import { incidentFacts } from '../alerts/facts.ts';
-import { announcementOf, summarise } from '../alerts/announce.ts';
 import type { Decisions } from './decide.ts';
 import type { About, IncidentEffect } from './effects.ts';
 import type { Lost } from '../lease/tenancy.ts';
 import { eventsOf } from './live-events.ts';
-import { lookAround, type Around } from '../causes/around.ts';
-import { explain } from '../causes/explain.ts';
-import type { LinkSettings } from '../alerts/links.ts';
+import type { Announcer, Summarise } from './plug-ins.ts';
 import { extendChain, selectChain } from '../evidence/held/held-table.ts';
 import { appendToLog, type Loggable } from '../evidence/log/append.ts';
 import { RingSuperseded } from '../fleet/keyrings.ts';
 import { signRecord, type RecordInput, type RingReference } from '../evidence/record.ts';
-import { insertAlertEvents } from '../alerts/alerts-table.ts';
 import type { Database, Queryable } from '../store/database.ts';
 import { insertEvents } from '../store/events.ts';
 import {
   holdIncidents,
   insertIncident,
   resolveIncident,
-  selectIncident,
   updateIncident,
   updateReason,
   type IncidentSummary,
 } from '../store/incidents.ts';
 import type { StoredRecord } from '../store/records.ts';
 import { selectNewestVersion } from '../store/keyrings.ts';
-import { selectLastGood, type Before } from './last-good-table.ts';
 import { holdShards, noteTurn, type Epochs } from '../lease/lease-table.ts';
 import { holdMonitors } from '../store/monitors.ts';
 import { upsertStates } from '../store/monitor-states.ts';
-import {
-  insertBatches,
-  insertResults,
-  selectBatches,
-  selectResults,
-  type StoredResult,
-} from '../store/results.ts';
+import { insertBatches, insertResults, selectBatches, selectResults } from '../store/results.ts';
 import { insertRounds } from '../store/rounds.ts';
 
 export interface CommitContext {
@@ -58,7 +45,7 @@ export interface CommitContext {
   readonly owner: string;
   /** Whether the key ring names a log. If so, signed documents are logged in the same commit. */
   readonly isLogged: boolean;
-  readonly links: LinkSettings;
+  readonly announcer: Announcer;
 }
 
 /** What one commit writes. */
@@ -196,14 +183,8 @@ async function commitIncidents(
   context: CommitContext,
 ): Promise<(StoredRecord | null)[]> {
   const written: (StoredRecord | null)[] = [];
-  const opening = incidents.flatMap(beforeOpening);
-  const good = await selectLastGood(tx, opening);
-  const around = opening.length === 0 ? null : await lookAround(tx, context.clock());
-  for (const step of incidents) {
-    const isOpening = step.effect.step === 'open';
-    const before = isOpening ? good.get(step.watched.definition.id) : undefined;
-    written.push(await commitIncident(tx, step, { good: before ?? [], around }, context));
-  }
+  const summarise = await context.announcer.prepare(tx, incidents);
+  for (const step of incidents) written.push(await commitIncident(tx, step, summarise, context));
   return written;
 }
 
@@ -212,57 +193,23 @@ function loggable({ digest, envelope }: StoredRecord, { signer }: CommitContext)
   return [{ kind: 'record', digest, envelope, publicKeys: [signer.publicKey] }];
 }
 
-/** Context for a new incident: the last good results and concurrent events. */
-interface Known {
-  readonly good: readonly Result[];
-  readonly around: Around | null;
-}
-
 async function commitIncident(
   tx: Queryable,
   step: About<IncidentEffect>,
-  known: Known,
+  summarise: Summarise,
   context: CommitContext,
 ): Promise<StoredRecord | null> {
-  const { watched, effect } = step;
-  const rounds = effect.rounds.map((round) => round.id);
+  const rounds = step.effect.rounds.map((round) => round.id);
   const results = (await selectResults(tx, rounds)).filter(({ counted }) => counted);
   const batches = await selectBatches(
     tx,
     results.map(({ batch }) => batch),
   );
-  const summary = await summaryOf(tx, step, results, known);
+  const summary = await summarise(step, results);
   await writeIncident(tx, step, summary);
   const record = await writeRecord(tx, { step, results, batches }, context);
-  const opened = await openingSummary(tx, step, summary);
-  await insertAlertEvents(tx, [
-    {
-      step: ALERT_STEPS[effect.step],
-      facts: incidentFacts(watched.definition, {
-        id: effect.incident.id,
-        verdict: effect.verdict,
-        regionsDown: summary.regionsDown,
-      }),
-      message: announcementOf(step, summary, opened, context.links),
-    },
-  ]);
+  await context.announcer.queueAlert(tx, step, summary);
   return record;
-}
-
-/** Includes the likely cause when the incident opens. */
-async function summaryOf(
-  tx: Queryable,
-  step: About<IncidentEffect>,
-  results: readonly StoredResult[],
-  { good, around }: Known,
-): Promise<IncidentSummary> {
-  const { watched, effect } = step;
-  const summary = summarise(step, results, good);
-  if (effect.step !== 'open' || around === null) return summary;
-  const { id } = effect.incident;
-  const votes = results.flatMap(({ result }) => (result.round === id ? [result] : []));
-  const opened = { id, monitor: watched.definition, regions: summary.regions, votes, good };
-  return { ...summary, explanation: await explain(tx, opened, around) };
 }
 
 /** Null if the record is held, there is no signing key, or the incident's opening could not be signed. */
@@ -280,15 +227,6 @@ async function writeRecord(
   return extendChain(tx, chain, record, isDateDoubtful);
 }
 
-const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
-
-/** The last good results are needed only when an incident opens. */
-function beforeOpening({ watched, effect }: About<IncidentEffect>): Before[] {
-  const [first] = effect.rounds;
-  if (effect.step !== 'open' || first === undefined) return [];
-  return [{ monitor: watched.definition.id, round: first.id }];
-}
-
 /** Never earlier than the recorded event, even if the clock was set back between processes. */
 function recordingTime(
   { effect }: About<IncidentEffect>,
@@ -296,15 +234,6 @@ function recordingTime(
   nowMs: number,
 ): number {
   return Math.max(nowMs, effect.at, previous?.recordedAtMs ?? 0);
-}
-
-async function openingSummary(
-  tx: Queryable,
-  { effect }: About<IncidentEffect>,
-  summary: IncidentSummary,
-): Promise<IncidentSummary> {
-  if (effect.step === 'open') return summary;
-  return (await selectIncident(tx, effect.incident.id))?.summary ?? summary;
 }
 
 async function writeIncident(

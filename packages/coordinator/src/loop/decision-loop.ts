@@ -17,6 +17,7 @@ import { shardSplitter } from '../lease/splitter.ts';
 import { Tenancy } from '../lease/tenancy.ts';
 import type { LinkSettings } from '../alerts/links.ts';
 import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keeper.ts';
+import { IncidentAnnouncer } from '../incidents/announcer.ts';
 import { JobSender, type JobSenderParts } from './job-sender.ts';
 import { newRoundId } from './round-id.ts';
 import type { DecisionLoop } from './running-loop.ts';
@@ -222,5 +223,6 @@ function commitContext(
 ): CycleParts['commit'] {
   const { database, reportKey, transparency, me } = foundations;
   const isLogged = transparency !== null;
-  return { database, reportKey, clock, network, owner: me.id, isLogged, links };
+  const announcer = new IncidentAnnouncer(clock, links);
+  return { database, reportKey, clock, network, owner: me.id, isLogged, announcer };
 }

@@ -1,7 +1,9 @@
 /** What the decision loop needs of the features that plug into it. */
 import type { Receipt } from '@trustmonitor/protocol';
-import type { ResultRow } from '../store/results.ts';
-import type { About, Ask, ClosedRoundEffect } from './effects.ts';
+import type { Queryable } from '../store/database.ts';
+import type { IncidentSummary } from '../store/incidents.ts';
+import type { ResultRow, StoredResult } from '../store/results.ts';
+import type { About, Ask, ClosedRoundEffect, IncidentEffect } from './effects.ts';
 import type { Guard } from './round-members.ts';
 
 /** Votes on heartbeat monitors in place of an agent. */
@@ -22,3 +24,16 @@ export interface Quarantine extends Guard {
   readonly regions: ReadonlySet<string>;
   observe(results: readonly ResultRow[]): void;
 }
+
+/** Puts incidents into words. It works in the commit's transaction, so that no alert can be lost. */
+export interface Announcer {
+  /** Loads what all steps of a commit have in common. */
+  prepare(tx: Queryable, steps: readonly About<IncidentEffect>[]): Promise<Summarise>;
+  queueAlert(tx: Queryable, step: About<IncidentEffect>, summary: IncidentSummary): Promise<void>;
+}
+
+/** `results`: the counted results of the step's rounds. */
+export type Summarise = (
+  step: About<IncidentEffect>,
+  results: readonly StoredResult[],
+) => Promise<IncidentSummary>;
