@@ -15,8 +15,8 @@ import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './self-monitoring/dead-man.ts';
 import type { GateSettings } from './gate/gate.ts';
 import { readStages } from './gate/stages-file.ts';
-import { readLimits, type ApiLimits } from './server/api/limits.ts';
-import { readOidcSettings, type OidcSettings } from './sign-in/oidc/settings.ts';
+import { readLimits } from './server/api/limits.ts';
+import { readOidcSettings } from './sign-in/oidc/settings.ts';
 import { readConfirmedDate } from './clocks/index.ts';
 import type { RemoteWriteSettings } from './metrics/remote-write/receiver.ts';
 import {
@@ -39,12 +39,12 @@ import {
 import { SETTINGS, type DefaultedName, type Retention } from './runtime/settings.ts';
 import { invalid } from './runtime/setting-problem.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerts/links.ts';
+import type { ApiSettings } from './server/api/settings.ts';
 
-export interface CoordinatorConfig extends TrustSettings {
+export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly databaseUrl: string;
   /** A standby for the API's reads of history; null: none. */
   readonly replicaUrl: string | null;
-  readonly natsUrl: string;
   /** NKey seed for the broker; null for one without authentication. */
   readonly natsSeed: string | null;
   /** NKey seed of the network's account at the broker; null where the broker has a list of users. */
@@ -53,7 +53,6 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly natsRevocationSeeds?: { readonly operator: string; readonly system: string } | null;
   /** The broker address given to joining agents. */
   readonly natsAdvertise: string;
-  readonly network: string;
   /** Private key of role `coordinator-report` (PKCS#8 PEM). */
   readonly reportKeyFile: string;
   /** The pinned root, and the key rings that it vouches for. */
@@ -63,8 +62,6 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly logKeyFile: string | null;
   /** URLs of public witnesses, by their names in the key ring's policy. */
   readonly witnessUrls: ReadonlyMap<string, string>;
-  /** RFC 3161 authorities that time-stamp the log. */
-  readonly timestampUrls: readonly string[];
   /** The list of RDAP registries (RFC 9224); null: domains are not looked up. */
   readonly rdapBootstrapUrl: string | null;
   readonly borrowed: BorrowedSettings;
@@ -72,18 +69,8 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly pushKeyFile: string | null;
   /** Private key that the key ring delegates enrolment to; null: agents cannot join here. */
   readonly enrolmentKeyFile: string | null;
-  /** A copy of the root key, which signs new regions while the file exists. */
-  readonly rootKeyFile?: string | null;
   readonly httpHost: string;
   readonly httpPort: number;
-  /** Addresses and CIDR blocks of proxies whose `X-Forwarded-For` is trusted. */
-  readonly trustedProxies: readonly string[];
-  /** Private networks that webhooks of status page subscribers may be in. */
-  readonly subscriberNetworks: readonly string[];
-  /** Origins that may call the API with a token. */
-  readonly corsOrigins: readonly string[];
-  /** API limits, named as in docs/api.md. */
-  readonly apiLimits: ApiLimits;
   /** The base URL of links in notifications. */
   readonly publicUrl: string;
   /** Created at the first start. */
@@ -95,10 +82,7 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly retention: Retention;
   /** The operator's word that today is this day, in UTC. */
   readonly confirmedDate: string | null;
-  readonly metrics: MetricsSettings;
   readonly remoteWrite: RemoteWriteSettings | null;
-  /** URL of a trace, with `{traceId}` in it; null: no links to traces. */
-  readonly traceUrlTemplate: string | null;
   /** URL of a monitor's dashboard, with `{monitor}` in it; null: no links to one. */
   readonly dashboardUrlTemplate: string | null;
   /** The OTLP/HTTP endpoint; null disables tracing. */
@@ -109,18 +93,7 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly stateFile?: string | null;
   /** The dead man's switch; null if it is off. */
   readonly deadMan: DeadManSettings | null;
-  /** Deployment stages, and the policy that decides about them. */
-  readonly gate: GateSettings;
-  /** Single sign-on for the console; null if users sign in with tokens only. */
-  readonly oidc: OidcSettings | null;
   readonly logLevel: string;
-}
-
-export interface MetricsSettings {
-  /** Whether `/metrics` answers without a token. */
-  readonly isPublic: boolean;
-  /** How many monitors get per-monitor series. */
-  readonly monitors: number;
 }
 
 const LOG_LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];

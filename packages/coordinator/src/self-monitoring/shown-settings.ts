@@ -1,12 +1,22 @@
 /** The settings that the console shows. Addresses of other services may hold credentials, so they are only on or off. */
 import type { ServerSetting } from '@trustmonitor/protocol';
-import type { CoordinatorConfig } from '../config.ts';
-import type { SettingName } from '../runtime/settings.ts';
+import type { Retention, SettingName } from '../runtime/settings.ts';
+
+export interface ShownSettings {
+  readonly publicUrl: string;
+  readonly retention: Retention;
+  readonly oidc: { readonly name: string } | null;
+  readonly deadMan: object | null;
+  readonly rdapBootstrapUrl: string | null;
+  readonly metrics: { readonly isPublic: boolean };
+  readonly remoteWrite: object | null;
+  readonly tracesUrl: string | null;
+}
 
 const days = (count: number): string => (count === 1 ? '1 day' : `${count} days`);
 const onOff = (isOn: boolean): string => (isOn ? 'On' : 'Off');
 
-export function shownSettings(config: CoordinatorConfig): ServerSetting[] {
+export function shownSettings(config: ShownSettings): ServerSetting[] {
   const { retention } = config;
   const rows: readonly (readonly [SettingName, label: string, value: string])[] = [
     ['TM_PUBLIC_URL', 'Address in links', config.publicUrl],

@@ -2,12 +2,14 @@
 import { X509Certificate, createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { JoinTokenClaims } from '@trustmonitor/protocol';
-import type { CoordinatorConfig } from '../../config.ts';
 
-export type InstallerSettings = Pick<
-  CoordinatorConfig,
-  'publicUrl' | 'tls' | 'authoritiesFile' | 'natsAdvertise' | 'natsAccountSeed'
->;
+export interface InstallerSettings {
+  readonly publicUrl: string;
+  readonly tls?: { readonly certFile: string } | null;
+  readonly authoritiesFile?: string | null;
+  readonly natsAdvertise: string;
+  readonly natsAccountSeed: string | null;
+}
 
 /**
  * The API's public key pin for curl (`sha256//...`) if a private CA signed its certificate. Null

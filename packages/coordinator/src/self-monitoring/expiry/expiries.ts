@@ -3,7 +3,6 @@ import type { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { parseTimestamp, DAY_MS, EXPIRY_WARNING_DAYS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { CoordinatorConfig } from '../../config.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { Repeater } from '../../runtime/repeater.ts';
@@ -31,9 +30,8 @@ export function stepsPassed({ endsAtMs, issuedAtMs = -Infinity }: Ending, nowMs:
 }
 
 export interface ExpiriesParts {
-  readonly settings: Pick<
-    CoordinatorConfig,
-    'natsUrl' | 'natsAdvertise' | 'databaseUrl' | 'publicUrl'
+  readonly settings: Readonly<
+    Record<'natsUrl' | 'natsAdvertise' | 'databaseUrl' | 'publicUrl', string>
   >;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly reportKey: Pick<ReportKey, 'state'>;

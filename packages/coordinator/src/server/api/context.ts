@@ -9,7 +9,7 @@ import type { AnomalyKeeper } from '../../anomalies/keeper.ts';
 import type { BorrowedPlaces } from '../../borrowed/index.ts';
 import type { AgentRoster } from '../../fleet/agents.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import type { CoordinatorConfig } from '../../config.ts';
+import type { ApiSettings } from './settings.ts';
 import type { Cycle } from '../../loop/cycle.ts';
 import type { DrainKeeper } from '../../fleet/drains/keeper.ts';
 import type { Credentials } from '../../fleet/enrolment/credentials.ts';
@@ -58,7 +58,7 @@ export interface ApiContext {
   readonly credentials: Credentials | null;
   /** Certificates and keys that expire. */
   readonly expiries: Pick<Expiries, 'known'>;
-  readonly settings: CoordinatorConfig;
+  readonly settings: ApiSettings;
   readonly leases: Leases;
   /** Null in tests that run without it. */
   readonly selfCheck: Pick<SelfCheck, 'health'> | null;
