@@ -1,13 +1,13 @@
 /** Writes a result to stdout or to a file. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { writeFile } from 'node:fs/promises';
-import type { Context } from '../context.ts';
+import type { Terminal } from './terminal.ts';
 
 /** Refuses to dump JSON to a terminal: throws `config.invalid` with the command to use. */
 export function refuseTerminal(
   output: string | undefined,
   command: string,
-  { terminal }: Context,
+  { terminal }: { readonly terminal: Terminal },
 ): void {
   if (output !== undefined || !terminal.stdoutIsTerminal) return;
   throw new TrustMonitorError('config.invalid', 'this is a file for programs, not for a terminal', {
@@ -20,7 +20,7 @@ export function refuseTerminal(
 export async function writeOutput(
   output: string | undefined,
   bytes: Uint8Array,
-  { terminal }: Context,
+  { terminal }: { readonly terminal: Terminal },
 ): Promise<void> {
   if (output === undefined || output === '-') {
     terminal.raw(bytes);

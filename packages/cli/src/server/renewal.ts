@@ -1,6 +1,7 @@
 /** Keeps the certificates of a running server valid. */
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { withChores, type Chores } from '../stack/chores/open.ts';
+import { withChores } from '../stack/chores/open.ts';
+import type { ServerChores } from './chores.ts';
 import type { Broker } from '../stack/nats.ts';
 import type { Runtime } from '../stack/runtime.ts';
 import type { AcmeSettings } from './acme.ts';
@@ -21,18 +22,18 @@ export async function keepCertificates(
 ): Promise<void> {
   const files = certificateFiles(runtime.paths.root);
   const acme = acmeOf(runtime.settings.environment, files);
-  const renewOwn = async (chores: Chores): Promise<void> => {
+  const renewOwn = async (chores: ServerChores): Promise<void> => {
     if (await chores.ensureCertificate(files, host)) await broker.reload();
     const failure = await chores.ensureApiCertificate(files, host, acme);
     if (failure !== null) runtime.say('no certificate from ACME; next try in an hour', [failure]);
   };
-  const renewDomains = (isRetry: boolean) => async (chores: Chores) => {
+  const renewDomains = (isRetry: boolean) => async (chores: ServerChores) => {
     const failures = acme && (await chores.ensureDomainCertificates(files, acme, isRetry));
     if (failures?.length) runtime.say(NONE_FOR_PAGE, failures);
   };
   // One at a time, since each order opens the port for challenges.
   let last = Promise.resolve();
-  const inTurn = (work: (chores: Chores) => Promise<void>, failure: string): Promise<void> =>
+  const inTurn = (work: (chores: ServerChores) => Promise<void>, failure: string): Promise<void> =>
     (last = last
       .then(() => withChores(runtime, work))
       .catch((error: unknown) => {

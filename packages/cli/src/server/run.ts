@@ -3,7 +3,8 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { startWatchdog } from '@trustmonitor/timeouts';
 import { keepBackingUp } from '../backup/daily.ts';
 import type { Context } from '../context.ts';
-import { withChores, type Chores } from '../stack/chores/open.ts';
+import { withChores } from '../stack/chores/open.ts';
+import type { ServerChores } from './chores.ts';
 import { placeReplicas, publicUrlOf, startCoordinators } from '../stack/coordinator.ts';
 import { writeDatabaseState } from '../stack/database-state.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress, urlOf } from '../stack/http-address.ts';
@@ -25,14 +26,16 @@ export async function runServer(context: Context): Promise<void> {
   leaveToSystemd(settings.environment);
   await runStack(pathsOf(settings.dataDirectory), context, async (runtime) => {
     await runtime.step('data folder', () => openDataFolder(runtime));
-    const apiUrl = await withChores(runtime, (chores) => startServer(host, chores, runtime));
+    const apiUrl = await withChores(runtime, (chores: ServerChores) =>
+      startServer(host, chores, runtime),
+    );
     terminal.say(`Ready: ${settings.publicUrl ?? apiUrl}`);
     keepBackingUp(runtime, 0);
   });
 }
 
 /** Returns the API's own address. */
-async function startServer(host: string, chores: Chores, runtime: Runtime): Promise<string> {
+async function startServer(host: string, chores: ServerChores, runtime: Runtime): Promise<string> {
   const { paths, settings, step } = runtime;
   const files = certificateFiles(paths.root);
   const postgresPort = Number(settings.environment['TM_POSTGRES_PORT'] ?? POSTGRES_PORT);
@@ -84,7 +87,7 @@ function announceFormerNames(
 }
 
 /** Does not wait for agents, which can join only afterwards. */
-async function waitUntilServing(apiUrl: string, chores: Chores): Promise<void> {
+async function waitUntilServing(apiUrl: string, chores: ServerChores): Promise<void> {
   if ((await chores.waitUntilReady(apiUrl, READY_LIMIT_MS)) === null) return;
   throw new TrustMonitorError('api.unreachable', 'the server is not ready after 3 minutes', {
     where: apiUrl,

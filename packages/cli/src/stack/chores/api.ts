@@ -3,7 +3,6 @@ import { ApiClient, readinessAt } from '../../api/client.ts';
 import { readToken } from '../../api/locate.ts';
 import { summarise, withMovedOwners } from '../../commands/apply/print.ts';
 import { loadOrReport, sendOrReport } from '../../commands/apply/send.ts';
-import { missingBrowser } from '../../commands/doctor/browser.ts';
 import type { Context } from '../../context.ts';
 import type { LoadedMonitors } from '../../monitors-file/load.ts';
 import { demoMonitors } from '../demo.ts';
@@ -11,6 +10,7 @@ import { firstVerdict } from '../first-verdict.ts';
 import type { StackPaths } from '../paths.ts';
 import type { DemoDescription } from '../stack-file.ts';
 import { until } from '../until.ts';
+import { missingBrowser } from '../../output/missing-browser.ts';
 
 const ALIVE_LIMIT_MS = 30_000;
 

@@ -1,8 +1,10 @@
-/** The process that `open.ts` starts. It ends when the stack disconnects or dies. */
+/** The process that `openChores` starts. It ends when the stack disconnects or dies. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { EXIT, ReportedError } from '../../exit.ts';
 import { terminalOn } from '../../output/terminal.ts';
-import { choresOf } from './index.ts';
+import { SERVER_CHORES } from '../../server/chores.ts';
+import { apiChores } from './api.ts';
+import { keyChores } from './keys.ts';
 import type { Answer, Failure, Request } from './messages.ts';
 
 const aborting = new AbortController();
@@ -19,7 +21,11 @@ process.on('message', (request: Request) => {
     const { settings, paths } = request;
     const own = terminalOn(process.stdout, process.stderr, settings.environment);
     const terminal = { ...own, say: (line: string) => send({ line }) };
-    chores = choresOf({ settings, terminal, exitCode: EXIT.ok }, paths, aborting.signal);
+    chores = {
+      ...keyChores(settings, paths),
+      ...apiChores({ settings, terminal, exitCode: EXIT.ok }, paths, aborting.signal),
+      ...SERVER_CHORES,
+    };
   }
 });
 

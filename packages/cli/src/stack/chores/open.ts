@@ -1,5 +1,5 @@
 /**
- * Runs the chores of `index.ts` in a process that ends with them. They load most of the program, which
+ * Runs chores in a process that ends with them. They load most of the program, which
  * would otherwise take 40 MB for as long as the stack's own process supervises the others.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
@@ -9,10 +9,12 @@ import type { Terminal } from '../../output/terminal.ts';
 import type { Settings } from '../../settings.ts';
 import type { StackPaths } from '../paths.ts';
 import { choresScript } from '../scripts.ts';
-import type { choresOf } from './index.ts';
+import type { apiChores } from './api.ts';
+import type { keyChores } from './keys.ts';
 import type { Answer, Failure, Request } from './messages.ts';
 
-export type Chores = Readonly<ReturnType<typeof choresOf>>;
+/** What a stack does only now and then. Each chore is asynchronous, and takes and returns plain data. */
+export type Chores = Readonly<ReturnType<typeof keyChores> & ReturnType<typeof apiChores>>;
 
 export interface ChoreOptions {
   readonly settings: Settings;
@@ -21,15 +23,19 @@ export interface ChoreOptions {
   readonly terminal?: Pick<Terminal, 'say'>;
 }
 
-export interface OpenChores {
-  readonly chores: Chores;
+export interface OpenChores<C> {
+  readonly chores: C;
   /** Ends the chores' waits when `signal` aborts. They then reject with its reason. */
   readonly follow: (signal: AbortSignal) => void;
   /** Ends the process, and rejects what it has not answered. Idempotent. */
   readonly close: () => void;
 }
 
-export function openChores({ settings, paths, terminal }: ChoreOptions): OpenChores {
+export function openChores<C extends Chores>({
+  settings,
+  paths,
+  terminal,
+}: ChoreOptions): OpenChores<C> {
   const environment = { ...settings.environment };
   const child = fork(choresScript(), {
     env: environment,
@@ -62,7 +68,7 @@ export function openChores({ settings, paths, terminal }: ChoreOptions): OpenCho
     else call?.resolve(answer.value);
   }
 
-  function ask(name: keyof Chores, args: unknown[]): Promise<unknown> {
+  function ask(name: string, args: unknown[]): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (lost !== undefined) throw reasonOr(lost);
       waiting.set(++lastId, { resolve, reject });
@@ -78,11 +84,11 @@ export function openChores({ settings, paths, terminal }: ChoreOptions): OpenCho
   else lose('cannot run');
 
   const get =
-    (_: unknown, name: keyof Chores) =>
+    (_: unknown, name: string) =>
     (...args: unknown[]) =>
       ask(name, args);
   return {
-    chores: new Proxy<Chores>({} as Chores, { get }),
+    chores: new Proxy<C>({} as C, { get }),
     follow(signal) {
       followed = signal;
       signal.addEventListener('abort', () => child.connected && send({ isAborted: true }));
@@ -94,13 +100,13 @@ export function openChores({ settings, paths, terminal }: ChoreOptions): OpenCho
 }
 
 /** For chores of a running stack, which its stop cuts short. */
-export async function withChores<T>(
+export async function withChores<T, C extends Chores>(
   options: ChoreOptions & { readonly signal: AbortSignal },
-  work: (chores: Chores) => Promise<T>,
+  work: (chores: C) => Promise<T>,
 ): Promise<T> {
   const { signal } = options;
   signal.throwIfAborted();
-  const { chores, close } = openChores(options);
+  const { chores, close } = openChores<C>(options);
   signal.addEventListener('abort', close);
   try {
     return await work(chores);
