@@ -10,7 +10,6 @@ import { ErrorMessage } from '../parts/basics.tsx';
 import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { Cancel } from '../parts/form.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { faultsOf } from '../parts/written-fields.tsx';
 import {
@@ -22,6 +21,7 @@ import {
   type ChannelField,
   type ChannelText,
 } from './channels.ts';
+import { showToast } from '../model/toast.ts';
 
 export interface ChannelFormProps {
   /** Null for a new one. */

@@ -7,9 +7,9 @@ import { listOf } from '../model/selector.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
+import { showToast } from '../model/toast.ts';
 
 export function DigestSection({ channels }: { readonly channels: readonly Channel[] }) {
   const mayWrite = useMay('channels:write');

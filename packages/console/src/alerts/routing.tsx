@@ -5,9 +5,9 @@ import { History } from '../changes/history.tsx';
 import { DocumentForm } from '../editor/document-form.tsx';
 import { yamlOf } from '../editor/written.ts';
 import { LoadState, Section } from '../parts/basics.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { RoutingFields } from './rule.tsx';
 import { WhoIsNotified } from './who.tsx';
+import { showToast } from '../model/toast.ts';
 
 export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
   const read = useRead('routing', (signal) => getVersioned('/v1/routing', signal), {

@@ -3,8 +3,8 @@ import { route } from '@trustmonitor/client';
 import type { BulkInput, IncidentResource, SilenceResource } from '@trustmonitor/protocol';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
-import { showToast } from '../parts/notice.tsx';
 import { remove, write } from './client.ts';
+import { showToast } from '../model/toast.ts';
 
 /** The target of an action, and its label. */
 export interface Subject {

@@ -13,10 +13,10 @@ import {
   type RangeName,
 } from '../model/bars.ts';
 import type { Span } from '../model/incident-picture.ts';
-import { useNow } from '../parts/time.tsx';
 import { useLive } from './live.ts';
 import { useRecentRounds } from './recent-rounds.ts';
 import { useLastSeen, useResource } from './resource.ts';
+import { useNow } from '../model/now.ts';
 
 /** Rollups are computed every minute. */
 const READ_EVERY_MS = 30_000;

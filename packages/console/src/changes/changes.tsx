@@ -7,9 +7,9 @@ import { send } from '../api/client.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { Ago } from '../parts/time.tsx';
 import { fieldWords, valueWords } from './words.ts';
+import { showToast } from '../model/toast.ts';
 
 /** The resources that have a history. */
 type WithChanges = { [P in Path]: `${P}/changes` extends Path ? P : never }[Path];

@@ -5,7 +5,8 @@ import { newestRing, stateOfKey, type KeyState } from './key-ring.ts';
 import { plural, shortDigest } from '../model/words.ts';
 import { LoadState, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
-import { Moment, useNow } from '../parts/time.tsx';
+import { Moment } from '../parts/time.tsx';
+import { useNow } from '../model/now.ts';
 
 const RING = '/.well-known/trustmonitor/keyring.json';
 const TONES: Readonly<Record<KeyState, Tone>> = {

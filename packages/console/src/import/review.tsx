@@ -13,9 +13,9 @@ import { navigate } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { Checkbox } from '../parts/field.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { ImportTable, SKIPPED } from './table.tsx';
+import { showToast } from '../model/toast.ts';
 
 interface ReviewProps {
   readonly source: Source;

@@ -15,12 +15,12 @@ import { TextArea } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from './post-update.tsx';
+import { showToast } from '../model/toast.ts';
 
 type Action = 'note' | 'publish' | 'resolve' | 'share';
 

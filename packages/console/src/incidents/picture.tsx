@@ -25,9 +25,9 @@ import type { TimelineEvent } from '../model/timeline.ts';
 import { SHORT_DATE, SHORT_TIME, duration, latency, plural } from '../model/words.ts';
 import { Loading, Section } from '../parts/basics.tsx';
 import { Downloadable } from '../parts/downloadable.tsx';
-import { useNow } from '../parts/time.tsx';
 import { useWidth } from '../parts/width.ts';
 import { useMay } from '../session.tsx';
+import { useNow } from '../model/now.ts';
 
 interface PictureProps {
   readonly incident: IncidentDetail;

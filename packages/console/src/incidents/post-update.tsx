@@ -6,11 +6,11 @@ import { useFirstPage, useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
 import { Choice } from '../parts/basics.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { paths } from '../routes.ts';
 import { PROGRESS } from '../status-pages/labels.ts';
 import { MarkdownArea } from '../status-pages/markdown.tsx';
+import { showToast } from '../model/toast.ts';
 
 const TEMPLATES: Readonly<Partial<Record<UpdatePhase, string>>> = {
   investigating: 'We are looking into this problem.',

@@ -10,7 +10,7 @@ import { ActionForm, Submit, type Bind } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { MONTH_DAYS, WEEKDAYS, cronDay } from './recurrence.ts';
 import { Matching } from './matching.tsx';
-import { showToast } from '../parts/notice.tsx';
+import { showToast } from '../model/toast.ts';
 
 interface FormProps {
   readonly onCreated: () => void;

@@ -12,9 +12,9 @@ import { Link } from '../navigation.tsx';
 import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { splitManaged } from './managed.ts';
+import { showToast } from '../model/toast.ts';
 
 const EDITS = { move: MoveEdit, 'set-channels': ChannelsEdit, label: LabelEdit };
 export type EditName = keyof typeof EDITS;

@@ -6,11 +6,11 @@ import { spread, stateOfRegion, type Point, type RegionState } from '../model/re
 import { roughly } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
-import { useNow } from '../parts/time.tsx';
 import { useWidth } from '../parts/width.ts';
 import { HEIGHT, WIDTH, WorldMap, pointOf } from './world-map.tsx';
 import { paths } from '../routes.ts';
 import { toneOf } from '../fleet/region-tone.ts';
+import { useNow } from '../model/now.ts';
 
 const MARK_PX = 18;
 

@@ -10,8 +10,9 @@ import { shortReason } from '../model/reason.ts';
 import { capitalised, clockOf, latency, percent } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { Since, useNow } from '../parts/time.tsx';
+import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
+import { useNow } from '../model/now.ts';
 
 const MAX_TILES = 48;
 const STALE = { tone: 'unknown', words: 'Disconnected: this may be out of date' } as const;

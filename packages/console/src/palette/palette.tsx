@@ -5,11 +5,11 @@ import { useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overvi
 import { navigate, usePath } from '../navigation.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { showError } from '../parts/notice.tsx';
 import { routeOf } from '../routes.ts';
 import { useSession } from '../session.tsx';
 import { commandsOf, type Command } from './commands.ts';
 import { search } from './search.ts';
+import { showError } from '../model/toast.ts';
 
 function useCommands(): readonly Command[] {
   const session = useSession();

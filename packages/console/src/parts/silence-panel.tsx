@@ -8,7 +8,7 @@ import { endSilence, silence as silenceFor, type Subject } from '../api/actions.
 import { clockOf } from '../model/words.ts';
 import { useAction } from './act.tsx';
 import { ErrorMessage } from './basics.tsx';
-import { showToast } from './notice.tsx';
+import { showToast } from '../model/toast.ts';
 
 interface PanelProps {
   readonly anchor: HTMLElement | null;

@@ -1,15 +1,6 @@
 /** Absolute and relative times, driven by one shared clock. */
-import { useSyncExternalStore } from 'react';
-import { Store } from '../model/store.ts';
 import { DATE_TIME, EXACT_TIME, ago, roughly } from '../model/words.ts';
-
-const nowMs = new Store(Date.now());
-window.setInterval(() => nowMs.set(Date.now()), 1_000);
-
-/** The Unix time in ms, rounded down to `stepMs`. The component re-renders once per step. */
-export function useNow(stepMs = 1_000): number {
-  return useSyncExternalStore(nowMs.subscribe, () => Math.floor(nowMs.get() / stepMs) * stepMs);
-}
+import { useNow } from '../model/now.ts';
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'long' });
 const DAY = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });

@@ -7,14 +7,15 @@ import { useResource } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
-import { Ago, Moment, useNow } from '../parts/time.tsx';
+import { Ago, Moment } from '../parts/time.tsx';
 import { signOut, useSession } from '../session.tsx';
 import { EmailField, NewPasswordField } from '../sign-in/fields.tsx';
 import { NO_PASSKEYS, createPasskey, hasPasskeys } from '../sign-in/passkeys.ts';
 import { roleWords } from './roles.tsx';
 import { Sessions } from './sessions.tsx';
 import { Totp } from './totp.tsx';
+import { showToast } from '../model/toast.ts';
+import { useNow } from '../model/now.ts';
 
 export function AccountPage() {
   const { name, user, teams = [], needsAccount } = useSession();

@@ -8,11 +8,11 @@ import { dutiesOf } from '../on-call/consequences.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable } from '../parts/basics.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { GrantFields, roleWords } from './roles.tsx';
 import { Sessions } from './sessions.tsx';
+import { showToast } from '../model/toast.ts';
 
 interface PersonProps {
   readonly user: UserResource;

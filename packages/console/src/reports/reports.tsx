@@ -11,7 +11,6 @@ import { copyText, Empty, LoadState, PageHead, Section } from '../parts/basics.t
 import { Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { SharedLinks } from './links.tsx';
@@ -19,6 +18,7 @@ import { monthOf, monthsSince, type Period } from './months.ts';
 import { GroupPreview, MonitorPreview } from './preview.tsx';
 import { download, whenWitnessed, type Subject } from './requests.ts';
 import { SlaSection } from './sla.tsx';
+import { showToast } from '../model/toast.ts';
 
 const MAX_MONITORS = 5_000;
 

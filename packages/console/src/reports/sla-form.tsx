@@ -9,9 +9,9 @@ import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit, useFields, type Bind } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { showToast } from '../model/toast.ts';
 
 interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];

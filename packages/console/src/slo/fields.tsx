@@ -7,8 +7,8 @@ import { DocumentForm } from '../editor/document-form.tsx';
 import { SelectorFields } from '../editor/selector-fields.tsx';
 import { writtenSloOf } from '../editor/written.ts';
 import type { Fields } from '../model/fields.ts';
-import { showToast } from '../parts/notice.tsx';
 import { Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
+import { showToast } from '../model/toast.ts';
 
 const NEW_SLO = { target: 99.9 };
 

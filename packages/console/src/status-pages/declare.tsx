@@ -6,12 +6,12 @@ import { Link, navigate } from '../navigation.tsx';
 import { Choice, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { paths } from '../routes.ts';
 import { DeclaredFields, type Scope } from './declared-fields.tsx';
 import { PROGRESS } from './labels.ts';
 import { MarkdownArea } from './markdown.tsx';
+import { showToast } from '../model/toast.ts';
 
 export function DeclarePage() {
   const pages = useAll('/v1/status-pages', 500);

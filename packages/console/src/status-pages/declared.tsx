@@ -11,13 +11,13 @@ import { ActionButton } from '../parts/act.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { DeclaredFields, type Scope } from './declared-fields.tsx';
 import { IMPACTS } from './labels.ts';
 import { UpdateList } from './updates.tsx';
+import { showToast } from '../model/toast.ts';
 
 export function DeclaredPage({ id }: { readonly id: string }) {
   const declared = useResource(route('/v1/declared-incidents/{id}', { id }), { everyMs: 15_000 });

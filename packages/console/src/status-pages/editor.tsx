@@ -19,7 +19,6 @@ import { newIdOf } from '../model/new-id.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton, useAction } from '../parts/act.tsx';
 import { ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -27,6 +26,7 @@ import { LogoField } from './logo.tsx';
 import { PageGroups } from './groups.tsx';
 import { PageOptions } from './options.tsx';
 import { served } from '../base.ts';
+import { showToast } from '../model/toast.ts';
 
 interface Read {
   readonly page: StatusPage;

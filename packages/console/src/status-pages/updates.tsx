@@ -8,12 +8,12 @@ import { ActionButton } from '../parts/act.tsx';
 import { Choice, Section } from '../parts/basics.tsx';
 import { Checkbox } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { useMay } from '../session.tsx';
 import { PHASES, PROGRESS } from './labels.ts';
 import { Markdown, MarkdownArea } from './markdown.tsx';
+import { showToast } from '../model/toast.ts';
 
 export function MeasuredUpdates({ id, state }: Pick<IncidentResource, 'id' | 'state'>) {
   const { data, reload } = useResource(route('/v1/status-updates', { incident: id }), {

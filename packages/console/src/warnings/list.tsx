@@ -7,10 +7,10 @@ import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { showToast } from '../parts/notice.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { showToast } from '../model/toast.ts';
 
 export const WARNINGS_REFRESH = { everyMs: 10_000 };
 const SHOWN = 5;

@@ -1,0 +1,22 @@
+/** The toast that is shown, if any. */
+import { asError } from './errors.ts';
+import { Store } from './store.ts';
+
+interface Toast {
+  readonly id: number;
+  readonly words: string;
+  readonly undo: (() => Promise<void>) | null;
+  readonly isFault: boolean;
+}
+
+export const toast = new Store<Toast | null>(null);
+
+let last = 0;
+
+export function showToast(words: string, undo: (() => Promise<void>) | null = null): void {
+  toast.set({ id: ++last, words, undo, isFault: false });
+}
+
+export function showError(thrown: unknown): void {
+  toast.set({ id: ++last, words: asError(thrown).message, undo: null, isFault: true });
+}
