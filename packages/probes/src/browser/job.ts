@@ -11,8 +11,8 @@ import {
   type Secrets,
 } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
-import { reveal } from '../secrets.ts';
 import type { BrowserJob, RunnerStep } from './messages.ts';
+import { reveal } from '../reveal.ts';
 
 /** The end of the timeout is kept for the screenshot and the report. */
 export const reserveMs = ({ timeoutMs }: BrowserCheck): number => Math.min(4_000, timeoutMs / 4);

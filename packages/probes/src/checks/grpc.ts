@@ -11,7 +11,8 @@ import { connectTo } from '../net/connect.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { revealHeaders, withoutSecrets } from '../secrets.ts';
+import { withoutSecrets } from '../secrets.ts';
+import { revealHeaders } from '../reveal.ts';
 
 const METHOD = '/grpc.health.v1.Health/Check';
 const MAX_MESSAGE_BYTES = 4_096;

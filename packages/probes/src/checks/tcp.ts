@@ -6,7 +6,7 @@ import { connectTo } from '../net/connect.ts';
 import { Conversation, parseHex } from '../net/conversation.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
-import { reveal } from '../secrets.ts';
+import { reveal } from '../reveal.ts';
 
 export const probeTcp: Probe<TcpCheck> = (check, context) =>
   attempt(check, context, async (run) => {

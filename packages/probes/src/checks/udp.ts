@@ -11,7 +11,7 @@ import { Race } from '../net/race.ts';
 import { resolveTarget } from '../net/resolve.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { reveal } from '../secrets.ts';
+import { reveal } from '../reveal.ts';
 
 /** UDP loses packets silently. */
 const RESEND_AFTER_MS = 1_000;

@@ -23,7 +23,8 @@ import { hostAndPort } from '../net/host-name.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { reveal, revealHeaders, withoutSecrets } from '../secrets.ts';
+import { withoutSecrets } from '../secrets.ts';
+import { reveal, revealHeaders } from '../reveal.ts';
 
 const MAX_MESSAGE_BYTES = 65_536;
 /** Give up after this many non-matching messages. */

@@ -9,7 +9,8 @@ import type { Failure, FailureClass, HttpCheck, OAuth2 } from '@trustmonitor/pro
 import { attempt } from '../attempt.ts';
 import { ProbeFailure, toFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { reveal, spellingsOf } from '../secrets.ts';
+import { spellingsOf } from '../secrets.ts';
+import { reveal } from '../reveal.ts';
 
 /** For a provider that names no lifetime. The target's 401 ends it sooner. */
 const DEFAULT_LIFETIME_MS = 3_600_000;

@@ -14,8 +14,8 @@ import {
 import { ProbeFailure } from '../failure.ts';
 import type { Page } from '../html/page.ts';
 import { type Submission, submit } from '../html/submission.ts';
-import { reveal } from '../secrets.ts';
 import type { Saved, SavedValues } from './saved-values.ts';
+import { reveal } from '../reveal.ts';
 
 export interface Filled {
   readonly check: HttpCheck;

@@ -2,7 +2,7 @@
 import { createHmac, randomInt, randomUUID } from 'node:crypto';
 import type { Secrets, ValueGenerator } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
-import { reveal } from '../secrets.ts';
+import { reveal } from '../reveal.ts';
 
 type Of<T extends ValueGenerator['type']> = Extract<ValueGenerator, { type: T }>;
 

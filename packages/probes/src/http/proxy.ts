@@ -7,11 +7,11 @@ import { connectTcp, type Endpoint } from '../net/connect.ts';
 import { canonicalHost, hostAndPort } from '../net/host-name.ts';
 import { addressesFromHosts } from '../net/system-names.ts';
 import type { Run } from '../run.ts';
-import { reveal } from '../secrets.ts';
 import type { WireRequest } from './exchange.ts';
 import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization } from './request.ts';
 import { ResponseReader } from './response-reader.ts';
+import { reveal } from '../reveal.ts';
 
 /** Short, because the proxy resolves the target itself. */
 const LOOKUP_MS = 500;

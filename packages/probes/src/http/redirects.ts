@@ -7,13 +7,13 @@ import {
 } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { reveal } from '../secrets.ts';
 import { percentDecoded } from './charset.ts';
 import { Cookies } from './cookies.ts';
 import { answerDigest, challengesIn } from './digest.ts';
 import { uncachedUrl } from './past-caches.ts';
 import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization, firstHop, headersFor, type Hop } from './request.ts';
+import { reveal } from '../reveal.ts';
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** Dropped along with the body (Fetch, "request-body-header name"). */

@@ -1,10 +1,10 @@
 /** Builds the requests of an HTTP check, with browser-like and configured headers. */
 import { type Assertion, bypassesCache, type HttpCheck, isAboutUrl } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
-import { reveal, revealHeaders } from '../secrets.ts';
 import { ACCEPTED_CODINGS } from './codings.ts';
 import type { WireRequest } from './exchange.ts';
 import { NO_CACHE, uncachedUrl } from './past-caches.ts';
+import { reveal, revealHeaders } from '../reveal.ts';
 
 const USER_AGENT = 'TrustMonitor/0.1';
 const PAGE = 'text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8';

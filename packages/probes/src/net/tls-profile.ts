@@ -9,8 +9,8 @@ import {
 import type { Secrets, TlsSettings, TlsVersion } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import { messageOf, ProbeFailure } from '../failure.ts';
-import { reveal } from '../secrets.ts';
 import { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
+import { reveal } from '../reveal.ts';
 
 export interface TlsProfile {
   readonly context: SecureContext;

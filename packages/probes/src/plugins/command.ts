@@ -2,8 +2,8 @@
 import type { PluginCheck, Secrets } from '@trustmonitor/protocol';
 import { matches } from '../assertions/engines.ts';
 import { ProbeFailure } from '../failure.ts';
-import { reveal } from '../secrets.ts';
 import type { ArgumentRule, Plugin } from './catalogue.ts';
+import { reveal } from '../reveal.ts';
 
 export interface Command {
   readonly args: readonly string[];
