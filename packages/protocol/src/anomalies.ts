@@ -1,6 +1,5 @@
 /** A monitor's anomaly settings, for responses that are successful but unusual. */
 import Type, { type Static } from 'typebox';
-import type { AnomalyKind } from './api/anomalies.ts';
 import { Strict } from './schema.ts';
 
 /** `off`: no baseline. `show`: visible in the API and metrics. `alert`: also notifies. */
@@ -69,3 +68,7 @@ export function completeAnomalies(input: AnomaliesInput | undefined): {
     );
   return isDefault ? {} : { anomalies: complete };
 }
+
+export const AnomalyKind = Type.Enum(['latency', 'shape']);
+
+export type AnomalyKind = Static<typeof AnomalyKind>;

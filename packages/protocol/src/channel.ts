@@ -7,9 +7,8 @@
 import Type, { type Static, type TSchema } from 'typebox';
 import { CHANNEL_KINDS } from './channels/index.ts';
 import type { SecretRef, Secrets } from './checks/common.ts';
-import { badField } from './checks/input.ts';
 import { parserOf, type Parser } from './parse.ts';
-import { requireTimezone } from './routing.ts';
+import { badField, requireTimezone } from './bad-field.ts';
 
 /** Node and browsers have it; this package is compiled without the types of either. */
 declare const URL: { canParse(text: string): boolean };

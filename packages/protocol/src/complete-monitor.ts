@@ -6,7 +6,7 @@ import type { Assertion } from './assertion.ts';
 import { checkKindOf, type CheckDefinition } from './check.ts';
 import type { CheckCommon, Secrets } from './checks/common.ts';
 import { CHECK_KINDS } from './checks/index.ts';
-import { durationAt, badField, SecretCollector } from './checks/input.ts';
+import { durationAt, SecretCollector } from './checks/input.ts';
 import type { CheckFacts, CheckKind } from './checks/kind.ts';
 import { allowsStatus } from './comparison.ts';
 import { DAY_MS, parseDuration } from './duration.ts';
@@ -27,6 +27,7 @@ import { completeTraffic, isTrafficAssertion } from './traffic-assertion.ts';
 import { completeWarnings } from './warnings.ts';
 import { completeWarn } from './warn-lines.ts';
 import type { Fields } from './written-fields.ts';
+import { badField } from './bad-field.ts';
 
 const BACKOFF_MS = 200;
 

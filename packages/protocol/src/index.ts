@@ -59,7 +59,7 @@ export {
 export * from './written-monitor.ts';
 
 // These modules are partly internal.
-export { AnomalyPolicy, anomalyModeOf, anomalyPolicyOf } from './anomalies.ts';
+export { AnomalyKind, AnomalyPolicy, anomalyModeOf, anomalyPolicyOf } from './anomalies.ts';
 export {
   Assertion,
   Comparison,
@@ -153,11 +153,9 @@ export {
   RoutingResource,
   channelsOf,
   completeRouting,
-  requireTimezone,
   routingInputParser,
   writtenRouting,
 } from './routing.ts';
-export { badField } from './checks/input.ts';
 export { parseTurn } from './turn.ts';
 export { parseRecipient } from './recipient.ts';
 export {
@@ -178,5 +176,6 @@ export { ServiceLevel } from './service-level.ts';
 export { writtenSlo } from './written-slo.ts';
 
 // Shared input schemas, which the OpenAPI document names.
-export { DurationInput, HeadersInput, TextInput, TlsInput } from './checks/input.ts';
+export { HeadersInput, TextInput, TlsInput } from './checks/input.ts';
 export { exposedSecrets, shownValues } from './exposed-secrets.ts';
+export { badField, DurationInput, requireTimezone } from './bad-field.ts';

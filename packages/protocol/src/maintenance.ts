@@ -1,11 +1,11 @@
 /** Maintenance windows: their input form in YAML and the API, and their stored form. */
 import Type, { type Static } from 'typebox';
-import { DurationInput, badField, missing, refuseFields } from './checks/input.ts';
 import { MINUTE_MS, formatDuration, parseDuration } from './duration.ts';
 import { Millis, Slug, Strict, Timestamp } from './schema.ts';
 import { Selector } from './selector.ts';
 import { Instant, formatTimestamp, parseInstant, CronOf, Timezone } from './time.ts';
 import { inputParserOf, writtenText } from './text.ts';
+import { DurationInput, badField, missing, refuseFields } from './bad-field.ts';
 
 /** Published before a window begins, so it should not name people. */
 const Reason = Type.String({

@@ -1,12 +1,12 @@
 /** A monitor's own `alerts`, in their written and complete forms. */
 import Type, { type Static } from 'typebox';
-import { DurationInput } from './checks/input.ts';
 import { formatDuration } from './duration.ts';
 import type { Monitor } from './monitor.ts';
 import { delayAt, reminderAt } from './routing.ts';
 import { RecipientName } from './recipient.ts';
 import { Strict } from './schema.ts';
 import { given, type Fields } from './written-fields.ts';
+import { DurationInput } from './bad-field.ts';
 
 type Alert = NonNullable<Monitor['alerts']>[number];
 

@@ -8,7 +8,7 @@ import { AssertionsInput, WarnInput } from './assertion.ts';
 import { DEFAULT_CHECK_TYPE } from './check.ts';
 import { IpFamily, Port, PublicFields } from './checks/common.ts';
 import { CHECK_KINDS } from './checks/index.ts';
-import { DurationInput, EvidenceInput } from './checks/input.ts';
+import { EvidenceInput } from './checks/input.ts';
 import type { CheckFacts } from './checks/kind.ts';
 import { formatDuration } from './duration.ts';
 import { AlertsInput, writtenAlert } from './monitor-alerts.ts';
@@ -21,6 +21,7 @@ import { formatTrafficAssertion } from './traffic-assertion.ts';
 import { WarningsInput, writtenWarnings } from './warnings.ts';
 import { writtenAssertion } from './written-fields.ts';
 import { writtenLevel } from './written-slo.ts';
+import { DurationInput } from './bad-field.ts';
 
 export interface MonitorField {
   readonly schema: TSchema;

@@ -1,11 +1,11 @@
 /** The names of a written monitor: the second names of its fields, and its own name and id. */
-import { badField, missing } from './checks/input.ts';
 import { TrustMonitorError, isTrustMonitorError } from './errors.ts';
 import { FIELD_ROWS } from './monitor-fields.ts';
 import type { MonitorInput } from './monitor-input.ts';
 import { slugOf } from './slug.ts';
 import { cleanText } from './text.ts';
 import type { Fields } from './written-fields.ts';
+import { badField, missing } from './bad-field.ts';
 
 const SECOND_NAMES = FIELD_ROWS.flatMap(([first, { secondName: second }]) =>
   second === undefined ? [] : [{ first, second }],

@@ -3,12 +3,12 @@
  * parent. `RoutingInput` is the input form; `Routing` is complete.
  */
 import Type, { type Static } from 'typebox';
-import { DurationInput, badField, refuseFields } from './checks/input.ts';
 import { DAY_MS, formatDuration, parseDuration } from './duration.ts';
 import { RecipientName } from './recipient.ts';
 import { Millis, Strict } from './schema.ts';
 import { Selector } from './selector.ts';
 import { inputParserOf } from './text.ts';
+import { DurationInput, badField, refuseFields, requireTimezone } from './bad-field.ts';
 
 export const AlertSeverity = Type.Enum(['critical', 'error', 'warning', 'info']);
 export type AlertSeverity = Static<typeof AlertSeverity>;
@@ -155,15 +155,6 @@ export function reminderAt(value: string | number, pointer: string): number {
   const ms = delayAt(value, pointer);
   if (ms < SHORTEST_REMINDER_MS) throw badField(pointer, 'must be at least 1m');
   return ms;
-}
-
-export function requireTimezone(timeZone: string | undefined, pointer: string): void {
-  if (timeZone === undefined) return;
-  try {
-    new Intl.DateTimeFormat('en', { timeZone });
-  } catch {
-    throw badField(pointer, 'is not an IANA time zone, such as Europe/Berlin');
-  }
 }
 
 /** The fields that refer to channels, in both forms. */

@@ -58,3 +58,9 @@ export const CoordinatorId = Type.String({ pattern: '^[0-9a-f-]{36}$' });
 
 /** The name of an HTTP header, in lower case (RFC 9110 `token`). */
 export const HEADER_NAME = /^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$/;
+
+export const HTTP_URL = {
+  pattern: '^https?://',
+  patternErrorMessage: 'must start with http:// or https://',
+  maxLength: 2_048,
+} as const;

@@ -1,9 +1,9 @@
 /** Service level objectives: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
-import { DurationInput, badField } from './checks/input.ts';
 import { DAY_MS, HOUR_MS, parseDuration } from './duration.ts';
 import { Nullable, Strict } from './schema.ts';
 import { requireService } from './traffic-assertion.ts';
+import { DurationInput, badField } from './bad-field.ts';
 
 /** A target below this is a share written in place of a percentage: `0.999`. */
 const LEAST_PERCENT = 50;

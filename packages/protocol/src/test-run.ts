@@ -8,7 +8,7 @@ import type { MonitorDefaults, MonitorInput } from './monitor-input.ts';
 import { pickBy } from './objects.ts';
 import { isTrafficAssertion } from './traffic-assertion.ts';
 import { given, type Fields } from './written-fields.ts';
-import { badField } from './checks/input.ts';
+import { badField } from './bad-field.ts';
 
 /** Those of the fields that a one-off check takes. */
 export const testedFields = (fields: Fields): Fields =>

@@ -7,11 +7,11 @@
  * Agents that probe know nothing of them: the coordinator evaluates them against traffic reports.
  */
 import Type, { type Static } from 'typebox';
-import { badField } from './checks/input.ts';
 import { formatDuration, parseDuration } from './duration.ts';
 import { TrustMonitorError } from './errors.ts';
 import { Count, Strict } from './schema.ts';
 import { SERVICE_LABEL } from './service.ts';
+import { badField } from './bad-field.ts';
 
 const SUBJECTS = ['errorRate', 'p50', 'p95', 'p99', 'requests', 'saturation'] as const;
 type Subject = (typeof SUBJECTS)[number];

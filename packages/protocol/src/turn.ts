@@ -1,7 +1,7 @@
 /** The length of one person's turn in a rotation. */
 import type { Rotation } from './api/on-call.ts';
-import { badField } from './checks/input.ts';
 import { DAY_MS, HOUR_MS, parseDuration } from './duration.ts';
+import { badField } from './bad-field.ts';
 
 /** Longer than any change of the clocks, so that handovers keep their order. */
 const SHORTEST_TURN_MS = 4 * HOUR_MS;

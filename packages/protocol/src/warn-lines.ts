@@ -1,10 +1,10 @@
 /** A monitor's `warn`: assertions that raise a warning instead of failing the check. */
 import { parseAssertion } from './assertion-grammar.ts';
 import { checkKindOf } from './check.ts';
-import { badField } from './checks/input.ts';
 import type { MonitorDefaults, MonitorInput } from './monitor-input.ts';
 import type { Monitor } from './monitor.ts';
 import { isTrafficAssertion } from './traffic-assertion.ts';
+import { badField } from './bad-field.ts';
 
 /** As with assertions, inherited lines that do not apply to the monitor are dropped. */
 export function completeWarn(

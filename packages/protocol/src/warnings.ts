@@ -1,11 +1,11 @@
 /** The kinds of warning, and a monitor's settings for them. See docs/warnings.md. */
 import Type, { type Static } from 'typebox';
 import { CHECK_KINDS } from './checks/index.ts';
-import { DurationInput, badField } from './checks/input.ts';
 import type { CheckFacts } from './checks/kind.ts';
 import { DAY_MS, formatDuration, parseDuration } from './duration.ts';
 import { mapValues } from './objects.ts';
 import { Strict } from './schema.ts';
+import { DurationInput, badField } from './bad-field.ts';
 
 /**
  * Each kind's default limit. For what expires it is the time left, and for the others how long the

@@ -3,8 +3,9 @@ import type { PageComponent, StatusPage } from '@trustmonitor/protocol';
 import { markup, said, type Markup } from '../runtime/markup.ts';
 import { policyOf, preamble, servedPolicyOf } from './document.ts';
 import { wordsOf, type Words } from './languages/index.ts';
-import { kindsOf, type SubscriberKind } from './subscribers/destination.ts';
+import { kindsOf } from './subscribers/destination.ts';
 import { fillMarkup } from './words.ts';
+import type { SubscriberKind } from './subscribers/subscribers-table.ts';
 
 type FormWords = Words['form'];
 export type Fault = keyof FormWords;

@@ -1,8 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
-
-export const AnomalyKind = Type.Enum(['latency', 'shape']);
-export type AnomalyKind = Static<typeof AnomalyKind>;
+import { AnomalyKind } from '../anomalies.ts';
 
 /** Successful but unusual responses. Not an incident, and not signed. */
 export const AnomalyResource = Strict({

@@ -1,8 +1,9 @@
 /** Prometheus Alertmanager. */
 import Type from 'typebox';
-import { badField, requirePair } from '../checks/input.ts';
+import { requirePair } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
+import { badField } from '../bad-field.ts';
 
 export const ALERTMANAGER = channelKind('alertmanager', {
   label: 'Alertmanager',

@@ -1,8 +1,8 @@
 /** An Apprise API server, for services without a built-in channel type. */
 import Type from 'typebox';
-import { badField } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret, optionalSecrets } from './kind.ts';
+import { badField } from '../bad-field.ts';
 
 /** Either the key of addresses that the server stores, or the addresses. */
 export const APPRISE = channelKind('apprise', {

@@ -1,6 +1,6 @@
 /** Chat services that need only the URL of an incoming webhook. */
-import { HTTP_URL } from './common.ts';
 import { channelKind, secret } from './kind.ts';
+import { HTTP_URL } from '../schema.ts';
 
 /** Anyone who knows the URL can write to the chat. */
 const chatWebhook = <const T extends string>(type: T, label: string) =>

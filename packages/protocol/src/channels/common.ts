@@ -1,11 +1,6 @@
 /** Fields shared by channel types. */
 import Type from 'typebox';
-
-export const HTTP_URL = {
-  pattern: '^https?://',
-  patternErrorMessage: 'must start with http:// or https://',
-  maxLength: 2_048,
-} as const;
+import { HTTP_URL } from '../schema.ts';
 
 /** Visible with read access to channels, so it must not hold credentials. */
 export const PublicUrl = Type.String(HTTP_URL);

@@ -1,7 +1,8 @@
 /** An HTTP receiver with a custom format: the body is a Liquid template. */
 import Type from 'typebox';
-import { HTTP_URL, Line } from './common.ts';
+import { Line } from './common.ts';
 import { channelKind, optionalSecret, secret } from './kind.ts';
+import { HTTP_URL } from '../schema.ts';
 
 /** Far more than any receiver takes. */
 const MAX_TEMPLATE_CHARS = 20_000;

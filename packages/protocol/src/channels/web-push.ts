@@ -1,7 +1,8 @@
 /** A browser subscribed in the console, notified through its vendor's push service. */
 import Type from 'typebox';
-import { HTTP_URL, Line, PublicUrl } from './common.ts';
+import { Line, PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';
+import { HTTP_URL } from '../schema.ts';
 
 const BASE64URL = 'must be as `PushSubscription.toJSON()` gives it, in base64url';
 

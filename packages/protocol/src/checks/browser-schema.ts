@@ -4,8 +4,9 @@ import { OfFormat5 } from '../evidence/formats.ts';
 import { Nullable, Strict } from '../schema.ts';
 import { writtenText } from '../text.ts';
 import { CheckCommon, IpFamily, SecretRef, SentText } from './common.ts';
-import { DurationInput, TextInput } from './input.ts';
+import { TextInput } from './input.ts';
 import { SecretQuery, SecretQueryInput } from './query.ts';
+import { DurationInput } from '../bad-field.ts';
 
 export const MAX_BROWSER_STEPS = 50;
 

@@ -11,8 +11,9 @@ import {
   type BrowserStepInput,
   type Locator,
 } from './browser-schema.ts';
-import { badField, missing, type SecretCollector } from './input.ts';
+import type { SecretCollector } from './input.ts';
 import { concealQuery, type SecretQuery, type SecretQueryInput } from './query.ts';
+import { badField, missing } from '../bad-field.ts';
 
 /** All that a browser does, in order: `url` is the first step. */
 export function browserStepsOf({ browser: { url, query, steps } }: BrowserCheck): BrowserStep[] {

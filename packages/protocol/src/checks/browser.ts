@@ -18,9 +18,10 @@ import {
   stepMillis,
 } from './browser-steps.ts';
 import type { Destination, SecretPlace } from './destination.ts';
-import { badField, missing, refuseFields, type TargetInput } from './input.ts';
+import type { TargetInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
+import { badField, missing, refuseFields } from '../bad-field.ts';
 
 /** Starting the browser and taking a screenshot are part of the timeout. */
 const MIN_TIMEOUT_MS = 5_000;

@@ -5,7 +5,7 @@ import { isTrustMonitorError } from '../errors.ts';
 import { slugOf } from '../slug.ts';
 import { BUILT_IN_VALUES, completeGenerator } from './generated-values.ts';
 import { completeHttp, HTTP } from './http.ts';
-import { durationAt, badField, missing, refuseFields, type TargetInput } from './input.ts';
+import { durationAt, type TargetInput } from './input.ts';
 import type { JourneyCheck, JourneyStep, StepInput } from './journey-schema.ts';
 import { contentOf } from './step-content.ts';
 import { stepUrl, withRepeat } from './step-flow.ts';
@@ -15,6 +15,7 @@ import { parseSaved, type SavedValue } from './saved-values.ts';
 import { mapValues } from '../objects.ts';
 import type { Completion } from './kind.ts';
 import { withLiteralLimits } from './redirect-limit.ts';
+import { badField, missing, refuseFields } from '../bad-field.ts';
 
 export interface JourneyInput extends TargetInput {
   readonly steps?: readonly StepInput[] | undefined;

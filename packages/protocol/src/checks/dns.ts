@@ -1,9 +1,10 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
-import { hostOf, IpFamilyInput, badField, type TargetInput } from './input.ts';
+import { hostOf, IpFamilyInput, type TargetInput } from './input.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 import { withoutNull } from '../written-fields.ts';
+import { badField } from '../bad-field.ts';
 
 const RecordType = Type.Enum(['A', 'AAAA', 'CNAME', 'MX', 'TXT', 'NS', 'SOA', 'SRV', 'CAA', 'PTR']);
 /** `auto` asks over UDP, and again over TCP when the answer was truncated (RFC 7766). */

@@ -4,8 +4,8 @@ import { Strict } from '../schema.ts';
 import { withoutNull } from '../written-fields.ts';
 import { CheckCommon, Host } from './common.ts';
 import { completeDns, DnsCheck, DnsInput } from './dns.ts';
-import { badField } from './input.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
+import { badField } from '../bad-field.ts';
 
 const TrustAnchors = Type.Array(Type.String({ maxLength: 512 }), {
   minItems: 1,

@@ -1,11 +1,10 @@
 /** The schemas of an HTTP request, which the steps of a journey share. */
 import Type, { type Static } from 'typebox';
-import { Nullable, Strict } from '../schema.ts';
+import { Nullable, Strict, HTTP_URL } from '../schema.ts';
 import { CheckCommon, IpFamily, SecretRef, SentHeaders, SentText, TlsSettings } from './common.ts';
 import { HeadersInput, IpFamilyInput, TextInput, TlsInput } from './input.ts';
 import { HttpProxy, HttpProxyInput } from './proxy.ts';
 import { SecretQuery, SecretQueryInput } from './query.ts';
-import { HTTP_URL } from '../channels/common.ts';
 import { OAuth2, OAuth2Input } from './oauth2.ts';
 import { OfFormat5, Since5 } from '../evidence/formats.ts';
 

@@ -3,9 +3,6 @@ import type { CheckCommon } from './common.ts';
 import {
   completeHeaders,
   completeTls,
-  badField,
-  missing,
-  refuseFields,
   type EvidenceInput,
   type SecretCollector,
   type TargetInput,
@@ -20,6 +17,7 @@ import { withoutNull, type Fields } from '../written-fields.ts';
 import { storedDefaultLimit, withLiteralLimits, writtenLimit } from './redirect-limit.ts';
 import { completeOAuth2, embeddedInOAuth2, providerDestination, writtenOAuth2 } from './oauth2.ts';
 import { HttpCheck, HttpInput, type HttpAuth } from './http-schema.ts';
+import { badField, missing, refuseFields } from '../bad-field.ts';
 
 export function completeHttp(
   target: TargetInput,

@@ -1,9 +1,10 @@
 import Type, { type Static } from 'typebox';
 import { Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
-import { hostOf, IpFamilyInput, badField, type TargetInput } from './input.ts';
+import { hostOf, IpFamilyInput, type TargetInput } from './input.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 import { withoutNull } from '../written-fields.ts';
+import { badField } from '../bad-field.ts';
 
 const PacketCount = Type.Integer({ minimum: 1, maximum: 20 });
 

@@ -1,7 +1,6 @@
 /** The parts that the input blocks of all check types share. */
 import Type, { type Static } from 'typebox';
 import { parseDuration } from '../duration.ts';
-import { TrustMonitorError, type FieldError } from '../errors.ts';
 import { escapePointer } from '../pointer.ts';
 import { Strict, HEADER_NAME } from '../schema.ts';
 import {
@@ -14,11 +13,7 @@ import {
   TlsVersion,
 } from './common.ts';
 import { isListed, looksSecret, secretFieldsIn } from './looks-secret.ts';
-
-export const DurationInput = Type.Union(
-  [Type.String({ maxLength: 32 }), Type.Number({ minimum: 0 })],
-  { description: 'A number and a unit (500ms, 30s, 1m30s); a bare number is seconds.' },
-);
+import { badField, missing } from '../bad-field.ts';
 
 /**
  * Literal text; `{ secret: VALUE }`, which is kept out of the definition; or the `{ secretRef: NAME
@@ -224,32 +219,6 @@ export function durationAt(
   pointer: string,
 ): number {
   return value === undefined ? fallbackMs : parseDuration(value, pointer);
-}
-
-export function badField(
-  pointer: string,
-  detail: string,
-  kind?: FieldError['kind'],
-): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
-    where: pointer,
-    fields: [{ pointer, detail, ...(kind === undefined ? {} : { kind }) }],
-  });
-}
-
-/** The error for a field that is optional in the schema, but required here. */
-export function missing(pointer: string, detail: string): TrustMonitorError {
-  return badField(pointer, detail, 'missing');
-}
-
-/** Throws for the first of these top-level fields that is set. */
-export function refuseFields<T>(
-  input: T,
-  names: readonly (keyof T & string)[],
-  detail: string,
-): void {
-  const name = names.find((one) => input[one] !== undefined);
-  if (name !== undefined) throw badField(`/${name}`, detail);
 }
 
 /** Refuses one of two fields without the other. */

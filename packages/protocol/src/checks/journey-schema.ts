@@ -6,9 +6,10 @@ import { writtenText } from '../text.ts';
 import { CheckCommon, SecretRef, SentText } from './common.ts';
 import { ValueGenerator, ValueGeneratorInput } from './generated-values.ts';
 import { HttpInput, HttpSettings } from './http-schema.ts';
-import { DurationInput, TextInput } from './input.ts';
+import { TextInput } from './input.ts';
 import { CssSelector, SAVED_NAME, SavedValue } from './saved-values.ts';
 import { Since5 } from '../evidence/formats.ts';
+import { DurationInput } from '../bad-field.ts';
 
 const MAX_STEPS = 32;
 const StepName = Type.String({ minLength: 1, maxLength: 100 });

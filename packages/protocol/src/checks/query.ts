@@ -1,7 +1,8 @@
 /** Secret query parameters are kept out of the URL, which is published. */
 import Type, { type Static } from 'typebox';
 import { SecretRef } from './common.ts';
-import { badField, type SecretCollector, TextInput } from './input.ts';
+import { type SecretCollector, TextInput } from './input.ts';
+import { badField } from '../bad-field.ts';
 
 const Name = Type.String({ minLength: 1, maxLength: 128 });
 

@@ -4,10 +4,11 @@
  */
 import { escapePointer } from '../pointer.ts';
 import type { HttpCheck, HttpInput } from './http-schema.ts';
-import { CREDENTIAL_HEADERS, badField, type TextInput } from './input.ts';
+import { CREDENTIAL_HEADERS, type TextInput } from './input.ts';
 import { isCredential, partsOfUrl } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';
 import { pickBy } from '../objects.ts';
+import { badField } from '../bad-field.ts';
 
 type Request = HttpInput & { readonly url: string };
 type Completed = Pick<HttpCheck, 'url' | 'http'>;

@@ -2,9 +2,8 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import { newSecret } from '../../runtime/token.ts';
 import { deliver } from './deliver.ts';
-import type { Destination } from './destination.ts';
 import { recordFailure } from './failure.ts';
-import { requestSubscription } from './subscribers-table.ts';
+import { requestSubscription, type Destination } from './subscribers-table.ts';
 import { confirmationMessage } from './confirmation.ts';
 import type { Database } from '../../store/database.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';

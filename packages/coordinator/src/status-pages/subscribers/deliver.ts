@@ -5,7 +5,8 @@ import { RecipientRefused, sendMail } from '../../alerts/channels/send-mail.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import type { Database } from '../../store/database.ts';
 import { wordsOf } from '../languages/index.ts';
-import { openUrl, type Destination } from './destination.ts';
+import { openUrl } from './destination.ts';
+import type { Destination } from './subscribers-table.ts';
 
 const TIMEOUT_MS = 8_000;
 /** Slack answers 404 for a deleted hook; other servers do so during a deployment, too. */

@@ -1,18 +1,10 @@
 /** Parses a subscriber's destination from a form into its stored format. */
 import { createHmac } from 'node:crypto';
-import type { PageSubscriber, StatusPage } from '@trustmonitor/protocol';
+import type { StatusPage } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { selectChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
-
-export type SubscriberKind = PageSubscriber['kind'];
-
-export interface Destination {
-  readonly kind: SubscriberKind;
-  /** An email address, or a webhook's host, a space and a digest of its URL. */
-  readonly address: string;
-  readonly sealedUrl: string | null;
-}
+import type { Destination, SubscriberKind } from './subscribers-table.ts';
 
 const EMAIL = /^[^\s\p{C}<>@,;:"()[\]\\]{1,64}@[^\s\p{C}<>@,;:"()[\]\\]{1,189}$/u;
 const SECRET_NAME = 'status page subscriber';

@@ -1,7 +1,6 @@
 /** The subscribers of status pages. */
 import type { PageSubscriber } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import type { Destination } from './destination.ts';
 
 /** Anyone can enter any address, so confirmations are limited per address and per page. */
 const ASK_AGAIN = '1 hour';
@@ -184,3 +183,12 @@ export async function deleteSubscriber(tx: Queryable, page: string, id: string):
 export async function deleteAllSubscribers(tx: Queryable, page: string): Promise<void> {
   await tx.query('delete from status_page_subscriber where page = $1', [page]);
 }
+
+export interface Destination {
+  readonly kind: SubscriberKind;
+  /** An email address, or a webhook's host, a space and a digest of its URL. */
+  readonly address: string;
+  readonly sealedUrl: string | null;
+}
+
+export type SubscriberKind = PageSubscriber['kind'];
