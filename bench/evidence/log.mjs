@@ -23,13 +23,13 @@ import {
   inclusionPaths,
   tlogProofOf,
 } from '../../packages/coordinator/dist/evidence/log/proofs.js';
-import { openDatabase } from '../../packages/coordinator/dist/store/database.js';
+import { openDatabase } from '../../packages/coordinator/dist/platform/store/database.js';
 import {
   insertCheckpoint,
   updateCosigned,
-} from '../../packages/coordinator/dist/store/checkpoints.js';
-import { appendTiles, updateLogTree } from '../../packages/coordinator/dist/store/log.js';
-import { migrate } from '../../packages/coordinator/dist/store/migrate.js';
+} from '../../packages/coordinator/dist/platform/store/checkpoints.js';
+import { appendTiles, updateLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
+import { migrate } from '../../packages/coordinator/dist/platform/store/migrate.js';
 import { printTable, quantile, time, timeEach, timeOnce } from './measure.mjs';
 
 const { sha256 } = nodeVerifier;

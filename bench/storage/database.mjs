@@ -4,8 +4,8 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { openDatabase } from '../../packages/coordinator/dist/store/database.js';
-import { migrate } from '../../packages/coordinator/dist/store/migrate.js';
+import { openDatabase } from '../../packages/coordinator/dist/platform/store/database.js';
+import { migrate } from '../../packages/coordinator/dist/platform/store/migrate.js';
 import { startPostgres } from '../../packages/servers/dist/index.js';
 
 export const HOUR_MS = 3_600_000;

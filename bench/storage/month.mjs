@@ -3,7 +3,7 @@ import { applyRetention, archiveLog } from '../../packages/coordinator/dist/hist
 import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
 import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
-import { ensurePartitions } from '../../packages/coordinator/dist/store/partitions.js';
+import { ensurePartitions } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import {
   DAY_MS,
   HOUR_MS,

@@ -1,7 +1,7 @@
 // GET of a monitor's past from a coordinator.
 import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/store/partitions.js';
-import { insertRevisions } from '../../packages/coordinator/dist/store/revisions.js';
+import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
+import { insertRevisions } from '../../packages/coordinator/dist/platform/store/revisions.js';
 import { completeMonitor } from '../../packages/protocol/dist/index.js';
 import { cpuMs } from '../reference/programs.mjs';
 import { REGIONS } from './checks.mjs';

@@ -14,7 +14,7 @@ import { writeArchive } from '../../packages/cli/dist/backup/archive.js';
 import { entriesOf, FORMAT } from '../../packages/cli/dist/backup/contents.js';
 import { ensureBackupKey } from '../../packages/cli/dist/backup/key.js';
 import { pathsOf } from '../../packages/cli/dist/stack/paths.js';
-import { withSnapshot } from '../../packages/coordinator/dist/backups/index.js';
+import { withSnapshot } from '../../packages/coordinator/dist/platform/backups/index.js';
 import { DAY_MS, startServer, withDatabase } from './database.mjs';
 import { runDay } from './month.mjs';
 import { multiply } from './multiply.mjs';

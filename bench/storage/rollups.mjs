@@ -1,6 +1,6 @@
 // What rollups take on disk, as rows and packed.
 import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/store/partitions.js';
+import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { REGIONS } from './checks.mjs';
 import { DAY_MS, sizesOf, total, withDatabase } from './database.mjs';
 import { MONITORS } from './sample.mjs';

@@ -18,10 +18,13 @@ import { QUIET_HEAD_EVERY_MS } from '../../packages/coordinator/dist/evidence/lo
 import {
   insertCheckpoint,
   updateCosigned,
-} from '../../packages/coordinator/dist/store/checkpoints.js';
-import { selectLogTree } from '../../packages/coordinator/dist/store/log.js';
-import { insertBatches, insertResults } from '../../packages/coordinator/dist/store/results.js';
-import { insertRounds } from '../../packages/coordinator/dist/store/rounds.js';
+} from '../../packages/coordinator/dist/platform/store/checkpoints.js';
+import { selectLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
+import {
+  insertBatches,
+  insertResults,
+} from '../../packages/coordinator/dist/platform/store/results.js';
+import { insertRounds } from '../../packages/coordinator/dist/platform/store/rounds.js';
 import { REGIONS, check, some, targetOf } from './checks.mjs';
 import { DAY_MS } from './database.mjs';
 

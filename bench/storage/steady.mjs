@@ -1,8 +1,8 @@
 // What a steady round takes on disk: while it is new, and once it is packed.
 import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/store/partitions.js';
-import { insertRounds } from '../../packages/coordinator/dist/store/rounds.js';
+import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
+import { insertRounds } from '../../packages/coordinator/dist/platform/store/rounds.js';
 import { check, targetOf } from './checks.mjs';
 import { DAY_MS, HOUR_MS, RETENTION, sizesOf, total, withDatabase } from './database.mjs';
 import { INTERVAL_MS, Sample } from './sample.mjs';

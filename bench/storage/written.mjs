@@ -2,7 +2,7 @@
 import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
 import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
-import { ensurePartitionsBetween } from '../../packages/coordinator/dist/store/partitions.js';
+import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { DAY_MS, HOUR_MS, RETENTION, valueOf, withDatabase, withServer } from './database.mjs';
 import { Sample } from './sample.mjs';
 import { printTable } from './table.mjs';

@@ -6,7 +6,7 @@ import { DAY_MS } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { packDue } from '../../packages/coordinator/src/history/packing/pack.ts';
 import { applyRetention, archiveLog } from '../../packages/coordinator/src/history/retention.ts';
-import { openDatabase } from '../../packages/coordinator/src/store/database.ts';
+import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';

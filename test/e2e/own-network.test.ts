@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { applyRetention } from '../../packages/coordinator/src/history/retention.ts';
-import { openDatabase } from '../../packages/coordinator/src/store/database.ts';
-import { DAY_MS } from '../../packages/coordinator/src/store/partitions.ts';
+import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
+import { DAY_MS } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { saidPlugin } from '../support/plugins.ts';

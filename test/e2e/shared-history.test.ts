@@ -1,13 +1,13 @@
 /** Three coordinators as processes share rollups and packing, and one is killed in the middle of its part. */
 import { HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
-import { openDatabase } from '../../packages/coordinator/src/store/database.ts';
+import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import {
   named,
   recordWrites,
   ROUNDS_OF_HOUR,
   writePastHour,
-} from '../../packages/coordinator/test/store/past-hour.ts';
+} from '../../packages/coordinator/test/support/past-hour.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
 import { until } from '../support/until.ts';

@@ -1,6 +1,6 @@
 /** Connects the parties through the simulated network. */
 import type { Job } from '@trustmonitor/protocol';
-import { SecretBox } from '../../packages/coordinator/src/runtime/secret-box.ts';
+import { SecretBox } from '../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import { jobsOf } from '../../packages/coordinator/src/loop/dispatch.ts';
 import type { AgentPorts } from './model/agent.ts';
 import type { Coordinator, CoordinatorPorts } from './model/coordinator.ts';

@@ -1,7 +1,7 @@
 /** Assembles one run: parties, their connections and the checkers. */
 import { completeMonitor, shardOf, type Member } from '@trustmonitor/protocol';
 import type { RegionRecord } from '../../packages/coordinator/src/fleet/quarantine/plan.ts';
-import type { StoredMonitor } from '../../packages/coordinator/src/store/monitors.ts';
+import type { StoredMonitor } from '../../packages/coordinator/src/platform/store/monitors.ts';
 import { Detection } from './check/detection.ts';
 import { Heard } from './check/heard.ts';
 import { Invariants } from './check/invariants.ts';

@@ -3,9 +3,9 @@ import { makeUuid7, type DeclaredIncident, type StatusUpdate } from '@trustmonit
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { openSecretBox } from '../../coordinator/src/runtime/secret-box.ts';
+import { openSecretBox } from '../../coordinator/src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../../coordinator/src/status-pages/subscribers/page-updates.ts';
-import { openDatabase } from '../../coordinator/src/store/database.ts';
+import { openDatabase } from '../../coordinator/src/platform/store/database.ts';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
 import { readMail } from '../../coordinator/test/support/read-mail.ts';
 import { startSmtp } from '../../coordinator/test/support/smtp.ts';

@@ -5,9 +5,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { parse } from 'yaml';
 import { seriesCsv } from '../../console/src/model/csv.ts';
 import { DigestSender } from '../../coordinator/src/digest/sender.ts';
-import { openSecretBox } from '../../coordinator/src/runtime/secret-box.ts';
+import { openSecretBox } from '../../coordinator/src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../../coordinator/src/status-pages/subscribers/page-updates.ts';
-import { openDatabase } from '../../coordinator/src/store/database.ts';
+import { openDatabase } from '../../coordinator/src/platform/store/database.ts';
 import { readMail } from '../../coordinator/test/support/read-mail.ts';
 import { Browser } from '../../coordinator/test/support/services/push-service.ts';
 import { startService } from '../../coordinator/test/support/services/service.ts';

@@ -35,9 +35,9 @@ import {
   valueOf,
   wholeNumber,
   type Environment,
-} from './runtime/environment.ts';
-import { SETTINGS, type DefaultedName, type Retention } from './runtime/settings.ts';
-import { invalid } from './runtime/setting-problem.ts';
+} from './platform/runtime/environment.ts';
+import { SETTINGS, type DefaultedName, type Retention } from './platform/runtime/settings.ts';
+import { invalid } from './platform/runtime/setting-problem.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerts/links.ts';
 import type { ApiSettings } from './server/api/settings.ts';
 

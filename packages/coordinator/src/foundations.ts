@@ -15,14 +15,14 @@ import { coordinatorPermissions } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureAdminToken } from './server/api/access/auth.ts';
 import { selectAnchors, type NetworkTime } from './clocks/index.ts';
-import type { Clock } from './runtime/clock.ts';
-import type { Closing } from './runtime/closing.ts';
+import type { Clock } from './platform/runtime/clock.ts';
+import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { BrokerAccess } from './fleet/broker/access.ts';
 import { Credentials } from './fleet/enrolment/credentials.ts';
 import { Enrolment } from './fleet/enrolment/enrolment.ts';
 import { requireFreePort } from './server/listen.ts';
-import { BrokerLink } from './lease/broker-link.ts';
+import { BrokerLink } from './platform/leases/broker-link.ts';
 import { Expiries, type ExpiriesParts } from './self-monitoring/expiry/expiries.ts';
 import { KeyRingKeeper } from './fleet/keyring-keeper.ts';
 import { loadKeyRings, type KeyRings } from './fleet/keyrings.ts';
@@ -31,13 +31,13 @@ import { openTransparency, type Transparency } from './evidence/log/transparency
 import { dismissUnlisted } from './sign-in/oidc/people.ts';
 import { PingAddresses } from './monitors/heartbeats/addresses.ts';
 import { openPushKey } from './monitors/heartbeats/key.ts';
-import { openSecretBox, type SecretBox } from './runtime/secret-box.ts';
-import { openDatabase, type Database } from './store/database.ts';
-import type { Registration } from './lease/coordinators-table.ts';
-import { onNetworkTime } from './store/network-time.ts';
-import { ensurePartitions } from './store/partitions.ts';
-import { migrate } from './store/migrate.ts';
-import type { Duty } from './lease/duties.ts';
+import { openSecretBox, type SecretBox } from './platform/runtime/secret-box.ts';
+import { openDatabase, type Database } from './platform/store/database.ts';
+import type { Registration } from './platform/leases/coordinators-table.ts';
+import { onNetworkTime } from './platform/store/network-time.ts';
+import { ensurePartitions } from './platform/store/partitions.ts';
+import { migrate } from './platform/store/migrate.ts';
+import type { Duty } from './platform/leases/leader-tasks.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Coordinators can share it and the

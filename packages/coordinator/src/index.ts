@@ -1,5 +1,5 @@
 export { readConfig, type CoordinatorConfig } from './config.ts';
 export { RUNBOOK_NAMES } from './alerts/runbooks.ts';
 export { startCoordinator, type RunningCoordinator } from './coordinator.ts';
-export { COORDINATOR_SETTINGS, type SettingDescription } from './runtime/settings.ts';
-export { ensureSharedSecrets, type SharedSecretFiles } from './runtime/shared-secrets.ts';
+export { COORDINATOR_SETTINGS, type SettingDescription } from './platform/runtime/settings.ts';
+export { ensureSharedSecrets, type SharedSecretFiles } from './platform/runtime/shared-secrets.ts';

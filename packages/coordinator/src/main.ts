@@ -5,7 +5,7 @@ import { openLogOutput } from '@trustmonitor/tracing';
 import { pino } from 'pino';
 import { readConfig } from './config.ts';
 import { startCoordinator } from './coordinator.ts';
-import { tuneHeap } from './runtime/heap.ts';
+import { tuneHeap } from './platform/runtime/heap.ts';
 import { readTrustSettings } from './server/tls-settings.ts';
 
 const EXIT_FAILED = 1;

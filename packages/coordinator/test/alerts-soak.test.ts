@@ -13,11 +13,11 @@ import { AlertRouter } from '../src/alerts/router.ts';
 import { insertSilence } from '../src/alerts/silences-table.ts';
 import { Closings } from '../src/evidence/close-incidents.ts';
 import { removeMonitors, writeMonitor } from '../src/monitors/monitors.ts';
-import { SecretBox } from '../src/runtime/secret-box.ts';
-import { SYSTEM } from '../src/store/audit.ts';
-import { insertIncident, resolveIncident } from '../src/store/incidents.ts';
-import { selectMonitor } from '../src/store/monitors.ts';
-import { incidentRow, insertMaintenance, newId } from './store/rows.ts';
+import { SecretBox } from '../src/platform/runtime/secret-box.ts';
+import { SYSTEM } from '../src/platform/store/audit.ts';
+import { insertIncident, resolveIncident } from '../src/platform/store/incidents.ts';
+import { selectMonitor } from '../src/platform/store/monitors.ts';
+import { incidentRow, insertMaintenance, newId } from './support/rows.ts';
 import { Sql, testStore } from './support/database.ts';
 import { incidentMessage } from './support/messages.ts';
 import {

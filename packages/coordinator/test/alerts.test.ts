@@ -7,14 +7,14 @@ import { incidentFacts } from '../src/alerts/facts.ts';
 import type { IncidentMessage } from '../src/alerts/incident-message.ts';
 import { AlertRouter } from '../src/alerts/router.ts';
 import { hasAckLapsed, insertAlertEvents, type NewAlertEvent } from '../src/alerts/alerts-table.ts';
-import type { Database } from '../src/store/database.ts';
-import { insertIncident } from '../src/store/incidents.ts';
-import { selectMonitor } from '../src/store/monitors.ts';
+import type { Database } from '../src/platform/store/database.ts';
+import { insertIncident } from '../src/platform/store/incidents.ts';
+import { selectMonitor } from '../src/platform/store/monitors.ts';
 import { Sql, testStore } from './support/database.ts';
 import { incidentMessage } from './support/messages.ts';
 import { until } from './support/until.ts';
 import { monitorOf } from './support/watched.ts';
-import { incidentRow, insertMonitor, newId } from './store/rows.ts';
+import { incidentRow, insertMonitor, newId } from './support/rows.ts';
 
 const store = await testStore();
 const { database } = store;

@@ -15,15 +15,15 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { AnomalyKeeper } from '../src/anomalies/keeper.ts';
 import { ending } from '../src/anomalies/changes.ts';
 import { AnomalyTracker } from '../src/anomalies/tracker.ts';
-import { openDatabase, type Database } from '../src/store/database.ts';
-import { selectMonitor } from '../src/store/monitors.ts';
+import { openDatabase, type Database } from '../src/platform/store/database.ts';
+import { selectMonitor } from '../src/platform/store/monitors.ts';
 import type { Watched } from '../src/loop/watch-list.ts';
 import { freezeLeasesOf } from './support/freeze-lease.ts';
 import { HOUR, MINUTE, NOW, REGIONS, quietHalfHour, rolledUp } from './support/latency-history.ts';
 import { testNetwork, THREE } from './support/network.ts';
 import { until } from './support/until.ts';
 import { roundOf, watchedOf } from './support/watched.ts';
-import { resultOf } from './store/rows.ts';
+import { resultOf } from './support/rows.ts';
 
 const CLOSED_PORT = await closedPort();
 

@@ -8,7 +8,7 @@ import { readLimits } from '../src/server/api/limits.ts';
 import { EventFeed } from '../src/events/feed.ts';
 import { eventRoutes } from '../src/events/routes.ts';
 import { validatorOf } from '../src/server/api/validate.ts';
-import { selectNewestEvent } from '../src/store/events.ts';
+import { selectNewestEvent } from '../src/platform/store/events.ts';
 import { testStore } from './support/database.ts';
 import { until } from './support/until.ts';
 

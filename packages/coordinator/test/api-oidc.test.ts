@@ -5,7 +5,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openPending, sealPending, type Pending } from '../src/sign-in/oidc/pending.ts';
 import type { OidcSettings } from '../src/sign-in/oidc/settings.ts';
-import { openSecretBox } from '../src/runtime/secret-box.ts';
+import { openSecretBox } from '../src/platform/runtime/secret-box.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { PUBLIC_URL, TestBrowser } from './support/test-browser.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { createHash } from 'node:crypto';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { newToken } from '../src/runtime/token.ts';
+import { newToken } from '../src/platform/runtime/token.ts';
 import { quick, type Answer, type Request } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 

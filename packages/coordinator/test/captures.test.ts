@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { expireCaptures } from '../src/captures/index.ts';
-import type { Queryable } from '../src/store/database.ts';
+import type { Queryable } from '../src/platform/store/database.ts';
 import { testNetwork } from './support/network.ts';
 
 const network = await testNetwork([

@@ -5,8 +5,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { sealChannel } from '../src/alerts/channels/channels.ts';
 import { replaceRecipients, selectDigest } from '../src/digest/digest-table.ts';
 import { DigestSender } from '../src/digest/sender.ts';
-import { SecretBox } from '../src/runtime/secret-box.ts';
-import { upsertChannel } from '../src/store/channels.ts';
+import { SecretBox } from '../src/platform/runtime/secret-box.ts';
+import { upsertChannel } from '../src/platform/store/channels.ts';
 import { testStore } from './support/database.ts';
 import { accept, refuse, startSmtp } from './support/smtp.ts';
 

@@ -6,7 +6,7 @@ import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { selectDomains } from '../src/domains/domains-table.ts';
 import { DomainWatch } from '../src/domains/watch.ts';
-import { insertRevisions } from '../src/store/revisions.ts';
+import { insertRevisions } from '../src/platform/store/revisions.ts';
 import { testStore } from './support/database.ts';
 import { monitorOf } from './support/watched.ts';
 

@@ -19,16 +19,20 @@ import { readFile } from 'node:fs/promises';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { askGate, type GateParts } from '../src/gate/gate.ts';
 import { FLEET_KEPT_MS, objectivesOf } from '../src/gate/objectives.ts';
-import { PromiseCache } from '../src/runtime/promise-cache.ts';
+import { PromiseCache } from '../src/platform/runtime/promise-cache.ts';
 import { objectivesAbout } from '../src/slo/objectives.ts';
 import { GateStats } from '../src/gate/stats.ts';
-import { SYSTEM } from '../src/store/audit.ts';
+import { SYSTEM } from '../src/platform/store/audit.ts';
 import { selectGateView, selectLatencyDelta } from '../src/gate/gate-table.ts';
 import { selectLevelledMonitors } from '../src/slo/slos-table.ts';
-import { selectLogEntries, selectLogTree, selectLoggedEnvelope } from '../src/store/log.ts';
-import { insertResults } from '../src/store/results.ts';
-import { insertRounds } from '../src/store/rounds.ts';
-import { batchOf, insertMonitor, newId, resultOf, roundRow } from './store/rows.ts';
+import {
+  selectLogEntries,
+  selectLogTree,
+  selectLoggedEnvelope,
+} from '../src/platform/store/log.ts';
+import { insertResults } from '../src/platform/store/results.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
+import { batchOf, insertMonitor, newId, resultOf, roundRow } from './support/rows.ts';
 import type { List } from './support/api-client.ts';
 import { testStore } from './support/database.ts';
 import { testNetwork } from './support/network.ts';

@@ -11,15 +11,15 @@ import {
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
-import { openDatabase, type Database } from '../src/store/database.ts';
+import { openDatabase, type Database } from '../src/platform/store/database.ts';
 import { rowsStatement, type Level } from '../src/history/rollup/history-table.ts';
-import { ensurePartitions, ensurePartitionsBetween } from '../src/store/partitions.ts';
-import { insertResults } from '../src/store/results.ts';
-import { insertRounds } from '../src/store/rounds.ts';
+import { ensurePartitions, ensurePartitionsBetween } from '../src/platform/store/partitions.ts';
+import { insertResults } from '../src/platform/store/results.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
-import { resultOf, roundRow } from './store/rows.ts';
+import { resultOf, roundRow } from './support/rows.ts';
 
 const network = await testNetwork();
 const MINUTE = 60_000;

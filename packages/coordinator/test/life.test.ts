@@ -6,7 +6,7 @@ import { testNetwork } from './support/network.ts';
 import { startReceiver } from './support/receiver.ts';
 import { until } from './support/until.ts';
 import { expectVerified } from './support/verify.ts';
-import { openDatabase } from '../src/store/database.ts';
+import { openDatabase } from '../src/platform/store/database.ts';
 import { selectUnknownDetail } from '../src/self-monitoring/notices/unknown-table.ts';
 
 const network = await testNetwork();

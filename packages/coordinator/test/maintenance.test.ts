@@ -25,16 +25,16 @@ import {
   writeWindow,
   type Change,
 } from '../src/maintenance/windows.ts';
-import { lockById } from '../src/store/advisory-locks.ts';
-import { SYSTEM } from '../src/store/audit.ts';
-import type { Queryable } from '../src/store/database.ts';
-import { lockLogTree, selectLogEntries, selectLoggedEnvelope } from '../src/store/log.ts';
+import { lockById } from '../src/platform/store/advisory-locks.ts';
+import { SYSTEM } from '../src/platform/store/audit.ts';
+import type { Queryable } from '../src/platform/store/database.ts';
+import { lockLogTree, selectLogEntries, selectLoggedEnvelope } from '../src/platform/store/log.ts';
 import { selectWindow } from '../src/maintenance/maintenance-table.ts';
 import {
   selectExcludedTimes,
   selectNewestOccurrences,
 } from '../src/maintenance/occurrences-table.ts';
-import { insertMonitor } from './store/rows.ts';
+import { insertMonitor } from './support/rows.ts';
 import type { List } from './support/api-client.ts';
 import { applyWindows } from './support/apply-windows.ts';
 import { testStore } from './support/database.ts';

@@ -13,11 +13,11 @@ import { selectSla, upsertSla } from '../src/evidence/monthly/sla-table.ts';
 import { KeyRings } from '../src/fleet/keyrings.ts';
 import { applyRetention } from '../src/history/retention.ts';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
-import { SecretBox } from '../src/runtime/secret-box.ts';
+import { SecretBox } from '../src/platform/runtime/secret-box.ts';
 import { findEvidenceTroubles } from '../src/self-monitoring/notices/slow-troubles.ts';
-import { SYSTEM } from '../src/store/audit.ts';
-import { insertRounds } from '../src/store/rounds.ts';
-import { insertMonitor, newId, roundRow } from './store/rows.ts';
+import { SYSTEM } from '../src/platform/store/audit.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
+import { insertMonitor, newId, roundRow } from './support/rows.ts';
 import { testStore } from './support/database.ts';
 import { accept, refuse, startSmtp } from './support/smtp.ts';
 

@@ -9,13 +9,13 @@ import { reachOfChannel, teamMessage } from '../src/alerts/team-message.ts';
 import { withhold } from '../src/alerts/withheld.ts';
 import { loadPeople } from '../src/on-call/people.ts';
 import { personalMessage } from '../src/on-call/personal-message.ts';
-import type { SecretBox } from '../src/runtime/secret-box.ts';
+import type { SecretBox } from '../src/platform/runtime/secret-box.ts';
 import {
   failingMessages,
   monitoringMessageOf,
   recoveredMessages,
 } from '../src/self-monitoring/notices/message.ts';
-import { openDatabase } from '../src/store/database.ts';
+import { openDatabase } from '../src/platform/store/database.ts';
 import { quick, type ApiClient, type List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { Browser, joined } from './support/people.ts';

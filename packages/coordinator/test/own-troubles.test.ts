@@ -2,14 +2,14 @@
 import type { Shortage } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { renew } from '../src/lease/renewal-table.ts';
-import { SecretBox } from '../src/runtime/secret-box.ts';
+import { renew } from '../src/platform/leases/renewal-table.ts';
+import { SecretBox } from '../src/platform/runtime/secret-box.ts';
 import type { CoordinatorState } from '../src/self-monitoring/coordinator-state-table.ts';
 import { DirectNotices } from '../src/self-monitoring/notices/direct-notices.ts';
 import { selectFailing } from '../src/self-monitoring/notices/notices-table.ts';
 import { NoticeWatch } from '../src/self-monitoring/notices/watch.ts';
 import { StateReporter } from '../src/self-monitoring/state-reporter.ts';
-import { selectSealedChannels } from '../src/store/channels.ts';
+import { selectSealedChannels } from '../src/platform/store/channels.ts';
 import { testStore } from './support/database.ts';
 import { takeMessages } from './support/notices.ts';
 import { startReceiver, status } from './support/receiver.ts';

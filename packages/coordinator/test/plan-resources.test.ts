@@ -3,7 +3,7 @@ import type { AuditResource, CreatedToken, PlanResult } from '@trustmonitor/prot
 import { closedPort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockById } from '../src/store/advisory-locks.ts';
+import { lockById } from '../src/platform/store/advisory-locks.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';

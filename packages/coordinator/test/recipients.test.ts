@@ -1,10 +1,10 @@
 /** What happens to recipients whom a message does not reach, over a running coordinator. */
 import type { DeliveryResource, PageSubscriber } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { openSecretBox } from '../src/runtime/secret-box.ts';
+import { openSecretBox } from '../src/platform/runtime/secret-box.ts';
 import { findFailingPages } from '../src/self-monitoring/notices/subscribers-table.ts';
 import { PageUpdates } from '../src/status-pages/subscribers/page-updates.ts';
-import { openDatabase } from '../src/store/database.ts';
+import { openDatabase } from '../src/platform/store/database.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { startService } from './support/services/service.ts';

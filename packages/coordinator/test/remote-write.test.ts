@@ -12,7 +12,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { readConfig } from '../src/config.ts';
 import { Receiver } from '../src/metrics/remote-write/receiver.ts';
 import { sendRollups } from '../src/metrics/remote-write/rollups.ts';
-import { insertMonitor } from './store/rows.ts';
+import { insertMonitor } from './support/rows.ts';
 import { testStore } from './support/database.ts';
 import { testNetwork } from './support/network.ts';
 

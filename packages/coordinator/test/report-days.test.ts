@@ -6,9 +6,9 @@ import { readVerdicts } from '../src/history/days/days.ts';
 import { measureRounds } from '../src/history/days/spans-table.ts';
 import { applyRetention, firstKeptMs } from '../src/history/retention.ts';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
-import { ensurePartitionsBetween } from '../src/store/partitions.ts';
-import { insertRounds } from '../src/store/rounds.ts';
-import { insertMaintenance, insertMonitor, newId, roundRow } from './store/rows.ts';
+import { ensurePartitionsBetween } from '../src/platform/store/partitions.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
+import { insertMaintenance, insertMonitor, newId, roundRow } from './support/rows.ts';
 import { testStore } from './support/database.ts';
 
 const { database } = await testStore();

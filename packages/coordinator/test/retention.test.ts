@@ -2,24 +2,28 @@
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { applyRetention } from '../src/history/retention.ts';
-import { openDatabase } from '../src/store/database.ts';
+import { openDatabase } from '../src/platform/store/database.ts';
 import {
   insertCheckpoint,
   selectCosignedPlaces,
   selectNotes,
   updateCosigned,
-} from '../src/store/checkpoints.ts';
-import { insertLogEntries, selectAgentBatchIndexes, type LogKind } from '../src/store/log.ts';
-import { migrate } from '../src/store/migrate.ts';
-import { DAY_MS, ensurePartitionsBetween } from '../src/store/partitions.ts';
-import { insertBatches, insertResults, selectResults } from '../src/store/results.ts';
+} from '../src/platform/store/checkpoints.ts';
+import {
+  insertLogEntries,
+  selectAgentBatchIndexes,
+  type LogKind,
+} from '../src/platform/store/log.ts';
+import { migrate } from '../src/platform/store/migrate.ts';
+import { DAY_MS, ensurePartitionsBetween } from '../src/platform/store/partitions.ts';
+import { insertBatches, insertResults, selectResults } from '../src/platform/store/results.ts';
 import { RESULT, ROUND, sweepCheckpoints } from '../src/history/retention-table.ts';
-import { insertRounds } from '../src/store/rounds.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
 import { Sql } from './support/database.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
 import { expectVerified } from './support/verify.ts';
-import { batchAfter, batchOf, newId, resultOf, roundRow } from './store/rows.ts';
+import { batchAfter, batchOf, newId, resultOf, roundRow } from './support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 

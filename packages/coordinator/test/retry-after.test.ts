@@ -4,7 +4,7 @@ import type { MonitorState } from '@trustmonitor/quorum';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { emptyObservation } from '../../probes/src/observation.ts';
 import { countOverdue } from '../src/self-monitoring/notices/notices-table.ts';
-import type { Queryable } from '../src/store/database.ts';
+import type { Queryable } from '../src/platform/store/database.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
 

@@ -12,7 +12,7 @@ import { statusesOf } from '../src/slo/status.ts';
 import { SloWatch } from '../src/slo/watch.ts';
 import { rollUpTraffic } from '../src/traffic/roller.ts';
 import { insertReport } from '../src/traffic/traffic-table.ts';
-import { insertMonitor, newId } from './store/rows.ts';
+import { insertMonitor, newId } from './support/rows.ts';
 import { testStore } from './support/database.ts';
 import { monitorOf } from './support/watched.ts';
 

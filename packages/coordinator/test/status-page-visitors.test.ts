@@ -4,9 +4,9 @@ import type { CreatedToken, PageSubscriber, StatusPageFiles } from '@trustmonito
 import { request } from 'undici';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { guardedPost } from '../src/alerts/channels/guarded-post.ts';
-import { openSecretBox } from '../src/runtime/secret-box.ts';
+import { openSecretBox } from '../src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../src/status-pages/subscribers/page-updates.ts';
-import { openDatabase } from '../src/store/database.ts';
+import { openDatabase } from '../src/platform/store/database.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { startReceiver, status } from './support/receiver.ts';

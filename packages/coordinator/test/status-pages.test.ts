@@ -2,10 +2,10 @@
 import type { AuditResource, StatusPage, StatusPageFiles } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { openSecretBox } from '../src/runtime/secret-box.ts';
+import { openSecretBox } from '../src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../src/status-pages/subscribers/page-updates.ts';
 import { readVerdictDays } from '../src/status-pages/verdict-days.ts';
-import { openDatabase } from '../src/store/database.ts';
+import { openDatabase } from '../src/platform/store/database.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { startSmtp } from './support/smtp.ts';

@@ -7,8 +7,8 @@ import { Authority, hasOpenssl, NEEDS_OPENSSL } from '../../evidence/test/fixtur
 import { Timestamper } from '../src/evidence/timestamps/timestamper.ts';
 import { selectTimestampsOver } from '../src/evidence/timestamps/timestamps-table.ts';
 import { findEvidenceTroubles } from '../src/self-monitoring/notices/slow-troubles.ts';
-import { insertCheckpoint } from '../src/store/checkpoints.ts';
-import { insertLogEntries, type LogKind } from '../src/store/log.ts';
+import { insertCheckpoint } from '../src/platform/store/checkpoints.ts';
+import { insertLogEntries, type LogKind } from '../src/platform/store/log.ts';
 import { testStore } from './support/database.ts';
 
 const { database } = await testStore();

@@ -19,7 +19,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { AlertRouter } from '../src/alerts/router.ts';
 import { BanIntake } from '../src/traffic/bans/intake.ts';
 import { notifyOfBans } from '../src/traffic/alerts.ts';
-import { SYSTEM, insertAudit } from '../src/store/audit.ts';
+import { SYSTEM, insertAudit } from '../src/platform/store/audit.ts';
 import { insertReport } from '../src/traffic/traffic-table.ts';
 import { usersFindings } from '../src/traffic/users.ts';
 import { TrafficWatch } from '../src/traffic/watch.ts';
@@ -27,7 +27,7 @@ import { rollUpTraffic } from '../src/traffic/roller.ts';
 import { trafficOf } from '../src/traffic/figures.ts';
 import { NETWORK } from './support/keys.ts';
 import { testStore } from './support/database.ts';
-import { insertMonitor } from './store/rows.ts';
+import { insertMonitor } from './support/rows.ts';
 import { testNetwork } from './support/network.ts';
 
 const { database } = await testStore();

@@ -3,16 +3,16 @@ import type { Job } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import type { Watched } from '../src/loop/watch-list.ts';
-import { SecretBox } from '../src/runtime/secret-box.ts';
+import { SecretBox } from '../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../src/self-monitoring/notices/direct-notices.ts';
 import {
   UnrecordedOutages,
   type UnrecordedParts,
 } from '../src/self-monitoring/unrecorded/unrecorded-outages.ts';
 import { createSilence } from '../src/alerts/silences.ts';
-import { SYSTEM } from '../src/store/audit.ts';
-import { insertRevisions } from '../src/store/revisions.ts';
-import { insertMonitor } from './store/rows.ts';
+import { SYSTEM } from '../src/platform/store/audit.ts';
+import { insertRevisions } from '../src/platform/store/revisions.ts';
+import { insertMonitor } from './support/rows.ts';
 import { testStore } from './support/database.ts';
 import { startReceiver, status } from './support/receiver.ts';
 import { until } from './support/until.ts';

@@ -10,13 +10,13 @@ import { rollUp } from '../src/history/rollup/roll-up.ts';
 import { readVerdictDays } from '../src/status-pages/verdict-days.ts';
 import { loadObjectives } from '../src/slo/objectives.ts';
 import { statusesOf } from '../src/slo/status.ts';
-import { selectMonitor } from '../src/store/monitors.ts';
-import { ensurePartitionsBetween } from '../src/store/partitions.ts';
-import { insertRevisions } from '../src/store/revisions.ts';
-import { insertRounds } from '../src/store/rounds.ts';
+import { selectMonitor } from '../src/platform/store/monitors.ts';
+import { ensurePartitionsBetween } from '../src/platform/store/partitions.ts';
+import { insertRevisions } from '../src/platform/store/revisions.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
 import { Sql, testStore } from './support/database.ts';
 import { monitorOf } from './support/watched.ts';
-import { insertMaintenance, newId, roundRow } from './store/rows.ts';
+import { insertMaintenance, newId, roundRow } from './support/rows.ts';
 
 const { database, url } = await testStore();
 const sql = new Sql(url);

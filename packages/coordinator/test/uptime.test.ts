@@ -15,12 +15,16 @@ import type {
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { SYSTEM } from '../src/store/audit.ts';
-import { selectLogEntries, selectLogTree, selectLoggedEnvelope } from '../src/store/log.ts';
+import { SYSTEM } from '../src/platform/store/audit.ts';
+import {
+  selectLogEntries,
+  selectLogTree,
+  selectLoggedEnvelope,
+} from '../src/platform/store/log.ts';
 import { selectVerdictSpans } from '../src/history/days/spans-table.ts';
-import { insertRounds } from '../src/store/rounds.ts';
+import { insertRounds } from '../src/platform/store/rounds.ts';
 import { makeReport, type ReportingParts } from '../src/evidence/uptime/make-report.ts';
-import { insertMonitor, newId, roundRow } from './store/rows.ts';
+import { insertMonitor, newId, roundRow } from './support/rows.ts';
 import { testStore } from './support/database.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';

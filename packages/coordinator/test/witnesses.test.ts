@@ -34,8 +34,8 @@ import { afterAll, expect, test } from 'vitest';
 import { appendToLog } from '../src/evidence/log/append.ts';
 import { Checkpointer } from '../src/evidence/log/checkpointer.ts';
 import { witnessSetOf, type LogIdentity } from '../src/evidence/log/witnesses.ts';
-import { selectCheckpointPage, selectNewestCheckpoint } from '../src/store/checkpoints.ts';
-import { selectLogTree } from '../src/store/log.ts';
+import { selectCheckpointPage, selectNewestCheckpoint } from '../src/platform/store/checkpoints.ts';
+import { selectLogTree } from '../src/platform/store/log.ts';
 import { testStore } from './support/database.ts';
 import { until } from './support/until.ts';
 

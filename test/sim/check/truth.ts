@@ -12,7 +12,7 @@
  */
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type { About, IncidentEffect } from '../../../packages/coordinator/src/loop/effects.ts';
-import type { ResultRow } from '../../../packages/coordinator/src/store/results.ts';
+import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
 import type { Notary } from '../model/notary.ts';
 import { Breach } from './breach.ts';
 

@@ -2,12 +2,12 @@
  * The shards and monitors that a coordinator holds: an event-driven model of `lease/keeper.ts` and
  * `lease/tenancy.ts`.
  */
-import type { Clock } from '../../../packages/coordinator/src/runtime/clock.ts';
+import type { Clock } from '../../../packages/coordinator/src/platform/runtime/clock.ts';
 import {
   BrokerLink,
   type BrokerState,
-} from '../../../packages/coordinator/src/lease/broker-link.ts';
-import type { StoredMonitor } from '../../../packages/coordinator/src/store/monitors.ts';
+} from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
+import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
 import type { WatchList } from '../../../packages/coordinator/src/loop/watch-list.ts';
 import type { Party, Simulation } from '../kernel/simulation.ts';
 import { LEASE_TTL_MS } from './lease-table.ts';

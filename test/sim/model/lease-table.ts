@@ -1,7 +1,10 @@
 /** The tables `shard` and `coordinator`, and the transaction in which a coordinator keeps both. */
 import { SHARD_COUNT, parentOfShard, shardOf } from '@trustmonitor/protocol';
-import type { BrokerState } from '../../../packages/coordinator/src/lease/broker-link.ts';
-import { planLeases, type LeaseRow } from '../../../packages/coordinator/src/lease/plan.ts';
+import type { BrokerState } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
+import {
+  planLeases,
+  type LeaseRow,
+} from '../../../packages/coordinator/src/platform/leases/plan.ts';
 
 /** A coordinator that did not renew for this long is taken for dead. */
 export const LEASE_TTL_MS = 10_000;

@@ -2,7 +2,7 @@
 import type { ClosedRound, MonitorState, OpenIncident } from '@trustmonitor/quorum';
 import type { Decisions } from '../../../packages/coordinator/src/loop/decide.ts';
 import type { About, IncidentEffect } from '../../../packages/coordinator/src/loop/effects.ts';
-import type { ResultRow } from '../../../packages/coordinator/src/store/results.ts';
+import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
 import { Party } from '../kernel/simulation.ts';
 import type { Rules } from '../rules.ts';
 import type { LeaseTable } from './lease-table.ts';

@@ -10,8 +10,8 @@ import type {
 } from '@trustmonitor/alerting';
 import type { Routing } from '@trustmonitor/protocol';
 import type { AlertMessage } from './message.ts';
-import type { Queryable } from '../store/database.ts';
-import { hasRows } from '../store/has-rows.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { hasRows } from '../platform/store/has-rows.ts';
 
 export interface NewAlertEvent {
   readonly step: AlertChange['step'];

@@ -18,9 +18,9 @@ import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';
-import type { IncidentNote } from './incident-notes-table.ts';
-import type { IncidentSummary, StoredIncident } from '../store/incidents.ts';
-import type { StoredResult } from '../store/results.ts';
+import type { IncidentNote } from '../platform/store/incident-notes-table.ts';
+import type { IncidentSummary, StoredIncident } from '../platform/store/incidents.ts';
+import type { StoredResult } from '../platform/store/results.ts';
 import type {
   AnomalyMessage,
   WarningMessage,

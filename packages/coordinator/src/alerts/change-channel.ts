@@ -2,19 +2,19 @@
 import type { ChannelInput } from '@trustmonitor/protocol';
 import { TrustMonitorError, channelsOf } from '@trustmonitor/protocol';
 import { removeChannel, writeChannel } from './channels/channels.ts';
-import { lock, lockById } from '../store/advisory-locks.ts';
+import { lock, lockById } from '../platform/store/advisory-locks.ts';
 import { selectRouting } from './alerts-table.ts';
 import {
   selectChannel,
   selectChannelUsers,
   selectEmailChannels,
   type StoredChannel,
-} from '../store/channels.ts';
-import type { Queryable, Database } from '../store/database.ts';
-import { found } from '../server/errors.ts';
-import type { Actor } from '../store/audit.ts';
-import { isAdmin } from '../sign-in/tokens-table.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
+} from '../platform/store/channels.ts';
+import type { Queryable, Database } from '../platform/store/database.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import { isAdmin } from '../platform/accounts/tokens-table.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
 
 export async function requireChannel(db: Queryable, id: string): Promise<StoredChannel> {
   return found(await selectChannel(db, id), `channel ${id}`);

@@ -3,15 +3,15 @@ import { maintenanceOf, type ChannelFacts, type RoutingConfig } from '@trustmoni
 import type { ChannelType, QuarantineReason, Routing, Team } from '@trustmonitor/protocol';
 import { runningWindows } from '../maintenance/running.ts';
 import { selectRouting } from './alerts-table.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
 import {
   channelIdOf,
   selectReceivers,
   selectSealedChannels,
   type Receiver,
   type StoredChannel,
-} from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
+} from '../platform/store/channels.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectDrains } from '../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../fleet/quarantine/quarantine-table.ts';
 import { selectOpenSilences } from './silences-table.ts';
@@ -29,7 +29,7 @@ import {
 import { loadPeople, storedChannelsOf } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { selectFailingChannels } from './channels/outbox-table.ts';
-import { selectTeams } from '../teams/index.ts';
+import { selectTeams } from '../platform/teams/index.ts';
 
 /** The most alerts in one message. */
 const MAX_ITEMS = 100;

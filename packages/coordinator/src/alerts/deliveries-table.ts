@@ -1,6 +1,6 @@
 /** Delivery history, read from the outbox. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredDelivery {
   readonly id: string;

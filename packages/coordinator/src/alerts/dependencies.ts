@@ -6,11 +6,11 @@ import {
   isSelected,
   type Selector,
 } from '@trustmonitor/protocol';
-import { lock } from '../store/advisory-locks.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectDependents, type Dependent } from '../store/monitors.ts';
-import { listSome } from './channels/text.ts';
-import type { Reach } from '../teams/index.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectDependents, type Dependent } from '../platform/store/monitors.ts';
+import { listSome } from '../platform/runtime/text.ts';
+import type { Reach } from '../platform/teams/index.ts';
 
 export interface FaultyDependency {
   readonly monitor: string;

@@ -1,7 +1,7 @@
 /** Builds the router's facts for an incident, a warning or a burning budget. */
 import { severityOf, type AlertFacts, type OwnRoute, type Severity } from '@trustmonitor/alerting';
 import type { AnomalyKind, Monitor, Selectable, Uuid7, Verdict } from '@trustmonitor/protocol';
-import type { StoredIncident } from '../store/incidents.ts';
+import type { StoredIncident } from '../platform/store/incidents.ts';
 
 /** An upper bound for the duration of a round. */
 const ROUND_MS = 5_000;

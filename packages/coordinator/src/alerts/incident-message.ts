@@ -1,6 +1,6 @@
 /** The notification about an incident; also the webhook payload. */
 import type { SecondOpinionResource, Timestamp, Uuid7, Verdict } from '@trustmonitor/protocol';
-import type { Dissent } from '../store/incidents.ts';
+import type { Dissent } from '../platform/store/incidents.ts';
 
 export interface IncidentMessage {
   readonly type:

@@ -1,8 +1,8 @@
 /** Details of an incident: its reason, dissenting regions, what changed, and the effect on users. */
 import { changesSince, type Seen } from '@trustmonitor/alerting';
 import { failureSeen, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import type { Insight, Explanation } from '../store/incidents.ts';
-import type { StoredResult } from '../store/results.ts';
+import type { Insight, Explanation } from '../platform/store/incidents.ts';
+import type { StoredResult } from '../platform/store/results.ts';
 import { reasonIn } from './reason.ts';
 
 export const NO_INSIGHT: Insight = { failureClass: null, dissent: [], changes: [] };

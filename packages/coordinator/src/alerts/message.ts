@@ -4,7 +4,7 @@ import type { Story } from '@trustmonitor/channels';
 import { formatTimestamp, type Timestamp, type Verdict } from '@trustmonitor/protocol';
 import { runbookUrl } from './runbooks.ts';
 import type { IncidentMessage } from './incident-message.ts';
-import { listSome } from './channels/text.ts';
+import { listSome } from '../platform/runtime/text.ts';
 import type { AnomalyMessage, WarningMessage, SloMessage } from './payloads.ts';
 
 /** A message about one alert. Add new alert types here. */

@@ -8,9 +8,9 @@ import {
   type RoutingPreviewInput,
 } from '@trustmonitor/protocol';
 import { loadPeople } from '../on-call/people.ts';
-import { found } from '../server/errors.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectMonitor } from '../store/monitors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 import { selectRoutingState } from './alerts-table.ts';
 import { readRoutingConfig } from './config.ts';
 import { incidentFacts, warningFacts } from './facts.ts';

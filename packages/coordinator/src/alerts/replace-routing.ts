@@ -1,15 +1,15 @@
 /** Replaces the routing tree. `check` sees the stored one under its lock, and throws to refuse. */
 import type { Routing, RoutingInput } from '@trustmonitor/protocol';
 import { completeRouting } from '@trustmonitor/protocol';
-import { lock } from '../store/advisory-locks.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
 import { selectRouting } from './alerts-table.ts';
 import { requireNamedChannels, writeRouting } from './routing.ts';
-import { selectChannels } from '../store/channels.ts';
-import type { Database, Queryable } from '../store/database.ts';
-import type { Actor } from '../store/audit.ts';
+import { selectChannels } from '../platform/store/channels.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
+import type { Actor } from '../platform/store/audit.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { unknownCallees } from '../on-call/rotations.ts';
-import { requireNoFaults } from '../resources/index.ts';
+import { requireNoFaults } from '../platform/resources/index.ts';
 import { calleesIn } from '../on-call/callees.ts';
 
 export async function replaceRouting(

@@ -15,7 +15,7 @@ import {
   type RoutingConfig,
 } from '@trustmonitor/alerting';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import type { Duty } from '../lease/duties.ts';
+import type { Duty } from '../platform/leases/leader-tasks.ts';
 import {
   hasAlertEvents,
   lockAlertTurn,
@@ -26,14 +26,14 @@ import {
   writeChanges,
   selectAlertMessages,
 } from './alerts-table.ts';
-import type { Queryable } from '../store/database.ts';
-import { insertEvents } from '../store/events.ts';
-import { Repeater } from '../runtime/repeater.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { insertEvents } from '../platform/store/events.ts';
+import { Repeater } from '../platform/runtime/repeater.ts';
 import { readRoutingConfig } from './config.ts';
-import type { TaskParts } from '../lease/periodic-task.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
 import { selectCauses } from '../causes/around-table.ts';
 import { enqueue } from './channels/enqueue.ts';
-import { selectOpenMonitors } from '../store/incidents.ts';
+import { selectOpenMonitors } from '../platform/store/incidents.ts';
 import { isIncident, messageOf, groupMessages, type AlertMessage } from './message.ts';
 
 /** Polled this often, even without a wake-up. */

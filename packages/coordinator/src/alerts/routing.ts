@@ -8,11 +8,11 @@ import {
   type Routing,
   type RoutingInput,
 } from '@trustmonitor/protocol';
-import { auditedFields, type Resource } from '../resources/index.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { lock } from '../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import { auditedFields, type Resource } from '../platform/resources/index.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectRouting, upsertRouting } from './alerts-table.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
 import { unknownCallees } from '../on-call/rotations.ts';

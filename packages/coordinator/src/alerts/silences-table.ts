@@ -1,6 +1,6 @@
 /** Stored silences: their monitors and duration. */
 import { TrustMonitorError, type Selector, type Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredSilence {
   readonly id: Uuid7;

@@ -1,12 +1,12 @@
 /** Starts and ends silences. */
 import type { SilenceInput, Uuid7 } from '@trustmonitor/protocol';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable, Database } from '../store/database.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable, Database } from '../platform/store/database.ts';
 import { endSilence, insertSilence, selectSilence, type StoredSilence } from './silences-table.ts';
-import { found, requireInstant } from '../server/errors.ts';
-import type { Clock } from '../runtime/clock.ts';
+import { found, requireInstant } from '../platform/runtime/input-errors.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 
 export async function createSilence(
   { database, clock }: { readonly database: Database; readonly clock: Clock },

@@ -1,7 +1,7 @@
 /** The current monitor and SLO settings of open alerts. */
 import { lifeOf, type OwnRoute, type Subject } from '@trustmonitor/alerting';
 import type { Dependency, Monitor, Selectable } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { ownRoutes, settleMsOf } from './facts.ts';
 
 interface MonitorRow extends Required<Selectable> {

@@ -4,8 +4,8 @@
  */
 import type { NoticeTopic } from '@trustmonitor/protocol';
 import { selectSlo } from '../slo/slos-table.ts';
-import type { Queryable } from '../store/database.ts';
-import { Reach, selectTeams } from '../teams/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { Reach, selectTeams } from '../platform/teams/index.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import type { Message } from './announce.ts';
 import { groupMessages, isIncident, isWarning, type AlertMessage } from './message.ts';

@@ -11,12 +11,12 @@ import { sealChannel, unsealChannel } from './channels/channels.ts';
 import { insertReceipts } from './channels/receipts-table.ts';
 import { deliver } from './channels/registry.ts';
 import { vapidKeysOf } from './channels/vapid.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import { channelIdOf, selectChannel, type StoredChannel } from '../store/channels.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import { channelIdOf, selectChannel, type StoredChannel } from '../platform/store/channels.ts';
 import { insertDone, type StoredDelivery } from './deliveries-table.ts';
-import type { Database } from '../store/database.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Database } from '../platform/store/database.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 
 /** A user is waiting for the result. */
 const TEST_TIMEOUT_MS = 10_000;

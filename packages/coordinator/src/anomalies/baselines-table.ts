@@ -1,8 +1,8 @@
 /** Queries for the rollup latencies that baselines are built from. */
 import type { Histogram } from '@trustmonitor/alerting';
-import { timeArray } from '../store/arrays.ts';
-import { rowsIn, VALUE_COLUMNS } from '../store/blocks/rollup-block.ts';
-import type { Queryable } from '../store/database.ts';
+import { timeArray } from '../platform/store/arrays.ts';
+import { rowsIn, VALUE_COLUMNS } from '../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface LatencyRow extends Histogram {
   readonly region: string;

@@ -1,6 +1,6 @@
 /** The learnt response shapes of each monitor. */
 import type { Facets } from '@trustmonitor/alerting';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredForms {
   readonly monitor: string;

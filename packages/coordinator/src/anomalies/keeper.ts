@@ -15,23 +15,23 @@ import {
   type ShapeState,
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, isPush, type AnomalyKind, type Monitor } from '@trustmonitor/protocol';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 import type { Decisions } from '../loop/decide.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { LinkSettings } from '../alerts/links.ts';
-import type { Registration } from '../lease/coordinators-table.ts';
-import type { Epochs } from '../lease/lease-table.ts';
-import { holdShards } from '../lease/lease-table.ts';
+import type { Registration } from '../platform/leases/coordinators-table.ts';
+import type { Epochs } from '../platform/leases/lease-table.ts';
+import { holdShards } from '../platform/leases/lease-table.ts';
 import {
   selectAnomalies,
   selectOrphanedAnomalies,
   type StoredAnomaly,
-} from '../store/anomalies.ts';
+} from '../platform/store/anomalies.ts';
 import { selectCheckedSince } from './baselines-table.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
-import { Repeater } from '../runtime/repeater.ts';
-import { yieldToChecks } from '../runtime/yield.ts';
+import { Repeater } from '../platform/runtime/repeater.ts';
+import { yieldToChecks } from '../platform/runtime/yield.ts';
 import type { Watched, WatchList } from '../loop/watch-list.ts';
 import { loadHours, loadLatencies, type Learner } from './load.ts';
 import { ending, type AnomalyChange } from './changes.ts';

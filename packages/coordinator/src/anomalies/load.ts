@@ -11,9 +11,9 @@ import {
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, type Monitor } from '@trustmonitor/protocol';
 import { grouped } from '../history/rollup/summary.ts';
-import type { StoredAnomaly } from '../store/anomalies.ts';
+import type { StoredAnomaly } from '../platform/store/anomalies.ts';
 import { selectHourLatencies, selectMinuteLatencies, type LatencyRow } from './baselines-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;

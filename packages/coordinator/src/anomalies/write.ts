@@ -1,9 +1,9 @@
 /** Stores the start or end of an anomaly, with its live event and its warning. */
 import { anomalyModeOf, formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import type { LinkSettings } from '../alerts/links.ts';
-import { deleteAnomaly, insertAnomaly } from '../store/anomalies.ts';
-import type { Queryable } from '../store/database.ts';
-import { insertEvents } from '../store/events.ts';
+import { deleteAnomaly, insertAnomaly } from '../platform/store/anomalies.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { insertEvents } from '../platform/store/events.ts';
 import { reportAnomaly } from '../warnings/index.ts';
 import { anomalyMessageOf } from './message.ts';
 import type { AnomalyChange } from './changes.ts';

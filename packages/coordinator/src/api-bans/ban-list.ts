@@ -3,11 +3,11 @@
  * they are stored.
  */
 import { banAfter, type Ban, type CallerPolicy } from '@trustmonitor/alerting';
-import type { Clock } from '../runtime/clock.ts';
-import { lockById } from '../store/advisory-locks.ts';
-import { SYSTEM, insertAudit } from '../store/audit.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
+import { SYSTEM, insertAudit } from '../platform/store/audit.ts';
 import { hasActiveBans, insertBan, selectActiveBans, selectLastBan } from './bans-table.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 
 export interface BanListParts {
   readonly database: Database;

@@ -1,7 +1,7 @@
 /** Temporary API bans of addresses and tokens, shared by all coordinators. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { hasRows } from '../store/has-rows.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { hasRows } from '../platform/store/has-rows.ts';
 
 export interface StoredBan {
   readonly id: Uuid7;

@@ -1,8 +1,8 @@
 /** Lifts a ban of the API, with its audit entry. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
-import { found } from '../server/errors.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 import { liftBan } from './bans-table.ts';
 
 /** Throws `not_found`. */

@@ -6,7 +6,7 @@ import { endpoints } from '../server/api/endpoints.ts';
 import type { Guard } from '../server/api/defence/guard.ts';
 import { lift } from './lift.ts';
 import { paginate, BY_UUID } from '../server/api/page.ts';
-import { found } from '../server/errors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 
 const Path = Strict({ id: Uuid7 });
 

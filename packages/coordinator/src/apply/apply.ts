@@ -3,9 +3,9 @@ import type { PlanResult } from '@trustmonitor/protocol';
 import { changeSigned } from '../evidence/signed-change.ts';
 import { runningAfter } from '../maintenance/running.ts';
 import type { MonitorChangeParts } from '../monitors/change.ts';
-import type { Applying } from '../resources/index.ts';
+import type { Applying } from '../platform/resources/index.ts';
 import type { PageDirectory } from '../status-pages/directory.ts';
-import type { Reach } from '../teams/index.ts';
+import type { Reach } from '../platform/teams/index.ts';
 import type { Plan } from './plan.ts';
 
 interface ApplyParts extends MonitorChangeParts {

@@ -33,15 +33,15 @@ import {
   type AnyResource,
   type Applying,
   type Run,
-} from '../resources/index.ts';
+} from '../platform/resources/index.ts';
 import { SLOS } from '../slo/resource.ts';
-import { lock, shareLock } from '../store/advisory-locks.ts';
-import { selectChannels, selectChannelsOwned } from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
+import { lock, shareLock } from '../platform/store/advisory-locks.ts';
+import { selectChannels, selectChannelsOwned } from '../platform/store/channels.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { STATUS_PAGES } from '../status-pages/resource.ts';
 import { ROTATIONS } from '../on-call/resource.ts';
 import { PERSONAL_CHANNELS } from '../on-call/filed-channels.ts';
-import { selectSelectable } from '../maintenance/selectable-table.ts';
+import { selectSelectable } from '../platform/store/selectable-table.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
 import { publishedBy } from '../status-pages/published.ts';
 import { selectPageRules } from '../status-pages/status-pages-table.ts';

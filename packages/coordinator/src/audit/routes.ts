@@ -1,7 +1,7 @@
 /** Reads the audit log, which every change writes to. */
 import { AuditResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectAuditPage, type StoredAudit } from '../store/audit.ts';
+import { selectAuditPage, type StoredAudit } from '../platform/store/audit.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../server/api/page.ts';

@@ -1,6 +1,6 @@
 /** Which borrowed places are switched on, and where the functions are. */
 import { formatTimestamp } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface PlaceId {
   readonly kind: 'relay' | 'function';

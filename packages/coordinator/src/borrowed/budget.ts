@@ -4,7 +4,7 @@
  * recoveries, repeated looks and flapping monitors cannot empty it.
  */
 import { HOUR_MS } from '@trustmonitor/protocol';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 
 const HELD_SHARE = 0.3;
 const REFILLED_SHARE = 0.6;

@@ -10,7 +10,7 @@ import { GLOBALPING, RelayedVote, cleanText } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import Type from 'typebox';
 import { Value } from 'typebox/value';
-import { COORDINATOR_VERSION } from '../runtime/version.ts';
+import { COORDINATOR_VERSION } from '../platform/runtime/version.ts';
 import {
   OVER_BUDGET,
   Place,

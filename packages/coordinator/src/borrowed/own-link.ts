@@ -1,7 +1,7 @@
 /** Tells a cut link from an outage, when no borrowed place has voted. In doubt it is an outage. */
 import { networkInterfaces } from 'node:os';
 import type { ChannelType } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectAnsweringAddresses, selectHasDelivered } from './borrowed-table.ts';
 import type { BorrowedPlaces } from './places.ts';
 

@@ -4,7 +4,7 @@ import { cleanText, formatTimestamp, type OwnView, type Uuid7 } from '@trustmoni
 import type { Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Watched } from '../loop/watch-list.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 import type { PlaceId } from './borrowed-table.ts';
 import { Budget } from './budget.ts';
 

@@ -10,8 +10,8 @@ import {
   type Monitor,
 } from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
-import type { TaskParts } from '../lease/periodic-task.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import {
   notePlaceReached,
   selectPlaces,

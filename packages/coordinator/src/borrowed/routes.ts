@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
-import { found } from '../server/errors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 import { connectFunction, disconnectFunction, switchGlobalping } from './switch.ts';
 
 const Path = Strict({ agent: Slug });

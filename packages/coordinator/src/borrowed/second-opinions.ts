@@ -5,11 +5,11 @@
 import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@trustmonitor/protocol';
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import type { TaskParts } from '../lease/periodic-task.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
 import type { Decisions } from '../loop/decide.ts';
 import type { About, Borrow } from '../loop/effects.ts';
-import { selectLastGood } from '../loop/last-good-table.ts';
-import { selectResults } from '../store/results.ts';
+import { selectLastGood } from '../platform/store/last-good.ts';
+import { selectResults } from '../platform/store/results.ts';
 import { exposureOf, suspectIn, type Exposure } from './exposure.ts';
 import { isLinkCut } from './own-link.ts';
 import { reasonOf, type Answer, type Place, type Question } from './place.ts';

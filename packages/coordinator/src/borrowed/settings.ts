@@ -1,6 +1,6 @@
 /** The settings of borrowed places. */
-import { given, httpUrl, valueOf, type Environment } from '../runtime/environment.ts';
-import { invalid } from '../runtime/setting-problem.ts';
+import { given, httpUrl, valueOf, type Environment } from '../platform/runtime/environment.ts';
+import { invalid } from '../platform/runtime/setting-problem.ts';
 
 export interface BorrowedSettings {
   /** Null: the API switches it. */

@@ -2,9 +2,9 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import { notFound } from '../server/errors.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
+import { notFound } from '../platform/runtime/input-errors.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
 import { upsertPlace, type StoredPlace } from './borrowed-table.ts';
 import type { FunctionKey } from './function-agent.ts';
 import { reasonOf } from './place.ts';

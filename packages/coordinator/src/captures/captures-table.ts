@@ -1,6 +1,6 @@
 /** Screenshots and page logs, by round and agent. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredCapture {
   readonly agent: string;

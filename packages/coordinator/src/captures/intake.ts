@@ -2,7 +2,7 @@
 import { onCapture, type Bus } from '@trustmonitor/bus';
 import { DAY_MS, type Capture } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import { deleteCapturesBefore, deleteSurplus, insertCapture } from './captures-table.ts';
 
 /** Of each agent and monitor, beside those of incidents: any of the newest may yet open one. */

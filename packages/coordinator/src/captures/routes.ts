@@ -6,9 +6,9 @@ import { ofOwner } from '../server/api/access/teams.ts';
 import { PUBLIC_PAGE, secured } from '../server/api/browser.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
-import { found } from '../server/errors.ts';
-import { selectIncident } from '../store/incidents.ts';
-import { selectMonitor } from '../store/monitors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import { selectIncident } from '../platform/store/incidents.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 import { loadCaptures } from './signed.ts';
 
 const Path = Strict({ id: Uuid7 });

@@ -9,8 +9,8 @@ import {
   type PageLog,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { selectResults } from '../store/results.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectResults } from '../platform/store/results.ts';
 import { selectCaptures } from './captures-table.ts';
 
 export interface SignedCapture extends CaptureResource {

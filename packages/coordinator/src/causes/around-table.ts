@@ -1,6 +1,6 @@
 /** Concurrent incidents that may be related. */
 import type { Selectable, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface OtherIncident {
   readonly monitor: Selectable & { readonly name: string };

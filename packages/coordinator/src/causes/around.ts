@@ -4,9 +4,9 @@ import { isIP } from 'node:net';
 import { isSelected, type Monitor, type Team } from '@trustmonitor/protocol';
 import ipaddr from 'ipaddr.js';
 import { runningWindows } from '../maintenance/running.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectOthers, type OtherIncident } from './around-table.ts';
-import { selectTeams } from '../teams/index.ts';
+import { selectTeams } from '../platform/teams/index.ts';
 
 export interface Around {
   readonly others: readonly OtherIncident[];

@@ -16,8 +16,8 @@ import {
 } from '@trustmonitor/protocol';
 import { reasonIn } from '../alerts/reason.ts';
 import { selectDeploymentsWithin } from '../deployments/deployments-table.ts';
-import type { Queryable } from '../store/database.ts';
-import type { Explanation } from '../store/incidents.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import type { Explanation } from '../platform/store/incidents.ts';
 import { usersFindings } from '../traffic/users.ts';
 import { neighboursOf, plannedFor, type Around } from './around.ts';
 import { selectFirstFailed, selectWithFindings } from './findings-table.ts';

@@ -1,8 +1,8 @@
 /** The regions' diagnostic findings, and the start of a failure. */
 import { DAY_MS, resultParser, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import { selectPacked, selectPackedRounds } from '../store/blocks/blocks-table.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectRound, selectRoundPage } from '../store/rounds.ts';
+import { selectPacked, selectPackedRounds } from '../platform/store/blocks/blocks-table.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectRound, selectRoundPage } from '../platform/store/rounds.ts';
 
 /** Confirmation takes a few rounds, or more if regions disagree for long. */
 const ROUNDS_BACK = 32;

@@ -9,14 +9,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../loop/decide.ts';
-import { selectLastGood } from '../loop/last-good-table.ts';
-import { Repeater } from '../runtime/repeater.ts';
-import { selectIncident, updateExplanation } from '../store/incidents.ts';
-import { selectMonitor } from '../store/monitors.ts';
-import { selectResults } from '../store/results.ts';
+import { selectLastGood } from '../platform/store/last-good.ts';
+import { Repeater } from '../platform/runtime/repeater.ts';
+import { selectIncident, updateExplanation } from '../platform/store/incidents.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
+import { selectResults } from '../platform/store/results.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
-import type { TaskParts } from '../lease/periodic-task.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;

@@ -1,6 +1,6 @@
 /** The audit entries that changed one resource. */
 import type { FieldChange, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredChange {
   readonly id: Uuid7;

@@ -7,9 +7,9 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { RESOURCES } from '../apply/plan.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectRevision } from '../store/revisions.ts';
-import type { Reach } from '../teams/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectRevision } from '../platform/store/revisions.ts';
+import type { Reach } from '../platform/teams/index.ts';
 import { selectChangePage, type StoredChange } from './changes-table.ts';
 
 export interface Subject {

@@ -17,7 +17,7 @@ import { endpoints } from '../server/api/endpoints.ts';
 import { BY_UUID, paginate } from '../server/api/page.ts';
 import { selectChanges } from './changes.ts';
 import { callerIn } from '../server/api/access/auth.ts';
-import { reachOf } from '../teams/index.ts';
+import { reachOf } from '../platform/teams/index.ts';
 
 const TEAM_RULES = new Map<ResourceKind, TeamRule>([
   [MONITOR_KIND, ofMonitor],

@@ -14,7 +14,7 @@ import { requireMonitor } from '../monitors/change.ts';
 import { OutStream, sseEvent } from '../server/api/stream.ts';
 import { auditCheck, CheckRun, brokerUnreachable, type OneOffCheck } from './run.ts';
 import { outOfReach } from '../server/api/access/teams.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 const SSE = 'text/event-stream';
 const NDJSON = 'application/x-ndjson';

@@ -26,9 +26,9 @@ import { takeIn } from '../loop/intake.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import type { Clock } from '../runtime/clock.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 /** How long a finished job may take to come back, as in rounds. */
 const SETTLE_MS = 1_000;

@@ -1,7 +1,7 @@
 /** The stored time of each coordinator. */
 import type { ClockAnchor } from '@trustmonitor/timeouts';
-import type { Queryable } from '../store/database.ts';
-import { UNFLUSHED } from '../store/unflushed.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { UNFLUSHED } from '../platform/store/unflushed.ts';
 
 export interface StoredAnchor extends ClockAnchor {
   readonly stepMs: number;

@@ -1,7 +1,7 @@
 /** This coordinator's reading of the network's time, and how much of it is not confirmed. */
 import { DAY_MS } from '@trustmonitor/protocol';
 import { SteadyClock, clocksAgree, holdMs, machineClocks } from '@trustmonitor/timeouts';
-import type { DatabaseTime } from '../store/network-time.ts';
+import type { DatabaseTime } from '../platform/store/network-time.ts';
 import type { StoredAnchor } from './anchors-table.ts';
 import type { Move } from './judge.ts';
 

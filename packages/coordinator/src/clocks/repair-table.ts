@@ -1,6 +1,6 @@
 /** The statements of `repair.ts`. Names of tables and columns come from this file or the catalogue. */
-import type { Queryable } from '../store/database.ts';
-import { NETWORK_TIME_DEFAULT } from '../store/network-time.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { NETWORK_TIME_DEFAULT } from '../platform/store/network-time.ts';
 
 interface Times {
   readonly now: Date;

@@ -4,9 +4,9 @@
  */
 import { DAY_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { Database } from '../store/database.ts';
-import { isLocked } from '../store/faults.ts';
-import { ownTables } from '../store/migrate.ts';
+import type { Database } from '../platform/store/database.ts';
+import { isLocked } from '../platform/store/faults.ts';
+import { ownTables } from '../platform/store/migrate.ts';
 import {
   clampColumns,
   clampStates,

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { Closing } from '../runtime/closing.ts';
+import { Closing } from '../platform/runtime/closing.ts';
 import type { Move } from './judge.ts';
 import type { NetworkTime } from './network-time.ts';
 

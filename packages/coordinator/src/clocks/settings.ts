@@ -1,5 +1,5 @@
-import { given, type Environment } from '../runtime/environment.ts';
-import { invalid } from '../runtime/setting-problem.ts';
+import { given, type Environment } from '../platform/runtime/environment.ts';
+import { invalid } from '../platform/runtime/setting-problem.ts';
 
 const NAME = 'TM_CONFIRM_DATE';
 

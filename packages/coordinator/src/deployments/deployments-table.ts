@@ -1,8 +1,8 @@
 /** Recorded deployments, and the inputs of the DORA metrics. */
 import type { DeploymentOutcome, ServiceName, Uuid7 } from '@trustmonitor/protocol';
 import type { Outage } from '@trustmonitor/alerting';
-import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../store/sql-time.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { epochMs } from '../platform/store/sql-time.ts';
 
 export interface NewDeployment {
   readonly service: ServiceName;

@@ -7,14 +7,14 @@ import {
   type DoraMetrics,
   type ServiceName,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   selectDeploymentsWithin,
   selectIncidentsOpened,
   selectLabelled,
   type StoredDeployment,
 } from './deployments-table.ts';
-import { tooLarge } from '../runtime/errors.ts';
+import { tooLarge } from '../platform/runtime/errors.ts';
 
 /** Bounds memory; more deployments or incidents than a service has in a year. */
 const MAX_ROWS = 20_000;

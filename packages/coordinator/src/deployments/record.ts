@@ -1,14 +1,14 @@
 /** Records a deployment. */
 import type { DeploymentInput } from '@trustmonitor/protocol';
 import { parseInstant } from '@trustmonitor/protocol';
-import { insertAudit, type Actor } from '../store/audit.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
 import {
   insertDeployment,
   type NewDeployment,
   type StoredDeployment,
 } from './deployments-table.ts';
-import { invalidInput } from '../server/errors.ts';
-import type { Database } from '../store/database.ts';
+import { invalidInput } from '../platform/runtime/input-errors.ts';
+import type { Database } from '../platform/store/database.ts';
 
 /** How far the client's clock may be ahead. */
 const MAX_AHEAD_MS = 5 * 60_000;

@@ -28,7 +28,7 @@ import {
   TimeRange,
   timeRangeOf,
 } from '../server/api/page.ts';
-import { found, invalidInput } from '../server/errors.ts';
+import { found, invalidInput } from '../platform/runtime/input-errors.ts';
 import { recordDeployment } from './record.ts';
 
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;

@@ -1,6 +1,6 @@
 /** Recipients of the weekly digest, and the rows that it is made of. */
 import type { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 interface Recipient {
   readonly address: string;

@@ -2,9 +2,9 @@
 import type { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { replaceRecipients, selectDigest } from './digest-table.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
-import { requireEmailChannel } from '../store/channels.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
+import { requireEmailChannel } from '../platform/store/channels.ts';
 
 export async function setRecipients(
   database: Database,

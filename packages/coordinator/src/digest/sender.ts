@@ -1,11 +1,11 @@
 /** Sends each recipient the digest of the last week, once; a mail that fails is retried hourly. */
 import { sendMail } from '../alerts/channels/send-mail.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';
 import { digestMail } from './mail.ts';
 import { dueWeekEndMs, readWeek, type Week } from './week.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
-import { errorText } from '../runtime/errors.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
+import { errorText } from '../platform/runtime/errors.ts';
 
 interface DigestParts extends TaskParts {
   readonly secretBox: SecretBox;

@@ -3,7 +3,7 @@ import { measuredOf } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums, timeOf } from '../slo/slo-sums-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectWarningsSince, type WarningsSince } from '../warnings/index.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
 

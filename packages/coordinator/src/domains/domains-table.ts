@@ -1,6 +1,6 @@
 /** The registered domains that monitors use, and what their registries last said. */
 import type { DomainResource, Monitor } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import type { Registration } from './rdap.ts';
 
 export interface StoredDomain extends Pick<DomainResource, 'domain' | 'state' | 'holds' | 'error'> {

@@ -1,5 +1,5 @@
 /** The setting of domain lookups. */
-import { given, httpUrl, valueOf, type Environment } from '../runtime/environment.ts';
+import { given, httpUrl, valueOf, type Environment } from '../platform/runtime/environment.ts';
 
 const NAME = 'TM_RDAP_BOOTSTRAP_URL';
 

@@ -1,7 +1,7 @@
 /** Looks up each monitored domain once a day, and reports those that end soon or are on hold. */
 import { cleanText, DAY_MS, HOUR_MS, warningLimitMs } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
-import { selectMonitor } from '../store/monitors.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 import { reportProblems } from '../warnings/index.ts';
 import {
   keepDomains,

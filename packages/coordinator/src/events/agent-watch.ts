@@ -1,10 +1,10 @@
 /** Emits one event for a lost agent, from whichever coordinator notices first. */
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { LOST_IN_DATABASE_AFTER_MS } from '../fleet/lost.ts';
-import type { Clock } from '../runtime/clock.ts';
-import { hasAgentsToMarkLost, markAgentsLost } from '../store/agents.ts';
-import type { Database } from '../store/database.ts';
-import { insertEvents } from '../store/events.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import { hasAgentsToMarkLost, markAgentsLost } from '../platform/store/agents.ts';
+import type { Database } from '../platform/store/database.ts';
+import { insertEvents } from '../platform/store/events.ts';
 
 export async function emitLostAgents(database: Database, clock: Clock): Promise<void> {
   const now = clock();

@@ -4,8 +4,8 @@
  */
 import type { LiveEvent } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { Database } from '../store/database.ts';
-import { selectEvents, selectNewestEvent } from '../store/events.ts';
+import type { Database } from '../platform/store/database.ts';
+import { selectEvents, selectNewestEvent } from '../platform/store/events.ts';
 
 const POLL_EVERY_MS = 200;
 const ROWS_PER_POLL = 200;

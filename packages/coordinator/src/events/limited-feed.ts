@@ -1,6 +1,6 @@
 /** The events that a team may see: those of its monitors, and those of regions. */
-import type { Queryable } from '../store/database.ts';
-import type { Reach } from '../teams/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import type { Reach } from '../platform/teams/index.ts';
 import type { EventSource, NumberedEvent } from './feed.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** The record that closes an incident without a recovery. */
 import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, formatTimestamp, type IncidentStatement } from '@trustmonitor/protocol';
-import type { Clock } from '../runtime/clock.ts';
-import type { StoredRecord } from '../store/records.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { StoredRecord } from '../platform/store/records.ts';
 import type { RingReference } from './record.ts';
 
 interface AmendingParts {

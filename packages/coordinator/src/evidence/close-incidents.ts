@@ -11,19 +11,19 @@ import { insertAlertEvents } from '../alerts/alerts-table.ts';
 import { closingMessageOf, type CloseReason } from '../alerts/announce.ts';
 import { storedFacts } from '../alerts/facts.ts';
 import { requireNewestRing } from '../fleet/keyrings.ts';
-import type { Clock } from '../runtime/clock.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
-import { insertEvents } from '../store/events.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { insertEvents } from '../platform/store/events.ts';
 import {
   lockIncident,
   lockOpenIncidents,
   resolveIncident,
   type StoredIncident,
-} from '../store/incidents.ts';
-import { deleteState } from '../store/monitor-states.ts';
-import { selectMonitor } from '../store/monitors.ts';
+} from '../platform/store/incidents.ts';
+import { deleteState } from '../platform/store/monitor-states.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 import { amendmentOf } from './amendment.ts';
 import { extendChain, selectChain } from './held/held-table.ts';
 import type { RingReference } from './record.ts';

@@ -39,17 +39,17 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { KeyRings, KeyRingSnapshot } from '../fleet/keyrings.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectRecoveredProofs } from './gap/gap-table.ts';
 import { olderProofOf } from './older.ts';
 import { placesOf, tlogProofOf } from './log/proofs.ts';
 import type { Transparency } from './log/transparency.ts';
 import { selectRules, type StoredRule } from './rules/rules-table.ts';
 import { timestampsOf } from './timestamps/proofs.ts';
-import { selectRecords, type StoredRecord } from '../store/records.ts';
-import { selectNotes } from '../store/checkpoints.ts';
-import { selectRevision } from '../store/revisions.ts';
-import { selectBatches, selectResults } from '../store/results.ts';
+import { selectRecords, type StoredRecord } from '../platform/store/records.ts';
+import { selectNotes } from '../platform/store/checkpoints.ts';
+import { selectRevision } from '../platform/store/revisions.ts';
+import { selectBatches, selectResults } from '../platform/store/results.ts';
 import { grouped } from '../history/rollup/summary.ts';
 
 const envelopeParser = parserOf(Envelope, 'internal');

@@ -12,8 +12,8 @@ import {
 } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, TrustMonitorError, type OlderProof } from '@trustmonitor/protocol';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectLogIndexes } from '../store/log.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectLogIndexes } from '../platform/store/log.ts';
 import { placesOf, tlogProofOf } from './log/proofs.ts';
 
 /** `content` has the file's statements. Empty if it needs no proof. Throws `evidence.pending`. */

@@ -1,6 +1,6 @@
 /** Incidents whose proof is open to anyone with its link. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface ProofLink {
   readonly by: string;

@@ -12,8 +12,8 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { About, IncidentEffect } from '../loop/effects.ts';
-import type { StoredRecord } from '../store/records.ts';
-import type { BatchRow, StoredResult } from '../store/results.ts';
+import type { StoredRecord } from '../platform/store/records.ts';
+import type { BatchRow, StoredResult } from '../platform/store/results.ts';
 
 /** The key ring that the votes were verified against. */
 export interface RingReference {

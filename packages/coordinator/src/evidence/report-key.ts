@@ -10,7 +10,7 @@ import { wasValid, type Signer, type TrustedKeyRing } from '@trustmonitor/eviden
 import { loadSigner } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, formatTimestamp, type RingKey } from '@trustmonitor/protocol';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 
 export interface ReportKeyState {
   /** Null if no key on disk is valid, so records cannot be signed. */

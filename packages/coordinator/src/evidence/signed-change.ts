@@ -2,9 +2,9 @@
 import { underNewestRing, type KeyRings } from '../fleet/keyrings.ts';
 import type { Announcer } from '../maintenance/announce.ts';
 import type { Change } from '../maintenance/windows.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { Actor } from '../store/audit.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import { Closings } from './close-incidents.ts';
 import type { Transparency } from './log/transparency.ts';
 import type { ReportKey } from './report-key.ts';

@@ -1,9 +1,9 @@
 /** Shared by everything that the coordinator signs with its report key outside the decision loop. */
 import type { Signer } from '@trustmonitor/evidence';
 import { underNewestRing, type KeyRings } from '../fleet/keyrings.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { Database, Queryable } from '../store/database.ts';
-import type { LogKind } from '../store/log.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
+import type { LogKind } from '../platform/store/log.ts';
 import { appendToLog, type Loggable } from './log/append.ts';
 import type { RingReference } from './record.ts';
 

@@ -22,9 +22,9 @@ import type { Credentials } from './enrolment/credentials.ts';
 import type { KeyRings } from './keyrings.ts';
 import { LOST_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
 import { Revocations } from './revocations.ts';
-import { upsertAgentStatuses, type AgentStatus } from '../store/agents.ts';
-import type { TaskParts } from '../lease/periodic-task.ts';
-import { onTicks, type Ticker } from '../runtime/tick.ts';
+import { upsertAgentStatuses, type AgentStatus } from '../platform/store/agents.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
+import { onTicks, type Ticker } from '../platform/runtime/tick.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 

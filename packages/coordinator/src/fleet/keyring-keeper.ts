@@ -6,7 +6,7 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from '../evidence/report-key.ts';
 import type { KeyRings } from './keyrings.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;

@@ -26,14 +26,14 @@ import {
   type Member,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import {
   insertKeyRings,
   hasKeyRingsAfter,
   selectKeyRings,
   selectNewestVersion,
   type StoredKeyRing,
-} from '../store/keyrings.ts';
+} from '../platform/store/keyrings.ts';
 
 const rootParser = parserOf(RootFile, 'keyring.invalid');
 const ringsParser = parserOf(Type.Array(Envelope), 'keyring.invalid');

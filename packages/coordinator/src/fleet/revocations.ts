@@ -8,7 +8,7 @@ import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
 import { CREDENTIAL_MS } from './enrolment/credentials.ts';
 import { selectEnrolledNkeys } from './enrolment/enrolment-table.ts';
 import type { KeyRings } from './keyrings.ts';
-import type { TaskParts } from '../lease/periodic-task.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
 
 /** Twice a credential's life: clocks differ, and a key ring can be signed before it is published. */
 export const EXPOSED_MS = 2 * CREDENTIAL_MS;

@@ -12,10 +12,10 @@ import {
   type GateTraffic,
 } from '@trustmonitor/protocol';
 import { selectHeldFleets } from '../fleet/brake/brake-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
-import { tooLarge } from '../runtime/errors.ts';
+import { tooLarge } from '../platform/runtime/errors.ts';
 import { hasTraffic, selectTraffic } from '../traffic/traffic-table.ts';
 import { sumTraffic, reportedUntilMs } from '../traffic/figures.ts';
 

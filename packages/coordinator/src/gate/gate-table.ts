@@ -10,9 +10,9 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
-import { allRows } from '../store/blocks/rollup-block.ts';
-import type { Queryable } from '../store/database.ts';
-import { isAnswer } from '../store/latency.ts';
+import { allRows } from '../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { isAnswer } from '../platform/store/latency.ts';
 
 export interface GateViewMonitor {
   readonly monitor: Slug;

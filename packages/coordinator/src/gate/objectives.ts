@@ -5,12 +5,12 @@ import {
   type GateObjective,
   type SliStatus,
 } from '@trustmonitor/protocol';
-import type { PromiseCache } from '../runtime/promise-cache.ts';
+import type { PromiseCache } from '../platform/runtime/promise-cache.ts';
 import { objectivesAbout, type Objective } from '../slo/objectives.ts';
 import { statusesOf } from '../slo/status.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectLevelledMonitors, type LevelledMonitor } from '../slo/slos-table.ts';
-import { tooLarge } from '../runtime/errors.ts';
+import { tooLarge } from '../platform/runtime/errors.ts';
 
 const MILLI = 1_000;
 

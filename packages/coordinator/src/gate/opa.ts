@@ -14,8 +14,8 @@ import {
   type GateThresholds,
 } from '@trustmonitor/protocol';
 import { cut, oneLine } from '@trustmonitor/channels';
-import { boundedBody } from '../evidence/bounded-body.ts';
-import { errorText } from '../runtime/errors.ts';
+import { boundedBody } from '../platform/runtime/bounded-body.ts';
+import { errorText } from '../platform/runtime/errors.ts';
 
 export interface OpaSettings {
   /** The URL of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */

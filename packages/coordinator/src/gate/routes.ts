@@ -14,12 +14,12 @@ import {
 import Type from 'typebox';
 import { askGate } from './gate.ts';
 import { FLEET_KEPT_MS, type Fleet } from './objectives.ts';
-import { PromiseCache } from '../runtime/promise-cache.ts';
+import { PromiseCache } from '../platform/runtime/promise-cache.ts';
 import { selectDecision, selectDecisionPage, type StoredDecision } from './gate-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../server/api/page.ts';
-import { found } from '../server/errors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 
 const ListQuery = Strict({
   ...PageQuery.properties,

@@ -1,19 +1,19 @@
 /** Creates partitions in advance and drops expired ones, at startup and then hourly. */
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { Clocks } from '../runtime/clock.ts';
+import type { Clocks } from '../platform/runtime/clock.ts';
 import { applyRetention, archiveLog } from './retention.ts';
 import { selectOldestPending } from './retention-table.ts';
-import { IN_ROWS_MS } from '../store/blocks/rollup-block.ts';
-import type { Database } from '../store/database.ts';
+import { IN_ROWS_MS } from '../platform/store/blocks/rollup-block.ts';
+import type { Database } from '../platform/store/database.ts';
 import {
   DAY_MS,
   ensurePartitions,
   ensurePartitionsBetween,
   rewriteSparse,
   selectWholeSince,
-} from '../store/partitions.ts';
-import type { Retention } from '../runtime/settings.ts';
+} from '../platform/store/partitions.ts';
+import type { Retention } from '../platform/runtime/settings.ts';
 
 const EVERY_MS = 3_600_000;
 

@@ -1,9 +1,9 @@
 /** Queries that delete expired data and preserve evidence. */
-import { selectPacked } from '../store/blocks/blocks-table.ts';
-import type { PartitionedTable } from '../store/partitions.ts';
-import type { Queryable } from '../store/database.ts';
+import { selectPacked } from '../platform/store/blocks/blocks-table.ts';
+import type { PartitionedTable } from '../platform/store/partitions.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { restoreRows } from './packing/packing-table.ts';
-import { LINK_DAYS } from '../runtime/settings.ts';
+import { LINK_DAYS } from '../platform/runtime/settings.ts';
 
 /**
  * Rounds since `sinceMs` that evidence needs or may need: those cited by a record, or in a streak

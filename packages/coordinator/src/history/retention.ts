@@ -7,8 +7,8 @@
  * follow batches, because the remaining batches determine which are needed.
  */
 import { expireCaptures } from '../captures/index.ts';
-import { lock } from '../store/advisory-locks.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import { keepDays } from './days/days.ts';
 import { archiveTiles } from './packing/archive-log.ts';
 import { dropPackedBatches } from './packing/pack-log.ts';
@@ -23,7 +23,7 @@ import {
   lockPartitions,
   selectExpired,
   type PartitionedTable,
-} from '../store/partitions.ts';
+} from '../platform/store/partitions.ts';
 import {
   deleteBatches,
   deleteDone,
@@ -35,7 +35,7 @@ import {
   sweepCheckpoints,
   type Pending,
 } from './retention-table.ts';
-import type { Retention } from '../runtime/settings.ts';
+import type { Retention } from '../platform/runtime/settings.ts';
 
 const ROWS_AT_ONCE = 5_000;
 const TILES_AT_ONCE = 100;

@@ -5,8 +5,8 @@
  * theirs, as during a takeover or a split.
  */
 import { DUTY_SHARD, shardOf } from '@trustmonitor/protocol';
-import { lockByNumbers } from '../store/advisory-locks.ts';
-import type { Queryable } from '../store/database.ts';
+import { lockByNumbers } from '../platform/store/advisory-locks.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 /** Null for all of them. */
 export type Shards = readonly number[] | null;

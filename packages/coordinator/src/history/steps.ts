@@ -1,6 +1,6 @@
 /** History is rewritten in short transactions, so that it neither delays checks nor holds back vacuum. */
-import { tryShareLock } from '../store/advisory-locks.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import { tryShareLock } from '../platform/store/advisory-locks.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 
 /** Awaited between two steps. False leaves the rest to the next pass. */
 export type Pace = () => Promise<boolean>;

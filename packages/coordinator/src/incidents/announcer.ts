@@ -7,12 +7,12 @@ import type { LinkSettings } from '../alerts/links.ts';
 import { lookAround, type Around } from '../causes/around.ts';
 import { explain } from '../causes/explain.ts';
 import type { About, IncidentEffect } from '../loop/effects.ts';
-import { selectLastGood, type Before } from '../loop/last-good-table.ts';
+import { selectLastGood, type Before } from '../platform/store/last-good.ts';
 import type { Announcer, Summarise } from '../loop/plug-ins.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectIncident, type IncidentSummary } from '../store/incidents.ts';
-import type { StoredResult } from '../store/results.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectIncident, type IncidentSummary } from '../platform/store/incidents.ts';
+import type { StoredResult } from '../platform/store/results.ts';
 
 type Step = About<IncidentEffect>;
 

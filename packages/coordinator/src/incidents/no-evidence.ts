@@ -1,9 +1,9 @@
 /** Says why an incident has no evidence. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
 import { CONFIRM_HINT, selectHeld } from '../evidence/held/held-table.ts';
-import { notFound } from '../server/errors.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectIncident } from '../store/incidents.ts';
+import { notFound } from '../platform/runtime/input-errors.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectIncident } from '../platform/store/incidents.ts';
 
 /** An incident has no record if it opened while the coordinator had no signing key. */
 export async function noEvidence(db: Queryable, id: Uuid7): Promise<TrustMonitorError> {

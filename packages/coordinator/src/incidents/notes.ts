@@ -7,14 +7,14 @@ import {
   insertIncidentNote,
   selectAcks,
   type IncidentNote,
-} from '../alerts/incident-notes-table.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { found } from '../server/errors.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database, Queryable } from '../store/database.ts';
-import { insertEvents } from '../store/events.ts';
-import { lockIncident, type StoredIncident } from '../store/incidents.ts';
-import { selectMonitor } from '../store/monitors.ts';
+} from '../platform/store/incident-notes-table.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
+import { insertEvents } from '../platform/store/events.ts';
+import { lockIncident, type StoredIncident } from '../platform/store/incidents.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 
 /** Returns the first acknowledgement. Throws `not_found`. */
 export function acknowledge(

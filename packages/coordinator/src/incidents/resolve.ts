@@ -1,9 +1,9 @@
 /** Resolves an incident by hand. The reason becomes part of its signed record. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { changeSigned, type SignedChangeParts } from '../evidence/signed-change.ts';
-import { found } from '../server/errors.ts';
-import type { Actor } from '../store/audit.ts';
-import { selectIncident, type StoredIncident } from '../store/incidents.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import { selectIncident, type StoredIncident } from '../platform/store/incidents.ts';
 
 /** Throws `not_found`, `incident.resolved`, or `key.invalid` if it cannot be signed. */
 export async function resolveByHand(

@@ -6,9 +6,9 @@ import {
   selectProofLink,
   type ProofLink,
 } from '../evidence/proof-links-table.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
-import { selectRecords } from '../store/records.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
+import { selectRecords } from '../platform/store/records.ts';
 import { noEvidence } from './no-evidence.ts';
 
 /** Returns the first link if it is shared already. Throws `not_found` without a signed record. */

@@ -14,11 +14,11 @@
  */
 import { DUTY_SHARD } from '@trustmonitor/protocol';
 import type { CycleStats } from '../loop/cycle-stats.ts';
-import type { Epochs } from './lease-table.ts';
-import { selectMonitors, selectShardMonitors } from '../store/monitors.ts';
+import type { Epochs } from '../platform/leases/lease-table.ts';
+import { selectMonitors, selectShardMonitors } from '../platform/store/monitors.ts';
 import { takeUp, type WatchList } from '../loop/watch-list.ts';
-import type { Duties } from './duties.ts';
-import type { TaskParts } from './periodic-task.ts';
+import type { Duties } from '../platform/leases/leader-tasks.ts';
+import type { TaskParts } from '../platform/leases/periodic-task.ts';
 
 const MAX_CHANGES_PER_PASS = 500;
 const RETRY_MS = 500;

@@ -4,7 +4,7 @@
  */
 import type { Signer } from '@trustmonitor/evidence';
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 import type { Decisions } from './decide.ts';
 import type { About, IncidentEffect } from './effects.ts';
 import type { Lost } from '../lease/tenancy.ts';
@@ -14,8 +14,8 @@ import { extendChain, selectChain } from '../evidence/held/held-table.ts';
 import { appendToLog, type Loggable } from '../evidence/log/append.ts';
 import { RingSuperseded } from '../fleet/keyrings.ts';
 import { signRecord, type RecordInput, type RingReference } from '../evidence/record.ts';
-import type { Database, Queryable } from '../store/database.ts';
-import { insertEvents } from '../store/events.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
+import { insertEvents } from '../platform/store/events.ts';
 import {
   holdIncidents,
   insertIncident,
@@ -23,14 +23,19 @@ import {
   updateIncident,
   updateReason,
   type IncidentSummary,
-} from '../store/incidents.ts';
-import type { StoredRecord } from '../store/records.ts';
-import { selectNewestVersion } from '../store/keyrings.ts';
-import { holdShards, noteTurn, type Epochs } from '../lease/lease-table.ts';
-import { holdMonitors } from '../store/monitors.ts';
-import { upsertStates } from '../store/monitor-states.ts';
-import { insertBatches, insertResults, selectBatches, selectResults } from '../store/results.ts';
-import { insertRounds } from '../store/rounds.ts';
+} from '../platform/store/incidents.ts';
+import type { StoredRecord } from '../platform/store/records.ts';
+import { selectNewestVersion } from '../platform/store/keyrings.ts';
+import { holdShards, noteTurn, type Epochs } from '../platform/leases/lease-table.ts';
+import { holdMonitors } from '../platform/store/monitors.ts';
+import { upsertStates } from '../platform/store/monitor-states.ts';
+import {
+  insertBatches,
+  insertResults,
+  selectBatches,
+  selectResults,
+} from '../platform/store/results.ts';
+import { insertRounds } from '../platform/store/rounds.ts';
 
 export interface CommitContext {
   readonly database: Database;

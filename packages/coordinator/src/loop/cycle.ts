@@ -17,7 +17,7 @@ import { isProbed, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { Backlog } from './backlog.ts';
 import { BatchAnswers } from './batch-answers.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 import type { CommitContext } from './commit.ts';
 import { countTurn, type CycleStats } from './cycle-stats.ts';
 import { Decisions } from './decide.ts';
@@ -35,7 +35,7 @@ import { TurnWriter } from './turn-writer.ts';
 import { UnknownLimit } from './unknown-limit.ts';
 import type { WatchList } from './watch-list.ts';
 import { newRoundId } from './round-id.ts';
-import { Wakeup } from '../runtime/wakeup.ts';
+import { Wakeup } from '../platform/runtime/wakeup.ts';
 
 const MAX_BATCHES_PER_TURN = 400;
 const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;

@@ -34,7 +34,7 @@ import type {
 import { refusalOf, withLastRoundOnly } from './past-rounds.ts';
 import { regionsFor, type Guard, type Lender } from './round-members.ts';
 import { missedTicks, nextTick } from './schedule.ts';
-import type { BatchRow, ResultRow } from '../store/results.ts';
+import type { BatchRow, ResultRow } from '../platform/store/results.ts';
 import { NONE_HEARD, hasAskedEarly, type Watched, type WatchList } from './watch-list.ts';
 
 export interface DecisionCounts {

@@ -5,15 +5,18 @@ import { AnomalyKeeper } from '../anomalies/keeper.ts';
 import { SecondOpinions, type BorrowedPlaces } from '../borrowed/index.ts';
 import { FleetBrake } from '../fleet/brake/brake.ts';
 import { BrakeKeeper } from '../fleet/brake/keeper.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { Closing } from '../runtime/closing.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { Closing } from '../platform/runtime/closing.ts';
 import { emptyStats } from './cycle-stats.ts';
 import { Cycle, type CycleParts } from './cycle.ts';
 import type { Foundations } from '../foundations.ts';
-import type { Duties } from '../lease/duties.ts';
-import { LeaseKeeper, type LeaseTimes } from '../lease/keeper.ts';
-import { PeerNotifications, type PeerNotificationParts } from '../lease/peer-notifications.ts';
-import { shardSplitter } from '../lease/splitter.ts';
+import type { Duties } from '../platform/leases/leader-tasks.ts';
+import { LeaseKeeper, type LeaseTimes } from '../platform/leases/lease-manager.ts';
+import {
+  PeerNotifications,
+  type PeerNotificationParts,
+} from '../platform/leases/peer-notifications.ts';
+import { shardSplitter } from '../platform/leases/splitter.ts';
 import { Tenancy } from '../lease/tenancy.ts';
 import type { LinkSettings } from '../alerts/links.ts';
 import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keeper.ts';
@@ -21,7 +24,7 @@ import { IncidentAnnouncer } from '../incidents/announcer.ts';
 import { JobSender, type JobSenderParts } from './job-sender.ts';
 import { newRoundId } from './round-id.ts';
 import type { DecisionLoop } from './running-loop.ts';
-import { notify } from '../store/notifications.ts';
+import { notify } from '../platform/store/notifications.ts';
 import { WarningKeeper, type WarningKeeperParts } from '../warnings/keeper.ts';
 import { WatchList } from './watch-list.ts';
 

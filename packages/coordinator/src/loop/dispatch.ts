@@ -10,7 +10,7 @@ import {
 import { LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../fleet/agents.ts';
-import type { ResultRow } from '../store/results.ts';
+import type { ResultRow } from '../platform/store/results.ts';
 import type { About, Ask } from './effects.ts';
 import type { Watched } from './watch-list.ts';
 

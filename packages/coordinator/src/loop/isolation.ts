@@ -10,7 +10,7 @@
 import { isTrustMonitorError, traceIdOf } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { BatchAnswers } from './batch-answers.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 import type { CycleStats } from './cycle-stats.ts';
 import type { BatchPart, Decisions } from './decide.ts';
 import type { Accepted, Intake } from './intake.ts';

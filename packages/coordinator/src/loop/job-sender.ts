@@ -3,7 +3,7 @@ import type { AgentRoster } from '../fleet/agents.ts';
 import type { Brake } from './plug-ins.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { Tenancy } from '../lease/tenancy.ts';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
 import type { Decisions } from './decide.ts';
 import type { About, Ask } from './effects.ts';
 import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';

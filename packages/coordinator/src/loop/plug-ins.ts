@@ -1,8 +1,8 @@
 /** What the decision loop needs of the features that plug into it. */
 import type { Receipt } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import type { IncidentSummary } from '../store/incidents.ts';
-import type { ResultRow, StoredResult } from '../store/results.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import type { IncidentSummary } from '../platform/store/incidents.ts';
+import type { ResultRow, StoredResult } from '../platform/store/results.ts';
 import type { About, Ask, ClosedRoundEffect, IncidentEffect } from './effects.ts';
 import type { Guard } from './round-members.ts';
 

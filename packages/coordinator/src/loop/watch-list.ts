@@ -22,8 +22,8 @@ import {
 import type { Logger } from 'pino';
 import { haveSameHost } from './outside.ts';
 import { nextTick, resumeSchedule, slotMsAt, type Resumption } from './schedule.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { StoredMonitor } from '../store/monitors.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { StoredMonitor } from '../platform/store/monitors.ts';
 import { SharedValues } from './shared-values.ts';
 import { TimerHeap } from './timer-heap.ts';
 

@@ -25,10 +25,10 @@ import {
 import { randomBytes } from 'node:crypto';
 import { requireNewestRing } from '../fleet/keyrings.ts';
 import type { RingReference } from '../evidence/record.ts';
-import type { Queryable } from '../store/database.ts';
-import { lockLogTree } from '../store/log.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { lockLogTree } from '../platform/store/log.ts';
 import { updatePlannedUntil } from './maintenance-table.ts';
-import { selectSelectable } from './selectable-table.ts';
+import { selectSelectable } from '../platform/store/selectable-table.ts';
 import {
   insertOccurrence,
   insertStatement,
@@ -38,7 +38,7 @@ import {
   type StoredOccurrence,
   type StoredStatement,
 } from './occurrences-table.ts';
-import { tooLarge } from '../runtime/errors.ts';
+import { tooLarge } from '../platform/runtime/errors.ts';
 import { logSigned } from '../evidence/signing.ts';
 
 export interface Announcer {

@@ -1,10 +1,10 @@
 /** Schedules, changes, ends or deletes one window: one transaction each, with its announcements. */
 import type { MaintenanceInput, MaintenanceWindow } from '@trustmonitor/protocol';
 import { changeSigned, type SignedChangeParts } from '../evidence/signed-change.ts';
-import { found, invalidInput } from '../server/errors.ts';
-import { lockById } from '../store/advisory-locks.ts';
-import type { Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import { found, invalidInput } from '../platform/runtime/input-errors.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectWindow, type StoredWindow } from './maintenance-table.ts';
 import {
   endWindow,
@@ -15,7 +15,7 @@ import {
   writeWindow,
   type Change,
 } from './windows.ts';
-import type { Reach } from '../teams/index.ts';
+import type { Reach } from '../platform/teams/index.ts';
 
 export async function requireWindow(db: Queryable, id: string): Promise<StoredWindow> {
   return found(await selectWindow(db, id), `window ${id}`);

@@ -1,7 +1,7 @@
 /** Stored maintenance windows, and how far ahead each is announced. */
 import type { MaintenanceWindow, OwnerName } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../store/sql-time.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { epochMs } from '../platform/store/sql-time.ts';
 
 export interface StoredWindow {
   readonly definition: MaintenanceWindow;

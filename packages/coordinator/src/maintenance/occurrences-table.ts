@@ -1,8 +1,8 @@
 /** Occurrences of maintenance, and the signed statements that announced them. */
 import type { Span } from '@trustmonitor/evidence';
 import type { Envelope, MaintenanceWindow, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../store/sql-time.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { epochMs } from '../platform/store/sql-time.ts';
 
 export interface StoredOccurrence {
   readonly id: Uuid7;

@@ -3,10 +3,10 @@
  * two overlap, the window's lock serialises them.
  */
 import type { ReportKey } from '../evidence/report-key.ts';
-import { lockById } from '../store/advisory-locks.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
 import { signing, type SigningParts } from '../evidence/signing.ts';
 
 /** Plan again once the horizon has advanced this far. */

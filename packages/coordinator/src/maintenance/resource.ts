@@ -4,8 +4,8 @@ import {
   type MaintenanceInput,
   type MaintenanceWindow,
 } from '@trustmonitor/protocol';
-import { ownerAfter, type Applying, type Resource } from '../resources/index.ts';
-import { lockById } from '../store/advisory-locks.ts';
+import { ownerAfter, type Applying, type Resource } from '../platform/resources/index.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
 import {
   selectWindowsById,
   selectWindowsOwned,
@@ -21,7 +21,7 @@ import {
   writeWindow,
   type Change,
 } from './windows.ts';
-import { owningBySelector } from '../teams/index.ts';
+import { owningBySelector } from '../platform/teams/index.ts';
 
 export const WINDOWS: Resource<
   MaintenanceInput,

@@ -22,7 +22,7 @@ import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
 import { keeping, paginate, BY_SLUG } from '../server/api/page.ts';
 import { acceptEitherForm } from '../server/api/written.ts';
-import { requireSameId } from '../server/errors.ts';
+import { requireSameId } from '../platform/runtime/input-errors.ts';
 import { ofSelector, reachIn } from '../server/api/access/teams.ts';
 
 const Path = Strict({ id: Slug });

@@ -6,11 +6,11 @@ import {
   type PlanResult,
   type Selectable,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectWindowsOwned } from './maintenance-table.ts';
 import { selectRunning, type StoredOccurrence } from './occurrences-table.ts';
-import { selectSelectable } from './selectable-table.ts';
-import type { Reach } from '../teams/index.ts';
+import { selectSelectable } from '../platform/store/selectable-table.ts';
+import type { Reach } from '../platform/teams/index.ts';
 
 /** Running occurrences, in the form that `maintenanceOf` expects. */
 export async function runningWindows(db: Queryable, nowMs: number): Promise<PlannedWindow[]> {

@@ -5,7 +5,7 @@ import {
   writtenMaintenance,
   type MaintenanceResource,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import type { StoredWindow } from './maintenance-table.ts';
 import {
   selectNewestOccurrences,

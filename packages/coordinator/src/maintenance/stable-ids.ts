@@ -12,8 +12,8 @@ import {
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { grouped } from '../history/rollup/summary.ts';
-import { attempt, mayWrite, type Ownership } from '../resources/index.ts';
-import type { Queryable } from '../store/database.ts';
+import { attempt, mayWrite, type Ownership } from '../platform/resources/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectNumberedWindows } from './maintenance-table.ts';
 import { isPast } from './windows.ts';
 

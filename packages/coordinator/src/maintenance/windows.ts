@@ -10,10 +10,10 @@ import {
   type OwnerName,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { auditedFields } from '../resources/index.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import { auditedFields } from '../platform/resources/index.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { markWindowRemoved, upsertWindow, type StoredWindow } from './maintenance-table.ts';
 import { selectBegunUntil } from './occurrences-table.ts';
 import { announceDue, endUnfinished, type Announcer } from './announce.ts';

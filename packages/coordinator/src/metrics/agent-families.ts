@@ -2,7 +2,7 @@
 import { isPush } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import type { AgentStatus } from '../store/agents.ts';
+import type { AgentStatus } from '../platform/store/agents.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 
 export interface FleetParts {

@@ -3,8 +3,8 @@
  * the last values for five minutes.
  */
 import type { Logger } from 'pino';
-import type { Clock } from '../runtime/clock.ts';
-import type { Database } from '../store/database.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { Database } from '../platform/store/database.ts';
 
 const KEPT_MS = 60_000;
 /** Older values would be mistaken for current ones. */

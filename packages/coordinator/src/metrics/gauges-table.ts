@@ -1,5 +1,5 @@
 /** Gauges of the stored state, identical on every coordinator. */
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredGauges {
   readonly openIncidents: number;

@@ -1,8 +1,8 @@
 /** Uptime Kuma's `monitor_*` series, for Home Assistant's integration and for dashboards that were made for Kuma. */
 import { createHash } from 'node:crypto';
 import { isProbed, DAY_MS, type CheckType, type Monitor, uuid7Time } from '@trustmonitor/protocol';
-import { COORDINATOR_VERSION } from '../runtime/version.ts';
-import type { StoredMonitor } from '../store/monitors.ts';
+import { COORDINATOR_VERSION } from '../platform/runtime/version.ts';
+import type { StoredMonitor } from '../platform/store/monitors.ts';
 import { gauge, sampleOf, type Family, type Labels } from './exposition.ts';
 import type { KumaWindow } from './kuma-windows.ts';
 import type { Seen } from './newest-results.ts';

@@ -1,13 +1,13 @@
 /** Assembles `/kuma/metrics`. Verdicts come from the database, so any coordinator reports all monitors. */
 import { runningWindows, shownMaintenance } from '../maintenance/running.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectDependents, selectMonitors } from '../store/monitors.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectDependents, selectMonitors } from '../platform/store/monitors.ts';
 import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
 import { expose, gauge } from './exposition.ts';
 import { kumaFamilies } from './kuma-families.ts';
 import { kumaWindows } from './kuma-windows.ts';
 import type { Metrics } from './metrics.ts';
-import type { Reach } from '../teams/index.ts';
+import type { Reach } from '../platform/teams/index.ts';
 
 /** Returns what writes the text. The windows read a year of rollups, so they are cached. */
 export function kumaMetrics(

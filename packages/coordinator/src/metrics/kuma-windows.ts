@@ -4,7 +4,7 @@ import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import { selectLatencySums, selectVerdictSums, timeOf } from '../slo/slo-sums-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface KumaWindow {
   readonly monitor: string;

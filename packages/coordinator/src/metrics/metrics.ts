@@ -19,7 +19,7 @@ import { sloFamilies, sloGauges } from './slo-families.ts';
 import { storedFamilies } from './stored-families.ts';
 import type { GaugesParts } from './cached-gauges.ts';
 import { selectSlos } from '../slo/slos-table.ts';
-import { Reach } from '../teams/index.ts';
+import { Reach } from '../platform/teams/index.ts';
 
 export interface MetricsParts extends FleetParts, GaugesParts {
   readonly stats: CycleStats;

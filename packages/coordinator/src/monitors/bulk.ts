@@ -11,17 +11,17 @@ import {
 import { isDeepStrictEqual } from 'node:util';
 import { requireDependencies, requireUnneeded } from '../alerts/dependencies.ts';
 import { changeSigned } from '../evidence/signed-change.ts';
-import { selectSelectable } from '../maintenance/selectable-table.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
+import { selectSelectable } from '../platform/store/selectable-table.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import { newlyPublished } from '../status-pages/places.ts';
-import { shareLock } from '../store/advisory-locks.ts';
-import { selectChannels } from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
-import { lockMonitors, selectMonitors, type StoredMonitor } from '../store/monitors.ts';
-import { partsOf } from '../runtime/parts.ts';
+import { shareLock } from '../platform/store/advisory-locks.ts';
+import { selectChannels } from '../platform/store/channels.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { lockMonitors, selectMonitors, type StoredMonitor } from '../platform/store/monitors.ts';
+import { partsOf } from '../platform/runtime/parts.ts';
 import type { Editor, MonitorChangeParts } from './change.ts';
 import { removeMonitors, writeLocked, type Writer } from './monitors.ts';
-import { requireWritable, type Reach } from '../teams/index.ts';
+import { requireWritable, type Reach } from '../platform/teams/index.ts';
 
 /** The limit of a monitor's `alerts`. */
 const MAX_ALERTS = 16;

@@ -2,16 +2,16 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { requireDependencies } from '../alerts/dependencies.ts';
 import { changeSigned, type SignedChangeParts } from '../evidence/signed-change.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import { found } from '../server/errors.ts';
-import { shareLock } from '../store/advisory-locks.ts';
-import type { Actor } from '../store/audit.ts';
-import { selectChannels } from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
-import { lockMonitor, selectMonitor, type StoredMonitor } from '../store/monitors.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import { shareLock } from '../platform/store/advisory-locks.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import { selectChannels } from '../platform/store/channels.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { lockMonitor, selectMonitor, type StoredMonitor } from '../platform/store/monitors.ts';
 import type { PreparedMonitor } from './monitor-secrets.ts';
 import { removeMonitors, requireChannels, writeMonitor } from './monitors.ts';
-import { requireWritable, takenId, type Reach } from '../teams/index.ts';
+import { requireWritable, takenId, type Reach } from '../platform/teams/index.ts';
 import { requireCallees } from '../on-call/own-alerts.ts';
 
 export interface MonitorChangeParts extends SignedChangeParts {

@@ -8,8 +8,8 @@ import {
   type MaintenanceInput,
   type MonitorInput,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { selectMonitors } from '../store/monitors.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectMonitors } from '../platform/store/monitors.ts';
 
 interface Written {
   readonly monitors: readonly MonitorInput[];

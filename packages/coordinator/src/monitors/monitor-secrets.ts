@@ -16,8 +16,8 @@ import {
   type Secrets,
 } from '@trustmonitor/protocol';
 import { validateClientKeys, writtenAt } from '@trustmonitor/probes/validate';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { StoredMonitor } from '../store/monitors.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { StoredMonitor } from '../platform/store/monitors.ts';
 
 export interface PreparedMonitor {
   readonly definition: Monitor;

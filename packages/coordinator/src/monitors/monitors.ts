@@ -22,20 +22,20 @@ import type { Closings } from '../evidence/close-incidents.ts';
 import { sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from './heartbeats/expected.ts';
 import { expectReports } from './heartbeats/expect.ts';
-import { auditedFields, type View } from '../resources/index.ts';
-import { type SecretBox, isSealedValue } from '../runtime/secret-box.ts';
-import { insertAudits, type Actor, type AuditEntry } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import { auditedFields, type View } from '../platform/resources/index.ts';
+import { type SecretBox, isSealedValue } from '../platform/runtime/secret-box.ts';
+import { insertAudits, type Actor, type AuditEntry } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   lockMonitors,
   markMonitorsDeleted,
   selectMonitors,
   type LockedMonitor,
   type StoredMonitor,
-} from '../store/monitors.ts';
-import { insertRevisions, type NewRevision } from '../store/revisions.ts';
-import { noteLastRounds } from '../store/rounds.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
+} from '../platform/store/monitors.ts';
+import { insertRevisions, type NewRevision } from '../platform/store/revisions.ts';
+import { noteLastRounds } from '../platform/store/rounds.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
 import { membersOf } from '../loop/watch-list.ts';
 import { countGroups } from '../fleet/drains/rule.ts';
 

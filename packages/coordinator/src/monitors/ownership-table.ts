@@ -1,6 +1,6 @@
 /** The owners and revision numbers of monitors, for an apply. */
 import type { OwnerName } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 /** The newest revisions, also of deleted monitors, by id. */
 export async function selectRevisionNumbers(

@@ -6,8 +6,8 @@ import {
   requireUnneeded,
   type DependencyChange,
 } from '../alerts/dependencies.ts';
-import type { Applying, Resource } from '../resources/index.ts';
-import { lockMonitors, selectMonitors, type StoredMonitor } from '../store/monitors.ts';
+import type { Applying, Resource } from '../platform/resources/index.ts';
+import { lockMonitors, selectMonitors, type StoredMonitor } from '../platform/store/monitors.ts';
 import { requireKept, type PreparedMonitor } from './monitor-secrets.ts';
 import {
   prepareMonitor,
@@ -21,7 +21,7 @@ import {
 import { selectOwnedBeside, selectRevisionNumbers, updateOwners } from './ownership-table.ts';
 import { requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
-import { requireWritable, type Reach } from '../teams/index.ts';
+import { requireWritable, type Reach } from '../platform/teams/index.ts';
 
 export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Applying & Writer> = {
   kind: MONITOR_KIND,

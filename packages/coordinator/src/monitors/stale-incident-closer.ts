@@ -3,9 +3,9 @@ import { DAY_MS } from '@trustmonitor/protocol';
 import { Closings } from '../evidence/close-incidents.ts';
 import type { ReportKey } from '../evidence/report-key.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import { SYSTEM } from '../store/audit.ts';
-import { selectPausedIncidents } from '../store/incidents.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { SYSTEM } from '../platform/store/audit.ts';
+import { selectPausedIncidents } from '../platform/store/incidents.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
 import { signing } from '../evidence/signing.ts';
 
 interface StaleIncidentCloserParts extends TaskParts {

@@ -7,19 +7,19 @@ import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
 import { hasAckLapsed } from '../alerts/alerts-table.ts';
 import type { Message } from '../alerts/announce.ts';
 import { selectOutboxRow } from '../alerts/channels/outbox-table.ts';
-import { selectAcks } from '../alerts/incident-notes-table.ts';
+import { selectAcks } from '../platform/store/incident-notes-table.ts';
 import { isIncident, isWarning, type AlertMessage } from '../alerts/message.ts';
 import { acknowledge } from '../incidents/notes.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
-import { selectIncident } from '../store/incidents.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
+import { selectIncident } from '../platform/store/incidents.ts';
 import { acknowledgeWarning } from '../warnings/acknowledge.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import { findPersonalChannel, type Person } from './people.ts';
 import { ACK_PURPOSE, alertsFor, isAcknowledgeable } from './personal-message.ts';
-import { claimedId, isSigned } from '../runtime/signed-id.ts';
-import { LINK_DAYS } from '../runtime/settings.ts';
+import { claimedId, isSigned } from '../platform/runtime/signed-id.ts';
+import { LINK_DAYS } from '../platform/runtime/settings.ts';
 
 const VALID_MS = LINK_DAYS * DAY_MS;
 /** These post to the link itself, from a button or a program. */

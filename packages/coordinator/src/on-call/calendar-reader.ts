@@ -1,7 +1,7 @@
 /** Keeps the rotations that follow a calendar up to date. While one fails, its last events stay in force. */
 import { OutboundError, outbound } from '@trustmonitor/outbound';
 import { DAY_MS, MINUTE_MS, type Rotation } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
 import { selectDueCalendars, updateCalendar } from './rotations-table.ts';
 
 const READ_EVERY_MS = 5 * MINUTE_MS;

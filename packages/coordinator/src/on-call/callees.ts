@@ -1,7 +1,7 @@
 /** Says whom the names of people and rotations stand for, and who stands in when nobody else is reached. */
 import { nextShift, type Callee, type Responder } from '@trustmonitor/alerting';
 import { channelsOf, covers, parseRecipient } from '@trustmonitor/protocol';
-import { reachOf } from '../teams/index.ts';
+import { reachOf } from '../platform/teams/index.ts';
 import { findPerson, whyUnreachable, type Person } from './people.ts';
 import type { StoredRotation } from './rotations-table.ts';
 import { AHEAD_MS, membersOf, shiftsOf } from './schedule.ts';

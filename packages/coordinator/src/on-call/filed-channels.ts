@@ -7,12 +7,17 @@ import {
   type FiledPersonalChannel,
   type OwnerName,
 } from '@trustmonitor/protocol';
-import { auditedFields, ownerAfter, type Resource, type View } from '../resources/index.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { found } from '../server/errors.ts';
-import { lock } from '../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import {
+  auditedFields,
+  ownerAfter,
+  type Resource,
+  type View,
+} from '../platform/resources/index.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   deleteFiledChannel,
   insertPersonalChannel,

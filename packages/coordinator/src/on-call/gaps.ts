@@ -1,7 +1,7 @@
 /** Finds the rotations and the routed people that alerts would not reach. */
 import { selectRouting } from '../alerts/alerts-table.ts';
 import type { Trouble } from '../self-monitoring/notices/notices.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { calleesIn } from './callees.ts';
 import { findPerson, loadPeople, whyUnreachable } from './people.ts';
 import { selectRotations } from './rotations-table.ts';

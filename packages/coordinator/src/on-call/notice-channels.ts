@@ -1,8 +1,12 @@
 /** Who is notified of problems of the monitoring itself, which are not routed. */
 import { selectAwaitingChannels } from '../alerts/channels/outbox-table.ts';
-import { channelIdOf, selectSealedChannels, type StoredChannel } from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectTeams } from '../teams/index.ts';
+import {
+  channelIdOf,
+  selectSealedChannels,
+  type StoredChannel,
+} from '../platform/store/channels.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectTeams } from '../platform/teams/index.ts';
 import { adminsAmong, whoIsOn } from './callees.ts';
 import { findPerson, loadPeople, storedChannelsOf } from './people.ts';
 import { selectRotations } from './rotations-table.ts';

@@ -1,8 +1,8 @@
 /** Checks the people and rotations that the `alerts` of a monitor or an SLO name. */
 import { TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
-import { requireNoFaults } from '../resources/index.ts';
-import type { Queryable } from '../store/database.ts';
-import type { Reach } from '../teams/index.ts';
+import { requireNoFaults } from '../platform/resources/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import type { Reach } from '../platform/teams/index.ts';
 import { calleesOf, type NamedCallee, type OwnAlerts } from './callees.ts';
 import { findPerson, loadPeople, type Person } from './people.ts';
 import { selectRotations } from './rotations-table.ts';

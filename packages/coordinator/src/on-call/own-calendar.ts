@@ -1,11 +1,11 @@
 /** Each person's shifts as a calendar, at an address that only they know. */
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { Queryable } from '../store/database.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { CALENDAR } from './calendar-reader.ts';
 import { findPerson, loadPeople, type Person } from './people.ts';
 import { selectRotations } from './rotations-table.ts';
 import { nameOf, shiftsOf } from './schedule.ts';
-import { claimedId, isSigned, signId } from '../runtime/signed-id.ts';
+import { claimedId, isSigned, signId } from '../platform/runtime/signed-id.ts';
 
 const purposeOf = ({ calendarVersion }: Person): string => `on-call calendar ${calendarVersion}`;
 

@@ -5,12 +5,12 @@ import {
   type PersonalOrderInput,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { lockAccount } from '../people/accounts-table.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import { found, invalidInput } from '../server/errors.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import { selectChannels } from '../store/channels.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import { lockAccount } from '../platform/accounts/accounts-table.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import { found, invalidInput } from '../platform/runtime/input-errors.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import { selectChannels } from '../platform/store/channels.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import {
   deletePersonalChannel,
   insertPersonalChannel,

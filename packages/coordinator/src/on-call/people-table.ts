@@ -5,8 +5,8 @@ import {
   toToken,
   type StoredToken,
   type TokenRow,
-} from '../sign-in/permissions-table.ts';
-import type { Queryable } from '../store/database.ts';
+} from '../platform/accounts/permissions-table.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface PersonalRow {
   readonly id: string;

@@ -1,8 +1,8 @@
 /** People, with the channels that reach them now. */
 import { covers, slugOf, type Channel } from '@trustmonitor/protocol';
-import { selectSealedChannels, type StoredChannel } from '../store/channels.ts';
-import type { Queryable } from '../store/database.ts';
-import { reachOf } from '../teams/index.ts';
+import { selectSealedChannels, type StoredChannel } from '../platform/store/channels.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { reachOf } from '../platform/teams/index.ts';
 import { selectPeople, type PersonRow, type PersonalRow } from './people-table.ts';
 
 const PREFIX = 'person-';

@@ -9,7 +9,7 @@ import {
   type PersonalChannelInput,
 } from '@trustmonitor/protocol';
 import { sealChannel } from '../alerts/channels/channels.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import type { PersonRow, PersonalRow } from './people-table.ts';
 import { personalId } from './people.ts';
 

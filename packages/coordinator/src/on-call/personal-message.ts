@@ -4,11 +4,11 @@ import type { Message } from '../alerts/announce.ts';
 import { groupMessages, type AlertMessage } from '../alerts/message.ts';
 import { alertsAsSeen, alertsIn, teamMessage } from '../alerts/team-message.ts';
 import { withhold } from '../alerts/withheld.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { Queryable } from '../store/database.ts';
-import { reachOf } from '../teams/index.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { reachOf } from '../platform/teams/index.ts';
 import type { Person } from './people.ts';
-import { signId } from '../runtime/signed-id.ts';
+import { signId } from '../platform/runtime/signed-id.ts';
 
 export const ACK_PURPOSE = 'acknowledge';
 

@@ -1,8 +1,8 @@
 /** Rotations in a monitors file. */
 import { ROTATION_KIND, type FieldError, type Rotation } from '@trustmonitor/protocol';
-import { ownerAfter, prunes, type Resource, type Run } from '../resources/index.ts';
-import { lock } from '../store/advisory-locks.ts';
-import type { Queryable } from '../store/database.ts';
+import { ownerAfter, prunes, type Resource, type Run } from '../platform/resources/index.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   selectRotations,
   selectRotationsOwned,

@@ -1,7 +1,7 @@
 /** Rotations, with what their calendars said and the overrides made outside their definitions. */
 import type { Span } from '@trustmonitor/alerting';
 import type { OwnerName, Rotation, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredRotation {
   readonly definition: Rotation;

@@ -12,15 +12,15 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { selectRouting } from '../alerts/alerts-table.ts';
-import { listSome } from '../alerts/channels/text.ts';
-import { selectAccounts } from '../people/index.ts';
-import { auditedFields, requireNoFaults, type View } from '../resources/index.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { found } from '../server/errors.ts';
-import { lock } from '../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import { selectChannelUsers, selectChannels } from '../store/channels.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import { listSome } from '../platform/runtime/text.ts';
+import { selectAccounts } from '../platform/accounts/index.ts';
+import { auditedFields, requireNoFaults, type View } from '../platform/resources/index.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { found } from '../platform/runtime/input-errors.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import { selectChannelUsers, selectChannels } from '../platform/store/channels.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import { calleesIn, type NamedCallee } from './callees.ts';
 import {
   deleteOverride,

@@ -5,18 +5,18 @@ import {
   type InvitationInput,
   type RoleGrant,
 } from '@trustmonitor/protocol';
-import { hashToken, newSecret } from '../runtime/token.ts';
-import { found, invalidInput } from '../server/errors.ts';
-import { deleteCredentials, deleteLinks } from '../sign-in/accounts/credentials-table.ts';
+import { hashToken, newSecret } from '../platform/runtime/token.ts';
+import { found, invalidInput } from '../platform/runtime/input-errors.ts';
+import { deleteCredentials, deleteLinks } from '../platform/accounts/credentials-table.ts';
 import { makeLink, type NewLink } from '../sign-in/accounts/links.ts';
 import type { AccountParts } from '../sign-in/accounts/parts.ts';
 import { deleteSessionsOf } from '../sign-in/sessions-table.ts';
-import { insertToken, revokeToken } from '../sign-in/tokens-table.ts';
+import { insertToken, revokeToken } from '../platform/accounts/tokens-table.ts';
 import { revoke, revokeMadeBy } from '../sign-in/tokens.ts';
-import { lockById } from '../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
-import { selectTeams } from '../teams/index.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectTeams } from '../platform/teams/index.ts';
 import {
   findAccount,
   insertAccount,
@@ -24,7 +24,7 @@ import {
   markAccountRemoved,
   replaceRoles,
   type Account,
-} from './accounts-table.ts';
+} from '../platform/accounts/accounts-table.ts';
 import { requireGrantable, requireManaged, type Asker, type User } from './users.ts';
 
 export interface Admin extends Asker {

@@ -15,7 +15,7 @@ import { callerIn, reachFor } from '../server/api/access/auth.ts';
 import { reachIn } from '../server/api/access/teams.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
-import { found } from '../server/errors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 import { NOT_MAILED, mailLink, type NewLink } from '../sign-in/accounts/links.ts';
 import { selectSessions, type StoredSession } from '../sign-in/sessions-table.ts';
 import { endSession } from '../sign-in/sessions.ts';

@@ -6,17 +6,17 @@ import {
   type UserResource,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { found } from '../server/errors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 import {
   selectApiTokens,
   selectStanding,
   type ListedToken,
   type StoredToken,
-} from '../sign-in/tokens-table.ts';
-import type { Queryable } from '../store/database.ts';
-import { reachOf, type Reach } from '../teams/index.ts';
-import { selectAccounts, type Account } from './accounts-table.ts';
-import { nearestRole } from '../sign-in/permissions-table.ts';
+} from '../platform/accounts/tokens-table.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { reachOf, type Reach } from '../platform/teams/index.ts';
+import { selectAccounts, type Account } from '../platform/accounts/accounts-table.ts';
+import { nearestRole } from '../platform/accounts/permissions-table.ts';
 
 export type User = Omit<Account, 'kind'> & Pick<UserResource, 'kind'>;
 

@@ -1,6 +1,6 @@
 /** What only a coordinator itself can know, stored for the one that sends the notices. */
 import type { Shortage } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface CoordinatorState {
   readonly startedAtMs: number;

@@ -5,7 +5,7 @@
 import { outbound, OutboundError } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
-import { Repeater } from '../runtime/repeater.ts';
+import { Repeater } from '../platform/runtime/repeater.ts';
 
 /** The timeout for the health check, and for the ping. */
 const LIMIT_MS = 10_000;

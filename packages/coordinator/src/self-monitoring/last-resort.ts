@@ -14,9 +14,9 @@ import type {
 } from '@trustmonitor/protocol';
 import { unsealChannel } from '../alerts/channels/channels.ts';
 import { vapidKeysOf } from '../alerts/channels/vapid.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import { selectSealedChannels } from '../store/channels.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import { selectSealedChannels } from '../platform/store/channels.ts';
 
 const TURNS = ['sender', 'standby'] as const;
 /**

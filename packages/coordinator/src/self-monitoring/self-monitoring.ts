@@ -2,8 +2,8 @@
 import { ShortageWatch } from '@trustmonitor/tracing';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
-import type { Closing } from '../runtime/closing.ts';
-import type { StoredChannel } from '../store/channels.ts';
+import type { Closing } from '../platform/runtime/closing.ts';
+import type { StoredChannel } from '../platform/store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';
 import type { Machine } from './notices/shortage-troubles.ts';
 import type { OwnState } from './notices/troubles.ts';

@@ -4,8 +4,8 @@
  * this coordinator notifies the channels directly, as the one with the duties does.
  */
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
-import type { StoredChannel } from '../store/channels.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
+import type { StoredChannel } from '../platform/store/channels.ts';
 import { upsertCoordinatorState, type CoordinatorState } from './coordinator-state-table.ts';
 import { DirectNotifier, type DirectParts } from './notices/direct.ts';
 

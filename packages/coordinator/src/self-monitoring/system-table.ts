@@ -1,5 +1,5 @@
 /** The status of the database and of the coordinators that share it. */
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredSystem {
   readonly version: string;

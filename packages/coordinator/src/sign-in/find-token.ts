@@ -1,8 +1,8 @@
 /** Looks up the token that a caller presents. */
-import type { Queryable } from '../store/database.ts';
-import { useToken, type StoredToken } from './tokens-table.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { useToken, type StoredToken } from '../platform/accounts/tokens-table.ts';
 import type { TokenCache } from './token-cache.ts';
-import { hashToken, isWellFormed } from '../runtime/token.ts';
+import { hashToken, isWellFormed } from '../platform/runtime/token.ts';
 
 /** Null if the token is not valid. A malformed one costs no query. */
 export async function findToken(

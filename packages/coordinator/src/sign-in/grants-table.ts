@@ -1,15 +1,15 @@
 /** Checks whether the permissions of running requests are still valid. */
 import type { Scope } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   TOKEN_COLUMNS,
   toToken,
   type StoredToken,
   type TeamRole,
   type TokenRow,
-} from './permissions-table.ts';
+} from '../platform/accounts/permissions-table.ts';
 import { VALID_SESSION } from './sessions-table.ts';
-import { VALID_TOKEN } from './tokens-table.ts';
+import { VALID_TOKEN } from '../platform/accounts/tokens-table.ts';
 
 export interface ValidGrants {
   /** Valid tokens, by id. */

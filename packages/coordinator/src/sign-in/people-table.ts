@@ -1,7 +1,7 @@
 /** Users from the identity provider. Each has a token that holds their permissions. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import type { StoredToken } from './tokens-table.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import type { StoredToken } from '../platform/accounts/tokens-table.ts';
 
 /** The user's token, even if expired, unless it was revoked. */
 export async function selectPersonToken(

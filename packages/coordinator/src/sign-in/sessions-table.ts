@@ -1,8 +1,13 @@
 /** Sessions and one-time sign-in codes. Only their SHA-256 is stored. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { TOKEN_COLUMNS, toToken, type StoredToken, type TokenRow } from './permissions-table.ts';
-import { VALID_TOKEN } from './tokens-table.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import {
+  TOKEN_COLUMNS,
+  toToken,
+  type StoredToken,
+  type TokenRow,
+} from '../platform/accounts/permissions-table.ts';
+import { VALID_TOKEN } from '../platform/accounts/tokens-table.ts';
 
 /** Unless its device is trusted, a session also ends when it is idle. */
 export const VALID_SESSION = `session.expires_at > now()

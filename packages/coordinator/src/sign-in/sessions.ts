@@ -1,9 +1,9 @@
 /** Begins and ends sessions of the console, for every way to sign in. */
 import type { SessionInput, SignInCode, Uuid7 } from '@trustmonitor/protocol';
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
-import { noteSignIn } from '../people/accounts-table.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable, Database } from '../store/database.ts';
+import { noteSignIn } from '../platform/accounts/accounts-table.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable, Database } from '../platform/store/database.ts';
 import {
   deleteSession,
   insertSignInCode,
@@ -11,8 +11,8 @@ import {
   insertSession,
   useSession,
 } from './sessions-table.ts';
-import type { StoredToken } from './tokens-table.ts';
-import { hashToken, newSecret } from '../runtime/token.ts';
+import type { StoredToken } from '../platform/accounts/tokens-table.ts';
+import { hashToken, newSecret } from '../platform/runtime/token.ts';
 import { findToken } from './find-token.ts';
 import { admit, nameOf } from './oidc/people.ts';
 import type { Person } from './oidc/provider.ts';

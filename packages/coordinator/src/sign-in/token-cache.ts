@@ -5,9 +5,9 @@
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
-import type { Clock } from '../runtime/clock.ts';
-import type { Queryable } from '../store/database.ts';
-import { useToken, type UsedToken } from './tokens-table.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { useToken, type UsedToken } from '../platform/accounts/tokens-table.ts';
 
 const TTL_MS = 3_600_000;
 /** Far more than there are scrapers. The least recently used token is evicted. */

@@ -1,8 +1,8 @@
 /** Creates and revokes API tokens. */
 import type { TokenInput, Uuid7 } from '@trustmonitor/protocol';
 import { TrustMonitorError, covers, parseTimestamp, type Scope } from '@trustmonitor/protocol';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable, Database } from '../store/database.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable, Database } from '../platform/store/database.ts';
 import {
   countPermanentAdmins,
   insertToken,
@@ -11,12 +11,12 @@ import {
   selectTokensMadeBy,
   type ListedToken,
   type StoredToken,
-} from './tokens-table.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { hashToken, newToken } from '../runtime/token.ts';
-import { found, invalidInput } from '../server/errors.ts';
-import type { Clock } from '../runtime/clock.ts';
-import { lockTeam } from '../teams/index.ts';
+} from '../platform/accounts/tokens-table.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { hashToken, newToken } from '../platform/runtime/token.ts';
+import { found, invalidInput } from '../platform/runtime/input-errors.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import { lockTeam } from '../platform/teams/index.ts';
 
 /** The token itself is returned only here. */
 export async function createToken(

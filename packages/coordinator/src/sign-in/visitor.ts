@@ -1,5 +1,5 @@
 /** The browser that signs in. */
-import type { Actor } from '../store/audit.ts';
+import type { Actor } from '../platform/store/audit.ts';
 
 export interface Visitor {
   /** The caller as the audit log records it, once its name is known. */

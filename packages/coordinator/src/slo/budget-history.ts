@@ -1,7 +1,7 @@
 /** The error budget over time: how the failures of the present window have added up. */
 import { gridOf } from '@trustmonitor/alerting';
 import { MINUTE_MS, formatTimestamp, type SloBudgetHistory } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { measure, settledMs, slisOf } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { inFull, spentOf } from './status.ts';

@@ -2,13 +2,13 @@
 import type { Slo } from '@trustmonitor/protocol';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
-import { shareLock } from '../store/advisory-locks.ts';
-import { selectChannels } from '../store/channels.ts';
+import { shareLock } from '../platform/store/advisory-locks.ts';
+import { selectChannels } from '../platform/store/channels.ts';
 import { lockSlos, selectSlo, type StoredSlo } from './slos-table.ts';
-import { notFound } from '../server/errors.ts';
-import type { Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
-import { requireOwnChannels, takenId, type Reach } from '../teams/index.ts';
+import { notFound } from '../platform/runtime/input-errors.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
+import { requireOwnChannels, takenId, type Reach } from '../platform/teams/index.ts';
 import { requireCallees } from '../on-call/own-alerts.ts';
 
 /** `check` sees the stored one under its lock, and throws to refuse. */

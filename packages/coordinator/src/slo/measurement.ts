@@ -12,7 +12,7 @@ import {
 import { measuredOf } from '@trustmonitor/evidence';
 import { MINUTE_MS, type ServiceLevel, type SliStatus } from '@trustmonitor/protocol';
 import { grouped } from '../history/rollup/summary.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   selectAnswerSums,
   selectVerdictSums,
@@ -27,7 +27,7 @@ import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
-import { partsOf } from '../runtime/parts.ts';
+import { partsOf } from '../platform/runtime/parts.ts';
 
 /** The approximate delay before a minute is rolled up. */
 const ROLLING_MS = 60_000;

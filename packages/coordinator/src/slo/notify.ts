@@ -2,7 +2,7 @@
 import { burnPairOf, type AlertFacts, type BurnNews } from '@trustmonitor/alerting';
 import { burnFacts, burnKey, commonOf } from '../alerts/facts.ts';
 import { insertAlertEvents, type NewAlertEvent } from '../alerts/alerts-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import type { BurnChange } from './burns.ts';
 import { measure, type Measurement } from './measurement.ts';
 import { sloMessage } from './message.ts';

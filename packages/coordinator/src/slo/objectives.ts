@@ -7,7 +7,7 @@ import {
   type Slo,
   type SloId,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import {
   selectMonitorsWithSlo,
   selectLevelledMonitors,

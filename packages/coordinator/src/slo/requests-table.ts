@@ -1,7 +1,7 @@
 /** Users' requests for SLOs with `source: traffic`: by the minute where the grid asks for it, by the hour before. */
 import type { Grid } from '@trustmonitor/alerting';
 import { TRAFFIC_STEP_MS } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 /** All stages of a service in one minute or hour. */
 export interface RequestSlice {

@@ -1,7 +1,7 @@
 /** SLOs that count users' requests. They are about services: monitors that share one count once. */
 import type { Grid, Measured } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, type SliStatus } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import type { Objective } from './objectives.ts';
 import { selectRequestSlices, type RequestSlice } from './requests-table.ts';
 import type { SumsOf } from './slo-sums-table.ts';

@@ -1,11 +1,11 @@
 /** SLOs of several monitors in a monitors file. */
 import { SLO_KIND, completeSlo, type Slo, type SloInput } from '@trustmonitor/protocol';
-import { ownerAfter, type Resource } from '../resources/index.ts';
+import { ownerAfter, type Resource } from '../platform/resources/index.ts';
 import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
 import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
 import { requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
-import { owningBySelector, requireOwnChannels } from '../teams/index.ts';
+import { owningBySelector, requireOwnChannels } from '../platform/teams/index.ts';
 
 export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
   kind: SLO_KIND,

@@ -24,11 +24,11 @@ import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
 import { paginate } from '../server/api/page.ts';
 import { acceptEitherForm } from '../server/api/written.ts';
-import { requireSameId } from '../server/errors.ts';
+import { requireSameId } from '../platform/runtime/input-errors.ts';
 import { saveSlo, deleteSlo, requireUnowned, noSlo } from './change.ts';
 import { idIn, ofSelector, reachIn, type TeamGuard } from '../server/api/access/teams.ts';
-import { takenId, type Reach } from '../teams/index.ts';
-import type { Queryable } from '../store/database.ts';
+import { takenId, type Reach } from '../platform/teams/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
 

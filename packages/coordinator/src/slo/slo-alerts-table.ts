@@ -1,8 +1,8 @@
 /** The stored state of burn rate alerts. */
 import type { BurnAlertState } from '@trustmonitor/alerting';
 import type { SliStatus } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { dateOf } from '../store/sql-time.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { dateOf } from '../platform/store/sql-time.ts';
 
 export interface StoredBurn {
   readonly slo: string;

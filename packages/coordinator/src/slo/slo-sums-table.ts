@@ -8,10 +8,10 @@
 import type { Grid, BadSlice } from '@trustmonitor/alerting';
 import type { MeasuredTime } from '@trustmonitor/evidence';
 import { HOUR_MS, MINUTE_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
-import { packedRows } from '../store/blocks/rollup-block.ts';
-import type { Queryable } from '../store/database.ts';
-import { answersIn, timeoutsIn } from '../store/latency.ts';
-import { epochMs } from '../store/sql-time.ts';
+import { packedRows } from '../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { answersIn, timeoutsIn } from '../platform/store/latency.ts';
+import { epochMs } from '../platform/store/sql-time.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
 
 export interface SumsOf {

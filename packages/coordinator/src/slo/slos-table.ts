@@ -1,7 +1,7 @@
 /** Stored SLOs, and their monitors. */
 import type { Monitor, OwnerName, ServiceLevel, Slo, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../store/sql-time.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { epochMs } from '../platform/store/sql-time.ts';
 
 /** The monitor fields that SLOs need. */
 export interface LevelledMonitor extends Pick<

@@ -2,14 +2,14 @@
 import { spendingOf, type BadSlice, type Grid } from '@trustmonitor/alerting';
 import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
 import { firstKeptMs } from '../history/retention.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectBadSlices, type SumsOf } from './slo-sums-table.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
 import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import { badVerdictsOf, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';
-import type { Retention } from '../runtime/settings.ts';
+import type { Retention } from '../platform/runtime/settings.ts';
 
 /** Far more than it takes to exhaust a budget. */
 const MAX_INCIDENTS = 1_000;

@@ -17,7 +17,7 @@ import {
   type SliStatus,
   type SloResource,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectBurns, type StoredBurn } from './slo-alerts-table.ts';
 import { measure, slisOf, type Measurable, type Measurement, type Sli } from './measurement.ts';
 import type { Objective } from './objectives.ts';

@@ -14,7 +14,7 @@ import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from 
 import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { notifyOfBurns } from './notify.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;

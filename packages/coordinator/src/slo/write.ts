@@ -1,9 +1,9 @@
 /** Writes SLOs of several monitors, through the API or as code. */
 import { parseRecipient, SLO_KIND, TrustMonitorError, type Slo } from '@trustmonitor/protocol';
-import { auditedFields } from '../resources/index.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import { auditedFields } from '../platform/resources/index.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { deleteSlo, upsertSlo, type StoredSlo } from './slos-table.ts';
 
 /** Writes the SLO if it has changed. `stored` must be locked. */

@@ -1,7 +1,7 @@
 /** The names and the logo that a proof page shows beside the evidence. Nothing of it is signed. */
 import { isInGroup, type StatusPage } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { selectMonitor } from '../store/monitors.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 import { isPrivate } from './passwords.ts';
 import { selectStatusPages } from './status-pages-table.ts';
 import type { PageView } from './view.ts';

@@ -1,5 +1,5 @@
 /** Status badges, as SVG and in the endpoint schema of shields.io (version 1). */
-import { markup } from '../runtime/markup.ts';
+import { markup } from '../platform/runtime/markup.ts';
 import type { Words } from './languages/index.ts';
 import type { State } from './view.ts';
 

@@ -2,7 +2,7 @@
  * Ninety days as one small SVG. All components end on the same day, so bars line up. To save bytes,
  * consecutive equal days are one rectangle, and the gaps are one shared path on top.
  */
-import { markup, type Markup } from '../runtime/markup.ts';
+import { markup, type Markup } from '../platform/runtime/markup.ts';
 import type { Words } from './languages/index.ts';
 import { DAYS, type DayView } from './day-view.ts';
 import type { ComponentView } from './view.ts';

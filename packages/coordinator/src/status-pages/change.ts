@@ -1,14 +1,14 @@
 /** Saves and deletes one status page. `check` sees the stored one under its lock, and throws to refuse. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { requirePresentable } from './presentable.ts';
-import { lockById } from '../store/advisory-locks.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
 import { requireStatusPage, type PageDirectory } from './directory.ts';
 import { removePage, writePage } from './write.ts';
 import { selectStatusPage } from './status-pages-table.ts';
-import type { Database } from '../store/database.ts';
-import type { Actor } from '../store/audit.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import type { Reach } from '../teams/index.ts';
+import type { Database } from '../platform/store/database.ts';
+import type { Actor } from '../platform/store/audit.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import type { Reach } from '../platform/teams/index.ts';
 import { requireOwnPage } from './teams.ts';
 
 interface Parts {

@@ -1,6 +1,6 @@
 /** A row of the main page: a component's state, its 90 days and its response times. */
 import { DAY_MS } from '@trustmonitor/protocol';
-import { markup, type Markup } from '../runtime/markup.ts';
+import { markup, type Markup } from '../platform/runtime/markup.ts';
 import { barsOf } from './bars.ts';
 import { declaredMark, sign } from './items.ts';
 import type { Words } from './languages/index.ts';

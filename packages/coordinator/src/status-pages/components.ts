@@ -1,6 +1,6 @@
 /** The rows of a page: the monitors that it selects, and the components that no monitor covers. */
 import type { PageComponent, StatusPage } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectPublicMonitors } from './status-pages-table.ts';
 import { componentsOf } from './view.ts';
 

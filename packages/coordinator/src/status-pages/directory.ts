@@ -1,9 +1,9 @@
 /** Finds pages by id and by domain without a query for each visitor. */
-import type { Clock } from '../runtime/clock.ts';
-import { PromiseCache } from '../runtime/promise-cache.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Clock } from '../platform/runtime/clock.ts';
+import { PromiseCache } from '../platform/runtime/promise-cache.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectPageDomains, selectStatusPage, type StoredPage } from './status-pages-table.ts';
-import { found } from '../server/errors.ts';
+import { found } from '../platform/runtime/input-errors.ts';
 
 /** A change made at another coordinator takes effect here within this time. */
 export const STALE_MS = 10_000;

@@ -2,7 +2,7 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { Words } from './languages/index.ts';
 import { ownLogoOf } from './logo.ts';
-import { markup, said, type Markup } from '../runtime/markup.ts';
+import { markup, said, type Markup } from '../platform/runtime/markup.ts';
 import type { PageView } from './view.ts';
 import { fillMarkup, timeOf } from './words.ts';
 

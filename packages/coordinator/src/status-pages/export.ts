@@ -8,7 +8,7 @@ import {
 import { loadSite, type LoadParts } from './load.ts';
 import { isPrivate } from './passwords.ts';
 import type { Content, Site } from './site.ts';
-import { mediaTypeOf } from '../runtime/media-types.ts';
+import { mediaTypeOf } from '../platform/runtime/media-types.ts';
 
 export async function filesToExport(
   page: StatusPage,

@@ -1,6 +1,6 @@
 /** Feeds: incidents as Atom (RFC 4287) and RSS 2.0, maintenance as iCalendar (RFC 5545). */
 import { cleanText } from '@trustmonitor/protocol';
-import { markup } from '../runtime/markup.ts';
+import { markup } from '../platform/runtime/markup.ts';
 import { declaredMark, editedAt, noteOf, titleEdit } from './items.ts';
 import type { Words } from './languages/index.ts';
 import { changedAt, isDeclared, storiesOf, type Story } from './stories.ts';

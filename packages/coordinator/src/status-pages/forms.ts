@@ -1,6 +1,6 @@
 /** The pages on which visitors enter a password, subscribe, confirm and unsubscribe. They work without scripts. */
 import type { PageComponent, StatusPage } from '@trustmonitor/protocol';
-import { markup, said, type Markup } from '../runtime/markup.ts';
+import { markup, said, type Markup } from '../platform/runtime/markup.ts';
 import { policyOf, preamble, servedPolicyOf } from './document.ts';
 import { wordsOf, type Words } from './languages/index.ts';
 import { kindsOf } from './subscribers/destination.ts';

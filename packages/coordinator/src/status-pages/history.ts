@@ -1,7 +1,7 @@
 /** Incidents and past maintenance of the last 90 days, by month, paginated by size. */
 import { MAX_BYTES, document } from './document.ts';
 import { incidentItem, maintenanceItem } from './items.ts';
-import { bytesOf, markup, type Markup } from '../runtime/markup.ts';
+import { bytesOf, markup, type Markup } from '../platform/runtime/markup.ts';
 import type { Words } from './languages/index.ts';
 import { storiesOf } from './stories.ts';
 import type { PageView } from './view.ts';

@@ -1,5 +1,5 @@
 /** An incident's page: its timeline, and the proof of a measured one. */
-import { firstWithin, markup, said, type Markup } from '../runtime/markup.ts';
+import { firstWithin, markup, said, type Markup } from '../platform/runtime/markup.ts';
 import { document } from './document.ts';
 import {
   affected,

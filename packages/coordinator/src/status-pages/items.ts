@@ -1,5 +1,5 @@
 /** List items for incidents and maintenance, shared by several pages. */
-import { markup, said, type Markup } from '../runtime/markup.ts';
+import { markup, said, type Markup } from '../platform/runtime/markup.ts';
 import type { Words } from './languages/index.ts';
 import { renderMarkdown } from './markdown.ts';
 import { isDeclared, titleSentence, type Story } from './stories.ts';

@@ -1,6 +1,6 @@
 /** The index at `/status`, if there are several pages. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import { markup, said } from '../runtime/markup.ts';
+import { markup, said } from '../platform/runtime/markup.ts';
 import { policyOf, preamble, servedPolicyOf } from './document.ts';
 import { wordsOf } from './languages/index.ts';
 

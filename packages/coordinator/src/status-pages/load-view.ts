@@ -1,7 +1,7 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
 import { uuid7Time, type StatusPage } from '@trustmonitor/protocol';
 import type { StoredOccurrence } from '../maintenance/occurrences-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectPublicIncidents, selectPublicMonitors } from './status-pages-table.ts';
 import { selectPublicDeclared } from './updates/declared-table.ts';
 import { selectedFor, type PublicWindow } from './view.ts';

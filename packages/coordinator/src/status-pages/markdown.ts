@@ -1,6 +1,6 @@
 /** Renders the Markdown of an update. HTML stays text, and nothing is loaded from elsewhere. */
 import markdownIt, { type Token } from 'markdown-it';
-import { Markup } from '../runtime/markup.ts';
+import { Markup } from '../platform/runtime/markup.ts';
 
 const parser = markdownIt({ html: false, breaks: true, linkify: true }).disable('image');
 parser.validateLink = (url) => /^(?:https?:\/\/|mailto:)/i.test(url.trim());

@@ -3,13 +3,13 @@
  * once every few seconds.
  */
 import { createHash } from 'node:crypto';
-import { PromiseCache } from '../runtime/promise-cache.ts';
+import { PromiseCache } from '../platform/runtime/promise-cache.ts';
 import { addressOf } from './address.ts';
 import { loadSite, type LoadParts } from './load.ts';
 import { servedPolicyOf } from './document.ts';
 import type { Site } from './site.ts';
 import type { StoredPage } from './status-pages-table.ts';
-import { mediaTypeOf } from '../runtime/media-types.ts';
+import { mediaTypeOf } from '../platform/runtime/media-types.ts';
 
 const TTL_MS = 10_000;
 const MAX_PAGES = 20;

@@ -1,6 +1,6 @@
 /** The main page: current status, 90 days of each component, and the last two weeks. */
 import { DAY_MS } from '@trustmonitor/protocol';
-import { firstWithin, markup, said, type Markup } from '../runtime/markup.ts';
+import { firstWithin, markup, said, type Markup } from '../platform/runtime/markup.ts';
 import { GAPS } from './bars.ts';
 import { componentItem, stateOf } from './component-item.ts';
 import { MAX_BYTES, document } from './document.ts';

@@ -1,7 +1,7 @@
 /** Passwords of private pages, and the signed passes that browsers store instead. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { StatusPage } from '@trustmonitor/protocol';
-import type { SecretBox } from '../runtime/secret-box.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import type { StoredPage } from './status-pages-table.ts';
 
 export const PASS_SECONDS = 30 * 86_400;

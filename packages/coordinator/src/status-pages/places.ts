@@ -5,7 +5,7 @@ import {
   type PublicPlace,
   type Selectable,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectPageRules } from './status-pages-table.ts';
 import { kindsOf } from './subscribers/destination.ts';
 

@@ -1,8 +1,8 @@
 /** Status pages in a monitors file. */
 import { STATUS_PAGE_KIND, type FieldError, type StatusPage } from '@trustmonitor/protocol';
-import type { Resource } from '../resources/index.ts';
-import { lockById } from '../store/advisory-locks.ts';
-import { invalidInput } from '../server/errors.ts';
+import type { Resource } from '../platform/resources/index.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
+import { invalidInput } from '../platform/runtime/input-errors.ts';
 import { requirePresentable } from './presentable.ts';
 import {
   releaseDomains,

@@ -1,7 +1,7 @@
 /** The response times that a page shows: medians over all regions. */
 import { mergeHistograms, quantile, type Histogram } from '@trustmonitor/alerting';
 import { HOUR_MS } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 const HOURS = 24;
 

@@ -1,7 +1,7 @@
 /** Status pages and the data that they show. */
 import type { OwnerName, StatusPage, UpdatePhase, Uuid7, Verdict } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { SHOWN_VERDICT } from '../store/monitors.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { SHOWN_VERDICT } from '../platform/store/monitors.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates/updates-table.ts';
 
 export interface StoredPage {

@@ -1,7 +1,7 @@
 /** A status page belongs to the teams whose monitors are all that it can show, and so do its declared incidents. */
 import { selectsMonitors, type StatusPage } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { requireOwnChannel, takenId, type Reach } from '../teams/index.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { requireOwnChannel, takenId, type Reach } from '../platform/teams/index.ts';
 import { selectPageRules } from './status-pages-table.ts';
 
 /** A page without any monitor belongs to no team. */

@@ -3,7 +3,7 @@ import { HOUR_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
 import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import { selectImportedHistory } from '../history/imported/imported-table.ts';
 import { selectVerdictSums } from '../slo/slo-sums-table.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 /** The time in each verdict on one day (UTC), in milliseconds. */
 export type VerdictDay = Readonly<Record<Verdict, number>> & {

@@ -1,6 +1,6 @@
 /** Fills in a language's sentences, and formats numbers and times for it. */
 import { formatCoverage, formatSpan, percentOf } from '@trustmonitor/protocol';
-import { markup, type Markup } from '../runtime/markup.ts';
+import { markup, type Markup } from '../platform/runtime/markup.ts';
 import type { Words } from './languages/index.ts';
 import type { PageView, State } from './view.ts';
 

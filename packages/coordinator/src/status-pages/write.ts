@@ -1,11 +1,11 @@
 /** Creates, replaces and deletes a page. */
 import { NO_MONITOR, STATUS_PAGE_KIND, type StatusPage } from '@trustmonitor/protocol';
-import { auditedFields, type View } from '../resources/index.ts';
-import type { SecretBox } from '../runtime/secret-box.ts';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { lockById } from '../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Queryable } from '../store/database.ts';
+import { auditedFields, type View } from '../platform/resources/index.ts';
+import type { SecretBox } from '../platform/runtime/secret-box.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { lockById } from '../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { digestOfPassword, isPrivate } from './passwords.ts';
 import {
   deleteStatusPage,
@@ -14,8 +14,8 @@ import {
   type StoredPage,
 } from './status-pages-table.ts';
 import { deleteAllSubscribers, skipUnsent } from './subscribers/subscribers-table.ts';
-import { invalidInput } from '../server/errors.ts';
-import { requireEmailChannel } from '../store/channels.ts';
+import { invalidInput } from '../platform/runtime/input-errors.ts';
+import { requireEmailChannel } from '../platform/store/channels.ts';
 
 type Held = Pick<StoredPage, 'page' | 'passwordDigest'>;
 

@@ -8,12 +8,12 @@ import {
   isSelected,
   type Team,
 } from '@trustmonitor/protocol';
-import { selectSelectable } from '../maintenance/selectable-table.ts';
+import { selectSelectable } from '../platform/store/selectable-table.ts';
 import { reachIn } from '../server/api/access/teams.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
-import { removeTeam, saveTeam } from './change.ts';
-import { selectTeams } from './teams-table.ts';
+import { removeTeam, saveTeam } from '../platform/teams/change.ts';
+import { selectTeams } from '../platform/teams/teams-table.ts';
 
 const Path = Strict({ id: Slug });
 

@@ -11,7 +11,7 @@ import { isAlertOpen } from '../alerts/alerts-table.ts';
 import { anomalyKey } from '../alerts/facts.ts';
 import { pagesOf } from '../alerts/links.ts';
 import { runbookUrl } from '../alerts/runbooks.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Database, Queryable } from '../platform/store/database.ts';
 import { reportAnomaly } from '../warnings/index.ts';
 import { selectAlerting } from './traffic-table.ts';
 import { markNotified, selectNotifiedBans } from './bans/bans-table.ts';

@@ -11,7 +11,7 @@ import {
   type TrafficQuery,
   type TrafficSource,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { selectTraffic, selectTrafficStages, type TrafficRow } from './traffic-table.ts';
 import { grouped } from '../history/rollup/summary.ts';
 

@@ -21,7 +21,7 @@ import { firstKeptMs } from '../history/retention.ts';
 import { isFinal } from '../loop/intake.ts';
 import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
-import type { Retention } from '../runtime/settings.ts';
+import type { Retention } from '../platform/runtime/settings.ts';
 
 export interface TrafficIntakeParts extends BanIntakeParts {
   readonly bus: Bus;

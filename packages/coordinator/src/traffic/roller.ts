@@ -1,7 +1,7 @@
 /** Rolls up finished hours of traffic. It runs on one coordinator at a time. */
-import type { Database } from '../store/database.ts';
+import type { Database } from '../platform/store/database.ts';
 import { rollTrafficHours } from './traffic-table.ts';
-import { PeriodicTask } from '../lease/periodic-task.ts';
+import { PeriodicTask } from '../platform/leases/periodic-task.ts';
 
 /** Agents report within seconds, and a late report makes its hour due again. */
 const SETTLES_MS = 65 * 60_000;

@@ -5,8 +5,8 @@ import {
   type TrafficReport,
   type TrafficSource,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { hasRows } from '../store/has-rows.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { hasRows } from '../platform/store/has-rows.ts';
 
 /** Idempotent. Skips sums from before `since`, whose partition is gone. */
 export async function insertReport(

@@ -1,8 +1,8 @@
 /** Findings from users' requests, which confirm or contradict an incident. */
 import { usersFound } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import type { Explanation } from '../store/incidents.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import type { Explanation } from '../platform/store/incidents.ts';
 import { selectFloods, selectTraffic, type TrafficRow } from './traffic-table.ts';
 import { sumTraffic } from './figures.ts';
 

@@ -1,7 +1,7 @@
 /** Evaluates monitors' traffic assertions every ten seconds. It runs on one coordinator at a time. */
 import { brokenWords } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { notifyOfTraffic, notifyOfBans, type TrafficNews } from './alerts.ts';
 import {
   selectAlerting,
@@ -9,7 +9,7 @@ import {
   selectFloods,
   selectTraffic,
 } from './traffic-table.ts';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
 import { sumTraffic, reportedUntilMs } from './figures.ts';
 
 const WINDOW_MS = 60_000;

@@ -1,10 +1,10 @@
 /** Acknowledges a warning, which stops its reminders and escalation until it reaches a higher stage. */
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
-import { digestOfState } from '../runtime/state-digest.ts';
-import { lock } from '../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database } from '../store/database.ts';
-import { selectMonitor } from '../store/monitors.ts';
+import { digestOfState } from '../platform/runtime/state-digest.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../platform/store/audit.ts';
+import type { Database } from '../platform/store/database.ts';
+import { selectMonitor } from '../platform/store/monitors.ts';
 import { step } from './report.ts';
 import { selectWarningPage, type ListedWarning } from './warnings-table.ts';
 

@@ -2,7 +2,7 @@
 import type { Monitor } from '@trustmonitor/protocol';
 import { insertAlertEvents, isAlertOpen } from '../alerts/alerts-table.ts';
 import { anomalyKey, warningFacts } from '../alerts/facts.ts';
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { reportProblems } from './report.ts';
 import type { AnomalyMessage } from '../alerts/payloads.ts';
 

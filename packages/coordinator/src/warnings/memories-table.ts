@@ -1,5 +1,5 @@
 /** What kinds of warning remember of monitors across restarts. */
-import type { Queryable } from '../store/database.ts';
+import type { Queryable } from '../platform/store/database.ts';
 
 export interface StoredMemory {
   readonly monitor: string;

@@ -14,8 +14,8 @@ import { insertAlertEvents, rewordAlert } from '../alerts/alerts-table.ts';
 import { warningFacts } from '../alerts/facts.ts';
 import type { AlertMessage } from '../alerts/message.ts';
 import { newRoundId } from '../loop/round-id.ts';
-import { lock } from '../store/advisory-locks.ts';
-import type { Queryable } from '../store/database.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import type { Problem } from './kind.ts';
 import { warningMessage } from './message.ts';
 import {

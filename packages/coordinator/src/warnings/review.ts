@@ -1,8 +1,8 @@
 /** Resolves the warnings that no round will: those of paused or deleted monitors, and of kinds turned off. */
 import { warningLimitMs } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
-import { lock } from '../store/advisory-locks.ts';
-import type { Queryable } from '../store/database.ts';
+import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
+import { lock } from '../platform/store/advisory-locks.ts';
+import type { Queryable } from '../platform/store/database.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { reportProblems } from './report.ts';
 import {

@@ -1,8 +1,8 @@
 /** Warnings, and the monitors that see them. */
 import type { Severity } from '@trustmonitor/alerting';
 import type { Monitor, Uuid7, WarningResource } from '@trustmonitor/protocol';
-import type { Queryable } from '../store/database.ts';
-import { hasRows } from '../store/has-rows.ts';
+import type { Queryable } from '../platform/store/database.ts';
+import { hasRows } from '../platform/store/has-rows.ts';
 
 export interface StoredWarning {
   readonly id: Uuid7;

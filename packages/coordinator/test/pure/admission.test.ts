@@ -13,7 +13,7 @@ import {
 } from '../../src/sign-in/oidc/admission.ts';
 import { nextPath, openPending, sealPending } from '../../src/sign-in/oidc/pending.ts';
 import { readOidcSettings } from '../../src/sign-in/oidc/settings.ts';
-import { SecretBox } from '../../src/runtime/secret-box.ts';
+import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
 
 const ADMISSION = {
   admin: ['email:ada@example.com', 'group:root'],

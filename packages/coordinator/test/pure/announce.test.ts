@@ -2,7 +2,7 @@ import type { Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { announcementOf, summarise } from '../../src/alerts/announce.ts';
 import { monitoringMessageOf } from '../../src/self-monitoring/notices/message.ts';
-import type { StoredResult } from '../../src/store/results.ts';
+import type { StoredResult } from '../../src/platform/store/results.ts';
 import { T0, incidentStep, roundOf } from '../support/watched.ts';
 
 const URL_ = 'https://tm.example';

@@ -2,7 +2,7 @@
 import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { requireKept } from '../../src/monitors/monitor-secrets.ts';
-import type { StoredMonitor } from '../../src/store/monitors.ts';
+import type { StoredMonitor } from '../../src/platform/store/monitors.ts';
 
 type Input = Omit<MonitorInput, 'name'>;
 

@@ -2,7 +2,7 @@
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { sloGauges } from '../../src/metrics/slo-families.ts';
-import type { Database } from '../../src/store/database.ts';
+import type { Database } from '../../src/platform/store/database.ts';
 import { monitorOf } from '../support/watched.ts';
 
 const MINUTE = 60_000;

@@ -4,10 +4,10 @@ import { DAY_MS, HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Roller } from '../../src/history/rollup/roller.ts';
-import { renew } from '../../src/lease/renewal-table.ts';
-import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
+import { renew } from '../../src/platform/leases/renewal-table.ts';
+import { ensurePartitionsBetween } from '../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../support/database.ts';
-import { named, recordWrites, ROUNDS_OF_HOUR, writePastHour } from './past-hour.ts';
+import { named, recordWrites, ROUNDS_OF_HOUR, writePastHour } from '../support/past-hour.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
 const NOW = T0 + 12 * HOUR_MS;

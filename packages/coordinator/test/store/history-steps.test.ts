@@ -8,12 +8,12 @@ import {
   rollMinutesByVerdict,
 } from '../../src/history/rollup/rollups-table.ts';
 import { runStep } from '../../src/history/steps.ts';
-import type { Queryable } from '../../src/store/database.ts';
-import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
-import { insertResults } from '../../src/store/results.ts';
-import { insertRounds } from '../../src/store/rounds.ts';
+import type { Queryable } from '../../src/platform/store/database.ts';
+import { ensurePartitionsBetween } from '../../src/platform/store/partitions.ts';
+import { insertResults } from '../../src/platform/store/results.ts';
+import { insertRounds } from '../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../support/database.ts';
-import { newId, resultOf, roundRow } from './rows.ts';
+import { newId, resultOf, roundRow } from '../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 const T0 = Date.UTC(2026, 2, 10);

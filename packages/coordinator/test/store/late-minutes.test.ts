@@ -3,11 +3,11 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { packDue } from '../../src/history/packing/pack.ts';
 import { rollUp } from '../../src/history/rollup/roll-up.ts';
-import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
-import { insertBatches, insertResults } from '../../src/store/results.ts';
-import { insertRounds } from '../../src/store/rounds.ts';
+import { ensurePartitionsBetween } from '../../src/platform/store/partitions.ts';
+import { insertBatches, insertResults } from '../../src/platform/store/results.ts';
+import { insertRounds } from '../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../support/database.ts';
-import { batchOf, insertMonitor, newId, resultOf, roundRow } from './rows.ts';
+import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7 };
 const T0 = Date.UTC(2026, 2, 10);

@@ -6,11 +6,11 @@ import { PartitionKeeper } from '../../src/history/partition-keeper.ts';
 import { applyRetention } from '../../src/history/retention.ts';
 import { rollUp, rollUpMinutes } from '../../src/history/rollup/roll-up.ts';
 import { FULL_SPEED } from '../../src/history/steps.ts';
-import { openDatabase } from '../../src/store/database.ts';
-import { DAY_MS, ensurePartitions } from '../../src/store/partitions.ts';
-import { insertRounds } from '../../src/store/rounds.ts';
+import { openDatabase } from '../../src/platform/store/database.ts';
+import { DAY_MS, ensurePartitions } from '../../src/platform/store/partitions.ts';
+import { insertRounds } from '../../src/platform/store/rounds.ts';
 import { Sql, template } from '../support/database.ts';
-import { newId, roundRow } from './rows.ts';
+import { newId, roundRow } from '../support/rows.ts';
 
 const { url } = await createTestDatabase({ template });
 const database = await openDatabase({ url });

@@ -7,17 +7,17 @@ import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../src/evidence/log/pac
 import { consistencyPath, proofsOfBatches } from '../../src/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../src/history/retention.ts';
 import { packDue } from '../../src/history/packing/pack.ts';
-import { renew } from '../../src/lease/renewal-table.ts';
+import { renew } from '../../src/platform/leases/renewal-table.ts';
 import {
   insertLogEntries,
   selectLogEntries,
   selectLogIndexes,
   selectTiles,
-} from '../../src/store/log.ts';
-import { DAY_MS } from '../../src/store/partitions.ts';
-import { insertBatches } from '../../src/store/results.ts';
+} from '../../src/platform/store/log.ts';
+import { DAY_MS } from '../../src/platform/store/partitions.ts';
+import { insertBatches } from '../../src/platform/store/results.ts';
 import { Sql, testStore } from '../support/database.ts';
-import { batchOf, resultOf } from './rows.ts';
+import { batchOf, resultOf } from '../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 const SIZE = 2 * TILE_WIDTH + 9;

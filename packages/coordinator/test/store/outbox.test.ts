@@ -10,10 +10,10 @@ import {
   releaseClaim,
   selectOutboxDue,
 } from '../../src/alerts/channels/outbox-table.ts';
-import { insertIncident } from '../../src/store/incidents.ts';
+import { insertIncident } from '../../src/platform/store/incidents.ts';
 import { Sql, testStore } from '../support/database.ts';
 import { incidentMessage, GROUP, INCIDENT, PAYLOADS } from '../support/messages.ts';
-import { incidentRow, insertMonitor } from './rows.ts';
+import { incidentRow, insertMonitor } from '../support/rows.ts';
 
 const store = await testStore();
 const { database } = store;

@@ -10,10 +10,10 @@ import {
 import { expect, test } from 'vitest';
 import { recoverIncidents } from '../../src/evidence/gap/recover-incidents.ts';
 import { packRollups } from '../../src/history/packing/pack-rollups.ts';
-import { selectIncident } from '../../src/store/incidents.ts';
+import { selectIncident } from '../../src/platform/store/incidents.ts';
 import { testStore } from '../support/database.ts';
 import { monitorOf } from '../support/watched.ts';
-import { insertMonitor, newId } from './rows.ts';
+import { insertMonitor, newId } from '../support/rows.ts';
 
 const { database } = await testStore();
 const MINUTE = 60_000;

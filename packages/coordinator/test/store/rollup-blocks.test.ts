@@ -18,10 +18,10 @@ import {
   selectLatencySums,
   selectVerdictSums,
 } from '../../src/slo/slo-sums-table.ts';
-import { selectMonitorRows } from '../../src/store/monitor-lists.ts';
-import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
+import { selectMonitorRows } from '../../src/platform/store/monitor-lists.ts';
+import { ensurePartitionsBetween } from '../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../support/database.ts';
-import { insertMonitor } from './rows.ts';
+import { insertMonitor } from '../support/rows.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
 /** Minutes cover the last six hours before it. */

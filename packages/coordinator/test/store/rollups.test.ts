@@ -9,15 +9,15 @@ import {
 } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packRollups } from '../../src/history/packing/pack-rollups.ts';
-import { allRows, type RollupTable } from '../../src/store/blocks/rollup-block.ts';
+import { allRows, type RollupTable } from '../../src/platform/store/blocks/rollup-block.ts';
 import { packDue } from '../../src/history/packing/pack.ts';
 import { rollUp } from '../../src/history/rollup/roll-up.ts';
-import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
-import { insertResults } from '../../src/store/results.ts';
-import { insertRounds, type StoredRound } from '../../src/store/rounds.ts';
+import { ensurePartitionsBetween } from '../../src/platform/store/partitions.ts';
+import { insertResults } from '../../src/platform/store/results.ts';
+import { insertRounds, type StoredRound } from '../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../support/database.ts';
 import { monitorOf } from '../support/watched.ts';
-import { insertMonitor, newId, resultOf, roundRow } from './rows.ts';
+import { insertMonitor, newId, resultOf, roundRow } from '../support/rows.ts';
 
 const testing = await testStore();
 const { database } = testing;

@@ -9,15 +9,15 @@ import { rollUp } from '../../src/history/rollup/roll-up.ts';
 import { measure, settledMs, type Measurement } from '../../src/slo/measurement.ts';
 import { objectivesOf, type Objective } from '../../src/slo/objectives.ts';
 import { inFull } from '../../src/slo/status.ts';
-import { insertRevisions } from '../../src/store/revisions.ts';
-import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
-import { insertResults } from '../../src/store/results.ts';
-import { insertRounds } from '../../src/store/rounds.ts';
+import { insertRevisions } from '../../src/platform/store/revisions.ts';
+import { ensurePartitionsBetween } from '../../src/platform/store/partitions.ts';
+import { insertResults } from '../../src/platform/store/results.ts';
+import { insertRounds } from '../../src/platform/store/rounds.ts';
 import type { ExcludedTime } from '../../src/maintenance/occurrences-table.ts';
 import { selectLevelledMonitors } from '../../src/slo/slos-table.ts';
 import { testStore } from '../support/database.ts';
 import { monitorOf } from '../support/watched.ts';
-import { insertMaintenance, newId, resultOf, roundRow } from './rows.ts';
+import { insertMaintenance, newId, resultOf, roundRow } from '../support/rows.ts';
 
 const { database } = await testStore();
 

@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { expect } from 'vitest';
 import { WINDOWS } from '../../src/maintenance/resource.ts';
 import type { Change } from '../../src/maintenance/windows.ts';
-import { Section, type Applying } from '../../src/resources/index.ts';
-import { SecretBox } from '../../src/runtime/secret-box.ts';
-import type { Queryable } from '../../src/store/database.ts';
-import { Reach } from '../../src/teams/index.ts';
+import { Section, type Applying } from '../../src/platform/resources/index.ts';
+import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
+import type { Queryable } from '../../src/platform/store/database.ts';
+import { Reach } from '../../src/platform/teams/index.ts';
 
 const NIGHTLY = { selector: {}, reason: 'x', cron: '0 3 * * *', duration: '1h', timezone: 'UTC' };
 const ignore = () => undefined;

@@ -2,9 +2,13 @@
 import { createTestDatabase, type DatabaseTemplate } from '@trustmonitor/testkit';
 import pg from 'pg';
 import { afterAll } from 'vitest';
-import { openDatabase, type Database, type DatabaseOptions } from '../../src/store/database.ts';
-import { migrate } from '../../src/store/migrate.ts';
-import { ensurePartitions } from '../../src/store/partitions.ts';
+import {
+  openDatabase,
+  type Database,
+  type DatabaseOptions,
+} from '../../src/platform/store/database.ts';
+import { migrate } from '../../src/platform/store/migrate.ts';
+import { ensurePartitions } from '../../src/platform/store/partitions.ts';
 
 export const template: DatabaseTemplate = {
   name: 'coordinator',

@@ -1,7 +1,7 @@
 /** `deliver`, with a test key. */
 import { deliver as deliverWith } from '../../src/alerts/channels/registry.ts';
 import { vapidKeysOf } from '../../src/alerts/channels/vapid.ts';
-import { SecretBox } from '../../src/runtime/secret-box.ts';
+import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
 
 export const VAPID = vapidKeysOf(new SecretBox(Buffer.alloc(32, 7)));
 

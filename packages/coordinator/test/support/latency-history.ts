@@ -1,6 +1,6 @@
 /** Past latencies as rollups, from which baselines are learned. */
 import { histogramOf } from '@trustmonitor/alerting';
-import type { Database } from '../../src/store/database.ts';
+import type { Database } from '../../src/platform/store/database.ts';
 import { THREE } from './network.ts';
 
 export const MINUTE = 60_000;

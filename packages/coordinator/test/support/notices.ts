@@ -1,6 +1,6 @@
 /** Fixtures for the tests of self-monitoring. */
 import { selectFailing } from '../../src/self-monitoring/notices/notices-table.ts';
-import type { Queryable } from '../../src/store/database.ts';
+import type { Queryable } from '../../src/platform/store/database.ts';
 
 export async function insertUnknownMonitor(database: Queryable, now: number): Promise<void> {
   await database.query(`insert into monitor (id, revision, shard) values ('blind', 1, 0)`);

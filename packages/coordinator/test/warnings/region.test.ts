@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { engineConfigOf } from '../../src/loop/watch-list.ts';
 import { judgeRound, type Known } from '../../src/warnings/judge.ts';
 import { REGION } from '../../src/warnings/kinds/region.ts';
-import { resultOf } from '../store/rows.ts';
+import { resultOf } from '../support/rows.ts';
 import { T0, monitorOf } from '../support/watched.ts';
 
 const monitor = monitorOf('shop', { mode: 'all' });

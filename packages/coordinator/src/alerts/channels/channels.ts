@@ -14,18 +14,18 @@ import {
   type OpenedChannel,
 } from '@trustmonitor/protocol';
 import { checkTemplate } from '@trustmonitor/channels';
-import { auditedFields, type View } from '../../resources/index.ts';
-import { type SecretBox, isSealedValue } from '../../runtime/secret-box.ts';
-import { digestOfState } from '../../runtime/state-digest.ts';
-import { isAdmin } from '../../sign-in/tokens-table.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
+import { auditedFields, type View } from '../../platform/resources/index.ts';
+import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { isAdmin } from '../../platform/accounts/tokens-table.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import {
   approveChannel,
   deleteChannel,
   upsertChannel,
   type StoredChannel,
-} from '../../store/channels.ts';
-import type { Queryable } from '../../store/database.ts';
+} from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** The fields that determine where a channel's secret is sent. */
 const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca', 'oauth'] as const;

@@ -11,9 +11,9 @@ import { timeLimit } from '@trustmonitor/timeouts';
 import type { Message as Payload } from '../announce.ts';
 import { unsealChannel } from './channels.ts';
 import { loadPicture } from '../../captures/index.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { selectChannel } from '../../store/channels.ts';
-import type { Database } from '../../store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { selectChannel } from '../../platform/store/channels.ts';
+import type { Database } from '../../platform/store/database.ts';
 import {
   hasWaitingMessages,
   SELF_CHECK_CHANNEL,
@@ -25,7 +25,7 @@ import {
   selectOutboxDue,
   type OutboxRow,
 } from './outbox-table.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import {
   failedDelivery,
   type Delivery,

@@ -2,11 +2,11 @@
 import { cleanText, type Uuid7 } from '@trustmonitor/protocol';
 import { isIncident } from '../message.ts';
 import type { Message } from '../announce.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { insertOutbox } from './outbox-table.ts';
 import { storyOf } from './story.ts';
 import { readAwaitingChannels, readNoticeChannels } from '../../on-call/notice-channels.ts';
-import { channelIdOf } from '../../store/channels.ts';
+import { channelIdOf } from '../../platform/store/channels.ts';
 
 /**
  * Queues the message for each channel, in the transaction of its event. It waits only for earlier

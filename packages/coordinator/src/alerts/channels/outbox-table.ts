@@ -1,7 +1,7 @@
 /** The outbox: messages are queued in the transaction that causes them. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { hasRows } from '../../store/has-rows.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 /** Takes the self-check's messages, which go nowhere. No channel can have this id. */
 export const SELF_CHECK_CHANNEL = '(self-check)';

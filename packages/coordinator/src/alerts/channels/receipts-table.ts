@@ -1,5 +1,5 @@
 /** Receipts of messages whose arrival is still open. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Receipt } from '@trustmonitor/channels';
 
 export async function insertReceipts(

@@ -5,7 +5,7 @@ import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../announce.ts';
 import { storiesOf, storyOf } from './story.ts';
 import { inTimezone } from './timezone.ts';
-import type { StoredChannel } from '../../store/channels.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
 
 export type Message = channels.Message<Payload>;
 

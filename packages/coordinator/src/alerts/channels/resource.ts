@@ -7,15 +7,15 @@ import {
   secretFieldsOf,
   type ChannelInput,
 } from '@trustmonitor/protocol';
-import type { Resource } from '../../resources/index.ts';
-import { lockById } from '../../store/advisory-locks.ts';
+import type { Resource } from '../../platform/resources/index.ts';
+import { lockById } from '../../platform/store/advisory-locks.ts';
 import {
   selectChannelUsers,
   selectChannelsById,
   selectChannelsOwned,
   updateChannelOwners,
   type OwnedChannel,
-} from '../../store/channels.ts';
+} from '../../platform/store/channels.ts';
 import { selectRouting } from '../alerts-table.ts';
 import { isSensitive, removeChannel, sealChannel, viewOf, writeChannel } from './channels.ts';
 

@@ -1,9 +1,9 @@
 /** Mail that is not an alert, sent through the server of an email channel. */
 import { blameRecipient, submitMail } from '@trustmonitor/channels';
 import { outbound } from '@trustmonitor/outbound';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { selectChannel, type StoredChannel } from '../../store/channels.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { selectChannel, type StoredChannel } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { unsealChannel } from './channels.ts';
 
 /** Includes the wait behind other mail. */

@@ -4,7 +4,7 @@
  */
 import { createECDH } from 'node:crypto';
 import type { VapidKeys } from '@trustmonitor/channels';
-import type { SecretBox } from '../../runtime/secret-box.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 
 export function vapidKeysOf(box: SecretBox): VapidKeys {
   // About one value in four billion is not a valid key for the curve.

@@ -13,8 +13,8 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { digestOfChannel } from '../channels/channels.ts';
-import { selectChannelPage, type StoredChannel } from '../../store/channels.ts';
-import type { StoredToken } from '../../sign-in/tokens-table.ts';
+import { selectChannelPage, type StoredChannel } from '../../platform/store/channels.ts';
+import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
 import { keeping, paginate, BY_SLUG } from '../../server/api/page.ts';
@@ -23,7 +23,7 @@ import {
   requireUnchanged,
   etagOfDigest,
 } from '../../server/api/preconditions.ts';
-import { requireSameId } from '../../server/errors.ts';
+import { requireSameId } from '../../platform/runtime/input-errors.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { isApproved, requireChannel, saveChannel, deleteChannel } from '../change-channel.ts';
 import { reachIn } from '../../server/api/access/teams.ts';

@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { calleesIn } from '../../on-call/callees.ts';
-import { digestOfState } from '../../runtime/state-digest.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { selectRouting } from '../alerts-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

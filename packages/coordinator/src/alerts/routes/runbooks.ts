@@ -1,7 +1,7 @@
 /** Serves the built-in runbooks from files, so that they are available during an outage. */
 import { readFile } from 'node:fs/promises';
 import { RUNBOOK_NAMES } from '../runbooks.ts';
-import { notFound } from '../../server/errors.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';
 import type { Router } from '../../server/api/context.ts';
 

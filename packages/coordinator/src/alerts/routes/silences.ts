@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { silenceWarnings } from '../silence-warnings.ts';
-import { selectSelectable } from '../../maintenance/selectable-table.ts';
+import { selectSelectable } from '../../platform/store/selectable-table.ts';
 import { selectSilence, selectSilencePage, type StoredSilence } from '../silences-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

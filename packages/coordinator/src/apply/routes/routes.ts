@@ -1,7 +1,7 @@
 /** Monitors as code over HTTP: a whole file is planned or applied. */
 import { ApplyEvent, PlanInput, PlanResult, type Scope } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { partsOf } from '../../runtime/parts.ts';
+import { partsOf } from '../../platform/runtime/parts.ts';
 import { callerIn, requireScope } from '../../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
@@ -12,7 +12,7 @@ import { readPlans, requireWithin } from './body.ts';
 import { applyPlan } from '../apply.ts';
 import { Plan, scopesToApply } from '../plan.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
-import { reachOf } from '../../teams/index.ts';
+import { reachOf } from '../../platform/teams/index.ts';
 
 const NDJSON = 'application/x-ndjson';
 const AS_LINES =

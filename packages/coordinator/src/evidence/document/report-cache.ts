@@ -2,8 +2,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { digestOf } from '@trustmonitor/evidence';
 import { MAX_GROUP_REPORTS, type RootFile } from '@trustmonitor/protocol';
-import { PromiseCache } from '../../runtime/promise-cache.ts';
-import { digestOfState } from '../../runtime/state-digest.ts';
+import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { reportDocument, type ReportDocument } from './report.ts';
 
 const NO_BYTES = new Uint8Array();

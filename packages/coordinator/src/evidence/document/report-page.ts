@@ -1,6 +1,6 @@
 /** The page behind a link to reports. It shows what the PDF does, and needs no script. */
 import { createHash } from 'node:crypto';
-import { Markup, markup, said } from '../../runtime/markup.ts';
+import { Markup, markup, said } from '../../platform/runtime/markup.ts';
 import type { ReportLink } from '../uptime/links-table.ts';
 import type { EvidenceDocument } from './content.ts';
 import { selectionTitle, type ReportDocument } from './report.ts';

@@ -24,9 +24,9 @@ import {
   type TailPage,
   type TreeHead,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { selectCheckpointPage } from '../../store/checkpoints.ts';
-import { selectLogIndexes, selectLogTree } from '../../store/log.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectCheckpointPage } from '../../platform/store/checkpoints.ts';
+import { selectLogIndexes, selectLogTree } from '../../platform/store/log.ts';
 import { consistencyPath } from '../log/proofs.ts';
 import type { Transparency } from '../log/transparency.ts';
 import { isEnough, nameOfKey } from '../log/witnesses.ts';

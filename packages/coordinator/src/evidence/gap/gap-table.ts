@@ -1,8 +1,8 @@
 /** The SQL of gaps: records for the witnesses to keep, and what they gave back. */
 import type { Envelope } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import type { StoredIncident } from '../../store/incidents.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { StoredIncident } from '../../platform/store/incidents.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 
 interface LoggedRecord {
   readonly index: number;

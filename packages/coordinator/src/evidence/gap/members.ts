@@ -14,9 +14,9 @@ import {
 import Type, { type Static } from 'typebox';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { SYSTEM } from '../../store/audit.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { SYSTEM } from '../../platform/store/audit.ts';
 
 /** No monitor has this name. */
 const OWNER = '(log)';

@@ -11,14 +11,17 @@ import {
   type IncidentPredicate,
   type IncidentStatement,
 } from '@trustmonitor/protocol';
-import { insertIncidentNote, selectIncidentNotes } from '../../alerts/incident-notes-table.ts';
+import {
+  insertIncidentNote,
+  selectIncidentNotes,
+} from '../../platform/store/incident-notes-table.ts';
 import { selectBlocksBetween, unpackParts } from '../../history/packing/rollup-blocks-table.ts';
 import { grouped } from '../../history/rollup/summary.ts';
-import { lock } from '../../store/advisory-locks.ts';
-import { SYSTEM } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
-import { selectIncident } from '../../store/incidents.ts';
-import { selectMonitor } from '../../store/monitors.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import { SYSTEM } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { selectIncident } from '../../platform/store/incidents.ts';
+import { selectMonitor } from '../../platform/store/monitors.ts';
 import { addOutages, insertEndedIncident, type Outage } from './gap-table.ts';
 
 const REASON = 'recovered from the witnesses after a restore; its checks are lost';

@@ -12,10 +12,10 @@ import { selectEnrolledNkeys, upsertEnrolledAgent } from '../../fleet/enrolment/
 import { lockKeyRings, storeNextRing } from '../../fleet/enrolment/enrolment.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { EXPOSED_MS } from '../../fleet/revocations.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { SYSTEM, insertAudit } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { askForRing } from './ask-witness.ts';
 import { insertRecoveredRing } from './gap-table.ts';
 import { openRing, type RingCopy } from './sealed-ring.ts';

@@ -1,7 +1,7 @@
 /** What the root must add to the gap's key ring, because versions were taken back from the witnesses. */
 import { RING_GRACE_MS, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { PUSH, formatTimestamp, type RecoveredRings } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectRecoveredRings } from './gap-table.ts';
 
 /** `keptSize`: the versions of earlier restores are logged before it. Null if there are none since. */

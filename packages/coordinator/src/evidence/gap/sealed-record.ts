@@ -8,7 +8,7 @@ import {
   parserOf,
   type SealedRecord,
 } from '@trustmonitor/protocol';
-import type { SecretBox } from '../../runtime/secret-box.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 
 /** No monitor has this name. */
 const OWNER = '(log)';

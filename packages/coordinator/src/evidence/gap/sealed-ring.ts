@@ -16,8 +16,8 @@ import {
   selectEnrolledNkey,
   selectWaitingWitnessKey,
 } from '../../fleet/enrolment/enrolment-table.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** No monitor has this name. */
 const OWNER = '(log)';

@@ -17,7 +17,7 @@ import {
   type GapCrossing,
 } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../fleet/agents.ts';
-import { selectCheckpointPage, selectCosignedPlaces } from '../../store/checkpoints.ts';
+import { selectCheckpointPage, selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
 import { consistencyPath, placesOf } from '../log/proofs.ts';
 import type { Witness } from '../log/witnesses.ts';
 import { askForPage } from './ask-witness.ts';

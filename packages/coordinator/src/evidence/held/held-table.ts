@@ -1,8 +1,8 @@
 /** Records that wait for the date to be confirmed. Whoever changes them holds their incident's lock. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { SYSTEM, insertAudit } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
-import { insertRecord, selectRecords, type StoredRecord } from '../../store/records.ts';
+import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertRecord, selectRecords, type StoredRecord } from '../../platform/store/records.ts';
 
 export const CONFIRM_HINT =
   "The server's date has jumped. If it is right, restart the server with TM_CONFIRM_DATE set to today's date in UTC.";

@@ -18,10 +18,10 @@ import {
 } from '@trustmonitor/evidence';
 import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
 import { requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
-import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
-import type { Queryable } from '../../store/database.ts';
-import { lockIncident, type StoredIncident } from '../../store/incidents.ts';
-import { insertRecord, selectRecords, type StoredRecord } from '../../store/records.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { lockIncident, type StoredIncident } from '../../platform/store/incidents.ts';
+import { insertRecord, selectRecords, type StoredRecord } from '../../platform/store/records.ts';
 import { amendmentOf } from '../amendment.ts';
 import { predicateOf } from '../evidence.ts';
 import { appendToLog } from '../log/append.ts';

@@ -10,14 +10,14 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { type Envelope, PAYLOAD_TYPES, TrustMonitorError } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import {
   appendTiles,
   insertLogEntries,
   lockLogTree,
   updateLogTree,
   type LogKind,
-} from '../../store/log.ts';
+} from '../../platform/store/log.ts';
 
 export interface Loggable {
   readonly kind: LogKind;

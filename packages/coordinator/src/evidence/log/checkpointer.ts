@@ -25,15 +25,15 @@ import {
   selectNewestCheckpoint,
   updateCosigned,
   updateRefused,
-} from '../../store/checkpoints.ts';
-import { selectLogTree } from '../../store/log.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+} from '../../platform/store/checkpoints.ts';
+import { selectLogTree } from '../../platform/store/log.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
 import { isCheckpointDue } from './pace.ts';
 import { consistencyPath, batchProofsFor, proofsOfBatches } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type WitnessSet, type Witness } from './witnesses.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 
 /** A busy log gets one head a second at most (`pace.ts`). */
 const HEAD_EVERY_MS = 1_000;

@@ -10,9 +10,9 @@
 import { outbound } from '@trustmonitor/outbound';
 import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
-import { boundedBody } from '../bounded-body.ts';
+import { boundedBody } from '../../platform/runtime/bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 
 /** A witness that is not an agent. */
 export interface HttpWitness {

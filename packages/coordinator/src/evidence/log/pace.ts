@@ -2,8 +2,8 @@
  * When the log needs another checkpoint. Each costs every witness a synced write, and takes about 1 kB for as
  * long as raw results are kept, so batches share one every ten seconds. Records and all other documents never wait.
  */
-import type { Queryable } from '../../store/database.ts';
-import { hasRows } from '../../store/has-rows.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 export const QUIET_HEAD_EVERY_MS = 10_000;
 /** A new network shows at once that its witnesses work. */

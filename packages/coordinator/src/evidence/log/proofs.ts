@@ -12,9 +12,9 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type LogPlace, type WitnessRequest } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { selectCosignedPlaces } from '../../store/checkpoints.ts';
-import { selectLogIndexes, selectAgentBatchIndexes } from '../../store/log.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
+import { selectLogIndexes, selectAgentBatchIndexes } from '../../platform/store/log.ts';
 import { loadTiles } from './tile-cache.ts';
 
 const { sha256 } = nodeVerifier;

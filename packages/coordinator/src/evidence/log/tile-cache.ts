@@ -5,8 +5,8 @@
 import { TILE_WIDTH, Tile, type TileId } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { selectTiles, tileKey } from '../../store/log.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectTiles, tileKey } from '../../platform/store/log.ts';
 
 /** About 40 kB each with all heads: 10 MB. */
 const MAX_TILES = 256;

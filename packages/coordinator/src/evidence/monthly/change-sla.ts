@@ -1,16 +1,16 @@
 /** Sets or deletes a monitor's SLA: one transaction each, with its audit entry. */
 import { isDeepStrictEqual } from 'node:util';
 import { TrustMonitorError, type Sla } from '@trustmonitor/protocol';
-import type { Clock } from '../../runtime/clock.ts';
-import { digestOfState } from '../../runtime/state-digest.ts';
-import { notFound } from '../../server/errors.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
-import { selectMonitor } from '../../store/monitors.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { selectMonitor } from '../../platform/store/monitors.ts';
 import { selectRevisionsNumbered } from '../uptime/history-table.ts';
 import { startOfMonth } from '../uptime/period.ts';
 import { deleteSla, selectSla, upsertSla, type StoredSla } from './sla-table.ts';
-import { requireEmailChannel } from '../../store/channels.ts';
+import { requireEmailChannel } from '../../platform/store/channels.ts';
 
 /** Called only if the recipients change, with the new ones. Throws if the caller may not do that. */
 export type EmailGuard = (email: Sla['email']) => void;

@@ -1,6 +1,6 @@
 /** The emails of monthly reports: one for each recipient, retried until a server takes it. */
 import type { SlaResource } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export interface ReportDelivery {
   readonly monitor: string;

@@ -8,16 +8,16 @@
  */
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { SYSTEM } from '../../store/audit.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { SYSTEM } from '../../platform/store/audit.ts';
 import type { ReportKey } from '../report-key.ts';
 import { makeReport, type ReportingParts } from '../uptime/make-report.ts';
 import { claimDelivery, updateDelivery } from './deliveries-table.ts';
 import { emailReport } from './email.ts';
 import { closeMonth, selectRunningSlas, updateSlaError, type StoredSla } from './sla-table.ts';
-import { PeriodicTask } from '../../lease/periodic-task.ts';
-import { errorText } from '../../runtime/errors.ts';
+import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
 
 /** By then the last round of a day has closed, whatever its timeout and retries. */
 const SETTLE_MS = 3_600_000;

@@ -1,7 +1,7 @@
 /** SLAs. `saved_until` and `sla_day` serve only earlier releases, which keep an SLA's days there. */
 import type { Span } from '@trustmonitor/evidence';
 import type { Sla } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { restOfMonth } from '../uptime/period.ts';
 
 export interface StoredSla {

@@ -1,7 +1,7 @@
 /** The terms that a report applies: those of the monitor's SLA, for a calendar month. */
 import type { SlaTerms, Span } from '@trustmonitor/evidence';
 import { PPM } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectRevisionsNumbered } from '../uptime/history-table.ts';
 import { ruleOf } from '../uptime/history.ts';
 import { isMonth } from '../uptime/period.ts';

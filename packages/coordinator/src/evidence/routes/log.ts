@@ -10,15 +10,15 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { selectCheckpointPage, selectNewestCheckpoint } from '../../store/checkpoints.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectCheckpointPage, selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import {
   selectLogEntries,
   selectLogIndexes,
   selectLoggedEnvelope,
   selectTiles,
   tileKey,
-} from '../../store/log.ts';
+} from '../../platform/store/log.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate } from '../../server/api/page.ts';

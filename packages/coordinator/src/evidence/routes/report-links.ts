@@ -4,7 +4,7 @@ import Type from 'typebox';
 import { PUBLIC_PAGE, secured } from '../../server/api/browser.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import { ReportCache } from '../document/report-cache.ts';
 import { noticePage, PAGE_POLICY, reportPage } from '../document/report-page.ts';
 import { selectionDocument } from '../document/report.ts';

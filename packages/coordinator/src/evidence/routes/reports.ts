@@ -12,8 +12,8 @@ import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { Instant } from '../../server/api/page.ts';
-import { found, requireInstant } from '../../server/errors.ts';
-import { mapInSlices } from '../../runtime/map-in-slices.ts';
+import { found, requireInstant } from '../../platform/runtime/input-errors.ts';
+import { mapInSlices } from '../../platform/runtime/map-in-slices.ts';
 import { reportDocument, selectionDocument } from '../document/report.ts';
 import { cosignBundleOf } from '../sigstore/export.ts';
 import { periodOfMonth } from '../uptime/period.ts';
@@ -33,7 +33,7 @@ import {
   sendSigstore,
 } from './send-evidence.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
-import type { Reach } from '../../teams/index.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 import { requireOwnReports } from '../uptime/teams.ts';
 
 const PERIOD = {

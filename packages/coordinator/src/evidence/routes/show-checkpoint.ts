@@ -1,7 +1,7 @@
 /** Converts stored checkpoints to API resources. */
 import { parseNote, statedCosignatures } from '@trustmonitor/evidence';
 import { formatTimestamp, type CheckpointResource, type RecordLog } from '@trustmonitor/protocol';
-import type { CosignedCheckpoint, CosignedPlace } from '../../store/checkpoints.ts';
+import type { CosignedCheckpoint, CosignedPlace } from '../../platform/store/checkpoints.ts';
 
 export function showCheckpoint(checkpoint: CosignedCheckpoint): CheckpointResource {
   const { size, signedAtMs, cosignedAtMs, cosigned } = checkpoint;

@@ -3,7 +3,7 @@ import { formatTimestamp, Sla, SlaResource, Slug, Strict } from '@trustmonitor/p
 import type { FastifyRequest } from 'fastify';
 import { selectReportDeliveries } from '../monthly/deliveries-table.ts';
 import { removeSla, requireSla, writeSla, type EmailGuard } from '../monthly/change-sla.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { reachFor, requireScope } from '../../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

@@ -1,7 +1,7 @@
 /** The markers that count each monitor's records and reports in the log. */
 import type { Envelope } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { hasRows } from '../../store/has-rows.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 interface Marked {
   /** The leaf of the record or report. */

@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/evidence';
 import { formatTimestamp, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import { underNewestRing, requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
-import { selectCosignedPlaces } from '../../store/checkpoints.ts';
+import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
 import type { ReportKey } from '../report-key.ts';
 import { hasUnmarked, insertMarkers, selectUnmarked } from './markers-table.ts';
 import {
@@ -24,7 +24,7 @@ import {
   type StoredRule,
   type UnloggedRevision,
 } from './rules-table.ts';
-import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
 import { logSigned } from '../signing.ts';
 
 /** Decisions wait while the log is locked. */

@@ -1,7 +1,7 @@
 /** The signed rules of monitors' revisions. */
 import type { Envelope, Monitor } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { hasRows } from '../../store/has-rows.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface StoredRule {
   readonly monitor: string;

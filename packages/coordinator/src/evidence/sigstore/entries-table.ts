@@ -1,5 +1,5 @@
 /** The entries of the log that Sigstore's verifiers check. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** Blocks other writers until the transaction ends. */
 export async function lockEntries(tx: Queryable): Promise<void> {

@@ -1,8 +1,8 @@
 /** The time-stamps that evidence carries. It never waits for one: an authority may be down. */
 import { encodeBase64 } from '@trustmonitor/evidence';
 import type { LogTimestamp } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { selectLogIndexes } from '../../store/log.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectLogIndexes } from '../../platform/store/log.ts';
 import { placesOf } from '../log/proofs.ts';
 import { selectTimestampsOver } from './timestamps-table.ts';
 

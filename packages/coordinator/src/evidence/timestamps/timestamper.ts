@@ -7,13 +7,13 @@ import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
 import { timeLimit } from '@trustmonitor/timeouts';
-import type { Duty } from '../../lease/duties.ts';
-import { Repeater } from '../../runtime/repeater.ts';
-import { selectNewestCheckpoint } from '../../store/checkpoints.ts';
-import { boundedBody } from '../bounded-body.ts';
+import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
+import { boundedBody } from '../../platform/runtime/bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
-import { errorText } from '../../runtime/errors.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */

@@ -1,6 +1,6 @@
 /** Time-stamps on checkpoints, as they are stored. */
 import { MAX_AUTHORITIES } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export interface StoredTimestamp {
   readonly size: number;

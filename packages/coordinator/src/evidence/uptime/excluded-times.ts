@@ -8,7 +8,7 @@
  */
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Span } from '@trustmonitor/evidence';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectExcludedTimes, type ExcludedTime } from '../../maintenance/occurrences-table.ts';
 
 /** Clipped to the span, with overlaps merged. */

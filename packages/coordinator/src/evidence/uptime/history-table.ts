@@ -1,8 +1,8 @@
 /** What changed in a report's period: revisions, deletions and drains. */
 import type { Span } from '@trustmonitor/evidence';
 import type { Monitor } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 
 export interface RevisionRow {
   readonly revision: number;

@@ -14,8 +14,8 @@ import {
   type UptimeRevision,
   type UptimeRule,
 } from '@trustmonitor/protocol';
-import { tooLarge } from '../../runtime/errors.ts';
-import type { Queryable } from '../../store/database.ts';
+import { tooLarge } from '../../platform/runtime/errors.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { provenRule } from '../evidence.ts';
 import { selectRules } from '../rules/rules-table.ts';
 import { checkChanges } from './check-changes.ts';

@@ -1,6 +1,6 @@
 /** Reports that are open to anyone with their link. */
 import type { ReportLinkResource } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export type ReportLink = Omit<ReportLinkResource, 'url'>;
 

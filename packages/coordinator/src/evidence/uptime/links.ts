@@ -1,8 +1,8 @@
 /** Shares signed reports by a link, and stops sharing them. */
 import { randomBytes } from 'node:crypto';
 import { formatTimestamp, TrustMonitorError } from '@trustmonitor/protocol';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { deleteReportLink, insertReportLink, type ReportLink } from './links-table.ts';
 import { signAll, type Selection, type SelectionParts } from './selection.ts';
 

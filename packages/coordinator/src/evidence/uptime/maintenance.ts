@@ -18,15 +18,15 @@ import {
   type UptimeMaintenance,
 } from '@trustmonitor/protocol';
 import { pending, proofOf } from '../evidence.ts';
-import type { Queryable } from '../../store/database.ts';
-import { selectCosignedPlaces } from '../../store/checkpoints.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
 import {
   selectOccurrencesWithin,
   selectStatements,
   type StoredOccurrence,
   type StoredStatement,
 } from '../../maintenance/occurrences-table.ts';
-import { tooLarge } from '../../runtime/errors.ts';
+import { tooLarge } from '../../platform/runtime/errors.ts';
 
 /**
  * The monitor's announced maintenance in the period, in time order. Time is excluded only after

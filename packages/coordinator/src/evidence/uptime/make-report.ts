@@ -37,9 +37,9 @@ import { requireNewestRing } from '../../fleet/keyrings.ts';
 import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
 import { firstKeptMs } from '../../history/retention.ts';
 import { termsFor } from '../monthly/terms.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
-import { lockLogTree } from '../../store/log.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { lockLogTree } from '../../platform/store/log.ts';
 import { historyOfPeriod, requireReportable, type PeriodHistory } from './history.ts';
 import {
   insertReport,
@@ -49,7 +49,7 @@ import {
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
 import { logSigned, signing, type SigningParts } from '../signing.ts';
-import type { Retention } from '../../runtime/settings.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;

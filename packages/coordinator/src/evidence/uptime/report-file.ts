@@ -9,8 +9,8 @@ import { PAYLOAD_TYPES, TrustMonitorError, type IncidentEvidence } from '@trustm
 import { evidencePartsOf, keyRingEvidenceOf, proofOf } from '../evidence.ts';
 import { olderProofOf } from '../older.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import type { Queryable } from '../../store/database.ts';
-import { selectRecords } from '../../store/records.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectRecords } from '../../platform/store/records.ts';
 import { timestampsOf } from '../timestamps/proofs.ts';
 import type { StoredReport } from './reports-table.ts';
 import { ruleEvidence } from './history.ts';

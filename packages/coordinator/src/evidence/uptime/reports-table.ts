@@ -1,8 +1,8 @@
 /** Signed uptime reports, and their inputs. */
 import type { Envelope, Uuid7 } from '@trustmonitor/protocol';
 import type { Span } from '@trustmonitor/evidence';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 
 export interface StoredReport {
   /** SHA-256 of the report's payload, in hex. */

@@ -15,9 +15,9 @@ import {
   TrustMonitorError,
   type ReportSummary,
 } from '@trustmonitor/protocol';
-import { tooLarge } from '../../runtime/errors.ts';
-import type { Actor } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
+import { tooLarge } from '../../platform/runtime/errors.ts';
+import type { Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { ReportKey } from '../report-key.ts';
 import { draftReport, incidentsOf, makeReport, type DraftingParts } from './make-report.ts';
 import { requirePeriod } from './period.ts';
@@ -28,7 +28,7 @@ import {
   type ReportedMonitor,
   type StoredReport,
 } from './reports-table.ts';
-import type { Reach } from '../../teams/index.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 
 export interface Selection {
   /** Null for one monitor. */

@@ -2,8 +2,8 @@
 import type { Span } from '@trustmonitor/evidence';
 import { MAX_MAINTENANCE, TrustMonitorError } from '@trustmonitor/protocol';
 import { selectOccurrencesWithin } from '../../maintenance/occurrences-table.ts';
-import type { Queryable } from '../../store/database.ts';
-import type { Reach } from '../../teams/index.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 import type { ReportLink } from './links-table.ts';
 import type { Selection } from './selection.ts';
 

@@ -1,5 +1,5 @@
 /** Which coordinators hold incidents back. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export interface HeldFleet {
   readonly sinceMs: number;

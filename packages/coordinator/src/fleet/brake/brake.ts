@@ -1,7 +1,7 @@
 /** The fleet brake: delays new incidents while many of this coordinator's monitors fail at once. */
 import { isProbed } from '@trustmonitor/protocol';
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
 import type { About, ClosedRoundEffect } from '../../loop/effects.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
 import { countFlip, isFleetWide, nextHold, type Flip } from './flip.ts';

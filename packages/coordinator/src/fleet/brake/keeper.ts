@@ -1,8 +1,8 @@
 /** Re-evaluates the fleet brake every second, and stores its state. */
 import { deleteHeldFleets, upsertHeldFleet } from './brake-table.ts';
-import type { Registration } from '../../lease/coordinators-table.ts';
+import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import type { FleetBrake } from './brake.ts';
-import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
 
 /** Other coordinators ignore a hold that is not refreshed for 30 s. */
 const NOTE_EVERY_MS = 10_000;

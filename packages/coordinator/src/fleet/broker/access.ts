@@ -11,7 +11,7 @@ import type { KeyRings } from '../keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../revocations.ts';
 import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
-import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
 
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 30_000;

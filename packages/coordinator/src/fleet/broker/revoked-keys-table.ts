@@ -1,5 +1,5 @@
 /** The broker's revocation list, which all coordinators share. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export async function upsertRevokedKeys(
   db: Queryable,

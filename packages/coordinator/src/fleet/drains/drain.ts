@@ -20,9 +20,9 @@ import type { KeyRings } from '../keyrings.ts';
 import { NO_VOTE_AFTER_MS } from '../lost.ts';
 import { quarantinedIn, type RegionRecord } from '../quarantine/plan.ts';
 import { findLostRegions } from '../quarantine/lost-regions.ts';
-import { selectAliveAgents } from '../../store/agents.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import { selectAliveAgents } from '../../platform/store/agents.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   deleteDrain,
   selectDrains,
@@ -32,7 +32,7 @@ import {
   type DrainKind,
   type Drains,
 } from './drains-table.ts';
-import { insertEvents } from '../../store/events.ts';
+import { insertEvents } from '../../platform/store/events.ts';
 import { lockQuarantine } from '../quarantine/quarantine-table.ts';
 import { undecidedWithout, type Undecided } from './rule.ts';
 

@@ -1,8 +1,8 @@
 /** Regions and agents that operators have taken out for planned work. */
 import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Jury } from './rule.ts';
-import { hasRows } from '../../store/has-rows.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface Drain {
   readonly sinceMs: number;

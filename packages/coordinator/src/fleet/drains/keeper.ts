@@ -1,5 +1,5 @@
 /** Polls the drained regions and agents, so that all coordinators follow a change within seconds. */
-import { PeriodicTask } from '../../lease/periodic-task.ts';
+import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
 import { hasDrains, selectDrains } from './drains-table.ts';
 
 export class DrainKeeper extends PeriodicTask {

@@ -10,7 +10,7 @@ import {
   type Beat,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
 import type { KeyRings } from '../keyrings.ts';
 
 /** Also bounds how long a revoked agent can stay on a broker that does not support revocation. */

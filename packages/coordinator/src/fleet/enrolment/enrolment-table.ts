@@ -1,6 +1,6 @@
 /** Join tokens, of which only digests are kept, and the broker keys of enrolled agents. */
 import type { RootKey } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export interface JoinGrant {
   readonly region: string;

@@ -21,10 +21,10 @@ import {
   type JoinRequest,
   type JoinStatement,
 } from '@trustmonitor/protocol';
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
 import { rowOf, type KeyRings } from '../keyrings.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { deleteDrain } from '../drains/drains-table.ts';
 import { deleteRevokedKey, upsertRevokedKeys } from '../broker/revoked-keys-table.ts';
 import { EXPOSED_MS } from '../revocations.ts';
@@ -38,8 +38,8 @@ import {
 import type { ReportKey } from '../../evidence/report-key.ts';
 import { joinTokenHash } from './token.ts';
 import { appendToLog, loggableRing } from '../../evidence/log/append.ts';
-import { insertKeyRings } from '../../store/keyrings.ts';
-import { lockLogTree } from '../../store/log.ts';
+import { insertKeyRings } from '../../platform/store/keyrings.ts';
+import { lockLogTree } from '../../platform/store/log.ts';
 
 export interface EnrolmentParts {
   readonly database: Database;

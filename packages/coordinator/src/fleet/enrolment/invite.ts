@@ -1,6 +1,6 @@
 /** Stores a new join token, with its audit entry. */
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database } from '../../store/database.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { insertJoinToken } from './enrolment-table.ts';
 import { joinTokenHash } from './token.ts';
 

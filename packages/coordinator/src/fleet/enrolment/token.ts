@@ -1,5 +1,5 @@
 /** Join tokens: `tmj_<secret>_<claims>_<checksum>`, so that a scanner can find one in a leak. */
-import { hashToken, newSecret } from '../../runtime/token.ts';
+import { hashToken, newSecret } from '../../platform/runtime/token.ts';
 import type { JoinTokenClaims } from '@trustmonitor/protocol';
 
 export function newJoinToken(claims: JoinTokenClaims): string {

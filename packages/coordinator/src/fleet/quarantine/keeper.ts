@@ -15,19 +15,19 @@ import type { Bus } from '@trustmonitor/bus';
 import { dispatch, type Sender } from '../../loop/dispatch.ts';
 import type { AgentRoster } from '../agents.ts';
 import type { KeyRings } from '../keyrings.ts';
-import { selectAliveAgents } from '../../store/agents.ts';
-import { SYSTEM, insertAudit } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
+import { selectAliveAgents } from '../../platform/store/agents.ts';
+import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectDrains } from '../drains/drains-table.ts';
-import { insertEvents } from '../../store/events.ts';
+import { insertEvents } from '../../platform/store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
-import type { ResultRow } from '../../store/results.ts';
-import { mostlyEmpty } from '../../store/has-rows.ts';
+import type { ResultRow } from '../../platform/store/results.ts';
+import { mostlyEmpty } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
 import type { Observation } from '../trust/judge.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import { NO_VOTE_AFTER_MS } from '../lost.ts';
 import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
 import {
@@ -39,7 +39,7 @@ import {
 } from './plan.ts';
 import { ASK_EARLY_MS, ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
 import { CanaryWatch, candidatesOf } from './symptoms.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 
 const POLL_EVERY_MS = 2_000;
 

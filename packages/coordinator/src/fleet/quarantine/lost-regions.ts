@@ -4,8 +4,8 @@
  */
 import { isPush } from '@trustmonitor/protocol';
 import type { KeyRings } from '../keyrings.ts';
-import { hasUnheard, selectHeardRegions, selectSenders } from '../../store/agents.ts';
-import type { Queryable } from '../../store/database.ts';
+import { hasUnheard, selectHeardRegions, selectSenders } from '../../platform/store/agents.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** The grace period for a new agent to connect. */
 const JOINED_FOR_MS = 60_000;

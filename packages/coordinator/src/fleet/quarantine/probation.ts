@@ -12,7 +12,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/effects.ts';
 import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
-import type { ResultRow } from '../../store/results.ts';
+import type { ResultRow } from '../../platform/store/results.ts';
 
 /** The number of monitors per region in each batch. */
 const MONITORS_AT_ONCE = 3;

@@ -1,8 +1,8 @@
 /** Current and past quarantines. */
 import type { RegionRecord } from './plan.ts';
-import { lock } from '../../store/advisory-locks.ts';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs, dateOf } from '../../store/sql-time.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs, dateOf } from '../../platform/store/sql-time.ts';
 
 /** Serialises writers, which together could quarantine too many regions. */
 export async function lockQuarantine(tx: Queryable): Promise<Map<string, RegionRecord>> {

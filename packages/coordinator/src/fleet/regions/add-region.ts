@@ -20,9 +20,9 @@ import {
   type RegionInput,
   type RootKeyState,
 } from '@trustmonitor/protocol';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Actor } from '../../store/audit.ts';
-import type { Database } from '../../store/database.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Actor } from '../../platform/store/audit.ts';
+import type { Database } from '../../platform/store/database.ts';
 import type { Enrolment } from '../enrolment/enrolment.ts';
 import type { KeyRings } from '../keyrings.ts';
 

@@ -1,11 +1,11 @@
 /** Sets and resets a region's location on the map. */
-import { insertAudit, type Actor } from '../../store/audit.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import {
   deleteRegionLocation,
   upsertRegionLocation,
   type Coordinates,
 } from './region-locations-table.ts';
-import type { Database } from '../../store/database.ts';
+import type { Database } from '../../platform/store/database.ts';
 
 export function locateRegion(
   database: Database,

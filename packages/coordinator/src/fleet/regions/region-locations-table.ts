@@ -1,5 +1,5 @@
 /** Region locations set by operators. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** In degrees. */
 export interface Coordinates {

@@ -11,7 +11,7 @@ import { drain, undrain, type Drainable } from '../drains/drain.ts';
 import type { Drain } from '../drains/drains-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { notFound, found } from '../../server/errors.ts';
+import { notFound, found } from '../../platform/runtime/input-errors.ts';
 
 const KINDS = [
   {

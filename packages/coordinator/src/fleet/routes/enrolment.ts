@@ -26,7 +26,7 @@ import Type from 'typebox';
 import { isBadRequest, type Enrolled } from '../enrolment/enrolment.ts';
 import { storeInvitation } from '../enrolment/invite.ts';
 import { newJoinToken } from '../enrolment/token.ts';
-import type { Actor } from '../../store/audit.ts';
+import type { Actor } from '../../platform/store/audit.ts';
 import { selectEnrolledNkey } from '../enrolment/enrolment-table.ts';
 import { addRegion, rootKeyState } from '../regions/add-region.ts';
 import { claimsFor, installLine } from '../installer/line.ts';

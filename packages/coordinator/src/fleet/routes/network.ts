@@ -23,13 +23,13 @@ import {
   unknownScore,
   type TrustScore,
 } from '../trust/score.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { networkGrade } from '../grade.ts';
 import { drainRoutes, showDrain } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 
 export function networkRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'network');

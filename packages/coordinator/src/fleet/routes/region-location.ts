@@ -2,7 +2,7 @@
 import { RegionLocationInput, Slug, Strict } from '@trustmonitor/protocol';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { notFound } from '../../server/errors.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import { locateRegion, forgetLocation } from '../regions/locate.ts';
 
 const Path = Strict({ region: Slug });

@@ -1,7 +1,7 @@
 /** Records that agents were flagged or cleared. */
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import { SYSTEM, insertAudit } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
+import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { doubtfulMonitors, unknownScore } from './score.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from './trust-table.ts';
 

@@ -7,13 +7,13 @@
 import { PUSH, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { KeyRings } from '../keyrings.ts';
 import { enqueueForAll } from '../../alerts/channels/enqueue.ts';
-import type { Queryable } from '../../store/database.ts';
-import { insertEvents } from '../../store/events.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertEvents } from '../../platform/store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from './trust-table.ts';
 import type { Observation } from './judge.ts';
 import { flagMessageOf } from './message.ts';
 import { rescore, unknownScore } from './score.ts';
-import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
 import { grouped } from '../../history/rollup/summary.ts';
 import { auditFlags, isFlagged } from './flags.ts';
 

@@ -1,8 +1,8 @@
 /** Stored trust scores; see `score.ts`. */
 import type { TrustScore } from './score.ts';
-import { lock } from '../../store/advisory-locks.ts';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs, dateOf } from '../../store/sql-time.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs, dateOf } from '../../platform/store/sql-time.ts';
 
 export interface StoredTrust {
   readonly agent: string;

@@ -1,8 +1,8 @@
 /** What remains of a day once its rounds have expired: its rollup, and for some days its spans. */
 import type { DayTotals, Span, VerdictSpan } from '@trustmonitor/evidence';
 import { DAY_MS, type Verdict } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import type { MeasuredRounds } from './spans-table.ts';
 
 /** Stored by position: only append. */

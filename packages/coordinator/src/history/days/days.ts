@@ -5,7 +5,7 @@
  */
 import type { DayTotals, Span } from '@trustmonitor/evidence';
 import { DAY_MS, TrustMonitorError } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import {
   insertKeptDay,
   selectDaysToKeep,

@@ -1,10 +1,10 @@
 /** What a monitor's rounds said, and when. */
 import { UPTIME_POLICY, type Span, type VerdictSpan } from '@trustmonitor/evidence';
 import { HOUR_MS, type Uuid7, type Verdict } from '@trustmonitor/protocol';
-import { selectPackedRounds } from '../../store/blocks/blocks-table.ts';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
-import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
+import { selectPackedRounds } from '../../platform/store/blocks/blocks-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
+import { endedAfter, standsUntil } from '../../platform/store/verdict-time.ts';
 
 /** The rounds of monitor $1: table rows, and packed rounds passed as $4 to $7. */
 const ROUNDS = `

@@ -1,6 +1,6 @@
 /** Daily totals from other tools, one row for each monitor. */
 import type { ImportedDay, ImportedHistoryInput } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export interface StoredHistory {
   readonly monitor: string;

@@ -5,8 +5,8 @@ import {
   type ImportedHistoryInput,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database } from '../../store/database.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database } from '../../platform/store/database.ts';
 import {
   deleteImportedHistory,
   selectImportedHistory,

@@ -4,8 +4,11 @@
  * Documents that are still stored keep their rows in `log_entry`.
  */
 import { TILE_WIDTH } from '@trustmonitor/evidence';
-import { insertArchivedLeaves, type ArchivedLeaf } from '../../store/blocks/log-archive-table.ts';
-import type { Queryable } from '../../store/database.ts';
+import {
+  insertArchivedLeaves,
+  type ArchivedLeaf,
+} from '../../platform/store/blocks/log-archive-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** Archives the next tiles in order, at most `limit`, and returns how many. */
 export async function archiveTiles(tx: Queryable, limit: number): Promise<number> {

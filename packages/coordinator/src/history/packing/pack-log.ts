@@ -7,9 +7,9 @@
  * Each agent's newest batch stays a row, because its next batch chains to it.
  */
 import { TILE_WIDTH } from '@trustmonitor/evidence';
-import { packBatches, packLeaves } from '../../store/blocks/log-tile.ts';
-import { selectPackedBatches } from '../../store/blocks/log-tiles-table.ts';
-import type { Queryable } from '../../store/database.ts';
+import { packBatches, packLeaves } from '../../platform/store/blocks/log-tile.ts';
+import { selectPackedBatches } from '../../platform/store/blocks/log-tiles-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** Most reads of a batch happen before its rounds are packed. */
 const PACKED_AFTER_MS = 2 * 3_600_000;

@@ -7,8 +7,8 @@
  * There is no queue: a sweep asks each monitor for its oldest rows. So it also finds those of
  * earlier releases, and whatever another coordinator has left.
  */
-import { IN_ROWS_MS, PACKED, type PackedLevel } from '../../store/blocks/rollup-block.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import { IN_ROWS_MS, PACKED, type PackedLevel } from '../../platform/store/blocks/rollup-block.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { LEVELS } from '../rollup/rollups-table.ts';
 import { lockMonitors, selectOwnMonitors, type Shards } from '../share-table.ts';
 import { FULL_SPEED, runStep } from '../steps.ts';

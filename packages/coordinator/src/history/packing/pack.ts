@@ -11,16 +11,16 @@
  * start out due and follow the same steps.
  */
 import { uuid7Time } from '@trustmonitor/protocol';
-import { tryLock } from '../../store/advisory-locks.ts';
-import { packHour } from '../../store/blocks/block.ts';
+import { tryLock } from '../../platform/store/advisory-locks.ts';
+import { packHour } from '../../platform/store/blocks/block.ts';
 import {
   deleteBlocks,
   hourOf,
   insertBlocks,
   unpackBlock,
   type MonitorHour,
-} from '../../store/blocks/blocks-table.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+} from '../../platform/store/blocks/blocks-table.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import type { MonitorBucket } from '../rollup/rollups-table.ts';
 import { grouped } from '../rollup/summary.ts';
 import { lockMonitors, type Shards } from '../share-table.ts';

@@ -1,12 +1,12 @@
 /** Queries that move rounds and results into and out of blocks. */
 import type { Result, Uuid7 } from '@trustmonitor/protocol';
-import type { PackedResult } from '../../store/blocks/block.ts';
-import type { MonitorHour, Unpacked } from '../../store/blocks/blocks-table.ts';
-import type { Queryable } from '../../store/database.ts';
-import { plainArray } from '../../store/arrays.ts';
-import { epochMs } from '../../store/sql-time.ts';
-import { ROUND_COLUMNS } from '../../store/rounds.ts';
-import type { StoredRound } from '../../store/stored-round.ts';
+import type { PackedResult } from '../../platform/store/blocks/block.ts';
+import type { MonitorHour, Unpacked } from '../../platform/store/blocks/blocks-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { plainArray } from '../../platform/store/arrays.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
+import { ROUND_COLUMNS } from '../../platform/store/rounds.ts';
+import type { StoredRound } from '../../platform/store/stored-round.ts';
 import { isOwn, type Shards } from '../share-table.ts';
 
 /**

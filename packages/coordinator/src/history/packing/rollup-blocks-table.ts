@@ -7,8 +7,8 @@ import {
   VERDICT_COLUMNS,
   type PackedLevel,
   type RollupTable,
-} from '../../store/blocks/rollup-block.ts';
-import type { Queryable } from '../../store/database.ts';
+} from '../../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { boundsOf, columnsOf, LEVELS, type MonitorBucket } from '../rollup/rollups-table.ts';
 
 /** For each monitor the oldest bucket before `before` whose parts are rows, unless it is due. */

@@ -2,9 +2,13 @@
 import type { Histogram } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
-import { packedRows, VERDICT_COLUMNS, type RollupTable } from '../../store/blocks/rollup-block.ts';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import {
+  packedRows,
+  VERDICT_COLUMNS,
+  type RollupTable,
+} from '../../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import { unpackHistogram } from './packed-histogram.ts';
 
 export type Level = 'minute' | 'hour' | 'day';

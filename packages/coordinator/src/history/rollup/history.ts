@@ -7,7 +7,7 @@ import {
   type Uptime,
   type UptimeWindow,
 } from '@trustmonitor/protocol';
-import type { Database } from '../../store/database.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums, type VerdictSums } from '../../slo/slo-sums-table.ts';
 import type { HistoryRows, HistorySubject, Level, RegionRow } from './history-table.ts';

@@ -1,6 +1,6 @@
 /** Rolls up plugin measurements into each region's rollup row. */
 import { checkTypesWhere } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import {
   DUE,
   LEVELS,

@@ -1,5 +1,5 @@
 /** The work queue of rollups: minutes that commits wrote to, and hours and days that are out of date. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { isOwn, type Shards } from '../share-table.ts';
 import { columnsOf, type CoarseLevel, type MonitorBucket } from './rollups-table.ts';
 

@@ -3,7 +3,7 @@
  * hour is always due, so it is read from minutes, and the current day from hours and minutes.
  */
 import type { Span } from '@trustmonitor/evidence';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectDue,
   selectRows,

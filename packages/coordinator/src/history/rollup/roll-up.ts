@@ -21,8 +21,8 @@ import { mayBePacked, unpackFor } from '../packing/pack.ts';
 import { selectDueBlocks, unpackParts } from '../packing/rollup-blocks-table.ts';
 import { lockMonitors, type Shards } from '../share-table.ts';
 import { FULL_SPEED, repeatStep, runStep, type Pace } from '../steps.ts';
-import type { Database, Queryable } from '../../store/database.ts';
-import { DAY_MS, selectWholeSince } from '../../store/partitions.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { DAY_MS, selectWholeSince } from '../../platform/store/partitions.ts';
 import { rollMinutesByMeasurement, rollUpByMeasurement } from './measurements-table.ts';
 import { deleteNotes, selectDirtyMinutes, selectDueBuckets, takeDue } from './queue-table.ts';
 import {
@@ -33,7 +33,7 @@ import {
   type CoarseLevel,
   type MonitorBucket,
 } from './rollups-table.ts';
-import type { Retention } from '../../runtime/settings.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
 
 const MINUTE_MS = 60_000;
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */

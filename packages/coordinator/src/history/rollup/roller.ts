@@ -4,16 +4,16 @@
  */
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { Clocks } from '../../runtime/clock.ts';
-import { Repeater } from '../../runtime/repeater.ts';
-import { yieldToChecks } from '../../runtime/yield.ts';
+import type { Clocks } from '../../platform/runtime/clock.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { packRollups } from '../packing/pack-rollups.ts';
 import { packDue } from '../packing/pack.ts';
-import type { Database } from '../../store/database.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { selectShare, type Shards } from '../share-table.ts';
 import type { Pace } from '../steps.ts';
 import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
-import type { Retention } from '../../runtime/settings.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
 
 const EVERY_MS = 20_000;
 /** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */

@@ -1,9 +1,9 @@
 /** The statements that build each level of rollups. */
-import { textArray, timeArray } from '../../store/arrays.ts';
-import { VERDICT_COLUMNS } from '../../store/blocks/rollup-block.ts';
-import type { Queryable } from '../../store/database.ts';
-import { isAnswer } from '../../store/latency.ts';
-import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
+import { textArray, timeArray } from '../../platform/store/arrays.ts';
+import { VERDICT_COLUMNS } from '../../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { isAnswer } from '../../platform/store/latency.ts';
+import { endedAfter, standsUntil } from '../../platform/store/verdict-time.ts';
 
 /** A bucket of one monitor, identified by its start time. */
 export interface MonitorBucket {

@@ -2,7 +2,7 @@
 import { countOf, mergeHistograms, quantile } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@trustmonitor/protocol';
-import { countTimeouts } from '../../store/latency.ts';
+import { countTimeouts } from '../../platform/store/latency.ts';
 import type { RegionRow, StoredFigure, VerdictRow } from './history-table.ts';
 
 export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {

@@ -15,9 +15,9 @@ import {
 import { expectedTick, isOverdue, punctualityOf } from '../../loop/punctuality.ts';
 import { selectHistorySubject } from '../rollup/history-table.ts';
 import { historyOf, uptimeOf } from '../rollup/history.ts';
-import { selectMonitor, type StoredMonitor } from '../../store/monitors.ts';
-import { selectOpenings } from '../../store/rounds.ts';
-import type { Queryable } from '../../store/database.ts';
+import { selectMonitor, type StoredMonitor } from '../../platform/store/monitors.ts';
+import { selectOpenings } from '../../platform/store/rounds.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { ofMonitor } from '../../server/api/access/teams.ts';

@@ -14,14 +14,18 @@ import {
   type Warning,
 } from '@trustmonitor/protocol';
 import { firstKeptMs } from '../retention.ts';
-import { selectFirstMonitorAt } from '../../store/monitors.ts';
-import { selectResults, selectWarnings, type StoredWarnings } from '../../store/results.ts';
-import { selectRound, selectRoundPage, type StoredRound } from '../../store/rounds.ts';
+import { selectFirstMonitorAt } from '../../platform/store/monitors.ts';
+import {
+  selectResults,
+  selectWarnings,
+  type StoredWarnings,
+} from '../../platform/store/results.ts';
+import { selectRound, selectRoundPage, type StoredRound } from '../../platform/store/rounds.ts';
 import { traceUrlOf } from '../../alerts/links.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../server/api/page.ts';
-import { notFound } from '../../server/errors.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import { requireMonitor } from '../../monitors/change.ts';
 import { ofMonitor, ofOwner } from '../../server/api/access/teams.ts';
 

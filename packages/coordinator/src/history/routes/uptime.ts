@@ -13,7 +13,7 @@ import {
 import Type from 'typebox';
 import { selectVerdictSums, timeOf, type VerdictSums } from '../../slo/slo-sums-table.ts';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
-import { selectMonitorRows, type MonitorRow } from '../../store/monitor-lists.ts';
+import { selectMonitorRows, type MonitorRow } from '../../platform/store/monitor-lists.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { MonitorSelection, filterOf } from '../../server/api/monitor-selection.ts';

@@ -8,7 +8,7 @@ import {
   Strict,
   Uuid7,
 } from '@trustmonitor/protocol';
-import { selectAcks, type IncidentNote } from '../../alerts/incident-notes-table.ts';
+import { selectAcks, type IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { acknowledge, addNote } from '../notes.ts';

@@ -14,8 +14,12 @@ import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { incidentDocument } from '../../evidence/document/content.ts';
 import { bundleOf, foreignEvidenceOf } from '../../evidence/evidence.ts';
-import { selectAcks } from '../../alerts/incident-notes-table.ts';
-import { countIncidents, selectIncident, selectIncidentPage } from '../../store/incidents.ts';
+import { selectAcks } from '../../platform/store/incident-notes-table.ts';
+import {
+  countIncidents,
+  selectIncident,
+  selectIncidentPage,
+} from '../../platform/store/incidents.ts';
 import { cosignBundleOf } from '../../evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
@@ -29,7 +33,7 @@ import {
 } from '../../evidence/routes/send-evidence.ts';
 import { noEvidence } from '../no-evidence.ts';
 import { showIncident, loadIncidentDetail } from './show.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 import { ofIncident, redactAlerts, redactTimeline, redactorFor } from './limits.ts';
 import { withChannelNames } from '../../on-call/people.ts';

@@ -2,9 +2,9 @@
 import type { IncidentAlert, TimelineEntry } from '@trustmonitor/protocol';
 import { UNNAMED } from '../../causes/around.ts';
 import { ofOwner } from '../../server/api/access/teams.ts';
-import type { Queryable } from '../../store/database.ts';
-import { selectIncident, type StoredIncident } from '../../store/incidents.ts';
-import type { Reach } from '../../teams/index.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectIncident, type StoredIncident } from '../../platform/store/incidents.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 
 export const ofIncident = ofOwner(
   'incident',

@@ -9,13 +9,13 @@ import { selectProofLink } from '../../evidence/proof-links-table.ts';
 import { placeNamed } from '../../fleet/regions/places.ts';
 import { selectRegionLocations } from '../../fleet/regions/region-locations-table.ts';
 import { aboutMonitor } from '../../status-pages/about-proof.ts';
-import { selectIncident } from '../../store/incidents.ts';
+import { selectIncident } from '../../platform/store/incidents.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { noEvidence } from '../no-evidence.ts';
 import { shareProof, withdrawProof } from '../share-proof.ts';
 import { showProofLink } from './show.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, sendStandalonePage } from '../../server/api/browser.ts';
 import { ofIncident } from './limits.ts';
 

@@ -11,17 +11,20 @@ import {
   type Warning,
 } from '@trustmonitor/protocol';
 import { selectDeliveriesOf, type StoredDelivery } from '../../alerts/deliveries-table.ts';
-import { selectIncidentNotes, type IncidentNote } from '../../alerts/incident-notes-table.ts';
-import type { StoredIncident } from '../../store/incidents.ts';
-import { selectRecords, type StoredRecord } from '../../store/records.ts';
-import { selectCosignedPlaces, type CosignedPlace } from '../../store/checkpoints.ts';
-import { selectWarnings, type StoredWarnings } from '../../store/results.ts';
+import {
+  selectIncidentNotes,
+  type IncidentNote,
+} from '../../platform/store/incident-notes-table.ts';
+import type { StoredIncident } from '../../platform/store/incidents.ts';
+import { selectRecords, type StoredRecord } from '../../platform/store/records.ts';
+import { selectCosignedPlaces, type CosignedPlace } from '../../platform/store/checkpoints.ts';
+import { selectWarnings, type StoredWarnings } from '../../platform/store/results.ts';
 import { selectProofLink, type ProofLink } from '../../evidence/proof-links-table.ts';
 import { showPlace } from '../../evidence/routes/show-checkpoint.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectAlert } from '../../alerts/alerts-table.ts';
 import { roundsOf } from '../../evidence/evidence.ts';
-import { selectMonitor } from '../../store/monitors.ts';
+import { selectMonitor } from '../../platform/store/monitors.ts';
 import { usersSentence } from '../../alerts/insight.ts';
 import { usersFindings } from '../../traffic/users.ts';
 

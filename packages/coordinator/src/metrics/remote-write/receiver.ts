@@ -2,7 +2,7 @@
 import { outbound } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
-import { COORDINATOR_VERSION } from '../../runtime/version.ts';
+import { COORDINATOR_VERSION } from '../../platform/runtime/version.ts';
 import { byLabel, counter, type Family } from '../exposition.ts';
 import { writeRequests } from './encode.ts';
 

@@ -1,10 +1,10 @@
 /** Remote write: each coordinator sends the probe metrics of its monitors, and one of them the rollups. */
 import type { Logger } from 'pino';
-import type { Duty } from '../../lease/duties.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Closing } from '../../runtime/closing.ts';
-import { Repeater } from '../../runtime/repeater.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Closing } from '../../platform/runtime/closing.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Family } from '../exposition.ts';
 import { Receiver, type RemoteWriteSettings } from './receiver.ts';
 import { sendRollups } from './rollups.ts';

@@ -1,9 +1,9 @@
 /** Queries for minute rollups and the remote write position. */
 import type { Histogram } from '@trustmonitor/alerting';
 import type { Verdict } from '@trustmonitor/protocol';
-import { allRows } from '../../store/blocks/rollup-block.ts';
-import type { Queryable } from '../../store/database.ts';
-import { timeoutsIn } from '../../store/latency.ts';
+import { allRows } from '../../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { timeoutsIn } from '../../platform/store/latency.ts';
 
 /** The next minute to send: `first` on the first call, and never before `oldest`. */
 export async function openCursor(db: Queryable, first: Date, oldest: Date): Promise<Date> {

@@ -4,7 +4,7 @@
  */
 import { countOf, quantile } from '@trustmonitor/alerting';
 import { MINUTE_MS } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { byLabel, gauge, type Family, type Sample } from '../exposition.ts';
 import type { Receiver } from './receiver.ts';
 import {

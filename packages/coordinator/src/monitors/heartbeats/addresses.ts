@@ -1,6 +1,6 @@
 /** Ping URLs: public, but unguessable. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { SecretBox } from '../../runtime/secret-box.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 
 const SECRET_BYTES = 24;
 

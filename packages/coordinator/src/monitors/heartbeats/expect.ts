@@ -1,8 +1,8 @@
 /** Updates ping deadlines in the transaction that writes heartbeat monitors. */
 import type { Monitor } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import type { Queryable } from '../../store/database.ts';
-import type { StoredMonitor } from '../../store/monitors.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import { deleteHeartbeats, renewHeartbeat, startHeartbeat } from './heartbeats-table.ts';
 
 /**

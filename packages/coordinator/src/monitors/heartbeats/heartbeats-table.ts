@@ -1,8 +1,8 @@
 /** The state and deadlines of heartbeat monitors. */
-import type { Queryable } from '../../store/database.ts';
-import { UNFLUSHED } from '../../store/unflushed.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 import { dueAfter, type Expected } from './expected.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import type { Ping } from './pings-table.ts';
 import { deleteRuns, postponeRuns } from './runs-table.ts';
 

@@ -10,8 +10,8 @@
  * the next comes a day later.
  */
 import { extendListening, postponeDeadlines, noteListening } from './heartbeats-table.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
-import { onTicks, type Ticker } from '../../runtime/tick.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { onTicks, type Ticker } from '../../platform/runtime/tick.ts';
 
 const NOTE_EVERY_MS = 5_000;
 /** The margin keeps a slow statement from counting as a gap. */

@@ -1,6 +1,6 @@
 /** The latest pings of each heartbeat monitor. */
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import type { PingKind } from './signal.ts';
 
 export interface Ping {

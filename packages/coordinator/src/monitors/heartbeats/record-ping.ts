@@ -1,6 +1,6 @@
 /** Records a job's ping: its history, its runs and the monitor's deadline. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { Database, Queryable } from '../../store/database.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { dueAfter, type Expected } from './expected.ts';
 import { lockHeartbeat, updateHeartbeat } from './heartbeats-table.ts';
 import { dropOldPings, insertPing, selectStart, type Ping } from './pings-table.ts';

@@ -8,7 +8,7 @@
  *
  * A killed run never reports, so it must be given up at some time, but not before it has opened an incident.
  */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** The oldest runs are the first to be overdue, so further ones add nothing. */
 const MAX_RUNS = 1_000;

@@ -30,13 +30,13 @@ import {
 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/effects.ts';
 import type { ReceivedBatch } from '../../loop/intake.ts';
-import type { Database } from '../../store/database.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
-import { selectNewestCheckpoint } from '../../store/checkpoints.ts';
-import { selectNewestBatch } from '../../store/results.ts';
+import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
+import { selectNewestBatch } from '../../platform/store/results.ts';
 import { judge } from './judge.ts';
 import type { PingAvailability } from './ping-availability.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 
 /** Well below the count and size limits of a batch. */
 const MAX_RESULTS = 500;

@@ -29,9 +29,13 @@ import {
 } from '../change.ts';
 import type { PreparedMonitor } from '../monitor-secrets.ts';
 import { prepareMonitor } from '../monitors.ts';
-import { countMonitors, selectMonitorPlaces } from '../../store/monitor-lists.ts';
-import { selectMonitor, selectMonitors, type StoredMonitor } from '../../store/monitors.ts';
-import { mapInSlices } from '../../runtime/map-in-slices.ts';
+import { countMonitors, selectMonitorPlaces } from '../../platform/store/monitor-lists.ts';
+import {
+  selectMonitor,
+  selectMonitors,
+  type StoredMonitor,
+} from '../../platform/store/monitors.ts';
+import { mapInSlices } from '../../platform/runtime/map-in-slices.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
 import {
@@ -50,9 +54,9 @@ import {
 import { validatorOf } from '../../server/api/validate.ts';
 import { anyPatch, merged, acceptEitherForm } from '../../server/api/written.ts';
 import { etagOf, sendMonitor, showMonitor } from './show-monitor.ts';
-import { requireSameId } from '../../server/errors.ts';
+import { requireSameId } from '../../platform/runtime/input-errors.ts';
 import { idIn, ofMonitor, reachIn, type TeamGuard } from '../../server/api/access/teams.ts';
-import { takenId } from '../../teams/index.ts';
+import { takenId } from '../../platform/teams/index.ts';
 
 const Path = Strict({ id: Slug });
 const FIXED_ID = 'An id cannot be changed: create a new monitor and delete the old one.';

@@ -1,13 +1,13 @@
 /** A monitor's revisions: every edit is kept. */
 import { MonitorRevisionResource, PageOf, PageQuery, Slug, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectRevisionPage } from '../../store/revisions.ts';
-import { mapInSlices } from '../../runtime/map-in-slices.ts';
+import { selectRevisionPage } from '../../platform/store/revisions.ts';
+import { mapInSlices } from '../../platform/runtime/map-in-slices.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate } from '../../server/api/page.ts';
 import { showRevision } from './show-monitor.ts';
-import { notFound } from '../../server/errors.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import { ofMonitor } from '../../server/api/access/teams.ts';
 
 const BY_REVISION = { key: 'revision', pattern: /^[1-9]\d{0,8}$/ } as const;

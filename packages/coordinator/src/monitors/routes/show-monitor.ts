@@ -14,12 +14,12 @@ import {
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { showUnconfirmed } from '../../alerts/second-opinion.ts';
 import { runningWindows, shownMaintenance } from '../../maintenance/running.ts';
-import type { Queryable } from '../../store/database.ts';
-import type { StoredMonitor } from '../../store/monitors.ts';
-import type { StoredRevision } from '../../store/revisions.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { StoredMonitor } from '../../platform/store/monitors.ts';
+import type { StoredRevision } from '../../platform/store/revisions.ts';
 import { membersOf } from '../../loop/watch-list.ts';
 import type { ApiContext } from '../../server/api/context.ts';
-import { holds } from '../../teams/index.ts';
+import { holds } from '../../platform/teams/index.ts';
 
 /** A revision never changes, and finding its shortest form takes a fraction of a millisecond. */
 const MAX_SPECS = 20_000;

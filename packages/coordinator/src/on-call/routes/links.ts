@@ -2,11 +2,11 @@
 import { Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { hashToken } from '../../runtime/token.ts';
+import { hashToken } from '../../platform/runtime/token.ts';
 import { PUBLIC_PAGE, secured } from '../../server/api/browser.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { actorOf } from '../../server/api/defence/caller.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../sign-in/routes/cookie.ts';
 import { requireSameOrigin } from '../../sign-in/routes/same-origin.ts';
 import { useSession } from '../../sign-in/sessions-table.ts';

@@ -14,7 +14,7 @@ import { showDelivery } from '../../alerts/routes/deliveries.ts';
 import { sendTest } from '../../alerts/test-channel.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import { calendarUrl } from '../own-calendar.ts';
 import {
   addOwnChannel,

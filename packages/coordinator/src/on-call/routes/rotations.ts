@@ -9,7 +9,7 @@ import {
   Strict,
   covers,
 } from '@trustmonitor/protocol';
-import { digestOfState } from '../../runtime/state-digest.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import {
@@ -17,8 +17,8 @@ import {
   etagOfDigest,
   requireUnchanged,
 } from '../../server/api/preconditions.ts';
-import { requireSameId } from '../../server/errors.ts';
-import type { StoredToken } from '../../sign-in/tokens-table.ts';
+import { requireSameId } from '../../platform/runtime/input-errors.ts';
+import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { readCalendar } from '../calendar-reader.ts';
 import { selectRotations } from '../rotations-table.ts';
 import { HIDDEN_PATH, removeRotation, requireRotation, saveRotation } from '../rotations.ts';

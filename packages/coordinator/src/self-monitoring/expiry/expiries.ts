@@ -5,8 +5,8 @@ import { parseTimestamp, DAY_MS, EXPIRY_WARNING_DAYS } from '@trustmonitor/proto
 import type { Logger } from 'pino';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import { Repeater } from '../../runtime/repeater.ts';
-import type { Queryable } from '../../store/database.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectExpiringTokens } from './tokens-table.ts';
 import { endOf, firstAuthorityEnd } from './authorities.ts';
 import { certificateChain, type Greeting, type Peer } from './peer-certificate.ts';

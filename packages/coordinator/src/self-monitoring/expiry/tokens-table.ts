@@ -1,5 +1,5 @@
 /** API tokens that expire. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 interface ExpiringToken {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** A daily backup that fails would otherwise be found out on the day that it is needed. */
-import { selectBackupStatus } from '../../backups/backup-table.ts';
-import type { Queryable } from '../../store/database.ts';
+import { selectBackupStatus } from '../../platform/backups/backup-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Trouble } from './notices.ts';
 
 export async function findBackupTroubles(database: Queryable): Promise<Trouble[]> {

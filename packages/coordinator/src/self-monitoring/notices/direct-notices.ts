@@ -8,9 +8,9 @@
 import { constants } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import type { Duty } from '../../lease/duties.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import { lockNotices, upsertNotices } from './notices-table.ts';
 import type { Failing } from './notices.ts';
 

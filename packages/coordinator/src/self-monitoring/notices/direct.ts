@@ -10,8 +10,8 @@ import { failedDelivery, type Delivery, type FailedDelivery } from '@trustmonito
 import { unsealChannel } from '../../alerts/channels/channels.ts';
 import { deliver, type Message } from '../../alerts/channels/registry.ts';
 import { vapidKeysOf } from '../../alerts/channels/vapid.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { channelIdOf, type StoredChannel } from '../../store/channels.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { channelIdOf, type StoredChannel } from '../../platform/store/channels.ts';
 import type { DirectNotices } from './direct-notices.ts';
 import { failingMessages } from './message.ts';
 import { HOLD_MS, type Failing } from './notices.ts';

@@ -1,8 +1,8 @@
 /** Reports permanently lost evidence, which would otherwise be noticed only in a dispute. */
 import { DAY_MS, formatTimestamp } from '@trustmonitor/protocol';
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import { selectDiscards } from '../../evidence/held/held-table.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Failing, Trouble } from './notices.ts';
 
 const topic = 'evidence.discarded';

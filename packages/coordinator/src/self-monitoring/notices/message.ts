@@ -1,6 +1,6 @@
 /** The notifications about problems of the monitoring itself, and about their recovery. */
 import { formatTimestamp, isPush, type Member, type NoticeTopic } from '@trustmonitor/protocol';
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
 import { UNKNOWN_MONITORS, type Evaluation, type Failing } from './notices.ts';

@@ -6,8 +6,8 @@ import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
 import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
 import { unknownTroubles } from './unknown-table.ts';
 import { OVERDUE } from '../../loop/punctuality.ts';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import { WITHHELD } from '../../alerts/channels/outbox-table.ts';
 
 export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blinds'> {

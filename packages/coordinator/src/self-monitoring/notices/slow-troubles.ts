@@ -1,8 +1,8 @@
 /** Finds the problems of the monitoring itself that take minutes or days to arise. None of them stops verdicts. */
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
 import { findOnCallGaps } from '../../on-call/gaps.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { findBackupTroubles } from './backup-troubles.ts';
 import { findDiscardTroubles } from './discard-troubles.ts';
 import {

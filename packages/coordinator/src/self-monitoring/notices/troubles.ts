@@ -4,11 +4,11 @@ import { isPush, type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/proto
 import { clockSentences, type ComparedClocks } from '../../clocks/index.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../fleet/lost.ts';
-import type { StoredChannel } from '../../store/channels.ts';
-import type { Queryable } from '../../store/database.ts';
-import { mostlyEmpty } from '../../store/has-rows.ts';
-import { selectBrokerStates } from '../../lease/coordinators-table.ts';
-import { selectRefused } from '../../store/checkpoints.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { mostlyEmpty } from '../../platform/store/has-rows.ts';
+import { selectBrokerStates } from '../../platform/leases/coordinators-table.ts';
+import { selectRefused } from '../../platform/store/checkpoints.ts';
 import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
 import { countOverdue } from './notices-table.ts';
@@ -22,7 +22,7 @@ import {
 import { stepsPassed, type Ending } from '../expiry/expiries.ts';
 import { isSame, type Failing, type Trouble } from './notices.ts';
 import { shortageTroubles, type Machine } from './shortage-troubles.ts';
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 
 /** A withheld quarantine is refreshed every 10 s. */
 const WITHHELD_FOR_MS = 30_000;

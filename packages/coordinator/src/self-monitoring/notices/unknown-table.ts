@@ -1,7 +1,7 @@
 /** Monitors without a verdict, across all coordinators. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { UNKNOWN_MONITORS, type Trouble } from './notices.ts';
-import { hasRows } from '../../store/has-rows.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 /** How many monitors are searched for regions that did not answer. */
 const SAMPLE_SIZE = 200;

@@ -1,5 +1,5 @@
 /** Outages that were notified before they could be recorded. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Failing } from './notices.ts';
 
 /**

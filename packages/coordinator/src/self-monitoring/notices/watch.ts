@@ -6,13 +6,13 @@
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Duty } from '../../lease/duties.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import { enqueue, enqueueForAll } from '../../alerts/channels/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
-import type { Database, Queryable } from '../../store/database.ts';
-import { mostlyEmpty } from '../../store/has-rows.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { mostlyEmpty } from '../../platform/store/has-rows.ts';
 import { DirectNotifier, type DirectParts } from './direct.ts';
 import { messagesOf, recoveriesFor } from './message.ts';
 import {

@@ -4,7 +4,7 @@ import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { errorText } from '../../runtime/errors.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
 
 export function healthRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'health');

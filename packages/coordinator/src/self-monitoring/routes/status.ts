@@ -2,16 +2,16 @@
 import { StatusResource, formatTimestamp } from '@trustmonitor/protocol';
 import { countFlapping } from '../../alerts/alerts-table.ts';
 import { countInMaintenance } from '../../maintenance/running.ts';
-import { countOpenIncidents } from '../../store/incidents.ts';
+import { countOpenIncidents } from '../../platform/store/incidents.ts';
 import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
-import { countByVerdict } from '../../store/monitors.ts';
+import { countByVerdict } from '../../platform/store/monitors.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { healthOf } from './health.ts';
 import { agentsOf, regionsOf } from '../../fleet/routes/network.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
-import type { Reach } from '../../teams/index.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 
 export function statusRoutes(app: Router, context: ApiContext): void {
   endpoints(app, 'health').get('/v1/status', {

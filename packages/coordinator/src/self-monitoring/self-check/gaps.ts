@@ -6,7 +6,7 @@ import { enqueueForAll } from '../../alerts/channels/enqueue.ts';
 import { formatUtc } from '../../alerts/channels/facts.ts';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
-import type { Database } from '../../store/database.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { endNotices, upsertNotices } from '../notices/notices-table.ts';
 import {
   countWatched,

@@ -1,9 +1,9 @@
 /** The self-check's alert event and message, and the one row that says when we last watched. */
 import type { AlertFacts } from '@trustmonitor/alerting';
 import { SELF_CHECK_CHANNEL } from '../../alerts/channels/outbox-table.ts';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
-import { UNFLUSHED } from '../../store/unflushed.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
+import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 
 const STAGED_ALERT: AlertFacts = {
   key: 'self-check',

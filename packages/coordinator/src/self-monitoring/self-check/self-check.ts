@@ -15,7 +15,7 @@
 import type { Shortage } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Decisions } from '../../loop/decide.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import { recordWatching } from './gaps.ts';
 import { updateGapReason } from './self-check-table.ts';
 import { Stages, type Failure, type StageParts } from './stages.ts';

@@ -11,14 +11,14 @@ import {
   type Result,
 } from '@trustmonitor/protocol';
 import { finishesWithin, within } from '@trustmonitor/timeouts';
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import type { AgentRoster } from '../../fleet/agents.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 import type { DecisionLoop } from '../../loop/running-loop.ts';
 import { newRoundId } from '../../loop/round-id.ts';
-import { errorText } from '../../runtime/errors.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
 import { countOverdue } from '../notices/notices-table.ts';
 import { selectUnknown } from '../notices/unknown-table.ts';
 import {

@@ -1,7 +1,7 @@
 /** Sends the messages about unrecorded outages past the outbox, each channel's in order. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '../../alerts/channels/registry.ts';
-import { channelIdOf, type StoredChannel } from '../../store/channels.ts';
+import { channelIdOf, type StoredChannel } from '../../platform/store/channels.ts';
 import { retryAfterMs, sendDirectly, type DirectParts } from '../notices/direct.ts';
 
 /** Retries begin after two ticks, and slow down to one in twelve. */

@@ -1,5 +1,5 @@
 /** A loop that waits for its commit does not learn of pauses and deletions. */
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** Those that were paused or deleted since the given revisions, which are by id. */
 export async function selectStoppedMonitors(

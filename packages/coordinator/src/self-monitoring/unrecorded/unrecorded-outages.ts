@@ -8,12 +8,12 @@
  * are followed every tick in both states. Otherwise those last read apply, and rotations hand over as planned.
  */
 import { randomUUID } from 'node:crypto';
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import { readRouting, type ReadRouting } from '../../alerts/config.ts';
 import type { AgentRoster } from '../../fleet/agents.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
-import { Repeater } from '../../runtime/repeater.ts';
-import type { StoredChannel } from '../../store/channels.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { DirectParts } from '../notices/direct.ts';
 import { failingMessages, recoveredMessages } from '../notices/message.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';

@@ -8,7 +8,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AnomalyKeeper } from '../../anomalies/keeper.ts';
 import type { BorrowedPlaces } from '../../borrowed/index.ts';
 import type { AgentRoster } from '../../fleet/agents.ts';
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
 import type { ApiSettings } from './settings.ts';
 import type { Cycle } from '../../loop/cycle.ts';
 import type { DrainKeeper } from '../../fleet/drains/keeper.ts';
@@ -22,8 +22,8 @@ import type { ReportKey } from '../../evidence/report-key.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { PingAddresses } from '../../monitors/heartbeats/addresses.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import type { Database } from '../../store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Database } from '../../platform/store/database.ts';
 import type { PageDirectory } from '../../status-pages/directory.ts';
 
 /** This coordinator's shard leases. */

@@ -4,14 +4,14 @@ import { pruneWarnings } from '../../warnings/warnings-table.ts';
 import { pruneAlerts } from '../../alerts/alerts-table.ts';
 import { pruneTrafficBans } from '../../traffic/bans/bans-table.ts';
 import { pruneBans } from '../../api-bans/bans-table.ts';
-import { pruneEvents } from '../../store/events.ts';
+import { pruneEvents } from '../../platform/store/events.ts';
 import { pruneIdempotency } from './idempotency-table.ts';
 import { pruneNotices } from '../../self-monitoring/notices/notices-table.ts';
 import { pruneSessions, pruneSignInCodes } from '../../sign-in/sessions-table.ts';
 import type { ApiContext } from './context.ts';
 import { emitLostAgents } from '../../events/agent-watch.ts';
-import { pruneCredentials } from '../../sign-in/accounts/credentials-table.ts';
-import { onTicks } from '../../runtime/tick.ts';
+import { pruneCredentials } from '../../platform/accounts/credentials-table.ts';
+import { onTicks } from '../../platform/runtime/tick.ts';
 
 const PRUNE_EVERY_MS = 60_000;
 const EVENT_HOURS = 1;

@@ -1,6 +1,6 @@
 /** Responses stored for a day by Idempotency-Key. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 const RETENTION = "interval '24 hours'";
 

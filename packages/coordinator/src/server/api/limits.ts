@@ -3,7 +3,7 @@
  * `TM_API_LIMITS=apply-monitors=200000,event-streams=1000`. docs/api.md has the same table.
  */
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
-import { invalid } from '../../runtime/setting-problem.ts';
+import { invalid } from '../../platform/runtime/setting-problem.ts';
 
 export const LIMITS = {
   'body-bytes': { value: 4 * 1024 * 1024, of: 'bytes in a request' },

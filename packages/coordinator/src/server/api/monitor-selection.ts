@@ -6,7 +6,7 @@ import {
   type MonitorFilter,
   type Order,
   type Place,
-} from '../../store/monitor-lists.ts';
+} from '../../platform/store/monitor-lists.ts';
 import { readCursor, invalidCursor } from './page.ts';
 
 export const MonitorSelection = {

@@ -1,6 +1,6 @@
 /** Pagination and time filters. A cursor is opaque to callers, and encodes a page's last key. */
 import { UUID7_PATTERN, type PageQuery } from '@trustmonitor/protocol';
-import { invalidInput, requireInstant } from '../errors.ts';
+import { invalidInput, requireInstant } from '../../platform/runtime/input-errors.ts';
 import Type, { type Static } from 'typebox';
 
 const DEFAULT_LIMIT = 50;

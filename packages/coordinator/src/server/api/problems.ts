@@ -10,8 +10,8 @@ import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { limitExceeded, type ApiLimits } from './limits.ts';
-import { notFound } from '../errors.ts';
-import { errorText } from '../../runtime/errors.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
 
 const MEDIA_TYPE = 'application/problem+json';
 const PROBLEM_RESPONSE = {

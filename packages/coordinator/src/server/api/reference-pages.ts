@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { documentOf } from './openapi/document.ts';
 import { PUBLIC_PAGE, secured, sendStandalonePage } from './browser.ts';
 import type { Router } from './context.ts';
-import { mediaTypeOf } from '../../runtime/media-types.ts';
+import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
 
 const PAGES = new URL('../../../pages/', import.meta.url);
 const POLICY =

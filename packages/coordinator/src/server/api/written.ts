@@ -7,7 +7,7 @@ import { TrustMonitorError, parserOf } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
 import type { Static, TObject, TProperties } from 'typebox';
-import { invalidInput } from '../errors.ts';
+import { invalidInput } from '../../platform/runtime/input-errors.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Request = Pick<FastifyRequest, 'body' | 'params'>;

@@ -2,7 +2,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { ConsoleSite, type SiteFile } from './site.ts';
-import { found } from '../errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../api/browser.ts';
 import type { Router } from '../api/context.ts';
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { mediaTypeOf } from '../../runtime/media-types.ts';
+import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
 
 const compress = promisify(gzip);
 

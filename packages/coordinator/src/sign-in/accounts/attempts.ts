@@ -3,9 +3,13 @@
  * ones gain nothing, and an address is counted whether it has an account or not.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { hashToken } from '../../runtime/token.ts';
-import type { Queryable } from '../../store/database.ts';
-import { countAttempt, deleteAttempts, uncountAttempts } from './credentials-table.ts';
+import { hashToken } from '../../platform/runtime/token.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import {
+  countAttempt,
+  deleteAttempts,
+  uncountAttempts,
+} from '../../platform/accounts/credentials-table.ts';
 
 const WINDOW_MINUTES = 15;
 /** Per email address, and per client. Only the first protects an account: a client can be forged. */

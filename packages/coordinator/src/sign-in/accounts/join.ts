@@ -1,12 +1,12 @@
 /** Uses an invitation or a reset link: sets a passkey or a password, and signs in. */
 import { TrustMonitorError, type JoinInput, type LinkResource } from '@trustmonitor/protocol';
-import { lockAccount, updateAccountName } from '../../people/accounts-table.ts';
-import { findAccount } from '../../people/index.ts';
+import { lockAccount, updateAccountName } from '../../platform/accounts/accounts-table.ts';
+import { findAccount } from '../../platform/accounts/index.ts';
 import { stillManages } from '../../people/users.ts';
-import { hashToken } from '../../runtime/token.ts';
-import { invalidInput } from '../../server/errors.ts';
-import { insertAudit } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
+import { hashToken } from '../../platform/runtime/token.ts';
+import { invalidInput } from '../../platform/runtime/input-errors.ts';
+import { insertAudit } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { deleteSessionsOf } from '../sessions-table.ts';
 import { beginSession, type NewSession } from '../sessions.ts';
 import type { Visitor } from '../visitor.ts';
@@ -17,7 +17,7 @@ import {
   selectCredentials,
   selectLink,
   updatePassword,
-} from './credentials-table.ts';
+} from '../../platform/accounts/credentials-table.ts';
 import type { AccountParts } from './parts.ts';
 import { creationOptions, registerPasskey } from './passkeys.ts';
 import { hashPassword } from './passwords.ts';

@@ -2,14 +2,14 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import { sendMailThrough } from '../../alerts/channels/send-mail.ts';
-import { findAccount, type Account } from '../../people/index.ts';
-import { hashToken, newSecret } from '../../runtime/token.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { StoredChannel } from '../../store/channels.ts';
-import type { Queryable } from '../../store/database.ts';
+import { findAccount, type Account } from '../../platform/accounts/index.ts';
+import { hashToken, newSecret } from '../../platform/runtime/token.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Visitor } from '../visitor.ts';
 import { countOrRefuse } from './attempts.ts';
-import { upsertLink, type LinkPurpose } from './credentials-table.ts';
+import { upsertLink, type LinkPurpose } from '../../platform/accounts/credentials-table.ts';
 import { findMailChannel } from './mail-channel.ts';
 import type { AccountParts } from './parts.ts';
 

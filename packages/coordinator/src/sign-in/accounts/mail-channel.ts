@@ -1,8 +1,8 @@
 /** The channel that may carry sign-in links: the operator of its mail server can read them. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { selectEmailChannels, type StoredChannel } from '../../store/channels.ts';
-import type { Queryable } from '../../store/database.ts';
-import { isAdmin } from '../tokens-table.ts';
+import { selectEmailChannels, type StoredChannel } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { isAdmin } from '../../platform/accounts/tokens-table.ts';
 
 export type MailChannel =
   /** The settings as they were approved, so that a change before the sending has no effect. */

@@ -5,11 +5,11 @@ import {
   type TotpInput,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { lockAccount } from '../../people/accounts-table.ts';
-import { findAccount, type Account } from '../../people/index.ts';
-import { found, invalidInput } from '../../server/errors.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
+import { lockAccount } from '../../platform/accounts/accounts-table.ts';
+import { findAccount, type Account } from '../../platform/accounts/index.ts';
+import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { deleteSessionsOf, selectSessions } from '../sessions-table.ts';
 import type { Visitor } from '../visitor.ts';
 import {
@@ -19,7 +19,7 @@ import {
   selectPasskeys,
   updatePassword,
   updateTotp,
-} from './credentials-table.ts';
+} from '../../platform/accounts/credentials-table.ts';
 import type { AccountParts } from './parts.ts';
 import { creationOptions, registerPasskey } from './passkeys.ts';
 import { hashPassword } from './passwords.ts';

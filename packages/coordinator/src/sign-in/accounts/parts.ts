@@ -1,8 +1,8 @@
 /** What the verbs of accounts work with. */
 import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import type { Database } from '../../store/database.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Database } from '../../platform/store/database.ts';
 
 export interface AccountParts {
   readonly database: Database;

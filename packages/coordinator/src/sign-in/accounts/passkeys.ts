@@ -6,8 +6,8 @@ import type { AuthenticationResponseJSON, RegistrationResponseJSON } from '@simp
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { Account } from '../../people/index.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Account } from '../../platform/accounts/index.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Visitor } from '../visitor.ts';
 import {
   insertPasskey,
@@ -15,7 +15,7 @@ import {
   spendChallenge,
   touchPasskey,
   type Passkey,
-} from './credentials-table.ts';
+} from '../../platform/accounts/credentials-table.ts';
 import type { AccountParts } from './parts.ts';
 
 type Json = Record<string, unknown>;

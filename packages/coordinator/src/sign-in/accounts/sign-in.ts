@@ -5,12 +5,12 @@ import {
   type PasskeySignIn,
   type PasswordSignIn,
 } from '@trustmonitor/protocol';
-import { lockAccount } from '../../people/accounts-table.ts';
-import { findAccount } from '../../people/index.ts';
+import { lockAccount } from '../../platform/accounts/accounts-table.ts';
+import { findAccount } from '../../platform/accounts/index.ts';
 import { beginSession, type NewSession } from '../sessions.ts';
 import type { Visitor } from '../visitor.ts';
 import { countOrRefuse, uncount, type Attempt } from './attempts.ts';
-import { selectCredentials } from './credentials-table.ts';
+import { selectCredentials } from '../../platform/accounts/credentials-table.ts';
 import type { AccountParts } from './parts.ts';
 import { ownerOfPasskey } from './passkeys.ts';
 import { isPassword } from './passwords.ts';

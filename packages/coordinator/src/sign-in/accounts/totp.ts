@@ -1,7 +1,7 @@
 /** Codes from an authenticator app (RFC 6238), as the second factor of a password. */
 import { TrustMonitorError, type TotpOffer, type Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { selectCredentials, spendTotpStep } from './credentials-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectCredentials, spendTotpStep } from '../../platform/accounts/credentials-table.ts';
 import type { AccountParts } from './parts.ts';
 
 const STEP_MS = 30_000;

@@ -9,7 +9,7 @@
  */
 import { parserOf } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import type { SecretBox } from '../../runtime/secret-box.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 
 export const PENDING_SECONDS = 600;
 /** Used in place of a monitor id and a secret name when sealing; no monitor has them. */

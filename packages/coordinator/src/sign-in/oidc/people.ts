@@ -3,22 +3,26 @@
  * session, can be revoked like any other, and names them in the audit log.
  */
 import { TrustMonitorError, cleanText } from '@trustmonitor/protocol';
-import { hashToken, newSecret } from '../../runtime/token.ts';
-import { lockById } from '../../store/advisory-locks.ts';
-import { SYSTEM, insertAudit } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import { hashToken, newSecret } from '../../platform/runtime/token.ts';
+import { lockById } from '../../platform/store/advisory-locks.ts';
+import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   renewPersonToken,
   selectPersonToken,
   selectActivePeople,
   upsertPerson,
 } from '../people-table.ts';
-import { insertToken, revokeToken, type StoredToken } from '../tokens-table.ts';
+import {
+  insertToken,
+  revokeToken,
+  type StoredToken,
+} from '../../platform/accounts/tokens-table.ts';
 import { entriesOf, scopesOf, verifiedEmail } from './admission.ts';
 import type { Person } from './provider.ts';
 import type { OidcSettings } from './settings.ts';
-import { findAccount, upsertProviderAccount } from '../../people/accounts-table.ts';
-import { deleteLinks } from '../accounts/credentials-table.ts';
+import { findAccount, upsertProviderAccount } from '../../platform/accounts/accounts-table.ts';
+import { deleteLinks } from '../../platform/accounts/credentials-table.ts';
 
 /** The name for the audit log. An unverified email address is never used. */
 export function nameOf({ subject, claims }: Person): string {

@@ -6,7 +6,7 @@ import { outbound, OutboundError } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type * as openid from 'openid-client';
 import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
 import { mergeClaims, type Claims } from './admission.ts';
 import { CLIENT_AUTHS, isPlain, type ClientAuth, type OidcSettings } from './settings.ts';
 

@@ -5,9 +5,9 @@ import {
   required,
   valueOf,
   type Environment,
-} from '../../runtime/environment.ts';
-import type { SettingName } from '../../runtime/settings.ts';
-import { invalid } from '../../runtime/setting-problem.ts';
+} from '../../platform/runtime/environment.ts';
+import type { SettingName } from '../../platform/runtime/settings.ts';
+import { invalid } from '../../platform/runtime/setting-problem.ts';
 import { readEntry, type Admission } from './admission.ts';
 
 export interface OidcSettings {

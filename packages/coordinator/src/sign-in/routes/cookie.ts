@@ -1,7 +1,7 @@
 /** HttpOnly cookies for the session, for a sign-in in progress, and for a browser that is known. */
 import type { FastifyRequest } from 'fastify';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { claimedId, isSigned, signId } from '../../runtime/signed-id.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { claimedId, isSigned, signId } from '../../platform/runtime/signed-id.ts';
 
 /**
  * Browsers take a `__Host-` name only over https, with `Secure` and without a domain. So over https

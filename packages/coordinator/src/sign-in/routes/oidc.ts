@@ -14,7 +14,7 @@ import { OidcProvider } from '../oidc/provider.ts';
 import type { OidcSettings } from '../oidc/settings.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { hasInvitedAccounts } from '../../people/accounts-table.ts';
+import { hasInvitedAccounts } from '../../platform/accounts/accounts-table.ts';
 import { findMailChannel } from '../accounts/mail-channel.ts';
 import { visitorOf } from './visitor.ts';
 import { signInPerson } from '../sessions.ts';

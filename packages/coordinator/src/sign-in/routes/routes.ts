@@ -10,7 +10,7 @@ import { endpoints } from '../../server/api/endpoints.ts';
 import { isOverHttps, sessionCookie, sessionIdOf } from './cookie.ts';
 import { oidcRoutes } from './oidc.ts';
 import { signIn, endSession, makeCode } from '../sessions.ts';
-import { hashToken } from '../../runtime/token.ts';
+import { hashToken } from '../../platform/runtime/token.ts';
 import { callerIn } from '../../server/api/access/auth.ts';
 import { accountRoutes } from './accounts.ts';
 import { sendSession, showSession } from './show-session.ts';

@@ -1,11 +1,11 @@
 /** Describes the caller to the console. */
 import type { SessionResource } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
-import { hasAccounts } from '../../people/accounts-table.ts';
-import { findAccount } from '../../people/index.ts';
+import { hasAccounts } from '../../platform/accounts/accounts-table.ts';
+import { findAccount } from '../../platform/accounts/index.ts';
 import type { ApiContext } from '../../server/api/context.ts';
 import type { NewSession } from '../sessions.ts';
-import type { StoredToken } from '../tokens-table.ts';
+import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { setSession } from './set-session.ts';
 
 export async function showSession(

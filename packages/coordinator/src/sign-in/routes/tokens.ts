@@ -8,7 +8,7 @@ import {
   TokenResource,
   Uuid7,
 } from '@trustmonitor/protocol';
-import { selectTokenPage, type ListedToken } from '../tokens-table.ts';
+import { selectTokenPage, type ListedToken } from '../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID } from '../../server/api/page.ts';

@@ -1,20 +1,20 @@
 /** Access to a private page or a draft: by its password, or by a console session. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { hashToken } from '../../runtime/token.ts';
-import { notFound } from '../../server/errors.ts';
+import { hashToken } from '../../platform/runtime/token.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import { NO_ACCESS, passwordForm } from '../forms.ts';
 import { PASS_SECONDS, isPass, isPassword, isPrivate, passOf } from '../passwords.ts';
 import type { StoredPage } from '../status-pages-table.ts';
 import { useSession } from '../../sign-in/sessions-table.ts';
-import type { StoredToken } from '../../sign-in/tokens-table.ts';
+import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../../sign-in/routes/cookie.ts';
 import { formOf, homeLinkOf, homeOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';
 import { type ApiContext, type Router } from '../../server/api/context.ts';
 import { bearerOf } from '../../server/api/access/auth.ts';
 import { findToken } from '../../sign-in/find-token.ts';
-import { reachOf } from '../../teams/index.ts';
+import { reachOf } from '../../platform/teams/index.ts';
 import { owningPages } from '../teams.ts';
 
 /** Redirect only to the page's own documents. */

@@ -15,7 +15,7 @@ import {
 import Type from 'typebox';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
-import { digestOfState } from '../../runtime/state-digest.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 import { readCertificate } from '../certificates.ts';
 import { readPlaces } from '../places.ts';
@@ -32,7 +32,7 @@ import {
   etagOfDigest,
 } from '../../server/api/preconditions.ts';
 import { hostnameOf } from './domains.ts';
-import { requireSameId } from '../../server/errors.ts';
+import { requireSameId } from '../../platform/runtime/input-errors.ts';
 import { savePage, deletePage } from '../change.ts';
 import { pagesWithin } from '../teams.ts';
 import { ofPage } from './teams.ts';

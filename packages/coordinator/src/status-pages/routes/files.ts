@@ -4,7 +4,7 @@ import { listPage } from '../list.ts';
 import { selectListedPages } from '../status-pages-table.ts';
 import { isPrivate } from '../passwords.ts';
 import { admit } from './access.ts';
-import { notFound } from '../../server/errors.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../../server/api/browser.ts';
 import { type ApiContext, type Router } from '../../server/api/context.ts';
 

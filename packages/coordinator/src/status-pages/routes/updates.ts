@@ -12,8 +12,8 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { outOfReach, reachIn } from '../../server/api/access/teams.ts';
-import type { Queryable } from '../../store/database.ts';
-import { selectIncident } from '../../store/incidents.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectIncident } from '../../platform/store/incidents.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { renderMarkdown } from '../markdown.ts';

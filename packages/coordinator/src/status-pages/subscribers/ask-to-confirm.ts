@@ -1,12 +1,12 @@
 /** Notes a visitor's wish to subscribe, and sends the link that confirms it. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import { newSecret } from '../../runtime/token.ts';
+import { newSecret } from '../../platform/runtime/token.ts';
 import { deliver } from './deliver.ts';
 import { recordFailure } from './failure.ts';
 import { requestSubscription, type Destination } from './subscribers-table.ts';
 import { confirmationMessage } from './confirmation.ts';
-import type { Database } from '../../store/database.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
+import type { Database } from '../../platform/store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Logger } from 'pino';
 
 interface Parts {

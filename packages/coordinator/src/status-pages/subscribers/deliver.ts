@@ -2,8 +2,8 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import { guardedPost } from '../../alerts/channels/guarded-post.ts';
 import { RecipientRefused, sendMail } from '../../alerts/channels/send-mail.ts';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import type { Database } from '../../store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { wordsOf } from '../languages/index.ts';
 import { openUrl } from './destination.ts';
 import type { Destination } from './subscribers-table.ts';

@@ -1,9 +1,9 @@
 /** Parses a subscriber's destination from a form into its stored format. */
 import { createHmac } from 'node:crypto';
 import type { StatusPage } from '@trustmonitor/protocol';
-import type { SecretBox } from '../../runtime/secret-box.ts';
-import { selectChannel } from '../../store/channels.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { selectChannel } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import type { Destination, SubscriberKind } from './subscribers-table.ts';
 
 const EMAIL = /^[^\s\p{C}<>@,;:"()[\]\\]{1,64}@[^\s\p{C}<>@,;:"()[\]\\]{1,189}$/u;

@@ -1,9 +1,9 @@
 /** Records a message that a subscriber did not get. Only the receiver's permanent refusal suspends. */
 import { cleanText } from '@trustmonitor/protocol';
 import { RecipientRefused } from '../../alerts/channels/send-mail.ts';
-import { errorText } from '../../runtime/errors.ts';
-import { insertAudit, SYSTEM } from '../../store/audit.ts';
-import type { Database } from '../../store/database.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
+import { insertAudit, SYSTEM } from '../../platform/store/audit.ts';
+import type { Database } from '../../platform/store/database.ts';
 import { markFailed, markSuspended } from './subscribers-table.ts';
 
 const MAX_ERROR = 400;

@@ -1,6 +1,6 @@
 /** Loads what a page's subscribers may have to be notified of. */
 import { DAY_MS, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { loadIncidents } from '../load-view.ts';
 import { selectPublicIncidents } from '../status-pages-table.ts';
 import { named, pageView } from '../view.ts';

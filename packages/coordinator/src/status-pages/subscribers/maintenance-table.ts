@@ -1,8 +1,8 @@
 /** Maintenance as subscribers are notified of it, including what was cancelled. */
 import type { Span } from '@trustmonitor/evidence';
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 
 interface Row {
   readonly id: Uuid7;

@@ -8,9 +8,9 @@
 import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { RecipientRefused } from '../../alerts/channels/send-mail.ts';
-import type { Duty } from '../../lease/duties.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { Repeater } from '../../runtime/repeater.ts';
+import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
 import { selectStatusPage } from '../status-pages-table.ts';
 import { BLIP_MS } from '../view.ts';
 import { confirmationMessage } from './confirmation.ts';

@@ -1,9 +1,9 @@
 /** An operator removes a subscriber. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { insertAudit, type Actor } from '../../store/audit.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import { deleteSubscriber } from './subscribers-table.ts';
-import type { Database } from '../../store/database.ts';
+import type { Database } from '../../platform/store/database.ts';
 
 export function removeSubscriber(
   database: Database,

@@ -1,6 +1,6 @@
 /** The subscribers of status pages. */
 import type { PageSubscriber } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 /** Anyone can enter any address, so confirmations are limited per address and per page. */
 const ASK_AGAIN = '1 hour';

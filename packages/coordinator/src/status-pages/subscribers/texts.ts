@@ -1,6 +1,6 @@
 /** The news for one subscriber as messages. Pure. */
 import { formatTimestamp, type StatusPage } from '@trustmonitor/protocol';
-import { markup, said, type Markup } from '../../runtime/markup.ts';
+import { markup, said, type Markup } from '../../platform/runtime/markup.ts';
 import { addressOf } from '../address.ts';
 import { noteOf } from '../items.ts';
 import { wordsOf, type Words } from '../languages/index.ts';

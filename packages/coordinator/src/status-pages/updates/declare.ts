@@ -7,12 +7,12 @@ import {
   type StatusPage,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { digestOfState } from '../../runtime/state-digest.ts';
-import { found, invalidInput } from '../../server/errors.ts';
-import { lockById } from '../../store/advisory-locks.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Queryable } from '../../store/database.ts';
-import { selectIncident } from '../../store/incidents.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
+import { lockById } from '../../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectIncident } from '../../platform/store/incidents.ts';
 import { readComponents } from '../components.ts';
 import { selectPublicMonitors, selectStatusPage } from '../status-pages-table.ts';
 import { selectedFor } from '../view.ts';

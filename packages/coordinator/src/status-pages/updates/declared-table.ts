@@ -1,7 +1,7 @@
 /** Incidents and announcements that a person declared. */
 import type { DeclaredIncident, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../store/sql-time.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import type { PublicNote } from '../status-pages-table.ts';
 import { publicEdits, publicNotesWhere } from './updates-table.ts';
 

@@ -6,13 +6,13 @@ import {
   type StatusUpdateInput,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { Clock } from '../../runtime/clock.ts';
-import { digestOfState } from '../../runtime/state-digest.ts';
-import { found, invalidInput } from '../../server/errors.ts';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
-import { insertEvents } from '../../store/events.ts';
-import { lockIncident, type StoredIncident } from '../../store/incidents.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { insertEvents } from '../../platform/store/events.ts';
+import { lockIncident, type StoredIncident } from '../../platform/store/incidents.ts';
 import type { PageDirectory } from '../directory.ts';
 import { lockDeclared, updateResolved } from './declared-table.ts';
 import { insertUpdate, replaceUpdate, selectUpdate, selectUpdates } from './updates-table.ts';

@@ -1,8 +1,8 @@
 /** The first draft of a post-mortem. It holds only what is public already, so no internal note leaks. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { found } from '../../server/errors.ts';
-import type { Queryable } from '../../store/database.ts';
-import { selectIncident } from '../../store/incidents.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectIncident } from '../../platform/store/incidents.ts';
 import { requireStatusPage } from '../directory.ts';
 import { wordsOf, type Words } from '../languages/index.ts';
 import { loadIncidents } from '../load-view.ts';

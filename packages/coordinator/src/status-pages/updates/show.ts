@@ -1,7 +1,7 @@
 /** Converts stored declared incidents to their API resources. */
 import { formatTimestamp, type DeclaredIncident, type Uuid7 } from '@trustmonitor/protocol';
-import { found } from '../../server/errors.ts';
-import type { Queryable } from '../../store/database.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { addressOf } from '../address.ts';
 import { selectPagesById } from '../status-pages-table.ts';
 import { phaseAfter } from '../timeline.ts';

@@ -1,6 +1,6 @@
 /** Status updates: the public notes of measured and declared incidents. */
 import type { StatusUpdate, UpdatePhase, Uuid7 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 export const TIMESTAMP = `'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'`;
 

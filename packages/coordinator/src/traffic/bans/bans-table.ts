@@ -6,7 +6,7 @@ import {
   type TrafficReport,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 const IS_OPEN = 'lifted_at is null and (until is null or until > now())';
 const COLUMNS = `id, agent, service, client, reason, offence, dry_run as "dryRun", error, until,

@@ -8,9 +8,9 @@ import {
   type TrafficReport,
 } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../fleet/agents.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { SYSTEM, insertAudits } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import { SYSTEM, insertAudits } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   confirmLifts,
   selectOwnAddresses,

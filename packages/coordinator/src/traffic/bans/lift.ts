@@ -1,9 +1,9 @@
 /** Asks a ban's agent to lift it. */
 import type { TrafficBanResource, Uuid7 } from '@trustmonitor/protocol';
-import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Queryable, Database } from '../../store/database.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable, Database } from '../../platform/store/database.ts';
 import { requestLift, selectTrafficBan } from './bans-table.ts';
-import { found } from '../../server/errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 
 export function liftBan(database: Database, id: Uuid7, actor: Actor): Promise<void> {
   return database.transaction(async (tx) => {

@@ -1,6 +1,6 @@
 /** The target refuses to be measured: it answers with a bot challenge, or with 429. */
 import type { Result } from '@trustmonitor/protocol';
-import { listSome } from '../../alerts/channels/text.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import type { Problem, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
 

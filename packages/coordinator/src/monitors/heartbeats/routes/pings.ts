@@ -7,7 +7,7 @@ import { cleanMessage, lastLinesOf } from '../message.ts';
 import { recordPing } from '../record-ping.ts';
 import { PingQuery, isPreview, pingKindOf, type PingKind } from '../signal.ts';
 import type { ApiContext, Router } from '../../../server/api/context.ts';
-import { notFound } from '../../../server/errors.ts';
+import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { endpoints } from '../../../server/api/endpoints.ts';
 
 /** Any text, so that an invalid id gets the same response as a wrong secret. */

@@ -1,20 +1,20 @@
 /** Authentication and authorisation, by bearer token or session. */
 import { TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { readOrCreate } from '../../../runtime/private-file.ts';
-import type { Actor } from '../../../store/audit.ts';
-import type { Queryable } from '../../../store/database.ts';
+import { readOrCreate } from '../../../platform/runtime/private-file.ts';
+import type { Actor } from '../../../platform/store/audit.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
 import { useSession } from '../../../sign-in/sessions-table.ts';
-import { insertToken, type StoredToken } from '../../../sign-in/tokens-table.ts';
+import { insertToken, type StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import type { ApiContext } from '../context.ts';
 import { actorOf } from '../defence/caller.ts';
 import { isOverHttps, sessionIdOf } from '../../../sign-in/routes/cookie.ts';
 import { requireSameOrigin } from '../../../sign-in/routes/same-origin.ts';
 import { TokenCache } from '../../../sign-in/token-cache.ts';
 import { Permissions, type Permission } from './permissions.ts';
-import { hashToken, isWellFormed, newToken } from '../../../runtime/token.ts';
+import { hashToken, isWellFormed, newToken } from '../../../platform/runtime/token.ts';
 import { findToken } from '../../../sign-in/find-token.ts';
-import { Reach, reachOf } from '../../../teams/index.ts';
+import { Reach, reachOf } from '../../../platform/teams/index.ts';
 import { guardTeams, limitTo } from './teams.ts';
 
 declare module 'fastify' {

@@ -7,9 +7,9 @@ import { TrustMonitorError, covers } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
-import type { Queryable } from '../../../store/database.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
 import { selectValidGrants, type ValidGrants, type Grant } from '../../../sign-in/grants-table.ts';
-import { onTicks, type Ticker } from '../../../runtime/tick.ts';
+import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** How long a stream has to end gracefully before its connection is closed. */

@@ -7,9 +7,9 @@
  */
 import { TrustMonitorError, type Scope, type Selector } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { Queryable } from '../../../store/database.ts';
-import { Reach } from '../../../teams/index.ts';
-import { notFound } from '../../errors.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { Reach } from '../../../platform/teams/index.ts';
+import { notFound } from '../../../platform/runtime/input-errors.ts';
 
 /** Runs only for a limited caller. The path is valid by then; the query and the body may not be. */
 export type TeamGuard = (request: FastifyRequest, reach: Reach, db: Queryable) => Promise<void>;

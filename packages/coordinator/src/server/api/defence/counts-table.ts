@@ -1,5 +1,5 @@
 /** Request counts by window, caller and coordinator. Unlogged: they are useless after a crash. */
-import type { Queryable } from '../../../store/database.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
 
 /** Writes this coordinator's counts, and returns those of the others for the same callers. */
 export async function exchangeCounts(

@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
 import { BanList, type BanListParts } from '../../../api-bans/ban-list.ts';
-import { onTicks, type Ticker } from '../../../runtime/tick.ts';
+import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;

@@ -5,10 +5,10 @@
  */
 import type { Logger } from 'pino';
 import { randomUUID } from 'node:crypto';
-import type { Clock } from '../../../runtime/clock.ts';
-import type { Queryable } from '../../../store/database.ts';
+import type { Clock } from '../../../platform/runtime/clock.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
 import { exchangeCounts } from './counts-table.ts';
-import { onTicks, type Ticker } from '../../../runtime/tick.ts';
+import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
 
 const EXCHANGE_MS = 1_000;
 /** Lower counts are far from any limit and not worth a row. */

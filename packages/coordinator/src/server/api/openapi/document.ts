@@ -1,7 +1,7 @@
 /** The OpenAPI 3.1 document, generated from the validation schemas. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
-import { COORDINATOR_VERSION } from '../../../runtime/version.ts';
+import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
 import { scopeOf } from '../access/auth.ts';
 import { exampleOf } from './example-of.ts';
 import { HEADERS, headersOf } from './headers.ts';

@@ -1,0 +1,48 @@
+/** Background work that repeats on a timer. A failed run is logged and retried. */
+import type { Logger } from 'pino';
+import type { Clock } from '../runtime/clock.ts';
+import { Repeater } from '../runtime/repeater.ts';
+import type { Database } from '../store/database.ts';
+import type { Duty } from './leader-tasks.ts';
+
+export interface TaskParts {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export abstract class PeriodicTask<Parts extends TaskParts = TaskParts> implements Duty {
+  /** By default the first run starts at once, and a retry waits `everyMs`. */
+  protected abstract readonly schedule: { everyMs: number; firstInMs?: number; retryMs?: number };
+  /** The log message for a failed run. */
+  protected abstract readonly failure: string;
+  protected readonly parts: Parts;
+  /** Lets a long run end early. */
+  protected isStopping = false;
+  readonly #repeater = new Repeater(async () => {
+    const { everyMs, retryMs = everyMs } = this.schedule;
+    try {
+      await this.run();
+      return everyMs;
+    } catch (error) {
+      this.parts.log.warn({ err: error }, this.failure);
+      return retryMs;
+    }
+  });
+
+  constructor(parts: Parts) {
+    this.parts = parts;
+  }
+
+  abstract run(): Promise<void>;
+
+  start(): void {
+    this.isStopping = false;
+    this.#repeater.start(this.schedule.firstInMs);
+  }
+
+  stop(): Promise<void> {
+    this.isStopping = true;
+    return this.#repeater.stop();
+  }
+}

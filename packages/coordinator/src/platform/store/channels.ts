@@ -1,0 +1,179 @@
+import { invalidInput } from '../runtime/input-errors.ts';
+import type { Channel, OwnerName, Uuid7 } from '@trustmonitor/protocol';
+import type { Queryable } from './database.ts';
+
+export interface StoredChannel {
+  readonly definition: Channel;
+  /** Values of the secrets that the definition refers to, by name. */
+  readonly sealedSecrets: Readonly<Record<string, string>>;
+  /** The id of a personal channel. Its definition keeps the id that its secrets are sealed for. */
+  readonly alias?: string;
+  /** Whether it may reach only public addresses. */
+  readonly isPublicOnly?: boolean;
+}
+
+export const channelIdOf = ({ alias, definition }: StoredChannel): string => alias ?? definition.id;
+
+interface Row {
+  definition: Channel;
+  sealed_secrets: Record<string, string>;
+}
+
+const toStored = (row: Row): StoredChannel => ({
+  definition: row.definition,
+  sealedSecrets: row.sealed_secrets,
+});
+
+export async function selectChannels(db: Queryable): Promise<Channel[]> {
+  const { rows } = await db.query<{ definition: Channel }>(
+    'select definition from channel order by id',
+  );
+  return rows.map((row) => row.definition);
+}
+
+export interface Receiver extends Pick<Channel, 'id' | 'type'> {
+  /** Equal for channels that differ only in id; null if unknown. */
+  readonly receiver: string | null;
+}
+
+export async function selectReceivers(db: Queryable): Promise<Receiver[]> {
+  const { rows } = await db.query<Receiver>(
+    `select id, definition ->> 'type' as type, receiver from channel order by id`,
+  );
+  return rows;
+}
+
+export async function selectSealedChannels(db: Queryable): Promise<StoredChannel[]> {
+  const { rows } = await db.query<Row>(
+    'select definition, sealed_secrets from channel order by id',
+  );
+  return rows.map(toStored);
+}
+
+export async function selectChannel(db: Queryable, id: string): Promise<StoredChannel | null> {
+  const { rows } = await db.query<Row>(
+    'select definition, sealed_secrets from channel where id = $1',
+    [id],
+  );
+  const [stored] = rows.map(toStored);
+  return stored ?? null;
+}
+
+export interface EmailChannel extends StoredChannel {
+  /** The token of the admin who wrote or approved these settings. */
+  readonly approvedBy: Uuid7 | null;
+}
+
+/** In order of id. */
+export async function selectEmailChannels(db: Queryable): Promise<EmailChannel[]> {
+  const { rows } = await db.query<Row & { approved_by: Uuid7 | null }>(
+    `select definition, sealed_secrets, token.uid as approved_by
+       from channel left join token on token.id = channel.approved_by
+      where definition ->> 'type' = 'email' order by channel.id`,
+  );
+  return rows.map((row) => ({ ...toStored(row), approvedBy: row.approved_by }));
+}
+
+/** False if that token has approved it already. */
+export async function approveChannel(tx: Queryable, id: string, token: Uuid7): Promise<boolean> {
+  const { rowCount } = await tx.query(
+    `update channel set approved_by = token.id from token
+      where channel.id = $1 and token.uid = $2 and approved_by is distinct from token.id`,
+    [id, token],
+  );
+  return rowCount === 1;
+}
+
+export interface OwnedChannel extends StoredChannel {
+  /** The owner that first applied it as code, or null. */
+  readonly owner: OwnerName | null;
+}
+
+export async function selectChannelsById(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, OwnedChannel>> {
+  const { rows } = await db.query<Row & { owner: OwnerName | null }>(
+    'select definition, sealed_secrets, owner from channel where id = any($1::text[])',
+    [ids],
+  );
+  return new Map(rows.map((row) => [row.definition.id, { ...toStored(row), owner: row.owner }]));
+}
+
+/** The sorted ids of the owner's channels, except `beside`. */
+export async function selectChannelsOwned(
+  db: Queryable,
+  owner: OwnerName,
+  beside: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(
+    'select id from channel where owner = $1 and id <> all($2::text[]) order by id',
+    [owner, beside],
+  );
+  return rows.map(({ id }) => id);
+}
+
+export async function updateChannelOwners(
+  tx: Queryable,
+  ids: readonly string[],
+  owner: OwnerName,
+): Promise<void> {
+  await tx.query('update channel set owner = $2 where id = any($1::text[])', [ids, owner]);
+}
+
+/** The monitors, SLOs and status pages that name the channel, by the names of their kinds. */
+export async function selectChannelUsers(
+  db: Queryable,
+  channel: string,
+): Promise<{ kind: string; id: string }[]> {
+  const { rows } = await db.query<{ kind: string; id: string }>(
+    `select 'monitor' as kind, m.id from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.deleted_at is null and r.definition->'alerts' @> $1::jsonb
+      union all select 'slo', id from slo where definition->'alerts' @> $1::jsonb
+      union all select 'status_page', id from status_page where definition->'updates'->>'channel' = $2
+      order by id`,
+    [JSON.stringify([{ notify: channel }]), channel],
+  );
+  return rows;
+}
+
+/** One page in order of id, beginning after `after`. */
+export async function selectChannelPage(
+  db: Queryable,
+  after: string,
+  limit: number,
+): Promise<Channel[]> {
+  const { rows } = await db.query<{ definition: Channel }>(
+    'select definition from channel where id > $1 order by id limit $2',
+    [after, limit],
+  );
+  return rows.map((row) => row.definition);
+}
+
+/** Ends the approval of the earlier settings. */
+export async function upsertChannel(
+  tx: Queryable,
+  { definition, sealedSecrets }: StoredChannel,
+  receiver: string,
+): Promise<void> {
+  await tx.query(
+    `insert into channel (id, definition, sealed_secrets, receiver) values ($1, $2, $3, $4)
+     on conflict (id) do update set definition = excluded.definition,
+       sealed_secrets = excluded.sealed_secrets, receiver = excluded.receiver, updated_at = now(),
+       approved_by = null`,
+    [definition.id, definition, sealedSecrets, receiver],
+  );
+}
+
+/** False if there was none. */
+export async function deleteChannel(tx: Queryable, id: string): Promise<boolean> {
+  const { rowCount } = await tx.query('delete from channel where id = $1', [id]);
+  return rowCount === 1;
+}
+
+export async function requireEmailChannel(db: Queryable, id: string | undefined, where: string) {
+  if (id === undefined || (await selectChannel(db, id))?.definition.type === 'email') return;
+  const hint = 'Add it under Notifications first. `trustmonitor channels` lists existing ones.';
+  throw invalidInput(where, `there is no email channel ${id}`, hint);
+}

@@ -1,0 +1,77 @@
+/** Brings a database to the newest schema: numbered SQL files, each applied once, in order. */
+import { readdir, readFile } from 'node:fs/promises';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { lock } from './advisory-locks.ts';
+import type { Database, Queryable } from './database.ts';
+
+const DIRECTORY = new URL('../../../migrations/', import.meta.url);
+
+/**
+ * Applies missing migrations in one transaction, under a lock so that coordinators can start
+ * concurrently. Returns the names applied.
+ *
+ * Throws `postgres.start_failed` if the database has a migration that this build lacks: it belongs
+ * to a newer version, and writing to it could lose data.
+ */
+export async function migrate(database: Database): Promise<string[]> {
+  const files = await migrationFiles();
+  return database.transaction((tx) => applyMigrations(tx, files));
+}
+
+/** Applies those of `files` that are missing, and returns them. */
+export async function applyMigrations(tx: Queryable, files: readonly string[]): Promise<string[]> {
+  await lock(tx, 'migrations');
+  await tx.query(
+    `create table if not exists migration (
+       name text primary key, applied_at timestamptz not null default now())`,
+  );
+  const applied = await appliedOwnMigrations(tx);
+  const missing = files.filter((name) => !applied.includes(name));
+  for (const name of missing) {
+    await tx.query(await readFile(new URL(name, DIRECTORY), 'utf8'));
+    await tx.query('insert into migration (name) values ($1)', [name]);
+  }
+  return missing;
+}
+
+export async function migrationFiles(): Promise<string[]> {
+  return (await readdir(DIRECTORY)).filter((name) => name.endsWith('.sql')).toSorted();
+}
+
+/** The tables that migrations create. The database may hold others. */
+export const ownTables = (): Promise<string[]> => created(/(?<=^create (?:unlogged )?table )\w+/gm);
+
+export const ownFunctions = (): Promise<string[]> => created(/(?<=^create function )\w+/gm);
+
+async function created(names: RegExp): Promise<string[]> {
+  const files = await migrationFiles();
+  const texts = await Promise.all(files.map((name) => readFile(new URL(name, DIRECTORY), 'utf8')));
+  return texts.join('\n').match(names) ?? [];
+}
+
+/**
+ * Migrations of a failed release, listed by `trustmonitor upgrade` when it rolled back to this one.
+ * They are safe because rolling upgrades require migrations to be compatible with the previous
+ * release.
+ */
+async function toleratedMigrations(): Promise<string[]> {
+  return (await readFile(new URL('tolerated.txt', DIRECTORY), 'utf8').catch(() => '')).split('\n');
+}
+
+/** Those of this build that the database has. Throws if it has others that are not tolerated. */
+export async function appliedOwnMigrations(tx: Queryable): Promise<string[]> {
+  const { rows } = await tx.query<{ name: string }>('select name from migration');
+  const [applied, files] = [rows.map((row) => row.name), await migrationFiles()];
+  refuseNewer(applied, [...files, ...(await toleratedMigrations())]);
+  return files.filter((name) => applied.includes(name));
+}
+
+function refuseNewer(applied: readonly string[], known: readonly string[]): void {
+  const newer = applied.filter((name) => !known.includes(name));
+  if (newer.length === 0) return;
+  throw new TrustMonitorError(
+    'postgres.start_failed',
+    `the database was written by a newer version (${newer.join(', ')})`,
+    { hint: 'Run that version, or restore a backup from before the upgrade.' },
+  );
+}

@@ -1,0 +1,61 @@
+/** What a clock that was eight years ahead has left in the database. */
+import { createTestDatabase } from '@trustmonitor/testkit';
+import { pino } from 'pino';
+import { afterAll, expect, test } from 'vitest';
+import { repairFutureTimes } from '../../../src/clocks/repair.ts';
+import { shortenStretched } from '../../../src/platform/leases/coordinators-table.ts';
+import { renew } from '../../../src/platform/leases/renewal-table.ts';
+import { openDatabase } from '../../../src/platform/store/database.ts';
+import { onNetworkTime } from '../../../src/platform/store/network-time.ts';
+import { Sql, template } from '../../support/database.ts';
+import { insertMonitor } from '../../support/rows.ts';
+
+const { url } = await createTestDatabase({ template });
+const database = await openDatabase({ url });
+const sql = new Sql(url);
+afterAll(() => Promise.all([database.close(), sql.close()]));
+
+const NOW = Date.UTC(2040, 5, 15, 9);
+const FUTURE = Date.UTC(2048, 5, 15, 9);
+
+test('states, heartbeat deadlines and SLA days are brought back to today', async () => {
+  await insertMonitor(database, 'shop');
+  const state = { clock: FUTURE, rotation: 7, unknown: { since: FUTURE }, earlier: NOW - 5 };
+  await sql.rows(
+    "insert into monitor_state (monitor, state, verdict, last_round_at) values ('shop', $1, 'up', $2)",
+    [state, new Date(FUTURE)],
+  );
+  await sql.rows(`
+    insert into heartbeat (monitor, window_ms, due_at) values ('shop', 60000, '2048-06-15Z');
+    insert into sla values ('shop', '{}', '2040-06-01Z', '2041-09-20Z');
+    insert into sla_day
+    select 'shop', day, '{}' from generate_series('2040-06-01Z'::timestamptz, '2041-09-19Z', '24 h') day`);
+  await repairFutureTimes(database, NOW, pino({ level: 'silent' }));
+  const [found] = await sql.rows(
+    'select state, last_round_at, due_at, saved_until from monitor_state, heartbeat, sla',
+  );
+  expect(found).toEqual({
+    state: { clock: NOW, rotation: 7, unknown: { since: NOW }, earlier: NOW - 5 },
+    last_round_at: new Date(NOW),
+    due_at: new Date(NOW + 60_000),
+    saved_until: new Date('2040-06-15Z'),
+  });
+  expect(await sql.count('sla_day')).toBe(14);
+});
+
+test('a statement reads the coordinator’s time, and one that deletes the settled time', async () => {
+  const time = { clock: () => FUTURE, settled: () => NOW, isDatabaseOff: true };
+  const dated = onNetworkTime(database, time);
+  await sql.rows("create table moments as select '2044-01-01Z'::timestamptz as at");
+  expect((await dated.query('select from moments where at < now()')).rowCount).toBe(1);
+  expect((await dated.query('delete from moments where at < now()')).rowCount).toBe(0);
+});
+
+test('a dead coordinator’s registration from the future runs out', async () => {
+  await sql.rows(
+    "insert into coordinator (id, name, expires_at) values (gen_random_uuid(), 'dead', now() + '8 y')",
+  );
+  await shortenStretched(database, 0);
+  const { live } = await renew(database, { id: 'me', name: 'me' }, 'there', 0);
+  expect(live.map(({ id }) => id)).toEqual(['me']);
+});

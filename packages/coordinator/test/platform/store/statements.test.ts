@@ -1,0 +1,84 @@
+/** PostgreSQL prepares the SQL statements of the source against the migrated schema. */
+import { expect, test } from 'vitest';
+import { testStore } from '../../support/database.ts';
+import { findStatements, type Given, type Statement } from '../../support/sql-statements.ts';
+
+const { database } = await testStore();
+
+const LEVEL = { level: "['hour', 'day']" };
+const PACKED = { level: "['minute', 'hour']" };
+const RECORDS = { table: "['record', 'held_record']" };
+const TABLE = { table: 'Object.keys(PARTITIONED)', cutoffDay: '[20000]' };
+
+/** The values of parameters that other files pass, by file and function. */
+const GIVEN: Readonly<Record<string, Given>> = {
+  'history/packing/packing-table.ts restoreRows': { to: "['']" },
+  'history/packing/rollup-blocks-table.ts packParts': PACKED,
+  'history/packing/rollup-blocks-table.ts selectOldestInRows': PACKED,
+  'history/rollup/measurements-table.ts rollUpByMeasurement': LEVEL,
+  'history/rollup/rollups-table.ts rollUpByRegion': LEVEL,
+  'history/rollup/rollups-table.ts rollUpByVerdict': LEVEL,
+  'monitors/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
+  'slo/slo-sums-table.ts selectBadSlices': { verdicts: "[['down', 'partial', 'degraded']]" },
+  'store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
+  'store/records.ts insertRecord': RECORDS,
+  'store/records.ts selectRecords': RECORDS,
+  'store/monitor-lists.ts selectMonitorPlaces': {
+    by: 'Object.keys(KEYS)',
+    isDescending: '[true, false]',
+  },
+  'store/partitions.ts deleteFromDefault': TABLE,
+  'store/partitions.ts isInDefault': TABLE,
+  'traffic/traffic-table.ts selectTraffic': { stepMs: '[60000, HOUR_MS]' },
+};
+
+/** These pass on the statements of others, or assemble theirs from what exists only at run time. */
+const LEFT_OUT = [
+  'backups/backup-table.ts recordBackup',
+  'backups/dump.ts withSnapshot',
+  'backups/load.ts copyTables',
+  'backups/load.ts loadDatabase',
+  'backups/load.ts matchLayout',
+  'backups/load.ts suspendRules',
+  'history/rollup/history-table.ts selectRows',
+  'store/database.ts onDriver',
+  'store/has-rows.ts askTogether',
+  'store/has-rows.ts mostlyEmpty',
+  'store/migrate.ts applyMigrations',
+  'store/network-time.ts atTime',
+  'store/network-time.ts onNetworkTime',
+  'store/partitions.ts isSparse',
+  'store/partitions.ts makePartition',
+  'store/partitions.ts rewrite',
+  'store/read-replica.ts',
+];
+
+let prepared = 0;
+
+async function faultsOf(statement: Statement): Promise<string[]> {
+  try {
+    for (const text of statement.texts(GIVEN[statement.name] ?? {})) {
+      await database.query(`prepare s${prepared++} as ${text}`);
+    }
+    return [];
+  } catch (error) {
+    return [`${statement.place} (${statement.name}): ${String(error)}`];
+  }
+}
+
+test('every statement names only tables, columns and functions that exist', async () => {
+  const statements = findStatements();
+  const faults: string[] = [];
+  for (const statement of statements) {
+    if (!LEFT_OUT.includes(statement.name)) faults.push(...(await faultsOf(statement)));
+  }
+  expect(faults, 'for "depends on", list the values in GIVEN').toEqual([]);
+  expect(prepared).toBeGreaterThan(400);
+  const names = statements.map(({ name }) => name);
+  expect([...Object.keys(GIVEN), ...LEFT_OUT].filter((name) => !names.includes(name))).toEqual([]);
+});
+
+test('a statement with a wrong column is reported', async () => {
+  const wrong = { place: 'a.ts:1', name: 'a.ts f', texts: () => ['select nam from monitor'] };
+  expect(await faultsOf(wrong)).toEqual([expect.stringContaining('"nam" does not exist')]);
+});
