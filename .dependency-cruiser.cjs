@@ -154,7 +154,7 @@ module.exports = {
       name: 'rooms-loop-without-channels',
       comment: 'The decision loop writes to the outbox; how a message is sent is not its subject',
       severity: 'error',
-      from: { path: '^packages/coordinator/src/loop/' },
+      from: { path: '^packages/coordinator/src/core/loop/' },
       to: { path: '^packages/coordinator/src/alerts/channels/' },
     },
     {

@@ -10,9 +10,9 @@ import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { makeUuid7, shardOf } from '../../packages/protocol/dist/index.js';
 import { initialState, step } from '../../packages/quorum/dist/index.js';
-import { Decisions } from '../../packages/coordinator/dist/loop/decide.js';
-import { nextTick } from '../../packages/coordinator/dist/loop/schedule.js';
-import { engineConfigOf, WatchList } from '../../packages/coordinator/dist/loop/watch-list.js';
+import { Decisions } from '../../packages/coordinator/dist/core/votes/decide.js';
+import { nextTick } from '../../packages/coordinator/dist/core/jobs/schedule.js';
+import { engineConfigOf, WatchList } from '../../packages/coordinator/dist/core/jobs/scheduler.js';
 
 const { values: options } = parseArgs({
   options: {

@@ -19,7 +19,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { PLATFORMS } from '../../packages/cli/src/commands/function/platforms.ts';
 import { Globalping } from '../../packages/coordinator/src/borrowed/globalping.ts';
 import type { Question } from '../../packages/coordinator/src/borrowed/place.ts';
-import { newRoundId } from '../../packages/coordinator/src/loop/round-id.ts';
+import { newRoundId } from '../../packages/coordinator/src/core/jobs/round-id.ts';
 import { GlobalpingServer } from '../../packages/coordinator/test/support/globalping.ts';
 import { startCases, type Case } from './support/cases.ts';
 import { startLambda, startWorker } from './support/platforms.ts';

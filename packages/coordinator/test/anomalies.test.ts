@@ -17,7 +17,7 @@ import { ending } from '../src/anomalies/changes.ts';
 import { AnomalyTracker } from '../src/anomalies/tracker.ts';
 import { openDatabase, type Database } from '../src/platform/store/database.ts';
 import { selectMonitor } from '../src/platform/store/monitors.ts';
-import type { Watched } from '../src/loop/watch-list.ts';
+import type { Watched } from '../src/core/jobs/scheduler.ts';
 import { freezeLeasesOf } from './support/freeze-lease.ts';
 import { HOUR, MINUTE, NOW, REGIONS, quietHalfHour, rolledUp } from './support/latency-history.ts';
 import { testNetwork, THREE } from './support/network.ts';

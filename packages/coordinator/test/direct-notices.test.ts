@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { newRoundId } from '../src/loop/round-id.ts';
+import { newRoundId } from '../src/core/jobs/round-id.ts';
 import { SecretBox } from '../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../src/self-monitoring/notices/direct-notices.ts';
 import { selectNoticePage } from '../src/self-monitoring/notices/notices-table.ts';

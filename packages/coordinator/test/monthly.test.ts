@@ -10,7 +10,7 @@ import { selectReportDeliveries } from '../src/evidence/monthly/deliveries-table
 import { periodOfMonth } from '../src/evidence/uptime/period.ts';
 import { MonthlyReporter } from '../src/evidence/monthly/reporter.ts';
 import { selectSla, upsertSla } from '../src/evidence/monthly/sla-table.ts';
-import { KeyRings } from '../src/fleet/keyrings.ts';
+import { KeyRings } from '../src/core/keys/keyrings.ts';
 import { applyRetention } from '../src/history/retention.ts';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
 import { SecretBox } from '../src/platform/runtime/secret-box.ts';

@@ -2,7 +2,7 @@
 import type { Job } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import type { Watched } from '../src/loop/watch-list.ts';
+import type { Watched } from '../src/core/jobs/scheduler.ts';
 import { SecretBox } from '../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../src/self-monitoring/notices/direct-notices.ts';
 import {

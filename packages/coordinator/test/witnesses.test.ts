@@ -31,7 +31,7 @@ import {
 import { testNats } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import { appendToLog } from '../src/evidence/log/append.ts';
+import { appendToLog } from '../src/core/signing/append.ts';
 import { Checkpointer } from '../src/evidence/log/checkpointer.ts';
 import { witnessSetOf, type LogIdentity } from '../src/evidence/log/witnesses.ts';
 import { selectCheckpointPage, selectNewestCheckpoint } from '../src/platform/store/checkpoints.ts';

@@ -1,6 +1,6 @@
 /** The coordinator's intake, with the model's seals in place of signatures. */
 import type { OpenedBatch } from '@trustmonitor/evidence';
-import type { Waiting } from '../../../packages/coordinator/src/loop/backlog.ts';
+import type { Waiting } from '../../../packages/coordinator/src/core/loop/backlog.ts';
 import type { Notary, SealedBatch } from './notary.ts';
 
 /** A received batch; `agent` is the publisher that the broker authenticated. */

@@ -3,8 +3,8 @@
  * `quarantine/keeper.ts`.
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
-import type { Decisions } from '../../../packages/coordinator/src/loop/decide.ts';
-import type { About, Ask } from '../../../packages/coordinator/src/loop/effects.ts';
+import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
+import type { About, Ask } from '../../../packages/coordinator/src/core/jobs/effects.ts';
 import { settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
   ASK_EVERY_MS,
@@ -19,8 +19,8 @@ import type { Candidate } from '../../../packages/coordinator/src/fleet/quaranti
 import {
   observationsOf,
   type Observation,
-} from '../../../packages/coordinator/src/fleet/trust/judge.ts';
-import type { WatchList } from '../../../packages/coordinator/src/loop/watch-list.ts';
+} from '../../../packages/coordinator/src/core/votes/judge.ts';
+import type { WatchList } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
 import type { Keepalive, RegionJudgement, RegionRows } from './region-table.ts';
 
 const LOST_AFTER_MS = 30_000;

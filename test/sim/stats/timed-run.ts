@@ -11,8 +11,8 @@ import {
   type Excluded,
   type MonitorState,
 } from '@trustmonitor/quorum';
-import { holdMs } from '../../../packages/coordinator/src/loop/dispatch.ts';
-import { engineConfigOf } from '../../../packages/coordinator/src/loop/watch-list.ts';
+import { holdMs } from '../../../packages/coordinator/src/core/jobs/dispatch.ts';
+import { engineConfigOf } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
 import { groups } from './engine-run.ts';
 
 /** From the coordinator to an agent and back. */

@@ -31,8 +31,8 @@ import {
   type Monitor,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { Decisions } from '../loop/decide.ts';
-import type { Watched, WatchList } from '../loop/watch-list.ts';
+import type { Decisions } from '../core/votes/decide.ts';
+import type { Watched, WatchList } from '../core/jobs/scheduler.ts';
 import { Packed, type Baselines } from './packed.ts';
 import { PendingChanges } from './changes.ts';
 import { judgeLatency, judgeShape, type RoundSamples } from './judge.ts';

@@ -3,9 +3,9 @@ import { encodeUtf8, signEnvelope, type Signer } from '@trustmonitor/evidence';
 import { FUNCTION_CALL_TYPE, type Member } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { Value } from 'typebox/value';
-import type { KeyRings } from '../fleet/keyrings.ts';
-import { jobsOf, type Sender } from '../loop/dispatch.ts';
-import { takeIn, type ReceivedBatch } from '../loop/intake.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
+import { jobsOf, type Sender } from '../core/jobs/dispatch.ts';
+import { takeIn, type ReceivedBatch } from '../core/votes/intake.ts';
 import {
   OVER_BUDGET,
   Place,

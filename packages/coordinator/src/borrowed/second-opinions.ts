@@ -6,8 +6,8 @@ import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@tru
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { TaskParts } from '../platform/leases/periodic-task.ts';
-import type { Decisions } from '../loop/decide.ts';
-import type { About, Borrow } from '../loop/effects.ts';
+import type { Decisions } from '../core/votes/decide.ts';
+import type { About, Borrow } from '../core/jobs/effects.ts';
 import { selectLastGood } from '../platform/store/last-good.ts';
 import { selectResults } from '../platform/store/results.ts';
 import { exposureOf, suspectIn, type Exposure } from './exposure.ts';

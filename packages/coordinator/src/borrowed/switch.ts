@@ -1,7 +1,7 @@
 /** Switches Globalping on and off, and connects functions. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import { notFound } from '../platform/runtime/input-errors.ts';
 import { insertAudit, type Actor } from '../platform/store/audit.ts';
 import type { Database } from '../platform/store/database.ts';

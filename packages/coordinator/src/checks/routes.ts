@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { openSecrets } from '../monitors/monitor-secrets.ts';
 import { prepareCheck } from '../monitors/monitors.ts';
-import { membersOf } from '../loop/watch-list.ts';
+import { membersOf } from '../core/jobs/scheduler.ts';
 import { reachFor } from '../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';

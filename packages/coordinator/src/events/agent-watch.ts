@@ -1,6 +1,6 @@
 /** Emits one event for a lost agent, from whichever coordinator notices first. */
 import { formatTimestamp } from '@trustmonitor/protocol';
-import { LOST_IN_DATABASE_AFTER_MS } from '../fleet/lost.ts';
+import { LOST_IN_DATABASE_AFTER_MS } from '../core/agents/lost.ts';
 import type { Clock } from '../platform/runtime/clock.ts';
 import { hasAgentsToMarkLost, markAgentsLost } from '../platform/store/agents.ts';
 import type { Database } from '../platform/store/database.ts';

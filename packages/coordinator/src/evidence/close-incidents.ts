@@ -10,7 +10,7 @@ import { TrustMonitorError, formatTimestamp, type Uuid7 } from '@trustmonitor/pr
 import { insertAlertEvents } from '../alerts/alerts-table.ts';
 import { closingMessageOf, type CloseReason } from '../alerts/announce.ts';
 import { storedFacts } from '../alerts/facts.ts';
-import { requireNewestRing } from '../fleet/keyrings.ts';
+import { requireNewestRing } from '../core/keys/keyrings.ts';
 import type { Clock } from '../platform/runtime/clock.ts';
 import { digestOfState } from '../platform/runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../platform/store/audit.ts';
@@ -24,10 +24,10 @@ import {
 } from '../platform/store/incidents.ts';
 import { deleteState } from '../platform/store/monitor-states.ts';
 import { selectMonitor } from '../platform/store/monitors.ts';
-import { amendmentOf } from './amendment.ts';
-import { extendChain, selectChain } from './held/held-table.ts';
-import type { RingReference } from './record.ts';
-import { logSigned } from './signing.ts';
+import { amendmentOf } from '../core/signing/amendment.ts';
+import { extendChain, selectChain } from '../core/signing/held-table.ts';
+import type { RingReference } from '../core/signing/record.ts';
+import { logSigned } from '../core/signing/signing.ts';
 
 export interface ClosingParts {
   readonly ring: RingReference;

@@ -38,7 +38,7 @@ import {
   type RootFile,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { KeyRings, KeyRingSnapshot } from '../fleet/keyrings.ts';
+import type { KeyRings, KeyRingSnapshot } from '../core/keys/keyrings.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { selectRecoveredProofs } from './gap/gap-table.ts';
 import { olderProofOf } from './older.ts';

@@ -11,7 +11,7 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, TrustMonitorError, type OlderProof } from '@trustmonitor/protocol';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { selectLogIndexes } from '../platform/store/log.ts';
 import { placesOf, tlogProofOf } from './log/proofs.ts';

@@ -1,6 +1,6 @@
 /** The grade that an incident's evidence would have now. */
 import { computeGrade, networkBasis, type Grade } from '@trustmonitor/evidence';
-import type { KeyRings } from './keyrings.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 
 interface Parts {
   readonly keyRings: KeyRings;

@@ -13,8 +13,8 @@ import {
 } from '@trustmonitor/protocol';
 import { DEFAULT_STAGE } from '@trustmonitor/alerting';
 import { randomBytes } from 'node:crypto';
-import { requireNewestRing } from '../fleet/keyrings.ts';
-import type { RingReference } from '../evidence/record.ts';
+import { requireNewestRing } from '../core/keys/keyrings.ts';
+import type { RingReference } from '../core/signing/record.ts';
 import { insertAudit, type Actor } from '../platform/store/audit.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { insertDecision, type StoredDecision } from './gate-table.ts';
@@ -23,7 +23,7 @@ import type { Fleet } from './objectives.ts';
 import type { OpaSettings } from './opa.ts';
 import { judgeFacts, type Judgement } from './policy.ts';
 import type { GateStats } from './stats.ts';
-import { logSigned, signing, type SigningParts } from '../evidence/signing.ts';
+import { logSigned, signing, type SigningParts } from '../core/signing/signing.ts';
 
 export interface GateSettings {
   /** The thresholds of each stage. */

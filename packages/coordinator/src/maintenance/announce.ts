@@ -23,8 +23,8 @@ import {
   type MaintenanceWindow,
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import { requireNewestRing } from '../fleet/keyrings.ts';
-import type { RingReference } from '../evidence/record.ts';
+import { requireNewestRing } from '../core/keys/keyrings.ts';
+import type { RingReference } from '../core/signing/record.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { lockLogTree } from '../platform/store/log.ts';
 import { updatePlannedUntil } from './maintenance-table.ts';
@@ -39,7 +39,7 @@ import {
   type StoredStatement,
 } from './occurrences-table.ts';
 import { tooLarge } from '../platform/runtime/errors.ts';
-import { logSigned } from '../evidence/signing.ts';
+import { logSigned } from '../core/signing/signing.ts';
 
 export interface Announcer {
   readonly network: string;

@@ -2,12 +2,12 @@
  * Announces occurrences of recurring windows a day ahead. It runs on one coordinator at a time; if
  * two overlap, the window's lock serialises them.
  */
-import type { ReportKey } from '../evidence/report-key.ts';
+import type { ReportKey } from '../core/keys/report-key.ts';
 import { lockById } from '../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
 import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
-import { signing, type SigningParts } from '../evidence/signing.ts';
+import { signing, type SigningParts } from '../core/signing/signing.ts';
 
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;

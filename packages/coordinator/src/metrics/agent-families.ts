@@ -1,7 +1,7 @@
 /** Metrics of enrolled agents and their latest keepalives. */
 import { isPush } from '@trustmonitor/protocol';
-import type { AgentRoster } from '../fleet/agents.ts';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { AgentRoster } from '../core/agents/agents.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import type { AgentStatus } from '../platform/store/agents.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 

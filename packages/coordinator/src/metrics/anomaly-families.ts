@@ -1,7 +1,7 @@
 /** Anomaly metrics for this coordinator's monitors. */
 import { summariesOf, type LatencyState, type ShapeState } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
-import type { Watched } from '../loop/watch-list.ts';
+import type { Watched } from '../core/jobs/scheduler.ts';
 import { gauge, sampleOf, type Family } from './exposition.ts';
 
 export interface Followed {

@@ -1,6 +1,6 @@
 /** Metrics of this coordinator's decision loop. */
-import { LATENESS_BOUNDS_MS, type Lateness } from '../loop/lateness.ts';
-import type { CycleStats } from '../loop/cycle-stats.ts';
+import { LATENESS_BOUNDS_MS, type Lateness } from '../core/loop/lateness.ts';
+import type { CycleStats } from '../core/loop/cycle-stats.ts';
 import { byLabel, counter, gauge, histogram, type Family, type Sample } from './exposition.ts';
 
 export function loopFamilies(stats: CycleStats): Family[] {

@@ -1,11 +1,11 @@
 /** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
 import { uuid7Time } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
-import type { CycleStats } from '../loop/cycle-stats.ts';
+import type { CycleStats } from '../core/loop/cycle-stats.ts';
 import type { Ending } from '../self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../gate/stats.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
-import { membersOf, type Watched, type WatchList } from '../loop/watch-list.ts';
+import { membersOf, type Watched, type WatchList } from '../core/jobs/scheduler.ts';
 import { anomalyFamilies, type Followed } from './anomaly-families.ts';
 import { agentFamilies, type FleetParts } from './agent-families.ts';
 import { doraFamilies, doraGauges } from './dora-families.ts';

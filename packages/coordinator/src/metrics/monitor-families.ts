@@ -1,6 +1,6 @@
 /** Verdict metrics for this coordinator's monitors. */
 import type { Verdict } from '@trustmonitor/protocol';
-import type { Watched } from '../loop/watch-list.ts';
+import type { Watched } from '../core/jobs/scheduler.ts';
 import { byLabel, gauge, type Family } from './exposition.ts';
 
 /** `shown` is the part of `all` that gets per-monitor series. */

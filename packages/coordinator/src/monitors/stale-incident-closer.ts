@@ -1,12 +1,12 @@
 /** Closes incidents that earlier releases left open when their monitor was paused. */
 import { DAY_MS } from '@trustmonitor/protocol';
 import { Closings } from '../evidence/close-incidents.ts';
-import type { ReportKey } from '../evidence/report-key.ts';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { ReportKey } from '../core/keys/report-key.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import { SYSTEM } from '../platform/store/audit.ts';
 import { selectPausedIncidents } from '../platform/store/incidents.ts';
 import { PeriodicTask, type TaskParts } from '../platform/leases/periodic-task.ts';
-import { signing } from '../evidence/signing.ts';
+import { signing } from '../core/signing/signing.ts';
 
 interface StaleIncidentCloserParts extends TaskParts {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;

@@ -1,7 +1,7 @@
 /** Composes what a coordinator knows about its own state. */
 import { ShortageWatch } from '@trustmonitor/tracing';
-import type { AgentRoster } from '../fleet/agents.ts';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { AgentRoster } from '../core/agents/agents.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import type { Closing } from '../platform/runtime/closing.ts';
 import type { StoredChannel } from '../platform/store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';

@@ -5,7 +5,7 @@ import { TrustMonitorError, DAY_MS, type StatusPage } from '@trustmonitor/protoc
 import type { Logger } from 'pino';
 import type { Clock } from '../platform/runtime/clock.ts';
 import { bundleOf } from '../evidence/evidence.ts';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import type { Database } from '../platform/store/database.ts';
 import { selectCosignedPlaces } from '../platform/store/checkpoints.ts';
 import { selectAnnounced, selectPast } from '../maintenance/occurrences-table.ts';

@@ -16,9 +16,9 @@ import {
   type TrafficSum,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { KeyRings } from '../fleet/keyrings.ts';
+import type { KeyRings } from '../core/keys/keyrings.ts';
 import { firstKeptMs } from '../history/retention.ts';
-import { isFinal } from '../loop/intake.ts';
+import { isFinal } from '../core/votes/intake.ts';
 import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
 import type { Retention } from '../platform/runtime/settings.ts';

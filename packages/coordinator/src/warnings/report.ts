@@ -13,7 +13,7 @@ import { cleanText, type Monitor } from '@trustmonitor/protocol';
 import { insertAlertEvents, rewordAlert } from '../alerts/alerts-table.ts';
 import { warningFacts } from '../alerts/facts.ts';
 import type { AlertMessage } from '../alerts/message.ts';
-import { newRoundId } from '../loop/round-id.ts';
+import { newRoundId } from '../core/jobs/round-id.ts';
 import { lock } from '../platform/store/advisory-locks.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import type { Problem } from './kind.ts';

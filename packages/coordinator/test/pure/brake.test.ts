@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { initialState, type MonitorState } from '@trustmonitor/quorum';
 import { countFlip, nextHold } from '../../src/fleet/brake/flip.ts';
-import { engineConfigOf } from '../../src/loop/watch-list.ts';
+import { engineConfigOf } from '../../src/core/jobs/scheduler.ts';
 import { T0, monitorOf, roundOf } from '../support/watched.ts';
 
 const config = engineConfigOf(monitorOf('shop'));

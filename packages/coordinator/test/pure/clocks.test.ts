@@ -4,7 +4,7 @@ import { NetworkTime } from '../../src/clocks/network-time.ts';
 import { readConfirmedDate } from '../../src/clocks/settings.ts';
 import { createBrokerSeeds, createNkeySeed, publicNkey, readCredential } from '@trustmonitor/bus';
 import { pino } from 'pino';
-import { Credentials } from '../../src/fleet/enrolment/credentials.ts';
+import { Credentials } from '../../src/core/agents/credentials.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { judge, refusalOf, type Observation } from '../../src/fleet/trust/judge.ts';
+import { judge, refusalOf, type Observation } from '../../src/core/votes/judge.ts';
 import {
   abstentionOf,
   agreementOf,

@@ -8,8 +8,8 @@ import {
   type Vote,
 } from '@trustmonitor/protocol';
 import { initialState, type ClosedRound } from '@trustmonitor/quorum';
-import type { About, IncidentEffect } from '../../src/loop/effects.ts';
-import { engineConfigOf, type Watched } from '../../src/loop/watch-list.ts';
+import type { About, IncidentEffect } from '../../src/core/jobs/effects.ts';
+import { engineConfigOf, type Watched } from '../../src/core/jobs/scheduler.ts';
 
 export const T0 = Date.UTC(2026, 0, 31, 12);
 

@@ -1,7 +1,7 @@
 /** The warning for a region that alone fails, over rounds of the real engine. */
 import { initialState, step } from '@trustmonitor/quorum';
 import { expect, test } from 'vitest';
-import { engineConfigOf } from '../../src/loop/watch-list.ts';
+import { engineConfigOf } from '../../src/core/jobs/scheduler.ts';
 import { judgeRound, type Known } from '../../src/warnings/judge.ts';
 import { REGION } from '../../src/warnings/kinds/region.ts';
 import { resultOf } from '../support/rows.ts';

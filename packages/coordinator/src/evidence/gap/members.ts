@@ -13,7 +13,7 @@ import {
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';

@@ -8,10 +8,10 @@ import { verifyNextKeyRing, wasValid, type TrustedKeyRing } from '@trustmonitor/
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { PUSH, formatTimestamp, isTrustMonitorError, type RingKey } from '@trustmonitor/protocol';
 import { upsertRevokedKeys } from '../../fleet/broker/revoked-keys-table.ts';
-import { selectEnrolledNkeys, upsertEnrolledAgent } from '../../fleet/enrolment/enrolment-table.ts';
+import { selectEnrolledNkeys, upsertEnrolledAgent } from '../../core/agents/enrolment-table.ts';
 import { lockKeyRings, storeNextRing } from '../../fleet/enrolment/enrolment.ts';
-import type { KeyRings } from '../../fleet/keyrings.ts';
-import { EXPOSED_MS } from '../../fleet/revocations.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { EXPOSED_MS } from '../../core/agents/revocations.ts';
 import type { TaskParts } from '../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';

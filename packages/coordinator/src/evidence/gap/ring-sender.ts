@@ -1,7 +1,7 @@
 /** Hands witnesses each version of the key ring, until they say that they have the newest. */
 import { sendTailRequest } from '@trustmonitor/bus';
 import { isTrustMonitorError, ringsKept, type SealedRing } from '@trustmonitor/protocol';
-import type { KeyRingSnapshot } from '../../fleet/keyrings.ts';
+import type { KeyRingSnapshot } from '../../core/keys/keyrings.ts';
 import { keyRingEvidenceOf } from '../evidence.ts';
 import { askForRing } from './ask-witness.ts';
 import { recoverRings, type RecoveryParts } from './recover-rings.ts';

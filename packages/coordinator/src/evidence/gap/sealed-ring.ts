@@ -12,10 +12,7 @@ import {
   type SealedRing,
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import {
-  selectEnrolledNkey,
-  selectWaitingWitnessKey,
-} from '../../fleet/enrolment/enrolment-table.ts';
+import { selectEnrolledNkey, selectWaitingWitnessKey } from '../../core/agents/enrolment-table.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 

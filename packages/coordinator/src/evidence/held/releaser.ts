@@ -17,23 +17,23 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
-import { requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
+import { requireNewestRing, type KeyRings } from '../../core/keys/keyrings.ts';
 import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { lockIncident, type StoredIncident } from '../../platform/store/incidents.ts';
 import { insertRecord, selectRecords, type StoredRecord } from '../../platform/store/records.ts';
-import { amendmentOf } from '../amendment.ts';
+import { amendmentOf } from '../../core/signing/amendment.ts';
 import { predicateOf } from '../evidence.ts';
-import { appendToLog } from '../log/append.ts';
-import type { ReportKey } from '../report-key.ts';
-import { signing } from '../signing.ts';
+import { appendToLog } from '../../core/signing/append.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
+import { signing } from '../../core/signing/signing.ts';
 import {
   deleteHeld,
   extendChain,
   insertDiscard,
   selectHeld,
   selectHeldIncidents,
-} from './held-table.ts';
+} from '../../core/signing/held-table.ts';
 
 /** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
 const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;

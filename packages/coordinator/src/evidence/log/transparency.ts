@@ -3,11 +3,11 @@ import type { Signer, TrustedKeyRing } from '@trustmonitor/evidence';
 import { loadSigner } from '@trustmonitor/evidence/node';
 import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectLogIndexes } from '../../platform/store/log.ts';
 import { selectRecoveredProofs } from '../gap/gap-table.ts';
-import { appendToLog, loggableRing } from './append.ts';
+import { appendToLog, loggableRing } from '../../core/signing/append.ts';
 import { witnessSetOf, logIdentityOf, type WitnessSet, type LogIdentity } from './witnesses.ts';
 
 export class Transparency {

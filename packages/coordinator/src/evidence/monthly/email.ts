@@ -1,6 +1,6 @@
 /** One monthly report to one recipient: its figures as text, with the PDF and the signed file attached. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { textOf } from '../document/content.ts';

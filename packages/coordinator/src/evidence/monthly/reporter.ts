@@ -7,11 +7,11 @@
  * Each step is stored before the next, and is idempotent across coordinators.
  */
 import type { Logger } from 'pino';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
-import type { ReportKey } from '../report-key.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
 import { makeReport, type ReportingParts } from '../uptime/make-report.ts';
 import { claimDelivery, updateDelivery } from './deliveries-table.ts';
 import { emailReport } from './email.ts';

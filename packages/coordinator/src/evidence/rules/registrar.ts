@@ -13,9 +13,9 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { formatTimestamp, PAYLOAD_TYPES } from '@trustmonitor/protocol';
-import { underNewestRing, requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
+import { underNewestRing, requireNewestRing, type KeyRings } from '../../core/keys/keyrings.ts';
 import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
-import type { ReportKey } from '../report-key.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
 import { hasUnmarked, insertMarkers, selectUnmarked } from './markers-table.ts';
 import {
   hasUnloggedRevisions,
@@ -25,7 +25,7 @@ import {
   type UnloggedRevision,
 } from './rules-table.ts';
 import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
-import { logSigned } from '../signing.ts';
+import { logSigned } from '../../core/signing/signing.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;

@@ -6,7 +6,7 @@ import { verifySoleSignature } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
 import { PAYLOAD_TYPES, type Envelope } from '@trustmonitor/protocol';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { proofOf, noLog } from '../evidence.ts';

@@ -32,8 +32,8 @@ import {
   type UptimeStatement,
 } from '@trustmonitor/protocol';
 import { predicateOf } from '../evidence.ts';
-import { CONFIRM_HINT, hasHeldBefore } from '../held/held-table.ts';
-import { requireNewestRing } from '../../fleet/keyrings.ts';
+import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/held-table.ts';
+import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
 import { firstKeptMs } from '../../history/retention.ts';
 import { termsFor } from '../monthly/terms.ts';
@@ -48,7 +48,7 @@ import {
   type StoredReport,
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
-import { logSigned, signing, type SigningParts } from '../signing.ts';
+import { logSigned, signing, type SigningParts } from '../../core/signing/signing.ts';
 import type { Retention } from '../../platform/runtime/settings.ts';
 
 /** The limit of the statement's schema. */

@@ -8,7 +8,7 @@ import {
 import { PAYLOAD_TYPES, TrustMonitorError, type IncidentEvidence } from '@trustmonitor/protocol';
 import { evidencePartsOf, keyRingEvidenceOf, proofOf } from '../evidence.ts';
 import { olderProofOf } from '../older.ts';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectRecords } from '../../platform/store/records.ts';
 import { timestampsOf } from '../timestamps/proofs.ts';

@@ -18,7 +18,7 @@ import {
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { ReportKey } from '../report-key.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
 import { draftReport, incidentsOf, makeReport, type DraftingParts } from './make-report.ts';
 import { requirePeriod } from './period.ts';
 import {

@@ -7,8 +7,8 @@
  */
 import { connectionLister, type Bus, type Revoker } from '@trustmonitor/bus';
 import { clocksAgree } from '@trustmonitor/timeouts';
-import type { KeyRings } from '../keyrings.ts';
-import { EXPOSED_MS, Revocations } from '../revocations.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { EXPOSED_MS, Revocations } from '../../core/agents/revocations.ts';
 import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
 import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';

@@ -16,8 +16,8 @@ import {
   type DrainInput,
   type LiveEvent,
 } from '@trustmonitor/protocol';
-import type { KeyRings } from '../keyrings.ts';
-import { NO_VOTE_AFTER_MS } from '../lost.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import { quarantinedIn, type RegionRecord } from '../quarantine/plan.ts';
 import { findLostRegions } from '../quarantine/lost-regions.ts';
 import { selectAliveAgents } from '../../platform/store/agents.ts';

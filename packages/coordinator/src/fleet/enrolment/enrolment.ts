@@ -22,22 +22,22 @@ import {
   type JoinStatement,
 } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import { rowOf, type KeyRings } from '../keyrings.ts';
+import { rowOf, type KeyRings } from '../../core/keys/keyrings.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { deleteDrain } from '../drains/drains-table.ts';
 import { deleteRevokedKey, upsertRevokedKeys } from '../broker/revoked-keys-table.ts';
-import { EXPOSED_MS } from '../revocations.ts';
+import { EXPOSED_MS } from '../../core/agents/revocations.ts';
 import {
   selectEnrolledNkey,
   selectWaitingWitnessKey,
   upsertEnrolledAgent,
   useJoinToken,
   type JoinGrant,
-} from './enrolment-table.ts';
-import type { ReportKey } from '../../evidence/report-key.ts';
+} from '../../core/agents/enrolment-table.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
 import { joinTokenHash } from './token.ts';
-import { appendToLog, loggableRing } from '../../evidence/log/append.ts';
+import { appendToLog, loggableRing } from '../../core/signing/append.ts';
 import { insertKeyRings } from '../../platform/store/keyrings.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
 

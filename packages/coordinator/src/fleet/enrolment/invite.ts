@@ -1,7 +1,7 @@
 /** Stores a new join token, with its audit entry. */
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';
-import { insertJoinToken } from './enrolment-table.ts';
+import { insertJoinToken } from '../../core/agents/enrolment-table.ts';
 import { joinTokenHash } from './token.ts';
 
 interface Invitation {

@@ -6,8 +6,8 @@
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { RINGS_ABILITY, type Beat } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { AgentRoster } from '../agents.ts';
-import type { KeyRings } from '../keyrings.ts';
+import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Enrolment } from './enrolment.ts';
 
 const RETRY_MS = 30_000;

@@ -12,9 +12,9 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Bus } from '@trustmonitor/bus';
-import { dispatch, type Sender } from '../../loop/dispatch.ts';
-import type { AgentRoster } from '../agents.ts';
-import type { KeyRings } from '../keyrings.ts';
+import { dispatch, type Sender } from '../../core/jobs/dispatch.ts';
+import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { selectAliveAgents } from '../../platform/store/agents.ts';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -25,10 +25,10 @@ import type { ResultRow } from '../../platform/store/results.ts';
 import { mostlyEmpty } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
-import type { Observation } from '../trust/judge.ts';
-import type { WatchList } from '../../loop/watch-list.ts';
+import type { Observation } from '../../core/votes/judge.ts';
+import type { WatchList } from '../../core/jobs/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
-import { NO_VOTE_AFTER_MS } from '../lost.ts';
+import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
 import {
   changedRecords,

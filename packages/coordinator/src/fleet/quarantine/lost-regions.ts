@@ -3,7 +3,7 @@
  * join without ever reaching the broker.
  */
 import { isPush } from '@trustmonitor/protocol';
-import type { KeyRings } from '../keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { hasUnheard, selectHeardRegions, selectSenders } from '../../platform/store/agents.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 

@@ -10,8 +10,8 @@ import {
   type Member,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../loop/effects.ts';
-import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
+import type { About, Ask } from '../../core/jobs/effects.ts';
+import { membersOf, type Watched, type WatchList } from '../../core/jobs/scheduler.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
 
 /** The number of monitors per region in each batch. */

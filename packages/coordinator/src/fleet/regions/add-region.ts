@@ -24,7 +24,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';
 import type { Enrolment } from '../enrolment/enrolment.ts';
-import type { KeyRings } from '../keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 
 interface Parts {
   readonly database: Database;

@@ -27,7 +27,7 @@ import { isBadRequest, type Enrolled } from '../enrolment/enrolment.ts';
 import { storeInvitation } from '../enrolment/invite.ts';
 import { newJoinToken } from '../enrolment/token.ts';
 import type { Actor } from '../../platform/store/audit.ts';
-import { selectEnrolledNkey } from '../enrolment/enrolment-table.ts';
+import { selectEnrolledNkey } from '../../core/agents/enrolment-table.ts';
 import { addRegion, rootKeyState } from '../regions/add-region.ts';
 import { claimsFor, installLine } from '../installer/line.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';

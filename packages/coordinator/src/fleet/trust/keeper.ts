@@ -5,12 +5,12 @@
  * Agents that are flagged together share one notification.
  */
 import { PUSH, isTrustMonitorError } from '@trustmonitor/protocol';
-import type { KeyRings } from '../keyrings.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { enqueueForAll } from '../../alerts/channels/enqueue.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from './trust-table.ts';
-import type { Observation } from './judge.ts';
+import type { Observation } from '../../core/votes/judge.ts';
 import { flagMessageOf } from './message.ts';
 import { rescore, unknownScore } from './score.ts';
 import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';

@@ -12,7 +12,7 @@ import {
   formatTimestamp,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import { expectedTick, isOverdue, punctualityOf } from '../../loop/punctuality.ts';
+import { expectedTick, isOverdue, punctualityOf } from '../../core/jobs/punctuality.ts';
 import { selectHistorySubject } from '../rollup/history-table.ts';
 import { historyOf, uptimeOf } from '../rollup/history.ts';
 import { selectMonitor, type StoredMonitor } from '../../platform/store/monitors.ts';

@@ -1,8 +1,8 @@
 /** Builds the spans of a closed round. */
 import { traceIdOf, type Vote } from '@trustmonitor/protocol';
 import { jobSpanId, roundSpanId, spanIdOf, type Span, type SpanEvent } from '@trustmonitor/tracing';
-import type { Decisions } from '../../loop/decide.ts';
-import type { About, ClosedRoundEffect } from '../../loop/effects.ts';
+import type { Decisions } from '../../core/votes/decide.ts';
+import type { About, ClosedRoundEffect } from '../../core/jobs/effects.ts';
 
 /** The per-region state of an open round. */
 export interface RoundTrace {

@@ -17,7 +17,7 @@ import { runningWindows, shownMaintenance } from '../../maintenance/running.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../platform/store/revisions.ts';
-import { membersOf } from '../../loop/watch-list.ts';
+import { membersOf } from '../../core/jobs/scheduler.ts';
 import type { ApiContext } from '../../server/api/context.ts';
 import { holds } from '../../platform/teams/index.ts';
 

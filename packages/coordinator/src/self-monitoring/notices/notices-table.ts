@@ -5,7 +5,7 @@
 import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
 import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
 import { unknownTroubles } from './unknown-table.ts';
-import { OVERDUE } from '../../loop/punctuality.ts';
+import { OVERDUE } from '../../core/jobs/punctuality.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import { WITHHELD } from '../../alerts/channels/outbox-table.ts';

@@ -2,8 +2,8 @@
 import type { Bus } from '@trustmonitor/bus';
 import { isPush, type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
 import { clockSentences, type ComparedClocks } from '../../clocks/index.ts';
-import type { KeyRings } from '../../fleet/keyrings.ts';
-import { LOST_IN_DATABASE_AFTER_MS } from '../../fleet/lost.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { LOST_IN_DATABASE_AFTER_MS } from '../../core/agents/lost.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { mostlyEmpty } from '../../platform/store/has-rows.ts';

@@ -12,12 +12,12 @@ import {
 } from '@trustmonitor/protocol';
 import { finishesWithin, within } from '@trustmonitor/timeouts';
 import { listSome } from '../../platform/runtime/text.ts';
-import type { ReportKey } from '../../evidence/report-key.ts';
-import type { AgentRoster } from '../../fleet/agents.ts';
-import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
+import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { TaskParts } from '../../platform/leases/periodic-task.ts';
-import type { DecisionLoop } from '../../loop/running-loop.ts';
-import { newRoundId } from '../../loop/round-id.ts';
+import type { DecisionLoop } from '../../core/loop/running-loop.ts';
+import { newRoundId } from '../../core/jobs/round-id.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import { countOverdue } from '../notices/notices-table.ts';
 import { selectUnknown } from '../notices/unknown-table.ts';

@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/alerting';
 import type { RoutingConfig, RoutingState, Send } from '@trustmonitor/alerting';
 import { incidentFacts } from '../../alerts/facts.ts';
-import { newRoundId } from '../../loop/round-id.ts';
+import { newRoundId } from '../../core/jobs/round-id.ts';
 import type { Failing } from '../notices/notices.ts';
 import type { SpareOutage } from './spare-rounds.ts';
 

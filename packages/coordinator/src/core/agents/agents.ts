@@ -1,0 +1,304 @@
+/** Tracks agents by their keepalives: in memory for decisions and the API, and in the database. */
+import { onBeat, type Bus } from '@trustmonitor/bus';
+import {
+  checkKindOf,
+  formatTimestamp,
+  isTrustMonitorError,
+  parseTimestamp,
+  abilitiesFor,
+  MOVE_ABILITY,
+  WARN_ABILITY,
+  type Beat,
+  type CheckDefinition,
+  type Job,
+  type ServerMove,
+  type Shortage,
+  type UnrecordedVote,
+  type LastResortOrders,
+  type LastResortReport,
+  fnv1a,
+} from '@trustmonitor/protocol';
+import type { Credentials } from './credentials.ts';
+import type { KeyRings } from '../keys/keyrings.ts';
+import { LOST_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
+import { Revocations } from './revocations.ts';
+import { upsertAgentStatuses, type AgentStatus } from '../../platform/store/agents.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { onTicks, type Ticker } from '../../platform/runtime/tick.ts';
+
+const NONE: ReadonlySet<string> = new Set();
+
+interface RosterParts extends TaskParts {
+  readonly bus: Bus;
+  /** Agents measure their clock skew against this coordinator. */
+  readonly me: { readonly id: string };
+  readonly keyRings: Pick<KeyRings, 'ring'>;
+  readonly credentials: Pick<Credentials, 'forBeat'> | null;
+  readonly drains: { readonly agents: ReadonlySet<string> };
+}
+
+export class AgentRoster {
+  readonly #statuses: Map<string, AgentStatus>;
+  readonly #unwritten = new Set<string>();
+  readonly #parts: RosterParts;
+  /** Each agent's latest keepalive, which lists its capabilities. */
+  readonly #beats = new Map<string, Beat>();
+  /** Agents that lack a check type. Usually empty, which keeps `unable` cheap. */
+  readonly #limited = new Set<string>();
+  readonly #revocations: Revocations;
+  /** Called when an enrolled agent lacks the definitions of these monitors. */
+  onMissingChecks: ((agent: string, monitors: readonly string[]) => void) | null = null;
+  /** Called with each keepalive of an enrolled agent, and the time when it came. */
+  onKeepalive: ((beat: Beat, nowMs: number) => void) | null = null;
+  /** Called with each keepalive of an agent that was never in the key ring. */
+  onStranger: ((beat: Beat) => void) | null = null;
+  /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
+  onUnrecordedVotes: ((agent: string, votes: readonly UnrecordedVote[]) => void) | null = null;
+  /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
+  lastResortOrders:
+    | ((agent: string, report: LastResortReport) => LastResortOrders | undefined)
+    | null = null;
+  /** Set while the server has former names. */
+  move: ServerMove | null = null;
+  #subscription: { unsubscribe(): void } | null = null;
+  #ticker: Ticker | null = null;
+
+  constructor(known: Map<string, AgentStatus>, parts: RosterParts) {
+    this.#statuses = known;
+    this.#parts = parts;
+    this.#revocations = new Revocations(parts);
+  }
+
+  start(): void {
+    const { bus, me, credentials, drains, keyRings, clock, log } = this.#parts;
+    this.#subscription = onBeat(
+      bus,
+      (beat) => {
+        const now = clock();
+        const standing = this.#revocations.standingOf(beat);
+        if (standing !== 'revoked') this.#note(beat, now);
+        if (standing === 'enrolled') this.onKeepalive?.(beat, now);
+        if (standing === 'enrolled' && beat.missingChecks !== undefined) {
+          this.onMissingChecks?.(beat.agent, beat.missingChecks);
+        }
+        if (standing === 'enrolled') this.onUnrecordedVotes?.(beat.agent, beat.unrecorded ?? []);
+        const credential = standing === 'enrolled' ? credentials?.forBeat(beat) : undefined;
+        const receivedAt = formatTimestamp(now);
+        // One that joined after a restored backup would take its region's jobs, and its votes are refused.
+        const isOutside = standing === 'revoked' || !keyRings.ring.hasAgent(beat.agent);
+        if (isOutside && standing === 'unknown') this.onStranger?.(beat);
+        const drained = isOutside || drains.agents.has(beat.agent);
+        const report = standing === 'enrolled' ? beat.lastResort : undefined;
+        const lastResort = report && this.lastResortOrders?.(beat.agent, report);
+        const reply = {
+          v: 1 as const,
+          receivedAt,
+          coordinator: me.id,
+          drained,
+          ...(lastResort && { lastResort }),
+          ...(this.move && beat.laterChecks?.includes(MOVE_ABILITY) && { move: this.move }),
+        };
+        return credential === undefined ? reply : { ...reply, credential };
+      },
+      (subject, error) => log.warn({ subject, err: error }, 'malformed keepalive'),
+    );
+    this.#ticker = onTicks(WRITE_EVERY_MS, () => void this.#write());
+  }
+
+  /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
+  #note(beat: Beat, nowMs: number): void {
+    const startedAtMs = parseTimestamp(beat.startedAt);
+    if (!this.#parts.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
+    this.#statuses.set(beat.agent, {
+      agent: beat.agent,
+      region: beat.region,
+      version: beat.version,
+      startedAtMs,
+      lastSeenAtMs: nowMs,
+      skewMs: beat.skewMs,
+      spooledBatches: beat.spooledBatches,
+    });
+    this.#beats.set(beat.agent, beat);
+    if (beat.unsupported === undefined) this.#limited.delete(beat.agent);
+    else this.#limited.add(beat.agent);
+    this.#unwritten.add(beat.agent);
+  }
+
+  async stop(): Promise<void> {
+    this.#subscription?.unsubscribe();
+    this.#ticker?.stop();
+    await this.#write();
+  }
+
+  status(agent: string): AgentStatus | undefined {
+    return this.#statuses.get(agent);
+  }
+
+  /** The source addresses that agents report for their checks. */
+  addresses(): string[] {
+    return [...this.#beats.values()].flatMap(({ addresses }) => addresses ?? []);
+  }
+
+  isAlive(agent: string): boolean {
+    const status = this.#statuses.get(agent);
+    // A status that was loaded at the start may be from a clock that was ahead.
+    return Math.abs(this.#parts.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
+  }
+
+  /** Whether the agent is online and has confirmed that it is drained. */
+  isIdle(agent: string): boolean {
+    return this.#beats.get(agent)?.drained === true && this.isAlive(agent);
+  }
+
+  /**
+   * Picks one agent for a job while a revoked agent could read the region's subject, or if only some
+   * can run it; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
+   */
+  recipientOf({ region, round, issuedAt, check: { definition } }: Job): string | null {
+    const isExposed = this.#revocations.isExposed(region);
+    if (!isExposed && !needsProgram(definition)) return null;
+    const agents = this.#parts.keyRings.ring
+      .voters()
+      .filter((one) => one.region === region)
+      .map(({ agent }) => agent);
+    const direct = agents.filter((agent) => this.#beats.get(agent)?.directJobs);
+    const ready = direct.filter((agent) => this.isAlive(agent) && !this.isIdle(agent));
+    const able = ready.filter((agent) => canRun(this.#beats.get(agent), definition));
+    if (!isExposed && (able.length === 0 || able.length === ready.length)) return null;
+    if (ready.length === 0 && direct.length < agents.length) return null;
+    const among = [able, ready].find(({ length }) => length > 0) ?? direct;
+    return among[fnv1a(round + issuedAt) % among.length] ?? null;
+  }
+
+  /**
+   * Since when all of a region's agents have cached check definitions; Infinity if it needs full
+   * jobs.
+   */
+  keepsChecksSince(region: string): number {
+    if (this.#revocations.isExposed(region)) return Infinity;
+    const starts = [...this.#statuses.values()]
+      .filter((status) => status.region === region && this.isAlive(status.agent))
+      .map(({ agent, startedAtMs }) =>
+        this.#beats.get(agent)?.shortJobs ? startedAtMs : Infinity,
+      );
+    return starts.length === 0 ? Infinity : Math.max(...starts);
+  }
+
+  /** Null until its first keepalive to this coordinator. */
+  shortagesOf(agent: string): readonly Shortage[] | null {
+    const beat = this.#beats.get(agent);
+    return beat === undefined ? null : (beat.shortages ?? []);
+  }
+
+  /** Whether the region has online agents, and all of them can vote without storing anything. */
+  takesUnrecordedJobs(region: string): boolean {
+    const beats = [...this.#beats.values()].filter(
+      (beat) => beat.region === region && this.isAlive(beat.agent) && !this.isIdle(beat.agent),
+    );
+    return beats.length > 0 && beats.every(({ unrecorded }) => unrecorded !== undefined);
+  }
+
+  /** Null until its first keepalive to this coordinator. */
+  announces(agent: string, ability: string): boolean | null {
+    const beat = this.#beats.get(agent);
+    return beat === undefined ? null : (beat.laterChecks ?? []).includes(ability);
+  }
+
+  /** Why the agents of these regions have no browser: each reason once. */
+  whyNoBrowser(regions: readonly string[]): string[] {
+    const beats = [...this.#beats.values()].filter(
+      ({ agent, region }) => regions.includes(region) && this.isAlive(agent),
+    );
+    return [...new Set(beats.flatMap(({ noBrowser }) => noBrowser ?? []))];
+  }
+
+  browserLackOf(agent: string): string | null {
+    return this.#beats.get(agent)?.noBrowser ?? null;
+  }
+
+  pluginsOf(agent: string): readonly string[] {
+    return this.#beats.get(agent)?.plugins ?? [];
+  }
+
+  /**
+   * Regions with an agent too old for this check. It would drop or misjudge such jobs, and the
+   * broker may give it any of the region's jobs.
+   */
+  unaware(check: CheckDefinition): ReadonlySet<string> {
+    return this.#lacking(abilitiesFor(check));
+  }
+
+  /** Whether all of a region's agents take `Job.warn`. */
+  takesWarn(region: string): boolean {
+    return !this.#lacking([WARN_ABILITY]).has(region);
+  }
+
+  addressesOf(agent: string): readonly string[] {
+    return this.#beats.get(agent)?.addresses ?? [];
+  }
+
+  #lacking(abilities: readonly string[]): ReadonlySet<string> {
+    if (abilities.length === 0) return NONE;
+    const regions = new Set<string>();
+    for (const [agent, { region }] of this.#statuses) {
+      const announced = this.#beats.get(agent)?.laterChecks ?? [];
+      const knows = abilities.every((ability) => announced.includes(ability));
+      if (!knows && this.isAlive(agent) && !this.isIdle(agent)) regions.add(region);
+    }
+    return regions;
+  }
+
+  /** Regions in which no online agent can run this check. */
+  unable(check: CheckDefinition): ReadonlySet<string> {
+    if (!needsProgram(check) && this.#limited.size === 0) return NONE;
+    const [able, unable] = [new Set<string>(), new Set<string>()];
+    for (const [agent, { region }] of this.#statuses) {
+      if (!this.isAlive(agent)) continue;
+      (canRun(this.#beats.get(agent), check) ? able : unable).add(region);
+    }
+    for (const region of able) unable.delete(region);
+    return unable;
+  }
+
+  async #write(): Promise<void> {
+    const agents = [...this.#unwritten];
+    this.#unwritten.clear();
+    const rows = agents.flatMap((agent) => this.#statuses.get(agent) ?? []);
+    try {
+      await upsertAgentStatuses(this.#parts.database, rows);
+    } catch (error) {
+      await this.#writeApart(rows, error);
+    }
+  }
+
+  /** Retries row by row, so that one invalid status (a NUL in the version) does not block the rest. */
+  async #writeApart(rows: readonly AgentStatus[], error: unknown): Promise<void> {
+    if (isTrustMonitorError(error, 'postgres.unavailable')) {
+      for (const { agent } of rows) this.#unwritten.add(agent);
+      this.#parts.log.warn({ err: error }, 'agent statuses are not written yet');
+      return;
+    }
+    if (rows.length === 1) {
+      this.#parts.log.warn(
+        { err: error, agent: rows[0]?.agent },
+        'an agent status cannot be written',
+      );
+      return;
+    }
+    for (const row of rows) {
+      await upsertAgentStatuses(this.#parts.database, [row]).catch((cause: unknown) =>
+        this.#writeApart([row], cause),
+      );
+    }
+  }
+}
+
+/** Whether only agents whose operators have installed something can run the check. */
+const needsProgram = (check: CheckDefinition): boolean => checkKindOf(check).program !== undefined;
+
+/** Until its first keepalive, an agent is assumed to support every check. */
+function canRun(beat: Beat | undefined, check: CheckDefinition): boolean {
+  if (beat === undefined) return true;
+  if (beat.unsupported?.includes(check.type) === true) return false;
+  return checkKindOf(check).program?.isAmong(beat, check) ?? true;
+}

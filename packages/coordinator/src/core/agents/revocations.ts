@@ -1,0 +1,124 @@
+/**
+ * Revoked or replaced agents. They get no jobs or new credentials, even if the broker does not
+ * support revocation (broker/access.ts).
+ */
+import type { BrokerConnection } from '@trustmonitor/bus';
+import type { TrustedKeyRing } from '@trustmonitor/evidence';
+import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
+import { CREDENTIAL_MS } from './credentials.ts';
+import { selectEnrolledNkeys } from './enrolment-table.ts';
+import type { KeyRings } from '../keys/keyrings.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+
+/** Twice a credential's life: clocks differ, and a key ring can be signed before it is published. */
+export const EXPOSED_MS = 2 * CREDENTIAL_MS;
+
+interface Parts extends TaskParts {
+  readonly keyRings: Pick<KeyRings, 'ring'>;
+}
+
+interface Removed {
+  readonly version: number;
+  readonly agents: ReadonlySet<string>;
+  /** When each region last lost an agent. */
+  readonly regionsAtMs: ReadonlyMap<string, number>;
+}
+
+export class Revocations {
+  readonly #parts: Parts;
+  #removed: Removed | null = null;
+  /** The broker keys that agents joined with, as of a version of the key ring. */
+  #joined = { version: 0, nkeys: new Map<string, string>() };
+  #isLoading = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** `unknown`: never enrolled, or the key ring has just changed; a later keepalive gets the answer. */
+  standingOf({ agent, credential }: Beat): 'enrolled' | 'revoked' | 'unknown' {
+    const { ring } = this.#parts.keyRings;
+    if (!ring.hasAgent(agent)) return this.#removedNow().agents.has(agent) ? 'revoked' : 'unknown';
+    if (credential === undefined) return 'enrolled';
+    if (this.#joined.version !== ring.version) {
+      void this.#load(ring.version);
+      return 'unknown';
+    }
+    return isReplaced(ring, this.#joined.nkeys, agent, credential.nkey) ? 'revoked' : 'enrolled';
+  }
+
+  /** The NKeys of revoked or replaced agents among these connections. */
+  async revokedAmong(connections: readonly BrokerConnection[]): Promise<string[]> {
+    const { ring } = this.#parts.keyRings;
+    const removed = this.#removedNow().agents;
+    const joined = await selectEnrolledNkeys(this.#parts.database);
+    // A machine can join again, also under another name, with the NKey that it had.
+    const current = new Set(
+      [...joined].filter(([agent]) => ring.hasAgent(agent)).map(([, nkey]) => nkey),
+    );
+    return connections
+      .filter(({ name, nkey }) =>
+        ring.hasAgent(name) ? isReplaced(ring, joined, name, nkey) : removed.has(name),
+      )
+      .map(({ nkey }) => nkey)
+      .filter((nkey) => !current.has(nkey));
+  }
+
+  isAnyExposed(): boolean {
+    return [...this.#removedNow().regionsAtMs.keys()].some((region) => this.isExposed(region));
+  }
+
+  /** Whether a revoked agent may still be able to read the region's shared jobs. */
+  isExposed(region: string): boolean {
+    const atMs = this.#removedNow().regionsAtMs.get(region);
+    return atMs !== undefined && this.#parts.clock() < atMs + EXPOSED_MS;
+  }
+
+  #removedNow(): Removed {
+    const { ring } = this.#parts.keyRings;
+    if (this.#removed?.version !== ring.version) this.#removed = removedFrom(ring);
+    return this.#removed;
+  }
+
+  async #load(version: number): Promise<void> {
+    if (this.#isLoading) return;
+    this.#isLoading = true;
+    try {
+      this.#joined = { version, nkeys: await selectEnrolledNkeys(this.#parts.database) };
+    } catch (error) {
+      this.#parts.log.warn({ err: error }, 'the broker keys of agents cannot be read yet');
+    } finally {
+      this.#isLoading = false;
+    }
+  }
+}
+
+function removedFrom(newest: TrustedKeyRing): Removed {
+  const agents = new Set<string>();
+  const regionsAtMs = new Map<string, number>();
+  for (let next = newest; next.previous !== null; next = next.previous) {
+    for (const { agent, region } of next.previous.voters()) {
+      if (next.regionOf(agent) === region) continue;
+      agents.add(agent);
+      if (!regionsAtMs.has(region)) regionsAtMs.set(region, parseTimestamp(next.document.issuedAt));
+    }
+  }
+  return { version: newest.version, agents, regionsAtMs };
+}
+
+function isReplaced(
+  ring: TrustedKeyRing,
+  joined: ReadonlyMap<string, string>,
+  agent: string,
+  nkey: string,
+): boolean {
+  return (joined.get(agent) ?? nkey) !== nkey && hasJoined(ring, agent);
+}
+
+/** Whether its latest keys came from a join. Keys added by the root have no broker key. */
+function hasJoined(newest: TrustedKeyRing, agent: string): boolean {
+  const kidIn = ({ ring }: TrustedKeyRing) => ring.keys.findLast((key) => key.agent === agent)?.kid;
+  let first = newest;
+  while (first.previous !== null && kidIn(first.previous) === kidIn(newest)) first = first.previous;
+  return first.signedBy === 'enrolment';
+}

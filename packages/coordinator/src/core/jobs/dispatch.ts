@@ -1,0 +1,175 @@
+/** Turns the engine's requests into one job per region on the bus. */
+import { sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
+import {
+  RESULT_FORMAT,
+  formatTimestamp,
+  traceIdOf,
+  type Job,
+  type ShortJob,
+} from '@trustmonitor/protocol';
+import { LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
+import type { Logger } from 'pino';
+import type { AgentRoster } from '../agents/agents.ts';
+import type { ResultRow } from '../../platform/store/results.ts';
+import type { About, Ask } from './effects.ts';
+import type { Watched } from './scheduler.ts';
+
+/** On whose behalf jobs are sent. */
+export interface Sender {
+  readonly network: string;
+  /** Id of the coordinator whose clock determines job expiry. */
+  readonly coordinator: string;
+}
+
+export interface DispatchContext extends Sender {
+  readonly bus: Bus;
+  readonly roster: Pick<AgentRoster, 'recipientOf' | 'takesWarn'>;
+  readonly log: Logger;
+  /** Whether agents must recheck their canaries before reporting a failure. */
+  readonly recheckCanaries?: boolean;
+  /** Shards whose results reach the sender. */
+  readonly held?: readonly number[];
+  /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
+  readonly knowsCheck?: (region: string, watched: Watched) => boolean;
+  /** This turn's results. Absent for jobs whose failures are not investigated. */
+  readonly results?: readonly Pick<ResultRow, 'result'>[];
+}
+
+/**
+ * The shard that a job's result is sent to. An agent builds one batch per shard, and each batch is
+ * signed, logged and stored, so non-urgent results share the lowest held shard. That shard is
+ * handed over last; if it is, the round asks again. First rounds and rounds after an undecided one
+ * also share it, because imports and overloads produce thousands of them at once.
+ */
+export function answerShard(
+  { phase }: Pick<Ask, 'phase'>,
+  {
+    shard,
+    state,
+  }: { readonly shard: number; readonly state: Pick<MonitorState, 'pastRounds' | 'unknown'> },
+  held: readonly number[] = [],
+): number {
+  const isShared = phase === 'primary' || state.pastRounds.length === 0 || state.unknown !== null;
+  return isShared ? Math.min(shard, ...held) : shard;
+}
+
+/**
+ * How long a steady result may wait in its agent. A batch takes some 500 bytes of disk however few results
+ * it has, so fuller ones cost less. The round still closes before it looks late, and long before the next tick.
+ * The longest waits end on half seconds, so that the batches of several regions can share a commit.
+ */
+export function holdMs(intervalMs: number, expiresInMs: number, atMs = 0): number {
+  const longestMs = LONGEST_HOLD_MS - (atMs % (LONGEST_HOLD_MS / 2));
+  return Math.floor(Math.min(longestMs, intervalMs / 10, expiresInMs / 2));
+}
+
+export function jobsOf(
+  { watched, effect }: About<Ask>,
+  context: Omit<DispatchContext, 'bus' | 'log' | 'roster'> &
+    Partial<Pick<DispatchContext, 'roster'>>,
+): Job[] {
+  const { network, coordinator, recheckCanaries = false, held, results } = context;
+  const isFirst = results !== undefined && isWell(watched.state) && effect.early !== 'ahead';
+  // A late primary may be unable to connect, and says so only after the others have answered.
+  const tracePath =
+    isFirst &&
+    watched.state.round !== null &&
+    (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
+  const issuedAt = formatTimestamp(effect.at);
+  const { warn } = watched.definition;
+  return effect.regions.map((region) => ({
+    v: 1,
+    network,
+    round: effect.round,
+    monitor: watched.definition.id,
+    region,
+    shard: answerShard(effect, watched, held),
+    phase: effect.phase,
+    issuedAt,
+    coordinator,
+    expiresInMs: effect.expiresInMs,
+    ...(effect.phase === 'primary'
+      ? { holdMs: holdMs(watched.definition.intervalMs, effect.expiresInMs, effect.at) }
+      : {}),
+    check: { digest: watched.checkDigest, definition: watched.definition.check },
+    secrets: watched.secrets,
+    ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
+    resultFormat: RESULT_FORMAT,
+    ...(isFirst ? { investigate: true } : {}),
+    ...(tracePath ? { tracePath } : {}),
+    ...(recheckCanaries ? { recheckCanaries } : {}),
+  }));
+}
+
+/** True until a round fails. Only the first failing round is investigated. */
+function isWell({ standing, streak, incident }: About<Ask>['watched']['state']): boolean {
+  return incident === null && streak === null && (standing ?? 'up') === 'up';
+}
+
+/** Whether the result is a failure to connect in this round. */
+function isUnreached({ result }: Pick<ResultRow, 'result'>, { round }: Ask): boolean {
+  const failure = result.failure?.class;
+  return (
+    result.round === round && (failure === 'connect_timeout' || failure === 'connect_unreachable')
+  );
+}
+
+/** Sends jobs at most once. A lost job is an abstention, and the engine asks again. */
+export function dispatch(asks: readonly About<Ask>[], context: DispatchContext): void {
+  const { bus, roster, log, knowsCheck } = context;
+  const short = new Map<string, ShortJob[]>();
+  for (const ask of asks) {
+    for (const job of jobsOf(ask, context)) {
+      const { region } = job;
+      const agent = roster.recipientOf(job);
+      if (agent === null && isRoutine(ask) && knowsCheck?.(region, ask.watched) === true) {
+        const jobs = short.get(region) ?? [];
+        jobs.push({ ...job, check: job.check.digest });
+        short.set(region, jobs);
+      } else sendWhole(job, agent, context);
+    }
+  }
+  for (const [region, jobs] of short) {
+    try {
+      sendShortJobs(bus, region, jobs);
+    } catch (error) {
+      log.error({ err: error, region }, 'cannot send jobs');
+    }
+  }
+}
+
+/** The first job of a healthy monitor's round. Confirmation never waits for a definition. */
+function isRoutine({ watched: { state } }: About<Ask>): boolean {
+  return state.round === null && state.verdict === 'up' && isWell(state);
+}
+
+/** Sends the full job to an agent that got a short one, if the round still awaits its region. */
+export function dispatchAgain(
+  watched: Watched,
+  { agent, region }: { readonly agent: string; readonly region: string },
+  context: DispatchContext,
+): void {
+  const { round, config } = watched.state;
+  if (round === null || !round.asked.includes(region)) return;
+  if (round.votes.some((vote) => vote.region === region)) return;
+  const effect: Ask = {
+    type: 'ask',
+    round: round.id,
+    phase: round.phase,
+    regions: [region],
+    at: round.askedAt,
+    expiresInMs: config.jobMs,
+  };
+  for (const job of jobsOf({ watched, effect }, context)) sendWhole(job, agent, context);
+}
+
+function sendWhole(job: Job, agent: string | null, { bus, log }: DispatchContext): void {
+  try {
+    sendJob(bus, job, agent);
+  } catch (error) {
+    // For example, over the broker's size limit. Only this monitor becomes unknown.
+    const { monitor, region, round } = job;
+    const names = { monitor, region, round, traceId: traceIdOf(round) };
+    log.error({ err: error, ...names }, 'cannot send a job');
+  }
+}

@@ -1,0 +1,45 @@
+/** Who takes part in a round: the enrolled regions that can run the check, and borrowed places. */
+import type { CheckDefinition, Member, Monitor, Uuid7 } from '@trustmonitor/protocol';
+import type { Borrowed } from '@trustmonitor/quorum';
+import { membersOf } from './scheduler.ts';
+
+/** Excludes regions from rounds and votes from counting. */
+export interface Guard {
+  /** Quarantined regions, used only if a round cannot do without them. */
+  readonly regions: ReadonlySet<string>;
+  /** Drained regions, never used however few others remain. */
+  readonly drained: ReadonlySet<string>;
+  /** Regions whose agents report that they cannot run this check. They are not members. */
+  unable?(check: CheckDefinition): ReadonlySet<string>;
+  /** Regions whose agents are too old for this check. They are not members and get no jobs. */
+  unaware?(check: CheckDefinition): ReadonlySet<string>;
+  /** Whether this is a probation round, which decides nothing. */
+  isProbation(round: Uuid7): boolean;
+}
+
+export interface Lender {
+  /** The places that may verify the monitor's failures and recoveries. */
+  borrowedFor(monitor: Monitor): Borrowed | undefined;
+}
+
+/** A new round's members, and those of them that are not to be asked. */
+export function regionsFor(
+  monitor: Monitor,
+  enrolled: readonly Member[],
+  guard: Guard,
+): { members: Member[]; quarantined: string[]; drained: string[] } {
+  const unaware = guard.unaware?.(monitor.check) ?? [];
+  const unable = new Set([...(guard.unable?.(monitor.check) ?? []), ...unaware]);
+  return {
+    members: ableAmong(membersOf(monitor, enrolled), unable),
+    quarantined: [...guard.regions],
+    drained: [...guard.drained, ...unaware],
+  };
+}
+
+/** If no region can run the check, all are asked so that they report why. */
+function ableAmong(members: Member[], unable: ReadonlySet<string>): Member[] {
+  if (unable.size === 0) return members;
+  const able = members.filter(({ region }) => !unable.has(region));
+  return able.length > 0 ? able : members;
+}

@@ -1,0 +1,321 @@
+/** This coordinator's monitors and their engine states, in memory. */
+import {
+  DAY_MS,
+  fnv1a,
+  isProbed,
+  isPush,
+  matchRegions,
+  warningLimitMs,
+  type Member,
+  type Monitor,
+  type Secrets,
+} from '@trustmonitor/protocol';
+import {
+  initialState,
+  nextWake,
+  step,
+  suspend,
+  type EngineConfig,
+  type EngineEvent,
+  type MonitorState,
+} from '@trustmonitor/quorum';
+import type { Logger } from 'pino';
+import { haveSameHost } from './outside.ts';
+import { nextTick, resumeSchedule, slotMsAt, type Resumption } from './schedule.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { StoredMonitor } from '../../platform/store/monitors.ts';
+import { SharedValues } from './shared-values.ts';
+import { TimerHeap } from './timer-heap.ts';
+
+/** How long a finished job may take to come back: linger, network, verification. */
+const SETTLE_MS = 1_000;
+
+/** Rate limit for off-schedule rounds, however many monitors are taken over. */
+const URGENT_PER_SECOND = 500;
+
+/** Long enough for regions 100 ms further away to get their votes into the record. */
+const LINGER_MS = 400;
+
+/** After a failure has passed, until it is clear whether many requests fail. */
+const LOOKS_PER_INTERVAL = 6;
+const SHORTEST_LOOK_MS = 1_000;
+
+/** How many late rounds may ask for more at a time. Overloaded agents are late too, and must not get triple the jobs. */
+const MOST_EARLY = 200;
+const MOST_EARLY_SHARE = 0.01;
+
+export const NONE_HEARD: ReadonlySet<string> = new Set();
+const NO_SECRETS: Secrets = {};
+
+export interface Watched {
+  readonly definition: Monitor;
+  readonly revision: number;
+  readonly checkDigest: string;
+  readonly shard: number;
+  /** Values of the secrets that the definition refers to. They are sent only to agents. */
+  readonly secrets: Secrets;
+  /** When the next round is scheduled. */
+  readonly nextTickAt: number;
+  readonly state: MonitorState;
+  /** Attempts that were received in the open round and those asked ahead of it. */
+  readonly heard: ReadonlySet<string>;
+  /** What borrowed places said about the open round, until a turn takes it. */
+  readonly opinion?: Extract<EngineEvent, { type: 'opinion' }>;
+}
+
+/** The part of a decision that the list keeps; see `Decided`. */
+type Adopted = Pick<Watched, 'state' | 'nextTickAt' | 'heard'>;
+
+export function engineConfigOf(monitor: Monitor): EngineConfig {
+  const looks = isProbed(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
+  const lookMs = Math.max(SHORTEST_LOOK_MS, Math.floor(monitor.intervalMs / LOOKS_PER_INTERVAL));
+  return {
+    policy: monitor.policy,
+    mode: monitor.mode,
+    jobMs: monitor.check.timeoutMs,
+    settleMs: SETTLE_MS,
+    lingerMs: LINGER_MS,
+    overlaps: isProbed(monitor.check),
+    ...(looks && { lookMs }),
+  };
+}
+
+export class WatchList {
+  readonly #secretBox: SecretBox;
+  readonly #countRegions: () => number;
+  readonly #watched = new Map<string, Watched>();
+  readonly #shared = new SharedValues();
+  readonly #census = { settled: 0, failing: 0 };
+  readonly #due = new TimerHeap();
+  /** Earliest time for the next off-schedule round. */
+  #urgentAt = 0;
+  #early = 0;
+  /** In whole numbers, so that adding and removing leaves no remainder. */
+  #roundsPerDay = 0;
+
+  constructor(secretBox: SecretBox, countRegions = (): number => 1) {
+    this.#countRegions = countRegions;
+    this.#secretBox = secretBox;
+  }
+
+  get size(): number {
+    return this.#watched.size;
+  }
+
+  /** Counts of agent-checked monitors with a settled verdict, and of those that may be failing. */
+  get census(): { readonly settled: number; readonly failing: number } {
+    return this.#census;
+  }
+
+  /** How many more late rounds may ask for more. */
+  get roomForEarly(): number {
+    return Math.max(MOST_EARLY, this.size * MOST_EARLY_SHARE) - this.#early;
+  }
+
+  /** What the ticks are gathered into: see `schedule.ts`. */
+  get slotMs(): number {
+    return slotMsAt((this.#roundsPerDay * 1_000) / DAY_MS, this.#countRegions());
+  }
+
+  get(id: string): Watched | undefined {
+    return this.#watched.get(id);
+  }
+
+  all(): Iterable<Watched> {
+    return this.#watched.values();
+  }
+
+  /** The earliest due time, or null if nothing is scheduled. */
+  get nextDueAt(): number | null {
+    return this.#due.earliest;
+  }
+
+  /** Monitors with a due tick, requested round or deadline, earliest first. */
+  takeDue(nowMs: number, limit: number): string[] {
+    return this.#due.takeDue(nowMs, limit);
+  }
+
+  /**
+   * Starts watching a stored monitor, and returns how many rounds it missed. A new revision goes to
+   * the engine as an event, so an open incident survives. New and revised monitors are due as soon
+   * as possible; for unchanged ones see `resumeSchedule`. The current revision or an older one is
+   * ignored.
+   *
+   * Throws `key.invalid` if a secret cannot be read. The monitor is then not watched, because
+   * probing without the secret would report a false failure.
+   */
+  watch(stored: StoredMonitor, nowMs: number): number {
+    const { revision, checkDigest, shard } = stored;
+    const definition = this.#shared.ofMonitor(stored.definition);
+    const before = this.#watched.get(definition.id);
+    if (before !== undefined && before.revision >= revision) return 0;
+    this.forget(definition.id);
+    if (!definition.enabled) return 0;
+    const secrets = this.#secretBox.openAll(definition.id, stored.sealedSecrets);
+    const config = engineConfigOf(definition);
+    const known = before?.state ?? resume(stored, config);
+    const place = placeOf(stored, known, nowMs, this.slotMs);
+    const isSameHost = before && haveSameHost(before.definition.check, definition.check);
+    const state =
+      known.revision === revision
+        ? known
+        : step(known, { type: 'revised', at: nowMs, revision, config, isSameHost }).state;
+    this.#set(definition.id, {
+      definition,
+      revision,
+      checkDigest,
+      shard,
+      secrets: Object.keys(secrets).length === 0 ? NO_SECRETS : secrets,
+      nextTickAt: place.nextTickAt,
+      state: { ...state, config: this.#shared.of(config) },
+      heard: NONE_HEARD,
+    });
+    if (place.isUrgent) this.#hurry(definition.id, definition.intervalMs, nowMs);
+    return place.missed;
+  }
+
+  /** Queues the monitor behind other urgent ones, but no later than its next tick. */
+  #hurry(id: string, intervalMs: number, nowMs: number): void {
+    this.#urgentAt = Math.max(this.#urgentAt, nowMs);
+    this.#due.set(id, Math.min(this.#urgentAt, nextTick(id, intervalMs, nowMs)));
+    this.#urgentAt += 1_000 / URGENT_PER_SECOND;
+  }
+
+  forget(id: string): void {
+    const watched = this.#watched.get(id);
+    if (watched === undefined) return;
+    this.#count(watched, -1);
+    this.#watched.delete(id);
+    this.#due.delete(id);
+  }
+
+  forgetShard(shard: number): void {
+    for (const [id, watched] of this.#watched) if (watched.shard === shard) this.forget(id);
+  }
+
+  /** Adopts what a cycle decided; called only after it is committed. */
+  adopt(id: string, { state, nextTickAt, heard }: Adopted): void {
+    const watched = this.#watched.get(id);
+    if (watched === undefined) return;
+    // Twice a round: a spread copy is larger and slower.
+    const { definition, revision, checkDigest, shard, secrets, opinion } = watched;
+    const next = { definition, revision, checkDigest, shard, secrets, nextTickAt, state, heard };
+    const isAwaited = opinion !== undefined && opinion.round === state.round?.id;
+    this.#set(id, isAwaited ? { ...next, opinion } : next);
+  }
+
+  /** Makes the monitor due, if its open round still waits for this opinion. */
+  offerOpinion(id: string, opinion: NonNullable<Watched['opinion']>): void {
+    const watched = this.#watched.get(id);
+    if (watched?.state.round?.id === opinion.round) this.#set(id, { ...watched, opinion });
+  }
+
+  /** Drops an open round whose votes could not be written. The next tick opens a new one. */
+  giveUpRound(id: string, nowMs: number): void {
+    const watched = this.#watched.get(id);
+    if (watched === undefined) return;
+    const { intervalMs } = watched.definition;
+    const state = { ...suspend(watched.state), wantsRoundAt: null };
+    const nextTickAt = nextTick(id, intervalMs, nowMs, this.slotMs);
+    this.adopt(id, { state, nextTickAt, heard: NONE_HEARD });
+  }
+
+  /** Makes the next round due now, or as soon as the one that is open has closed. */
+  hasten(id: string, nowMs: number): void {
+    const watched = this.#watched.get(id);
+    if (watched === undefined) return;
+    this.#set(id, { ...watched, nextTickAt: Math.min(watched.nextTickAt, nowMs) });
+  }
+
+  /** Puts monitors back on the timer that a cycle took from it. */
+  reschedule(ids: Iterable<string>): void {
+    for (const id of ids) {
+      const watched = this.#watched.get(id);
+      if (watched !== undefined) this.#due.set(id, dueAt(watched));
+    }
+  }
+
+  #count({ definition, state }: Watched, sign: 1 | -1): void {
+    if (hasAskedEarly(state)) this.#early += sign;
+    this.#roundsPerDay += sign * Math.round(DAY_MS / definition.intervalMs);
+    if (!isProbed(definition.check) || state.standing === null) return;
+    this.#census.settled += sign;
+    if (state.streak !== null || state.incident !== null) this.#census.failing += sign;
+  }
+
+  #set(id: string, watched: Watched): void {
+    const before = this.#watched.get(id);
+    if (before !== undefined) this.#count(before, -1);
+    this.#count(watched, 1);
+    this.#watched.set(id, watched);
+    this.#due.set(id, dueAt(watched));
+  }
+}
+
+/** Whether the open round was late and has asked for more. */
+export function hasAskedEarly({ round }: MonitorState): boolean {
+  return round !== null && (round.hedged !== undefined || round.ahead !== undefined);
+}
+
+function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {
+  if (stored.state !== null) return suspend(stored.state);
+  // Monitors that are created together would otherwise all ask the same region, interval after interval.
+  return { ...initialState(stored.revision, config), rotation: fnv1a(stored.definition.id) >>> 8 };
+}
+
+/** When the monitor's next round is due, given its `known` state. */
+function placeOf(
+  { definition, revision, lastRoundAt }: StoredMonitor,
+  known: MonitorState,
+  nowMs: number,
+  slotMs: number,
+): Resumption {
+  if (known.revision !== revision || lastRoundAt === null) {
+    return { nextTickAt: nowMs, isUrgent: true, missed: 0 };
+  }
+  const last = { lastRoundAtMs: lastRoundAt.getTime(), isSteady: isSteady(known) };
+  return resumeSchedule(definition, last, nowMs, slotMs);
+}
+
+/** The verdict is `up` and no change is pending. */
+function isSteady({ verdict, incident, streak, unknown, wantsRoundAt }: MonitorState): boolean {
+  return (
+    verdict === 'up' &&
+    [incident, streak, unknown, wantsRoundAt].every((pending) => pending === null)
+  );
+}
+
+/**
+ * Watches a monitor or logs why it cannot, and returns how many rounds it missed. A monitor with
+ * unreadable secrets does not block the others, and resumes once its secrets are saved again.
+ */
+export function takeUp(list: WatchList, stored: StoredMonitor, nowMs: number, log: Logger): number {
+  try {
+    return list.watch(stored, nowMs);
+  } catch (error) {
+    log.error({ err: error, monitor: stored.definition.id }, 'cannot schedule a monitor');
+    return 0;
+  }
+}
+
+/** The earliest of: the next tick, a round the engine asks for, and a deadline it waits for. */
+function dueAt({ nextTickAt, state, opinion }: Watched): number {
+  const wake = opinion?.at ?? nextWake(state);
+  if (state.round !== null) return wake ?? nextTickAt;
+  return Math.min(nextTickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);
+}
+
+/**
+ * The members of a monitor's rounds: all enrolled regions that it names. The coordinator is the
+ * only voter on heartbeats, and votes on nothing else.
+ */
+export function membersOf(
+  { check, regions }: Pick<Monitor, 'check' | 'regions'>,
+  enrolled: readonly Member[],
+): Member[] {
+  const isPushed = !isProbed(check);
+  return matchRegions(
+    regions,
+    enrolled.filter((member) => isPush(member) === isPushed),
+  );
+}

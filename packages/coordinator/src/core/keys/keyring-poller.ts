@@ -1,0 +1,66 @@
+/**
+ * Polls for new key ring versions in the database, and for a new report key on disk. Keeps the key
+ * ring file current if it is writable.
+ */
+import { finishesWithin } from '@trustmonitor/timeouts';
+import { rename, writeFile } from 'node:fs/promises';
+import type { ReportKey } from './report-key.ts';
+import type { KeyRings } from './keyrings.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+
+/** A connection that fails silently hangs for half a minute. The next poll then uses another. */
+const POLL_LIMIT_MS = 1_000;
+
+interface KeyRingKeeperParts extends TaskParts {
+  readonly keyRings: KeyRings;
+  readonly file: string;
+  readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
+}
+
+export class KeyRingKeeper extends PeriodicTask<KeyRingKeeperParts> {
+  /** Bounds how long other coordinators keep counting a revoked agent's votes. */
+  protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
+  protected readonly failure = 'new key ring versions cannot be read';
+  /** The version that the file holds, as far as we know. */
+  #written = 0;
+  /** The last logged state of the report key. */
+  #reported = '';
+
+  async run(): Promise<void> {
+    const { keyRings, database, log } = this.parts;
+    this.#reloadReportKey();
+    await finishesWithin(POLL_LIMIT_MS, keyRings.poll(database));
+    const { ring, envelopes } = keyRings.current;
+    if (ring.version === this.#written) return;
+    this.#written = ring.version;
+    log.info({ version: ring.version }, 'key ring in force');
+    await this.#write(JSON.stringify(envelopes));
+  }
+
+  #reloadReportKey(): void {
+    const { reportKey, log } = this.parts;
+    try {
+      reportKey.refresh();
+    } catch (error) {
+      log.warn({ err: error }, 'the new report key cannot be read');
+    }
+    const state = reportKey.state();
+    const reported = JSON.stringify(state);
+    if (reported === this.#reported) return;
+    this.#reported = reported;
+    if (state.kid === null) log.error(state, 'no report key is in force: records go unsigned');
+    else log.info(state, 'report key in use');
+  }
+
+  /** A read-only folder is fine: the database also has all versions. */
+  async #write(text: string): Promise<void> {
+    const { file, log } = this.parts;
+    const draft = `${file}.${process.pid}.tmp`;
+    try {
+      await writeFile(draft, `${text}\n`, { mode: 0o644 });
+      await rename(draft, file);
+    } catch (error) {
+      log.warn({ err: error, file }, 'cannot update the key ring file');
+    }
+  }
+}

@@ -1,0 +1,244 @@
+/**
+ * The current key rings. Versions come from the key ring file, from enrolment and from the root's
+ * holder. Each is verified against the pinned root, and takes effect without a restart.
+ */
+import { readFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  digestOf,
+  payloadOf,
+  verifyKeyRings,
+  verifyNextKeyRing,
+  withoutPin,
+  type TrustedKeyRing,
+  type Voter,
+} from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import {
+  Envelope,
+  PAYLOAD_TYPES,
+  RootFile,
+  TrustMonitorError,
+  decodeText,
+  isFunction,
+  isPush,
+  parserOf,
+  type Member,
+} from '@trustmonitor/protocol';
+import Type from 'typebox';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import {
+  insertKeyRings,
+  hasKeyRingsAfter,
+  selectKeyRings,
+  selectNewestVersion,
+  type StoredKeyRing,
+} from '../../platform/store/keyrings.ts';
+
+const rootParser = parserOf(RootFile, 'keyring.invalid');
+const ringsParser = parserOf(Type.Array(Envelope), 'keyring.invalid');
+
+/** All versions at one moment. A decision keeps its snapshot until it is written. */
+export interface KeyRingSnapshot {
+  /** The newest version; earlier ones are reached from it. */
+  readonly ring: TrustedKeyRing;
+  /** Every version as it was signed, oldest first. */
+  readonly envelopes: readonly Envelope[];
+  /** Enrolled regions, without functions. Includes `push` only if this coordinator has its key. */
+  readonly members: readonly Member[];
+}
+
+/** A decision used an outdated key ring, and must be retried. */
+export class RingSuperseded extends Error {}
+
+/** Call while the log is locked, so that no newer version can commit first (see `loop/commit.ts`). */
+export async function requireNewestRing(tx: Queryable, ring: { version: number }): Promise<void> {
+  if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+}
+
+/** Refreshes the key ring and retries `work` whenever it throws `RingSuperseded`. */
+export async function underNewestRing<T>(
+  database: Queryable,
+  keyRings: Pick<KeyRings, 'refresh'>,
+  work: () => Promise<T>,
+): Promise<T> {
+  for (;;) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof RingSuperseded)) throw error;
+      await keyRings.refresh(database);
+    }
+  }
+}
+
+export class KeyRings implements KeyRingSnapshot {
+  #root: RootFile;
+  readonly #rootFile: string | undefined;
+  #current: KeyRingSnapshot;
+  #hasPushKey = true;
+
+  /** The versions must have been verified from the root. */
+  constructor(
+    root: RootFile,
+    ring: TrustedKeyRing,
+    envelopes: readonly Envelope[],
+    rootFile?: string,
+  ) {
+    this.#root = root;
+    this.#rootFile = rootFile;
+    this.#current = { ring, envelopes, members: ownRegions(ring, ring.members()) };
+  }
+
+  get root(): RootFile {
+    return this.#root;
+  }
+
+  /**
+   * The root with the pin that its file has now, so that `keys strict` needs no restart. A file that cannot be read,
+   * has other keys or pins an unknown version changes nothing.
+   */
+  async rereadRoot(): Promise<RootFile> {
+    if (this.#rootFile === undefined) return this.#root;
+    const found = await readRoot(this.#rootFile).catch(() => this.#root);
+    const { keyring } = found;
+    const isKnown =
+      keyring !== undefined && this.ring.at(keyring.version)?.digest === keyring.digest;
+    if (isKnown && isDeepStrictEqual(withoutPin(found), withoutPin(this.#root))) this.#root = found;
+    return this.#root;
+  }
+
+  get current(): KeyRingSnapshot {
+    return this.#current;
+  }
+
+  get ring(): TrustedKeyRing {
+    return this.#current.ring;
+  }
+
+  get envelopes(): readonly Envelope[] {
+    return this.#current.envelopes;
+  }
+
+  get members(): readonly Member[] {
+    return this.#current.members;
+  }
+
+  get voters(): readonly Voter[] {
+    return ownRegions(this.ring, this.ring.voters());
+  }
+
+  /** For a coordinator without the push key: it has no `push` region. */
+  withoutPush(): void {
+    this.#hasPushKey = false;
+    this.#set(this.#current.ring, this.#current.envelopes);
+  }
+
+  /** As `refresh`, but cheaper while there is nothing new. */
+  async poll(database: Queryable): Promise<void> {
+    if (await hasKeyRingsAfter(database, this.ring.version)) await this.refresh(database);
+  }
+
+  /** Verifies and adopts newly stored versions, all or none. Returns whether there were any. */
+  async refresh(database: Queryable): Promise<boolean> {
+    const stored = await selectKeyRings(database, this.ring.version);
+    // A concurrent refresh may have adopted some already.
+    const later = stored
+      .filter(({ version }) => version > this.ring.version)
+      .map(({ envelope }) => envelope);
+    if (later.length === 0) return false;
+    let { ring } = this.#current;
+    for (const envelope of later) ring = verifyNextKeyRing(envelope, this.root, ring, nodeVerifier);
+    this.#set(ring, [...this.#current.envelopes, ...later]);
+    return true;
+  }
+
+  #set(ring: TrustedKeyRing, envelopes: readonly Envelope[]): void {
+    const members = ring.members().filter((member) => this.#hasPushKey || !isPush(member));
+    this.#current = { ring, envelopes, members: ownRegions(ring, members) };
+  }
+}
+
+/** Functions take no jobs from the broker and send no keepalives: see `borrowed/`. */
+function ownRegions<T extends { readonly region: string }>(
+  ring: TrustedKeyRing,
+  all: readonly T[],
+): T[] {
+  const functions = ring.standingKeysOf('agent-vote').filter(isFunction);
+  return all.filter(({ region }) => !functions.some((key) => key.region === region));
+}
+
+/**
+ * Reads the pinned root and the key rings, verifies the whole chain, and stores versions that
+ * the database lacks. Throws `keyring.invalid` naming the file.
+ */
+export async function loadKeyRings(
+  database: Database,
+  files: { readonly rootFile: string; readonly keyringFile: string },
+  network: string,
+): Promise<KeyRings> {
+  const root = await readRoot(files.rootFile);
+  const offered = ringsParser.parseJson(await read(files.keyringFile), files.keyringFile);
+  requireNetwork(root.network, network, files.rootFile);
+  // Verify the file before storing it, and the stored versions before using them.
+  verifyKeyRings(offered, root, nodeVerifier);
+  const rows = offered.map(rowOf);
+  await insertKeyRings(database, rows);
+  const stored = await selectKeyRings(database);
+  requireSameHistory(rows, stored, files.keyringFile);
+  const envelopes = stored.map(({ envelope }) => envelope);
+  return new KeyRings(
+    root,
+    verifyKeyRings(envelopes, root, nodeVerifier),
+    envelopes,
+    files.rootFile,
+  );
+}
+
+export function rowOf(envelope: Envelope, index: number): StoredKeyRing {
+  const digest = digestOf(payloadOf(envelope, PAYLOAD_TYPES.keyring));
+  return { version: index + 1, digest, envelope };
+}
+
+/** If the file and the database disagree about a version, the logged one wins. */
+function requireSameHistory(
+  offered: readonly StoredKeyRing[],
+  stored: readonly StoredKeyRing[],
+  file: string,
+): void {
+  const known = new Map(stored.map(({ version, digest }) => [version, digest]));
+  const other = offered.find(({ version, digest }) => known.get(version) !== digest);
+  if (other === undefined) return;
+  throw new TrustMonitorError(
+    'keyring.invalid',
+    `${file} differs from the stored key ring at version ${other.version}`,
+    {
+      where: file,
+      hint:
+        'Get the current versions from /.well-known/trustmonitor/keyring.json (table keyring), ' +
+        'and sign the change again as the next version.',
+    },
+  );
+}
+
+const readRoot = async (file: string): Promise<RootFile> =>
+  rootParser.parseJson(await read(file), file);
+
+async function read(file: string): Promise<string> {
+  try {
+    return decodeText(await readFile(file), file);
+  } catch (cause) {
+    throw new TrustMonitorError('keyring.invalid', `${file} cannot be read`, {
+      where: file,
+      cause,
+    });
+  }
+}
+
+function requireNetwork(found: string, expected: string, file: string): void {
+  if (found === expected) return;
+  throw new TrustMonitorError('keyring.invalid', `${file} is for the network ${found}`, {
+    where: file,
+    hint: `TM_NETWORK says ${expected}: one of the two is wrong.`,
+  });
+}

@@ -1,0 +1,74 @@
+/** Sends short jobs to agents that should have the definition, and full jobs on request. */
+import type { AgentRoster } from '../agents/agents.ts';
+import type { Brake } from './plug-ins.ts';
+import type { KeyRings } from '../keys/keyrings.ts';
+import type { Tenancy } from './shard-ownership.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Decisions } from '../votes/decide.ts';
+import type { About, Ask } from '../jobs/effects.ts';
+import { dispatch, dispatchAgain, type DispatchContext, type Sender } from '../jobs/dispatch.ts';
+import type { WatchList } from '../jobs/scheduler.ts';
+
+export interface JobSenderParts extends Pick<DispatchContext, 'bus' | 'log'> {
+  readonly sender: Sender;
+  readonly roster: Pick<
+    AgentRoster,
+    'recipientOf' | 'takesWarn' | 'keepsChecksSince' | 'onMissingChecks'
+  >;
+  readonly watchList: Pick<WatchList, 'get'>;
+  readonly tenancy: Pick<Tenancy, 'held'>;
+  readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
+  readonly brake: Pick<Brake, 'sinceMs'>;
+  readonly clock: Clock;
+}
+
+export class JobSender {
+  readonly #parts: JobSenderParts;
+
+  constructor(parts: JobSenderParts) {
+    this.#parts = parts;
+    parts.roster.onMissingChecks = (agent, monitors) => this.#sendAgain(agent, monitors);
+  }
+
+  send(asks: readonly About<Ask>[], { results, heldSinceMs }: Decisions): void {
+    if (asks.length === 0) return;
+    const { roster, keyRings, clock } = this.#parts;
+    const { members } = keyRings;
+    const keptMs = new Map(
+      members.map(({ region }) => [region, clock() - roster.keepsChecksSince(region)]),
+    );
+    dispatch(asks, {
+      ...this.#context(heldSinceMs),
+      results,
+      // A newly started agent gets full jobs until each region has had its turn.
+      knowsCheck: (region, { definition }) =>
+        (keptMs.get(region) ?? 0) > definition.intervalMs * members.length,
+    });
+  }
+
+  #sendAgain(agent: string, monitors: readonly string[]): void {
+    const { watchList, keyRings, brake } = this.#parts;
+    // Jobs carry secrets, so take the region from the key ring and not from the agent.
+    const voter = keyRings.ring.voters().find((one) => one.agent === agent);
+    if (voter === undefined) return;
+    const context = this.#context(brake.sinceMs);
+    for (const id of new Set(monitors)) {
+      const watched = watchList.get(id);
+      if (watched !== undefined) dispatchAgain(watched, voter, context);
+    }
+  }
+
+  #context(heldSinceMs: number | null): DispatchContext {
+    const { sender, bus, roster, tenancy, log } = this.#parts;
+    const held = [...tenancy.held.keys()];
+    return {
+      ...sender,
+      bus,
+      roster,
+      log,
+      held,
+      results: [],
+      recheckCanaries: heldSinceMs !== null,
+    };
+  }
+}

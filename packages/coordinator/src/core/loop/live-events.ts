@@ -1,0 +1,42 @@
+/** Turns a commit's decisions into live events. */
+import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
+import type { Decisions } from '../votes/decide.ts';
+
+const TYPES = {
+  open: 'incident.opened',
+  update: 'incident.updated',
+  resolve: 'incident.resolved',
+} as const;
+
+export function eventsOf(decisions: Decisions): LiveEvent[] {
+  const latencies = latenciesOf(decisions);
+  return [
+    ...decisions.votes.map(({ watched, effect }): LiveEvent => {
+      const { round, region, agent, vote } = effect;
+      const at = formatTimestamp(effect.at);
+      const monitor = watched.definition.id;
+      const latencyUs = latencies.get(`${round}/${agent}`) ?? null;
+      return { type: 'vote.cast', at, monitor, round, region, agent, vote, latencyUs };
+    }),
+    ...decisions.verdicts.map(({ watched, effect }): LiveEvent => {
+      const { round, from, to } = effect;
+      const at = formatTimestamp(effect.at);
+      return { type: 'verdict.changed', at, monitor: watched.definition.id, round, from, to };
+    }),
+    ...decisions.incidents.map(({ watched, effect }): LiveEvent => {
+      const { step, verdict, incident } = effect;
+      const at = formatTimestamp(effect.at);
+      const monitor = watched.definition.id;
+      return { type: TYPES[step], at, incident: incident.id, monitor, verdict };
+    }),
+  ];
+}
+
+/** Latencies of counted results by round and agent. Skips 0, which means no probe ran. */
+function latenciesOf({ results }: Decisions): Map<string, number> {
+  return new Map(
+    results.flatMap(({ result: { round, agent, phases }, counted }): [string, number][] =>
+      counted && phases.totalUs > 0 ? [[`${round}/${agent}`, phases.totalUs]] : [],
+    ),
+  );
+}

@@ -1,0 +1,21 @@
+/** What other parts see of the decision loop. */
+import type { Brake, Quarantine } from './plug-ins.ts';
+import type { Cycle } from './cycle.ts';
+import type { WatchList } from '../jobs/scheduler.ts';
+
+export interface DecisionLoop {
+  readonly cycle: Cycle;
+  readonly quarantine: Pick<Quarantine, 'regions'>;
+  /** Whether incidents are held back. */
+  readonly brake: Pick<Brake, 'sinceMs'>;
+  /** The monitors of the shards that are held. */
+  readonly monitors: Pick<WatchList, 'all'>;
+  /** Resolves once the first shards are loaded, or none is available. */
+  start(): Promise<void>;
+  /** Whether the leases are known to be valid. */
+  readonly isFresh: boolean;
+  /** Number of shards held. */
+  readonly held: number;
+  readonly heldShards: () => readonly number[];
+  readonly shardCount: number;
+}

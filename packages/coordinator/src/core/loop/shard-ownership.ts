@@ -1,0 +1,183 @@
+/**
+ * The decision loop's view of this coordinator's shards. Each has these states:
+ *
+ *     away    -- taken in the database ---------------> loading
+ *     loading -- monitors read, results subscribed ---> held
+ *     held    -- to be released, or taken by another -> away   (between two turns)
+ *     held    -- a commit finds it taken by another --> away   (in the middle of a turn: shed)
+ *
+ * Monitors are loaded only after the shard is taken, when the previous owner can no longer write.
+ * Results for other shards get no receipt, so agents resend them to the owner.
+ *
+ * Changes to the watch list are queued until the loop is between turns, since a running turn would
+ * overwrite them.
+ */
+import { DUTY_SHARD } from '@trustmonitor/protocol';
+import type { CycleStats } from './cycle-stats.ts';
+import type { Epochs } from '../../platform/leases/lease-table.ts';
+import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
+import { takeUp, type WatchList } from '../jobs/scheduler.ts';
+import type { Duties } from '../../platform/leases/leader-tasks.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+
+const MAX_CHANGES_PER_PASS = 500;
+const RETRY_MS = 500;
+
+export interface TenancyParts extends TaskParts {
+  readonly watchList: WatchList;
+  /** Run while the duty shard is held. */
+  readonly duties: Pick<Duties, 'start' | 'stop'>;
+  /** Subscribes to the results of a shard. */
+  readonly subscribe: (shard: number) => { unsubscribe(): void };
+  readonly stats: CycleStats;
+}
+
+interface Handover {
+  readonly shard: number;
+  /** Null to drop the shard. */
+  readonly epoch: number | null;
+  readonly done: () => void;
+}
+
+/** The losses that a commit detected. */
+export interface Lost {
+  readonly shards: readonly number[];
+  /** Monitors that moved to another shard, or whose incident was closed manually. */
+  readonly monitors: readonly string[];
+}
+
+export class Tenancy {
+  /** Called when a change is queued. */
+  onNews: () => void = () => undefined;
+  readonly #parts: TenancyParts;
+  readonly #held = new Map<number, number>();
+  readonly #subscriptions = new Map<number, { unsubscribe(): void }>();
+  readonly #changed = new Set<string>();
+  readonly #hastened = new Set<string>();
+  #handovers: Handover[] = [];
+
+  constructor(parts: TenancyParts) {
+    this.#parts = parts;
+  }
+
+  get held(): Epochs {
+    return this.#held;
+  }
+
+  get hasNews(): boolean {
+    return this.#handovers.length + this.#changed.size + this.#hastened.size > 0;
+  }
+
+  /** Resolves once the shard is loaded, or the request is cancelled. */
+  take(shard: number, epoch: number): Promise<void> {
+    return this.#handOver(shard, epoch);
+  }
+
+  /** Resolves once decisions for the shard have stopped. */
+  drop(shard: number): Promise<void> {
+    const earlier = this.#handovers.filter((handover) => handover.shard === shard);
+    this.#handovers = this.#handovers.filter((handover) => handover.shard !== shard);
+    for (const { done } of earlier) done();
+    return this.#handOver(shard, null);
+  }
+
+  /** Monitors were written, changed or deleted: their newest revision is read before the next turn. */
+  monitorsChanged(ids: Iterable<string>): void {
+    for (const id of ids) this.#changed.add(id);
+    this.onNews();
+  }
+
+  /** Brings a monitor's next round forward. */
+  hasten(id: string): void {
+    this.#hastened.add(id);
+    this.onNews();
+  }
+
+  /** Drops lost shards and monitors immediately, during a turn. */
+  shed({ shards, monitors }: Lost): void {
+    for (const shard of shards) void this.#forget(shard);
+    for (const id of monitors) this.#parts.watchList.forget(id);
+    // Monitors that are still ours are reloaded after the turn.
+    this.monitorsChanged(monitors);
+    this.#parts.log.warn({ shards, monitors }, 'lost shards or monitors during a turn');
+  }
+
+  /** Applies queued changes between turns. Database failures are retried. */
+  async settle(): Promise<void> {
+    if (!this.hasNews) return;
+    try {
+      await this.#settleHandover();
+      await this.#reloadChanged();
+    } catch (error) {
+      this.#parts.log.error({ err: error }, 'monitors cannot be read yet');
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+    const { watchList, clock } = this.#parts;
+    for (const id of this.#hastened) watchList.hasten(id, clock());
+    this.#hastened.clear();
+  }
+
+  /** Call after the loop has ended. Resolves all pending handovers. */
+  close(): void {
+    for (const subscription of this.#subscriptions.values()) subscription.unsubscribe();
+    this.#subscriptions.clear();
+    for (const { done } of this.#handovers.splice(0)) done();
+  }
+
+  #handOver(shard: number, epoch: number | null): Promise<void> {
+    return new Promise((resolve) => {
+      this.#handovers.push({ shard, epoch, done: resolve });
+      this.onNews();
+    });
+  }
+
+  /** One at a time, so that turns come in between: a shard may have thousands of monitors. */
+  async #settleHandover(): Promise<void> {
+    const next = this.#handovers[0];
+    if (next === undefined) return;
+    // The loop does not wait for duties to end: the shard's next owner does.
+    if (next.epoch === null) void this.#forget(next.shard).then(next.done);
+    else await this.#load(next.shard, next.epoch).then(next.done);
+    this.#handovers = this.#handovers.filter((handover) => handover !== next);
+  }
+
+  async #load(shard: number, epoch: number): Promise<void> {
+    const { watchList, database, duties, subscribe, clock, stats, log } = this.#parts;
+    // The heartbeat voter must be running before the first round opens.
+    if (shard === DUTY_SHARD) await duties.start();
+    const stored = await selectShardMonitors(database, shard);
+    watchList.forgetShard(shard);
+    // After a split they may still be listed under the parent, and would be dropped with it.
+    for (const { definition } of stored) watchList.forget(definition.id);
+    for (const monitor of stored) stats.missedRounds += takeUp(watchList, monitor, clock(), log);
+    this.#held.set(shard, epoch);
+    this.#subscriptions.get(shard)?.unsubscribe();
+    this.#subscriptions.set(shard, subscribe(shard));
+    log.info({ shard, epoch, monitors: stored.length }, 'shard taken');
+  }
+
+  async #forget(shard: number): Promise<void> {
+    this.#held.delete(shard);
+    this.#subscriptions.get(shard)?.unsubscribe();
+    this.#subscriptions.delete(shard);
+    this.#parts.watchList.forgetShard(shard);
+    if (shard === DUTY_SHARD) await this.#parts.duties.stop();
+  }
+
+  /** Reloads changed monitors. After a failure they stay marked for a retry. */
+  async #reloadChanged(): Promise<void> {
+    const { watchList, database, clock, stats, log } = this.#parts;
+    const ids = [...this.#changed].slice(0, MAX_CHANGES_PER_PASS);
+    if (ids.length === 0) return;
+    // Unmark first: a change during the read needs another one.
+    for (const id of ids) this.#changed.delete(id);
+    const stored = await selectMonitors(database, ids).catch((error: unknown) => {
+      for (const id of ids) this.#changed.add(id);
+      throw error;
+    });
+    const ours = stored.filter(({ shard }) => this.#held.has(shard));
+    const there = new Set(ours.map(({ definition }) => definition.id));
+    for (const id of ids) if (!there.has(id)) watchList.forget(id);
+    for (const monitor of ours) stats.missedRounds += takeUp(watchList, monitor, clock(), log);
+  }
+}

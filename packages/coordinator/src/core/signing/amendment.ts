@@ -1,0 +1,49 @@
+/** The record that closes an incident without a recovery. */
+import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
+import { PAYLOAD_TYPES, formatTimestamp, type IncidentStatement } from '@trustmonitor/protocol';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { StoredRecord } from '../../platform/store/records.ts';
+import type { RingReference } from './record.ts';
+
+interface AmendingParts {
+  readonly ring: RingReference;
+  readonly signer: Signer | null;
+  readonly clock: Clock;
+}
+
+/**
+ * Copies the latest record without its rounds and votes. Null if there is no signing key, or no
+ * earlier record.
+ */
+export function amendmentOf(
+  previous: StoredRecord | null,
+  reason: string,
+  { clock, ring, signer }: AmendingParts,
+): StoredRecord | null {
+  if (previous === null || signer === null) return null;
+  const statement = parseStatement(payloadOf(previous.envelope, PAYLOAD_TYPES.record));
+  const recordedAtMs = Math.max(clock(), previous.recordedAtMs);
+  const amended: IncidentStatement = {
+    ...statement,
+    predicate: {
+      ...statement.predicate,
+      step: 'amend',
+      previous: previous.digest,
+      resolvedAt: formatTimestamp(recordedAtMs),
+      recordedAt: formatTimestamp(recordedAtMs),
+      keyring: { version: ring.version, digest: ring.digest },
+      rounds: [],
+      votes: [],
+      amendment: { reason },
+    },
+  };
+  const signed = signRecord(amended, signer);
+  return {
+    digest: signed.digest,
+    incident: previous.incident,
+    stepNumber: previous.stepNumber + 1,
+    step: 'amend',
+    envelope: signed.envelope,
+    recordedAtMs,
+  };
+}

@@ -1,0 +1,61 @@
+/** Turns a final result into the engine's vote. */
+import { isFresh, isSlow } from '@trustmonitor/evidence';
+import {
+  PUSH,
+  failedStepOf,
+  isPartlyUp,
+  parseTimestamp,
+  uuid7Time,
+  type CheckDefinition,
+  type FailureClass,
+  type Result,
+} from '@trustmonitor/protocol';
+import { OPENS_WITHIN_MS, type CountedVote, type MonitorState } from '@trustmonitor/quorum';
+import { isFromOutside, readFinding } from '../jobs/outside.ts';
+import { readRefusal } from './turned-away.ts';
+
+/** Classes that one fault produces by turns. Any other class is a kind of its own. */
+const KINDS: ReadonlyMap<string, string> = new Map<FailureClass, string>([
+  ['dns_nxdomain', 'dns'],
+  ['dns_timeout', 'dns'],
+  ['dns_failure', 'dns'],
+  ['connect_refused', 'connection'],
+  ['connect_reset', 'connection'],
+  ['connect_unreachable', 'connection'],
+  ['read_reset', 'connection'],
+  ['connect_timeout', 'timeout'],
+  ['read_timeout', 'timeout'],
+]);
+
+export function castOf(result: Result, check: CheckDefinition): CountedVote {
+  const { agent, region, outcome, failure, attempt } = result;
+  return {
+    agent,
+    region,
+    vote: outcome,
+    slow: outcome === 'up' && isSlow(result, check),
+    partly: isPartlyUp(result, check),
+    retried: outcome === 'up' && attempt > 1,
+    ...(outcome === 'down' &&
+      failure !== null && { failure: KINDS.get(failure.class) ?? failure.class }),
+    ...(outcome === 'abstain' && agent === PUSH.agent && { waits: true }),
+    ...(isFromOutside(result, check) && { outside: true }),
+    ...readFinding(result, check),
+    ...failedStepOf(result, check),
+    ...readRefusal(result),
+  };
+}
+
+/** Whether a verifier will accept the agent's clock. It measures from the round's opening. */
+export function isTimely(
+  result: Result,
+  sealedAt: string,
+  arrivedAtMs: number,
+  { round: open }: MonitorState,
+): boolean {
+  const latestAt = uuid7Time(result.round) + (open?.ahead === undefined ? 0 : OPENS_WITHIN_MS);
+  const openedAt = open?.id === result.round ? open.openedAt : latestAt;
+  return [result.startedAt, sealedAt].every((at) =>
+    isFresh(parseTimestamp(at), openedAt, arrivedAtMs),
+  );
+}

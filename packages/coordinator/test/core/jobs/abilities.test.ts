@@ -1,0 +1,42 @@
+/** Released agents get no job that they would refuse or misjudge. */
+import { AGENT_ABILITIES } from '@trustmonitor/protocol';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testNetwork } from '../../support/network.ts';
+
+const network = await testNetwork([
+  { agent: 'eu-1', region: 'eu', group: 'a' },
+  { agent: 'us-1', region: 'us', group: 'b' },
+]);
+await network.start();
+const { api } = network;
+const [current, released] = [network.agent('eu-1'), network.agent('us-1')];
+
+const beat = () =>
+  Promise.all([
+    current.beat({ laterChecks: [...AGENT_ABILITIES], addresses: ['192.0.2.7'] }),
+    released.beat({ laterChecks: ['journey', 'plugin'] }),
+  ]);
+beforeAll(beat);
+const beating = setInterval(() => void beat().catch(() => undefined), 1_000);
+afterAll(() => clearInterval(beating));
+
+test('warn lines go only to agents that take them, and the others still check', async () => {
+  await api.create('warned', { warn: ['latency < 1s'] });
+  expect((await current.nextJob('warned')).warn).toMatchObject([{ subject: 'latency' }]);
+  expect(await released.nextJob('warned')).not.toHaveProperty('warn');
+});
+
+test.each([
+  ['final-url', { assertions: ['url contains "/app"'] }],
+  ['bypass', { http: { cache: 'bypass' } }],
+])('a released agent is not asked for %s', async (id, settings) => {
+  network.voteAll(id, 'up');
+  await api.create(id, settings);
+  await api.verdict(id, 'up');
+  expect(released.lastJob(id)).toBeNull();
+});
+
+test("the API lists an agent's addresses", async () => {
+  const { body } = await api.call('GET', '/v1/agents/eu-1');
+  expect(body).toMatchObject({ addresses: ['192.0.2.7'] });
+});

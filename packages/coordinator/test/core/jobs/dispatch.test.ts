@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { answerShard, holdMs } from '../../../src/core/jobs/dispatch.ts';
+
+test.each([
+  ['primary', [5, 3, 9], 3],
+  ['primary', [9], 5],
+  ['primary', [], 5],
+  ['verify', [5, 3, 9], 5],
+] as const)(
+  'the result of a %s job in shard 5, with %j held, goes to shard %i',
+  (phase, held, shard) => {
+    expect(
+      answerShard({ phase }, { shard: 5, state: { pastRounds: ['earlier'], unknown: null } }, held),
+    ).toBe(shard);
+  },
+);
+
+test('first rounds share a batch, although they ask every region', () => {
+  const first = { shard: 5, state: { pastRounds: [], unknown: null } };
+  expect(answerShard({ phase: 'verify' }, first, [5, 3, 9])).toBe(3);
+});
+
+test.each([
+  [30_000, 10_000, 1_000],
+  [3_600_000, 60_000, 1_000],
+  [5_000, 4_000, 500],
+  [30_000, 1_001, 500],
+])(
+  'at an interval of %i ms and a timeout of %i, a steady result may wait %i',
+  (interval, timeout, hold) => {
+    expect(holdMs(interval, timeout)).toBe(hold);
+  },
+);
+
+test('the waits of rounds that open within half a second end together', () => {
+  const ends = [5_000, 5_101, 5_499, 5_500].map((atMs) => atMs + holdMs(30_000, 10_000, atMs));
+  expect(ends).toEqual([6_000, 6_000, 6_000, 6_500]);
+});

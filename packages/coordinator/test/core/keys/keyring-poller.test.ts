@@ -1,0 +1,19 @@
+import { pino } from 'pino';
+import { expect, onTestFinished, test } from 'vitest';
+import { KeyRingKeeper } from '../../../src/core/keys/keyring-poller.ts';
+
+type Parts = ConstructorParameters<typeof KeyRingKeeper>[0];
+
+test('a poll that never returns does not stop the next ones', async () => {
+  let polls = 0;
+  const keyRings = {
+    current: { ring: { version: 0 } },
+    poll: () => (++polls === 1 ? new Promise(() => undefined) : Promise.resolve()),
+  };
+  const reportKey = { refresh: () => undefined, state: () => ({ kid: 'key' }) };
+  const log = pino({ level: 'silent' });
+  const keeper = new KeyRingKeeper({ keyRings, reportKey, log } as unknown as Parts);
+  keeper.start();
+  onTestFinished(() => keeper.stop());
+  await expect.poll(() => polls).toBeGreaterThan(1);
+});
