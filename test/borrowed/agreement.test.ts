@@ -17,8 +17,8 @@ import {
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { PLATFORMS } from '../../packages/cli/src/commands/function/platforms.ts';
-import { Globalping } from '../../packages/coordinator/src/borrowed/globalping.ts';
-import type { Question } from '../../packages/coordinator/src/borrowed/place.ts';
+import { Globalping } from '../../packages/coordinator/src/fleet/second-opinions/globalping.ts';
+import type { Question } from '../../packages/coordinator/src/fleet/second-opinions/place.ts';
 import { newRoundId } from '../../packages/coordinator/src/core/jobs/round-id.ts';
 import { GlobalpingServer } from '../../packages/coordinator/test/support/globalping.ts';
 import { startCases, type Case } from './support/cases.ts';

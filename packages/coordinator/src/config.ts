@@ -1,5 +1,5 @@
 /** The coordinator's settings, with their variables and defaults. */
-import { readBorrowedSettings, type BorrowedSettings } from './borrowed/settings.ts';
+import { readBorrowedSettings, type BorrowedSettings } from './fleet/second-opinions/settings.ts';
 import { readBootstrapUrl } from './domains/settings.ts';
 import type { TrustSettings } from './server/tls-settings.ts';
 import { readFileSync } from 'node:fs';
@@ -17,7 +17,7 @@ import type { GateSettings } from './gate/gate.ts';
 import { readStages } from './gate/stages-file.ts';
 import { readLimits } from './server/api/limits.ts';
 import { readOidcSettings } from './sign-in/oidc/settings.ts';
-import { readConfirmedDate } from './clocks/index.ts';
+import { readConfirmedDate } from './fleet/clocks/index.ts';
 import type { RemoteWriteSettings } from './metrics/remote-write/receiver.ts';
 import {
   address,

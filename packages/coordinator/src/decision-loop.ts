@@ -2,9 +2,9 @@
 import { onBatch } from '@trustmonitor/bus';
 import { isPush } from '@trustmonitor/protocol';
 import { AnomalyKeeper } from './anomalies/keeper.ts';
-import { SecondOpinions, type BorrowedPlaces } from './borrowed/index.ts';
+import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { FleetBrake } from './fleet/brake/brake.ts';
-import { BrakeKeeper } from './fleet/brake/keeper.ts';
+import { BrakeKeeper } from './fleet/brake/evaluator.ts';
 import type { Clock } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import { emptyStats } from './core/loop/cycle-stats.ts';
@@ -19,7 +19,7 @@ import {
 import { shardSplitter } from './platform/leases/splitter.ts';
 import { Tenancy } from './core/loop/shard-ownership.ts';
 import type { LinkSettings } from './alerts/links.ts';
-import { QuarantineKeeper, type QuarantineParts } from './fleet/quarantine/keeper.ts';
+import { QuarantineKeeper, type QuarantineParts } from './fleet/quarantine/manager.ts';
 import { IncidentAnnouncer } from './incidents/announcer.ts';
 import { JobSender, type JobSenderParts } from './core/loop/job-sender.ts';
 import { newRoundId } from './core/jobs/round-id.ts';

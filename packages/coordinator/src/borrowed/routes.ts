@@ -11,7 +11,11 @@ import {
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { found } from '../platform/runtime/input-errors.ts';
-import { connectFunction, disconnectFunction, switchGlobalping } from './switch.ts';
+import {
+  connectFunction,
+  disconnectFunction,
+  switchGlobalping,
+} from '../fleet/second-opinions/switch.ts';
 
 const Path = Strict({ agent: Slug });
 

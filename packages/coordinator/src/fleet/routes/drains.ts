@@ -7,7 +7,7 @@ import {
   formatTimestamp,
   isPush,
 } from '@trustmonitor/protocol';
-import { drain, undrain, type Drainable } from '../drains/drain.ts';
+import { drain, undrain, type Drainable } from '../regions/drain.ts';
 import type { Drain } from '../drains/drains-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

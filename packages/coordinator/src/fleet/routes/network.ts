@@ -26,7 +26,7 @@ import {
 import type { Queryable } from '../../platform/store/database.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { networkGrade } from '../grade.ts';
+import { networkGrade } from '../regions/grade.ts';
 import { drainRoutes, showDrain } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
 import { found } from '../../platform/runtime/input-errors.ts';

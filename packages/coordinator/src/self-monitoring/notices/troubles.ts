@@ -1,7 +1,7 @@
 /** Finds the problems of the monitoring itself that can arise within seconds. */
 import type { Bus } from '@trustmonitor/bus';
 import { isPush, type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
-import { clockSentences, type ComparedClocks } from '../../clocks/index.ts';
+import { clockSentences, type ComparedClocks } from '../../fleet/clocks/index.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../core/agents/lost.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';

@@ -4,7 +4,7 @@ import { ServerSetting, Strict, SystemResource, formatTimestamp } from '@trustmo
 import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
 import { selectBackupStatus } from '../../platform/backups/backup-table.ts';
-import { networkGrade } from '../../fleet/grade.ts';
+import { networkGrade } from '../../fleet/regions/grade.ts';
 import { selectGauges } from '../../metrics/gauges-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { shownSettings } from '../shown-settings.ts';

@@ -2,7 +2,7 @@
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import { repairFutureTimes } from '../../../src/clocks/repair.ts';
+import { repairFutureTimes } from '../../../src/fleet/clocks/repair.ts';
 import { shortenStretched } from '../../../src/platform/leases/coordinators-table.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';

@@ -1,7 +1,7 @@
 /** A heartbeat monitor's latest pings, with the job's output. */
 import { PingResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectPings } from '../pings-table.ts';
+import { selectPings } from '../../../fleet/heartbeats/pings-table.ts';
 import type { ApiContext, Router } from '../../../server/api/context.ts';
 import { endpoints } from '../../../server/api/endpoints.ts';
 import { requireMonitor } from '../../change.ts';

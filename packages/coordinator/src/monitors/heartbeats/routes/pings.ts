@@ -3,9 +3,14 @@ import { PingResource, Strict, TrustMonitorError } from '@trustmonitor/protocol'
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import Type, { type Static } from 'typebox';
-import { cleanMessage, lastLinesOf } from '../message.ts';
-import { recordPing } from '../record-ping.ts';
-import { PingQuery, isPreview, pingKindOf, type PingKind } from '../signal.ts';
+import { cleanMessage, lastLinesOf } from '../../../fleet/heartbeats/message.ts';
+import { recordPing } from '../../../fleet/heartbeats/record-ping.ts';
+import {
+  PingQuery,
+  isPreview,
+  pingKindOf,
+  type PingKind,
+} from '../../../fleet/heartbeats/signal.ts';
 import type { ApiContext, Router } from '../../../server/api/context.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { endpoints } from '../../../server/api/endpoints.ts';

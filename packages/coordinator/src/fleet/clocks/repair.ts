@@ -1,0 +1,52 @@
+/**
+ * Repairs what a clock that was ahead has left: working state that would wait for its time to come.
+ * History and signed documents keep their dates.
+ */
+import { DAY_MS } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import type { Database } from '../../platform/store/database.ts';
+import { isLocked } from '../../platform/store/faults.ts';
+import { ownTables } from '../../platform/store/migrate.ts';
+import {
+  clampColumns,
+  clampStates,
+  hasFutureTimes,
+  pullDeadlines,
+  reopenSlaDays,
+  selectClockDefaults,
+  setNetworkDefault,
+} from './repair-table.ts';
+
+/** Coordinators' clocks may differ by this much, and it delays a round no longer. */
+const SLACK_MS = 30_000;
+
+export async function repairFutureTimes(
+  database: Database,
+  nowMs: number,
+  log: Logger,
+): Promise<void> {
+  const times = { now: new Date(nowMs), limit: new Date(nowMs + SLACK_MS) };
+  if (!(await hasFutureTimes(database, times))) return;
+  const rows = await database.transaction(async (tx) => {
+    const today = new Date(Math.floor(nowMs / DAY_MS) * DAY_MS);
+    await reopenSlaDays(tx, today, times);
+    await pullDeadlines(tx, times);
+    return (await clampStates(tx, times)) + (await clampColumns(tx, times));
+  });
+  log.warn({ rows }, 'repaired times that were stored in the future');
+}
+
+/**
+ * Turns each `default now()` of the migrations into the network's time. A table that is locked, as
+ * by a backup, waits for the next start.
+ */
+export async function dateByNetworkTime(database: Database): Promise<void> {
+  for (const column of await selectClockDefaults(database, await ownTables())) {
+    try {
+      await database.transaction((tx) => setNetworkDefault(tx, column));
+    } catch (error) {
+      if (isLocked(error)) return;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,172 @@
+/** Compares all clocks of the network, moves its time when `judge.ts` says so, and stores it. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
+import { clocksAgree } from '@trustmonitor/timeouts';
+import type { Logger } from 'pino';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { LOST_AFTER_MS } from '../../core/agents/lost.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import type { Database } from '../../platform/store/database.ts';
+import { deleteOldAnchors, upsertAnchor } from './anchors-table.ts';
+import { isBacked, judge, type Move, type Reading } from './judge.ts';
+import { dateByNetworkTime, repairFutureTimes } from './repair.ts';
+import type { Run } from './restart.ts';
+
+const JUDGE_EVERY_MS = 2_000;
+/** Also how long a step of the database's clock goes unnoticed. */
+const STORE_EVERY_MS = 2_000;
+/** Agents that are online send a keepalive in this time. */
+const FIRST_READINGS_MS = 3_000;
+/** As in the function `network_time`. */
+const DATABASE_TOLERANCE_MS = 10_000;
+
+export interface WrongClock {
+  readonly kind: 'coordinator' | 'database' | 'broker' | 'agent';
+  /** Empty for the database and the broker. */
+  readonly name: string;
+  /** How far it is ahead of the network's time. */
+  readonly offsetMs: number;
+  /** Whether it costs an agent its vote. */
+  readonly isSilenced?: boolean;
+}
+
+interface KeeperParts extends Pick<Run, 'time' | 'restart'> {
+  readonly database: Database;
+  readonly keyRings: Pick<KeyRings, 'ring' | 'voters'>;
+  readonly me: { readonly name: string };
+  /** Null if the broker has a static user list, where its clock does not matter. */
+  readonly credentials: { readonly brokerOffsetMs: number } | null;
+  readonly log: Logger;
+}
+
+export class ClockKeeper {
+  readonly #parts: KeeperParts;
+  /** `heardAt` is by the monotonic clock. */
+  readonly #readings = new Map<string, Reading & { readonly heardAt: number }>();
+  readonly #judging = new Repeater(() => {
+    this.#judge();
+    return Promise.resolve(JUDGE_EVERY_MS);
+  });
+  readonly #storing = new Repeater(async () => {
+    await this.#store().catch((err: unknown) => this.#parts.log.debug({ err }, 'time not stored'));
+    return STORE_EVERY_MS;
+  });
+  #others: readonly WrongClock[] = [];
+  #proposed: { readonly byMs: number; readonly since: number } | null = null;
+  #judgedAt = 0;
+
+  constructor(parts: KeeperParts) {
+    this.#parts = parts;
+  }
+
+  /** Call before anything is scheduled. After a gap, the agents are asked what time it is. */
+  async start(): Promise<void> {
+    const { time, database, log } = this.#parts;
+    if (time.hasSkipped) {
+      time.hasSkipped = false;
+      await this.#awaitReadings();
+      const move = this.#move();
+      if (move !== null && !move.isConfirmed) time.move(move);
+      this.#readings.clear();
+    }
+    await dateByNetworkTime(database);
+    await repairFutureTimes(database, time.clock(), log);
+    await deleteOldAnchors(database);
+    await this.#store();
+    this.#judgedAt = performance.now();
+    this.#judging.start(JUDGE_EVERY_MS);
+    this.#storing.start(STORE_EVERY_MS);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#judging.stop(), this.#storing.stop()]);
+  }
+
+  /** Takes the keepalive of an enrolled agent. */
+  observe({ agent, sentAt, stepMs = 0 }: Beat, nowMs: number): void {
+    const wallMs = parseTimestamp(sentAt) - nowMs;
+    if (Number.isNaN(wallMs)) return;
+    this.#readings.set(agent, { wallMs, steadyMs: wallMs - stepMs, heardAt: performance.now() });
+  }
+
+  /** The system clocks that disagree with the network's time. */
+  get wrong(): WrongClock[] {
+    const { time, me, credentials } = this.#parts;
+    const agents = this.#online().map(([name, { wallMs, steadyMs }]): WrongClock => ({
+      kind: 'agent',
+      name,
+      offsetMs: wallMs,
+      isSilenced: !clocksAgree(steadyMs / 2, 0) && !clocksAgree(wallMs / 2, 0),
+    }));
+    const all: WrongClock[] = [
+      { kind: 'coordinator', name: me.name, offsetMs: time.stepMs },
+      ...this.#others,
+      { kind: 'broker', name: '', offsetMs: credentials?.brokerOffsetMs ?? 0 },
+      ...agents.toSorted((a, b) => a.name.localeCompare(b.name)),
+    ];
+    return all.filter(({ offsetMs }) => !clocksAgree(offsetMs, 0));
+  }
+
+  get unconfirmedMs(): number {
+    return this.#parts.time.unconfirmedMs;
+  }
+
+  async #awaitReadings(): Promise<void> {
+    const enrolled = this.#parts.keyRings.voters.length;
+    const endsAt = performance.now() + FIRST_READINGS_MS;
+    while (this.#readings.size < enrolled && performance.now() < endsAt) await sleep(100);
+  }
+
+  #online(): [string, Reading][] {
+    const since = performance.now() - LOST_AFTER_MS;
+    return [...this.#readings].filter(([, { heardAt }]) => heardAt >= since);
+  }
+
+  #move(): Move | null {
+    const { time, keyRings } = this.#parts;
+    const starts = keyRings.ring.document.keys.map(({ validFor }) =>
+      parseTimestamp(validFor.start),
+    );
+    const nowMs = time.clock();
+    return judge({
+      readings: this.#online().map(([, reading]) => reading),
+      stepMs: time.stepMs,
+      unconfirmedMs: time.unconfirmedMs,
+      earliestMs: Math.max(...starts.filter((startMs) => startMs <= time.settled())) - nowMs,
+    });
+  }
+
+  #judge(): void {
+    const { time, restart, log } = this.#parts;
+    const now = performance.now();
+    const readings = this.#online().map(([, reading]) => reading);
+    if (isBacked(readings, 0)) time.hold(now - this.#judgedAt);
+    this.#judgedAt = now;
+    const move = this.#move();
+    if (move === null) this.#proposed = null;
+    else if (this.#proposed === null || !clocksAgree(this.#proposed.byMs, move.byMs)) {
+      this.#proposed = { byMs: move.byMs, since: now };
+      log.warn(move, "clocks differ from the network's time, which follows if they stay so");
+    } else if (now - this.#proposed.since >= move.afterMs) restart(move);
+  }
+
+  async #store(): Promise<void> {
+    const { time, database, me, log } = this.#parts;
+    const askedAtMs = time.clock();
+    const { databaseMs, steps } = await upsertAnchor(database, me.name, time.anchor());
+    // The database read its clock at some time during the statement.
+    const offsetMs = databaseMs - Math.min(Math.max(databaseMs, askedAtMs), time.clock());
+    const wasOff = time.isDatabaseOff;
+    time.isDatabaseOff = Math.abs(offsetMs) > DATABASE_TOLERANCE_MS;
+    this.#others = [
+      ...Object.entries(steps).map(([name, stepMs]): WrongClock => ({
+        kind: 'coordinator',
+        name,
+        offsetMs: stepMs,
+      })),
+      { kind: 'database', name: '', offsetMs },
+    ];
+    // Until the step was noticed, single statements took their defaults from the wrong clock.
+    if (time.isDatabaseOff && !wasOff) await repairFutureTimes(database, time.clock(), log);
+  }
+}

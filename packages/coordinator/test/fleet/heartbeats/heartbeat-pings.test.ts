@@ -1,0 +1,136 @@
+/** What counts as a ping, and as which. */
+import type { GateDecision, PingResource, StatusResource } from '@trustmonitor/protocol';
+import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { DAILY, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
+import { THREE, testNetwork } from '../../support/network.ts';
+import { until } from '../../support/until.ts';
+
+const network = await testNetwork(THREE);
+afterAll(() => network.close());
+await network.start();
+beforeEach(() => network.showLogsOnFailure());
+const { sql } = network;
+const { write, ping, dueAt, failureOf } = heartbeatsOf(network);
+
+const pingsOf = async (id: string): Promise<PingResource[]> =>
+  (await network.api.get<{ data: PingResource[] }>(`/v1/monitors/${id}/pings`)).data;
+
+describe('a job that was written for another tool', () => {
+  test('says success or failure in the query', async () => {
+    const path = pathOf(await write('moved', DAILY));
+    const post = { method: 'POST', headers: { authorization: 'Bearer token-of-gatus' } };
+    expect(await ping(`${path}?status=up&msg=OK&ping=`)).toBe(200);
+    expect(await ping(`${path}?success=true&error=&duration=10s`, post)).toBe(200);
+    expect(await ping(`${path}?status=maybe`)).toBe(422);
+    expect(await ping(`${path}?status=down&msg=disk+full`)).toBe(200);
+    const incident = await network.api.incidentOf('moved', 'open');
+    expect((await failureOf(incident)).detail).toContain('"disk full"');
+    expect(await ping(`${path}/0?success=false&error=no+space`, post)).toBe(200);
+    expect(await pingsOf('moved')).toMatchObject([
+      { kind: 'fail', output: 'no space' },
+      { kind: 'fail', output: 'disk full' },
+      { kind: 'ok' },
+      { kind: 'ok' },
+    ]);
+  });
+
+  test('logs without changing its state', async () => {
+    const path = pathOf(await write('logging', DAILY));
+    const due = await dueAt('logging');
+    expect(await ping(`${path}/log`, { method: 'POST', body: 'half done' })).toBe(200);
+    expect(await pingsOf('logging')).toMatchObject([{ kind: 'log', output: 'half done' }]);
+    expect(await dueAt('logging')).toBe(due);
+  });
+
+  test('is down while one run hangs, although a later one has ended', async () => {
+    const heartbeat = { period: '1d', maxRuntime: '1h' };
+    const path = pathOf(await write('overlapping', { ...QUICK, heartbeat }));
+    for (const rest of ['/start?rid=a', '/start?rid=b', '/start?rid=c']) await ping(path + rest);
+    await sql.rows("update heartbeat_run set due_at = started_at where rid = 'a'");
+    await ping(`${path}?rid=b`);
+    const incident = await network.api.incidentOf('overlapping', 'open');
+    const [ended, , , first] = await pingsOf('overlapping');
+    expect(ended).toMatchObject({ rid: 'b', runMs: expect.any(Number) });
+    expect((await failureOf(incident)).detail).toContain(`started at ${first?.at} and has not`);
+    await ping(`${path}?rid=c`);
+    expect(await sql.count('heartbeat_run', "rid = 'a'")).toBe(1);
+    // A killed run never reports; one that starts after the alert shows that the job works.
+    for (const rest of ['/start?rid=d', '?rid=d']) await ping(path + rest);
+    await network.api.incidentOf('overlapping', 'resolved');
+  });
+
+  test('does not prolong a hung run by starting another without an id', async () => {
+    const heartbeat = { period: '1d', maxRuntime: '1h' };
+    const path = pathOf(await write('restarting', { ...QUICK, heartbeat }));
+    await ping(`${path}/start`);
+    await sql.rows("update heartbeat set run_due_at = last_start_at where monitor = 'restarting'");
+    await ping(`${path}/start`);
+    expect(await sql.count('heartbeat', "monitor = 'restarting' and run_due_at <= now()")).toBe(1);
+    await network.api.incidentOf('restarting', 'open');
+  });
+});
+
+describe('a ping URL', () => {
+  test('takes no link preview for a ping', async () => {
+    const path = pathOf(await write('pasted', DAILY));
+    const previews = [
+      { 'user-agent': 'Slackbot-LinkExpanding 1.0 (+https://api.slack.com/robots)' },
+      { 'user-agent': 'Mozilla/5.0 (compatible; Discordbot/2.0; +https://discordapp.com)' },
+      { 'user-agent': 'Mozilla/5.0 (Windows NT 6.1; WOW64) SkypeUriPreview Preview/0.5' },
+      { 'sec-purpose': 'prefetch;prerender' },
+    ];
+    for (const headers of previews) {
+      expect([await ping(path, { headers }), await ping(`${path}/fail`, { headers })]).toEqual([
+        403, 403,
+      ]);
+    }
+    expect(await pingsOf('pasted')).toEqual([]);
+    expect(await ping(path, { headers: { 'user-agent': 'certbot/2.11' } })).toBe(200);
+  });
+
+  test('takes only POST where the monitor demands it', async () => {
+    const shown = await write('posted', { ...DAILY, pingMethod: 'POST' });
+    expect(shown.spec.pingMethod).toBe('POST');
+    for (const method of ['GET', 'HEAD']) expect(await ping(pathOf(shown), { method })).toBe(405);
+    expect(await pingsOf('posted')).toEqual([]);
+    expect(await ping(pathOf(shown), { method: 'POST' })).toBe(200);
+  });
+});
+
+test('a heartbeat waits, unmeasured and without an alert, until its first success', async () => {
+  const tags = { group: 'new', labels: { service: 'new' } };
+  const path = pathOf(await write('new', { ...DAILY, interval: '1s', ...tags }));
+  const rounds = await until('three rounds', async () => {
+    const { data } = await network.api.rounds('new');
+    return data.length >= 3 ? data : null;
+  });
+  expect(new Set(rounds.map(({ verdict }) => verdict))).toEqual(new Set(['unknown']));
+  expect((await network.api.monitor('new')).verdict).toBeNull();
+  expect((await network.api.call('GET', '/metrics')).text).toContain(
+    '{monitor="new",verdict="pending"} 1',
+  );
+  const gate = await network.api.call<GateDecision>('POST', '/v1/gate', {
+    body: { service: 'new' },
+  });
+  expect(gate.body).toMatchObject({ outcome: 'allowed' });
+  const pending = async () =>
+    (await network.api.get<StatusResource>('/v1/status')).monitors.pending;
+  const listedAs = async (state: string) =>
+    (await network.api.get<{ data: unknown[] }>(`/v1/monitors?group=new&state=${state}`)).data;
+  await ping(`${path}/log`);
+  expect((await network.api.monitor('new')).shown).toEqual({ state: null, reason: 'verdict' });
+  expect(await listedAs('pending')).toHaveLength(1);
+  const before = await pending();
+  await ping(path);
+  await network.api.verdict('new', 'up');
+  expect((await network.api.monitor('new')).shown).toEqual({ state: 'up', reason: 'verdict' });
+  expect(await listedAs('up')).toHaveLength(1);
+  expect(await pending()).toBe(before - 1);
+});
+
+test('the first success shows at once, whatever the interval', async () => {
+  const path = pathOf(await write('first', DAILY));
+  await until('a round', async () => (await network.api.rounds('first')).data[0]);
+  await ping(path);
+  await network.api.verdict('first', 'up');
+});
