@@ -22,7 +22,7 @@ import {
   consistencyPath,
   inclusionPaths,
   tlogProofOf,
-} from '../../packages/coordinator/dist/evidence/log/proofs.js';
+} from '../../packages/coordinator/dist/history/evidence/log/proofs.js';
 import { openDatabase } from '../../packages/coordinator/dist/platform/store/database.js';
 import {
   insertCheckpoint,

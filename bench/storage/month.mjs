@@ -1,8 +1,11 @@
 // Thirty simulated days of writing, rollups, packing, retention and archiving: does a round cost more with age?
-import { applyRetention, archiveLog } from '../../packages/coordinator/dist/history/retention.js';
-import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
-import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
-import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
+import {
+  applyRetention,
+  archiveLog,
+} from '../../packages/coordinator/dist/history/retention/retention.js';
+import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
+import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
+import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitions } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import {
   DAY_MS,

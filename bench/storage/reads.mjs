@@ -1,5 +1,5 @@
 // GET of a monitor's past from a coordinator.
-import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
+import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { insertRevisions } from '../../packages/coordinator/dist/platform/store/revisions.js';
 import { completeMonitor } from '../../packages/protocol/dist/index.js';

@@ -1,5 +1,5 @@
 // What rollups take on disk, as rows and packed.
-import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
+import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { REGIONS } from './checks.mjs';
 import { DAY_MS, sizesOf, total, withDatabase } from './database.mjs';

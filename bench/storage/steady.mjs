@@ -1,6 +1,6 @@
 // What a steady round takes on disk: while it is new, and once it is packed.
-import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
-import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
+import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
+import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { insertRounds } from '../../packages/coordinator/dist/platform/store/rounds.js';
 import { check, targetOf } from './checks.mjs';

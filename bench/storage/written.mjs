@@ -1,7 +1,7 @@
 // What storing, rolling up and packing add to the write-ahead log.
-import { packRollups } from '../../packages/coordinator/dist/history/packing/pack-rollups.js';
-import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
-import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
+import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
+import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
+import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { DAY_MS, HOUR_MS, RETENTION, valueOf, withDatabase, withServer } from './database.mjs';
 import { Sample } from './sample.mjs';

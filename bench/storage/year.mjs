@@ -1,5 +1,5 @@
 // All that 1,000 monitors keep after a year at default retention, from the sizes of its parts.
-import { PACKED_AFTER_MS } from '../../packages/coordinator/dist/history/partition-keeper.js';
+import { PACKED_AFTER_MS } from '../../packages/coordinator/dist/history/retention/partition-manager.js';
 import { IN_ROWS_MS } from '../../packages/coordinator/dist/platform/store/blocks/rollup-block.js';
 import { DAY_MS, HOUR_MS, RETENTION, total, withServer } from './database.mjs';
 import { measurePermanent } from './permanent.mjs';

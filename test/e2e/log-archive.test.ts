@@ -4,8 +4,11 @@ import { promisify } from 'node:util';
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
-import { packDue } from '../../packages/coordinator/src/history/packing/pack.ts';
-import { applyRetention, archiveLog } from '../../packages/coordinator/src/history/retention.ts';
+import { packDue } from '../../packages/coordinator/src/history/rollups/pack.ts';
+import {
+  applyRetention,
+  archiveLog,
+} from '../../packages/coordinator/src/history/retention/retention.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';

@@ -3,7 +3,7 @@
  * retention of raw rows.
  */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { applyRetention } from '../../packages/coordinator/src/history/retention.ts';
+import { applyRetention } from '../../packages/coordinator/src/history/retention/retention.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { DAY_MS } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';

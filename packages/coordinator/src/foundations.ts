@@ -27,7 +27,7 @@ import { Expiries, type ExpiriesParts } from './self-monitoring/expiry/expiries.
 import { KeyRingKeeper } from './core/keys/keyring-poller.ts';
 import { loadKeyRings, type KeyRings } from './core/keys/keyrings.ts';
 import { ReportKey } from './core/keys/report-key.ts';
-import { openTransparency, type Transparency } from './evidence/log/transparency.ts';
+import { openTransparency, type Transparency } from './history/evidence/log/transparency.ts';
 import { dismissUnlisted } from './sign-in/oidc/people.ts';
 import { PingAddresses } from './fleet/heartbeats/addresses.ts';
 import { openPushKey } from './fleet/heartbeats/key.ts';

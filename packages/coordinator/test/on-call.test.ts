@@ -3,7 +3,7 @@ import type { OnCallResource, OwnOnCall, PlanResult } from '@trustmonitor/protoc
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readEvents, writeCalendar } from '../src/on-call/ical.ts';
 import { findOnCallGaps } from '../src/on-call/gaps.ts';
-import { deleteDone } from '../src/history/retention-table.ts';
+import { deleteDone } from '../src/history/retention/retention-table.ts';
 import { openDatabase } from '../src/platform/store/database.ts';
 import type { ApiClient, List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';

@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AlertRouter } from '../src/alerts/router.ts';
-import { rollUp } from '../src/history/rollup/roll-up.ts';
+import { rollUp } from '../src/history/rollups/roll-up.ts';
 import { loadObjectives, type SloSelection } from '../src/slo/objectives.ts';
 import { budgetSpending } from '../src/slo/spending.ts';
 import { statusesOf } from '../src/slo/status.ts';

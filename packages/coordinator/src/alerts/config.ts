@@ -1,7 +1,7 @@
 /** Loads the router's current configuration. */
 import { maintenanceOf, type ChannelFacts, type RoutingConfig } from '@trustmonitor/alerting';
 import type { ChannelType, QuarantineReason, Routing, Team } from '@trustmonitor/protocol';
-import { runningWindows } from '../maintenance/running.ts';
+import { runningWindows } from '../history/maintenance/running.ts';
 import { selectRouting } from './alerts-table.ts';
 import { digestOfState } from '../platform/runtime/state-digest.ts';
 import {

@@ -1,7 +1,7 @@
 /** Applies a prepared plan in one transaction, and tells the running parts what has changed. */
 import type { PlanResult } from '@trustmonitor/protocol';
 import { changeSigned } from '../evidence/signed-change.ts';
-import { runningAfter } from '../maintenance/running.ts';
+import { runningAfter } from '../history/maintenance/running.ts';
 import type { MonitorChangeParts } from '../monitors/change.ts';
 import type { Applying } from '../platform/resources/index.ts';
 import type { PageDirectory } from '../status-pages/directory.ts';

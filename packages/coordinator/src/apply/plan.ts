@@ -19,9 +19,9 @@ import {
 } from '@trustmonitor/protocol';
 import { CHANNELS } from '../alerts/channels/resource.ts';
 import { ROUTING } from '../alerts/routing.ts';
-import { WINDOWS } from '../maintenance/resource.ts';
-import { withStableIds } from '../maintenance/stable-ids.ts';
-import type { Change } from '../maintenance/windows.ts';
+import { WINDOWS } from '../history/maintenance/resource.ts';
+import { withStableIds } from '../history/maintenance/stable-ids.ts';
+import type { Change } from '../history/maintenance/windows.ts';
 import { withEarlierIds } from '../monitors/earlier-ids.ts';
 import type { Writer } from '../monitors/monitors.ts';
 import { MONITORS } from '../monitors/resource.ts';

@@ -9,7 +9,7 @@ import { endpoints } from '../server/api/endpoints.ts';
 import { found } from '../platform/runtime/input-errors.ts';
 import { selectIncident } from '../platform/store/incidents.ts';
 import { selectMonitor } from '../platform/store/monitors.ts';
-import { loadCaptures } from './signed.ts';
+import { loadCaptures } from '../history/screenshots/signed.ts';
 
 const Path = Strict({ id: Uuid7 });
 const JPEG = 'image/jpeg';

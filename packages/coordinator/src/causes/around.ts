@@ -3,7 +3,7 @@ import type { Neighbour, PlannedWindow, PlannedWork } from '@trustmonitor/alerti
 import { isIP } from 'node:net';
 import { isSelected, type Monitor, type Team } from '@trustmonitor/protocol';
 import ipaddr from 'ipaddr.js';
-import { runningWindows } from '../maintenance/running.ts';
+import { runningWindows } from '../history/maintenance/running.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { selectOthers, type OtherIncident } from './around-table.ts';
 import { selectTeams } from '../platform/teams/index.ts';

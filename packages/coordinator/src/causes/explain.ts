@@ -15,7 +15,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { reasonIn } from '../alerts/reason.ts';
-import { selectDeploymentsWithin } from '../deployments/deployments-table.ts';
+import { selectDeploymentsWithin } from '../history/deployments/deployments-table.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import type { Explanation } from '../platform/store/incidents.ts';
 import { usersFindings } from '../traffic/users.ts';

@@ -12,12 +12,12 @@ import {
   parseDuration,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { doraMetricsOf, type DoraRequest } from './metrics.ts';
+import { doraMetricsOf, type DoraRequest } from '../history/deployments/metrics.ts';
 import {
   selectDeployment,
   selectDeploymentPage,
   type StoredDeployment,
-} from './deployments-table.ts';
+} from '../history/deployments/deployments-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import {
@@ -29,7 +29,7 @@ import {
   timeRangeOf,
 } from '../server/api/page.ts';
 import { found, invalidInput } from '../platform/runtime/input-errors.ts';
-import { recordDeployment } from './record.ts';
+import { recordDeployment } from '../history/deployments/record.ts';
 
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;
 const LONGEST_PERIOD_MS = 5 * 366 * DAY_MS;

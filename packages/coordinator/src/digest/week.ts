@@ -1,8 +1,8 @@
 /** The figures of one week, Monday to Sunday in UTC, counted as everywhere else. */
 import { measuredOf } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
-import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
-import { selectVerdictSums, timeOf } from '../slo/slo-sums-table.ts';
+import { excludedTimes } from '../history/uptime/excluded-times.ts';
+import { selectVerdictSums, timeOf } from '../history/uptime/slo-sums-table.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { selectWarningsSince, type WarningsSince } from '../warnings/index.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';

@@ -1,12 +1,12 @@
 /** A transaction that can sign: it may announce maintenance and close incidents. */
 import { underNewestRing, type KeyRings } from '../core/keys/keyrings.ts';
-import type { Announcer } from '../maintenance/announce.ts';
-import type { Change } from '../maintenance/windows.ts';
+import type { Announcer } from '../history/maintenance/announce.ts';
+import type { Change } from '../history/maintenance/windows.ts';
 import type { Clock } from '../platform/runtime/clock.ts';
 import type { Actor } from '../platform/store/audit.ts';
 import type { Database, Queryable } from '../platform/store/database.ts';
 import { Closings } from './close-incidents.ts';
-import type { Transparency } from './log/transparency.ts';
+import type { Transparency } from '../history/evidence/log/transparency.ts';
 import type { ReportKey } from '../core/keys/report-key.ts';
 
 export interface SignedChangeParts {

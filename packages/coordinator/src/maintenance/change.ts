@@ -5,7 +5,7 @@ import { found, invalidInput } from '../platform/runtime/input-errors.ts';
 import { lockById } from '../platform/store/advisory-locks.ts';
 import type { Actor } from '../platform/store/audit.ts';
 import type { Queryable } from '../platform/store/database.ts';
-import { selectWindow, type StoredWindow } from './maintenance-table.ts';
+import { selectWindow, type StoredWindow } from '../history/maintenance/maintenance-table.ts';
 import {
   endWindow,
   exists,
@@ -14,7 +14,7 @@ import {
   removeWindow,
   writeWindow,
   type Change,
-} from './windows.ts';
+} from '../history/maintenance/windows.ts';
 import type { Reach } from '../platform/teams/index.ts';
 
 export async function requireWindow(db: Queryable, id: string): Promise<StoredWindow> {

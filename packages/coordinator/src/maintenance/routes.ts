@@ -9,7 +9,7 @@ import {
   Strict,
   writtenMaintenance,
 } from '@trustmonitor/protocol';
-import { showWindow } from './show.ts';
+import { showWindow } from '../history/maintenance/show.ts';
 import {
   changeMaintenance,
   deleteMaintenance,
@@ -17,7 +17,7 @@ import {
   requireWindow,
   scheduleMaintenance,
 } from './change.ts';
-import { selectWindow, selectWindowPage } from './maintenance-table.ts';
+import { selectWindow, selectWindowPage } from '../history/maintenance/maintenance-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
 import { keeping, paginate, BY_SLUG } from '../server/api/page.ts';

@@ -1,7 +1,7 @@
 /** DORA metrics of the last 30 days, matching the defaults of `GET /v1/dora`. */
 import { isTrustMonitorError, DAY_MS, HOUR_MS, type DoraMetrics } from '@trustmonitor/protocol';
-import { selectDeployedServices } from '../deployments/deployments-table.ts';
-import { doraMetricsOf } from '../deployments/metrics.ts';
+import { selectDeployedServices } from '../history/deployments/deployments-table.ts';
+import { doraMetricsOf } from '../history/deployments/metrics.ts';
 import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
 import { gauge, sampleOf, type Family } from './exposition.ts';
 

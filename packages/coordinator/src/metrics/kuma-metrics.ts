@@ -1,5 +1,5 @@
 /** Assembles `/kuma/metrics`. Verdicts come from the database, so any coordinator reports all monitors. */
-import { runningWindows, shownMaintenance } from '../maintenance/running.ts';
+import { runningWindows, shownMaintenance } from '../history/maintenance/running.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { selectDependents, selectMonitors } from '../platform/store/monitors.ts';
 import { CachedGauges, type GaugesParts } from './cached-gauges.ts';

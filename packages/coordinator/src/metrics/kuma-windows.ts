@@ -2,8 +2,8 @@
 import { gridOf, startOf } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
-import { selectLatencySums, selectVerdictSums, timeOf } from '../slo/slo-sums-table.ts';
+import { excludedTimes } from '../history/uptime/excluded-times.ts';
+import { selectLatencySums, selectVerdictSums, timeOf } from '../history/uptime/slo-sums-table.ts';
 import type { Queryable } from '../platform/store/database.ts';
 
 export interface KumaWindow {

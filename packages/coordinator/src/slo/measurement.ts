@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/alerting';
 import { measuredOf } from '@trustmonitor/evidence';
 import { MINUTE_MS, type ServiceLevel, type SliStatus } from '@trustmonitor/protocol';
-import { grouped } from '../history/rollup/summary.ts';
+import { grouped } from '../history/rollups/summary.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import {
   selectAnswerSums,
@@ -21,12 +21,12 @@ import {
   type Counted,
   type LatencyLimit,
   type VerdictSums,
-} from './slo-sums-table.ts';
-import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
+} from '../history/uptime/slo-sums-table.ts';
+import { excludedTimes } from '../history/uptime/excluded-times.ts';
 import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
-import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
+import type { ExcludedTime } from '../history/maintenance/occurrences-table.ts';
 import { partsOf } from '../platform/runtime/parts.ts';
 
 /** The approximate delay before a minute is rolled up. */

@@ -1,11 +1,11 @@
 /** Attributes the spent availability budget to incidents and to unconfirmed failures. */
 import { spendingOf, type BadSlice, type Grid } from '@trustmonitor/alerting';
 import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
-import { firstKeptMs } from '../history/retention.ts';
+import { firstKeptMs } from '../history/retention/retention.ts';
 import type { Queryable } from '../platform/store/database.ts';
-import { selectBadSlices, type SumsOf } from './slo-sums-table.ts';
+import { selectBadSlices, type SumsOf } from '../history/uptime/slo-sums-table.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
-import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
+import { excludedTimes } from '../history/uptime/excluded-times.ts';
 import { badVerdictsOf, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';

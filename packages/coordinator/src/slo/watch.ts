@@ -8,7 +8,7 @@
  * evaluated, since nearly every hour has a failed request.
  */
 import { lockBurns, replaceBurns, selectBurns, type StoredBurn } from './slo-alerts-table.ts';
-import { selectSlowMonitors, selectSuspects } from './slo-sums-table.ts';
+import { selectSlowMonitors, selectSuspects } from '../history/uptime/slo-sums-table.ts';
 import { burnChanges, storedAfter } from './burns.ts';
 import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from './measurement.ts';
 import { loadObjectives, type Objective } from './objectives.ts';

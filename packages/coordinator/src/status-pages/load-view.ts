@@ -1,6 +1,6 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
 import { uuid7Time, type StatusPage } from '@trustmonitor/protocol';
-import type { StoredOccurrence } from '../maintenance/occurrences-table.ts';
+import type { StoredOccurrence } from '../history/maintenance/occurrences-table.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { selectPublicIncidents, selectPublicMonitors } from './status-pages-table.ts';
 import { selectPublicDeclared } from './updates/declared-table.ts';

@@ -1,8 +1,8 @@
 /** Daily verdict totals, for a page's bars and uptime. */
 import { HOUR_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
-import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
+import { excludedTimes } from '../history/uptime/excluded-times.ts';
 import { selectImportedHistory } from '../history/imported/imported-table.ts';
-import { selectVerdictSums } from '../slo/slo-sums-table.ts';
+import { selectVerdictSums } from '../history/uptime/slo-sums-table.ts';
 import type { Queryable } from '../platform/store/database.ts';
 
 /** The time in each verdict on one day (UTC), in milliseconds. */

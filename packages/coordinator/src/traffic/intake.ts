@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../core/keys/keyrings.ts';
-import { firstKeptMs } from '../history/retention.ts';
+import { firstKeptMs } from '../history/retention/retention.ts';
 import { isFinal } from '../core/votes/intake.ts';
 import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';

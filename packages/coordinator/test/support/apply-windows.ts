@@ -1,8 +1,8 @@
 /** Applies nightly windows as a monitors file would, at the time of `change`. */
 import { randomBytes } from 'node:crypto';
 import { expect } from 'vitest';
-import { WINDOWS } from '../../src/maintenance/resource.ts';
-import type { Change } from '../../src/maintenance/windows.ts';
+import { WINDOWS } from '../../src/history/maintenance/resource.ts';
+import type { Change } from '../../src/history/maintenance/windows.ts';
 import { Section, type Applying } from '../../src/platform/resources/index.ts';
 import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
 import type { Queryable } from '../../src/platform/store/database.ts';

@@ -20,8 +20,11 @@ import {
 } from '@trustmonitor/protocol';
 import { createHash, randomBytes } from 'node:crypto';
 import type { Queryable } from '../../src/platform/store/database.ts';
-import { upsertWindow } from '../../src/maintenance/maintenance-table.ts';
-import { insertOccurrence, insertStatement } from '../../src/maintenance/occurrences-table.ts';
+import { upsertWindow } from '../../src/history/maintenance/maintenance-table.ts';
+import {
+  insertOccurrence,
+  insertStatement,
+} from '../../src/history/maintenance/occurrences-table.ts';
 import { insertRevisions } from '../../src/platform/store/revisions.ts';
 import type { StoredIncident } from '../../src/platform/store/incidents.ts';
 import type { BatchRow, ResultRow } from '../../src/platform/store/results.ts';

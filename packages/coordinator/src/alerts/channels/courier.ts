@@ -10,7 +10,7 @@ import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Message as Payload } from '../announce.ts';
 import { unsealChannel } from './channels.ts';
-import { loadPicture } from '../../captures/index.ts';
+import { loadPicture } from '../../history/screenshots/index.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { selectChannel } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';

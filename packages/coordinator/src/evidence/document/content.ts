@@ -22,7 +22,7 @@ import {
   type RootFile,
   type UptimePredicate,
 } from '@trustmonitor/protocol';
-import { predicateOf } from '../evidence.ts';
+import { predicateOf } from '../../history/evidence/evidence.ts';
 
 export type Row = readonly [label: string, text: string, colour?: Grade['colour']];
 

@@ -21,7 +21,7 @@ import {
   type RootFile,
   type UptimePredicate,
 } from '@trustmonitor/protocol';
-import { predicateOf } from '../evidence.ts';
+import { predicateOf } from '../../history/evidence/evidence.ts';
 import {
   asOfRow,
   listOf,

@@ -1,7 +1,7 @@
 /** Public keys: the root that verifiers pin, and the key rings that it signs. */
 import { Envelope, RootFile } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { sigstoreOf } from '../sigstore/export.ts';
+import { sigstoreOf } from '../../history/evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 

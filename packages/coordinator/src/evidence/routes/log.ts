@@ -22,9 +22,9 @@ import {
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate } from '../../server/api/page.ts';
-import { noLog } from '../evidence.ts';
-import { findGap } from '../gap/find-gap.ts';
-import { selectRecoveredRecord } from '../gap/gap-table.ts';
+import { noLog } from '../../history/evidence/evidence.ts';
+import { findGap } from '../../history/evidence/gap/find-gap.ts';
+import { selectRecoveredRecord } from '../../history/evidence/log/gap-table.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 
 const HASH_BYTES = 32;

@@ -8,9 +8,9 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { provenRule } from '../evidence.ts';
-import { selectMarkedDocuments } from '../rules/markers-table.ts';
-import { selectFirstRule } from '../rules/rules-table.ts';
+import { provenRule } from '../../history/evidence/evidence.ts';
+import { selectMarkedDocuments } from '../../history/evidence/rules/markers-table.ts';
+import { selectFirstRule } from '../../history/evidence/rules/rules-table.ts';
 import { requireScope } from '../../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

@@ -15,7 +15,7 @@ import { Instant } from '../../server/api/page.ts';
 import { found, requireInstant } from '../../platform/runtime/input-errors.ts';
 import { mapInSlices } from '../../platform/runtime/map-in-slices.ts';
 import { reportDocument, selectionDocument } from '../document/report.ts';
-import { cosignBundleOf } from '../sigstore/export.ts';
+import { cosignBundleOf } from '../../history/evidence/sigstore/export.ts';
 import { periodOfMonth } from '../uptime/period.ts';
 import { reportFileOf, reportFilesOf } from '../uptime/report-file.ts';
 import {

@@ -16,8 +16,8 @@ import {
 } from '@trustmonitor/protocol';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { provenRule } from '../evidence.ts';
-import { selectRules } from '../rules/rules-table.ts';
+import { provenRule } from '../../history/evidence/evidence.ts';
+import { selectRules } from '../../history/evidence/rules/rules-table.ts';
 import { checkChanges } from './check-changes.ts';
 import { selectHappenings, selectRevisionsWithin, type RevisionRow } from './history-table.ts';
 

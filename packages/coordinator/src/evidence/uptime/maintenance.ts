@@ -17,7 +17,7 @@ import {
   type MaintenanceEvidence,
   type UptimeMaintenance,
 } from '@trustmonitor/protocol';
-import { pending, proofOf } from '../evidence.ts';
+import { pending, proofOf } from '../../history/evidence/evidence.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
 import {
@@ -25,7 +25,7 @@ import {
   selectStatements,
   type StoredOccurrence,
   type StoredStatement,
-} from '../../maintenance/occurrences-table.ts';
+} from '../../history/maintenance/occurrences-table.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 
 /**

@@ -31,11 +31,11 @@ import {
   type UptimeMaintenance,
   type UptimeStatement,
 } from '@trustmonitor/protocol';
-import { predicateOf } from '../evidence.ts';
+import { predicateOf } from '../../history/evidence/evidence.ts';
 import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/held-table.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
-import { firstKeptMs } from '../../history/retention.ts';
+import { firstKeptMs } from '../../history/retention/retention.ts';
 import { termsFor } from '../monthly/terms.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';

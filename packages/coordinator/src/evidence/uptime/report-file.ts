@@ -6,12 +6,12 @@ import {
   payloadOf,
 } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, TrustMonitorError, type IncidentEvidence } from '@trustmonitor/protocol';
-import { evidencePartsOf, keyRingEvidenceOf, proofOf } from '../evidence.ts';
-import { olderProofOf } from '../older.ts';
+import { evidencePartsOf, keyRingEvidenceOf, proofOf } from '../../history/evidence/evidence.ts';
+import { olderProofOf } from '../../history/evidence/older.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectRecords } from '../../platform/store/records.ts';
-import { timestampsOf } from '../timestamps/proofs.ts';
+import { timestampsOf } from '../../history/evidence/timestamps/proofs.ts';
 import type { StoredReport } from './reports-table.ts';
 import { ruleEvidence } from './history.ts';
 import { maintenanceEvidence } from './maintenance.ts';

@@ -1,7 +1,7 @@
 /** A signed report holds the announcements of its maintenance, which name every monitor that it covered. */
 import type { Span } from '@trustmonitor/evidence';
 import { MAX_MAINTENANCE, TrustMonitorError } from '@trustmonitor/protocol';
-import { selectOccurrencesWithin } from '../../maintenance/occurrences-table.ts';
+import { selectOccurrencesWithin } from '../../history/maintenance/occurrences-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { ReportLink } from './links-table.ts';

@@ -14,7 +14,7 @@ import type { Observation } from '../../core/votes/judge.ts';
 import { flagMessageOf } from './message.ts';
 import { rescore, unknownScore } from './score.ts';
 import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
-import { grouped } from '../../history/rollup/summary.ts';
+import { grouped } from '../../history/rollups/summary.ts';
 import { auditFlags, isFlagged } from './flags.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */

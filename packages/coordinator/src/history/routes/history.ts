@@ -13,8 +13,8 @@ import {
   parseTimestamp,
 } from '@trustmonitor/protocol';
 import { expectedTick, isOverdue, punctualityOf } from '../../core/jobs/punctuality.ts';
-import { selectHistorySubject } from '../rollup/history-table.ts';
-import { historyOf, uptimeOf } from '../rollup/history.ts';
+import { selectHistorySubject } from '../rollups/history-table.ts';
+import { historyOf, uptimeOf } from '../uptime/history.ts';
 import { selectMonitor, type StoredMonitor } from '../../platform/store/monitors.ts';
 import { selectOpenings } from '../../platform/store/rounds.ts';
 import type { Queryable } from '../../platform/store/database.ts';

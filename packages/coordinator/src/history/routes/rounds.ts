@@ -13,7 +13,7 @@ import {
   uuid7Time,
   type Warning,
 } from '@trustmonitor/protocol';
-import { firstKeptMs } from '../retention.ts';
+import { firstKeptMs } from '../retention/retention.ts';
 import { selectFirstMonitorAt } from '../../platform/store/monitors.ts';
 import {
   selectResults,

@@ -11,14 +11,14 @@ import {
   formatTimestamp,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectVerdictSums, timeOf, type VerdictSums } from '../../slo/slo-sums-table.ts';
-import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
+import { selectVerdictSums, timeOf, type VerdictSums } from '../uptime/slo-sums-table.ts';
+import { excludedTimes } from '../uptime/excluded-times.ts';
 import { selectMonitorRows, type MonitorRow } from '../../platform/store/monitor-lists.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { MonitorSelection, filterOf } from '../../server/api/monitor-selection.ts';
 import { Instant, instantOf } from '../../server/api/page.ts';
-import { grouped } from '../rollup/summary.ts';
+import { grouped } from '../rollups/summary.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 
 /** The approximate lag of rollups. */

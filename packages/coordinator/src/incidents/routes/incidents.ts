@@ -13,14 +13,14 @@ import {
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { incidentDocument } from '../../evidence/document/content.ts';
-import { bundleOf, foreignEvidenceOf } from '../../evidence/evidence.ts';
+import { bundleOf, foreignEvidenceOf } from '../../history/evidence/evidence.ts';
 import { selectAcks } from '../../platform/store/incident-notes-table.ts';
 import {
   countIncidents,
   selectIncident,
   selectIncidentPage,
 } from '../../platform/store/incidents.ts';
-import { cosignBundleOf } from '../../evidence/sigstore/export.ts';
+import { cosignBundleOf } from '../../history/evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { MonitorSelection, labelsOf } from '../../server/api/monitor-selection.ts';

@@ -4,7 +4,7 @@
  */
 import { readProofPage } from '@trustmonitor/evidence/node';
 import { ProofLinkResource, Strict, Uuid7 } from '@trustmonitor/protocol';
-import { bundleOf } from '../../evidence/evidence.ts';
+import { bundleOf } from '../../history/evidence/evidence.ts';
 import { selectProofLink } from '../../evidence/proof-links-table.ts';
 import { placeNamed } from '../../fleet/regions/places.ts';
 import { selectRegionLocations } from '../../fleet/regions/region-locations-table.ts';

@@ -23,7 +23,7 @@ import { selectProofLink, type ProofLink } from '../../evidence/proof-links-tabl
 import { showPlace } from '../../evidence/routes/show-checkpoint.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectAlert } from '../../alerts/alerts-table.ts';
-import { roundsOf } from '../../evidence/evidence.ts';
+import { roundsOf } from '../../history/evidence/evidence.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { usersSentence } from '../../alerts/insight.ts';
 import { usersFindings } from '../../traffic/users.ts';

@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { Static, TSchema } from 'typebox';
-import { runningWindows } from '../../maintenance/running.ts';
+import { runningWindows } from '../../history/maintenance/running.ts';
 import {
   createMonitor,
   deleteMonitor,

@@ -13,7 +13,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { showUnconfirmed } from '../../alerts/second-opinion.ts';
-import { runningWindows, shownMaintenance } from '../../maintenance/running.ts';
+import { runningWindows, shownMaintenance } from '../../history/maintenance/running.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../platform/store/revisions.ts';

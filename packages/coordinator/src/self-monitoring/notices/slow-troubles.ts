@@ -1,6 +1,6 @@
 /** Finds the problems of the monitoring itself that take minutes or days to arise. None of them stops verdicts. */
 import { listSome } from '../../platform/runtime/text.ts';
-import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
+import { selectFailingAuthorities } from '../../history/evidence/timestamps/timestamps-table.ts';
 import { findOnCallGaps } from '../../on-call/gaps.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { findBackupTroubles } from './backup-troubles.ts';

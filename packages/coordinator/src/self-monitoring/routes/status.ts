@@ -1,7 +1,7 @@
 /** A summary of the whole network. */
 import { StatusResource, formatTimestamp } from '@trustmonitor/protocol';
 import { countFlapping } from '../../alerts/alerts-table.ts';
-import { countInMaintenance } from '../../maintenance/running.ts';
+import { countInMaintenance } from '../../history/maintenance/running.ts';
 import { countOpenIncidents } from '../../platform/store/incidents.ts';
 import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';

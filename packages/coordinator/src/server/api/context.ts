@@ -15,7 +15,7 @@ import type { DrainKeeper } from '../../fleet/drains/poller.ts';
 import type { Credentials } from '../../core/agents/credentials.ts';
 import type { GateStats } from '../../gate/stats.ts';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
-import type { Transparency } from '../../evidence/log/transparency.ts';
+import type { Transparency } from '../../history/evidence/log/transparency.ts';
 import type { Expiries } from '../../self-monitoring/expiry/expiries.ts';
 import type { SelfCheck } from '../../self-monitoring/self-check/self-check.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';

@@ -1,0 +1,128 @@
+/**
+ * A logged date cannot be corrected, so records are held while the date is in doubt.
+ *
+ *     held -- the date is confirmed ----------------------------> logged, unchanged
+ *     held -- the clock is corrected to before it --------------> discarded
+ *     held -- confirmed, but verifiers would refuse it by now --> discarded
+ *
+ * A discard is audited, which raises a notice. If it takes the ending of an incident whose opening is
+ * logged, an amendment closes the incident instead.
+ *
+ * To a verifier, a held record looks like one that was made while the witnesses were away.
+ */
+import {
+  MAX_CLOCK_SKEW_MS,
+  MAX_UNSEEN_MS,
+  anchorOf,
+  type TrustedKeyRing,
+} from '@trustmonitor/evidence';
+import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
+import { requireNewestRing, type KeyRings } from '../../../core/keys/keyrings.ts';
+import { PeriodicTask, type TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { lockIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
+import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
+import { amendmentOf } from '../../../core/signing/amendment.ts';
+import { predicateOf } from '../evidence.ts';
+import { appendToLog } from '../../../core/signing/append.ts';
+import type { ReportKey } from '../../../core/keys/report-key.ts';
+import { signing } from '../../../core/signing/signing.ts';
+import {
+  deleteHeld,
+  extendChain,
+  insertDiscard,
+  selectHeld,
+  selectHeldIncidents,
+} from '../../../core/signing/held-table.ts';
+
+/** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
+const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;
+
+interface ReleaserParts extends TaskParts {
+  readonly keyRings: Pick<KeyRings, 'current' | 'refresh' | 'rereadRoot'>;
+  readonly reportKey: Pick<ReportKey, 'isDateDoubtful' | 'forRecords'>;
+  readonly isLogged: boolean;
+}
+
+export class Releaser extends PeriodicTask<ReleaserParts> {
+  protected readonly schedule = { everyMs: 10_000 };
+  protected readonly failure = 'cannot log the records that waited for the date to be confirmed';
+
+  async run(): Promise<void> {
+    const { database, keyRings, reportKey, clock } = this.parts;
+    const afterMs = reportKey.isDateDoubtful() ? clock() + MAX_CLOCK_SKEW_MS : 0;
+    for (const incident of await selectHeldIncidents(database, afterMs)) {
+      if (this.isStopping) return;
+      const root = await keyRings.rereadRoot();
+      await signing(this.parts, (tx, ring) => this.#release(tx, incident, ring, root));
+    }
+  }
+
+  async #release(tx: Queryable, id: Uuid7, ring: TrustedKeyRing, root: RootFile): Promise<void> {
+    const incident = await lockIncident(tx, id);
+    const held = await selectHeld(tx, id);
+    if (incident === null) return;
+    const nowMs = this.parts.clock();
+    const [reason] = held.flatMap((record) => obstacleOf(record, ring, root, nowMs) ?? []);
+    if (reason !== undefined) return this.#discard(tx, incident, held, reason, ring);
+    await deleteHeld(tx, id);
+    for (const record of held) await insertRecord(tx, record);
+    await this.#log(tx, held, ring);
+  }
+
+  async #discard(
+    tx: Queryable,
+    { id, monitor, resolvedAtMs }: StoredIncident,
+    held: readonly StoredRecord[],
+    reason: string,
+    ring: TrustedKeyRing,
+  ): Promise<void> {
+    const { clock, reportKey, log } = this.parts;
+    const { signer, isDateDoubtful } = reportKey.forRecords;
+    const last = resolvedAtMs === null ? null : ((await selectRecords(tx, id)).at(-1) ?? null);
+    // They stay held until the amendment can be signed. The self-check reports the missing key.
+    if (last !== null && signer === null) return;
+    await deleteHeld(tx, id);
+    await insertDiscard(tx, id, { monitor, reason, atMs: clock() }, held);
+    log.error({ incident: id, reason }, 'the held records of an incident are discarded');
+    const why = `it ended earlier, but the records of its end were discarded: ${reason}`;
+    const closing = amendmentOf(last, why, { clock, ring, signer });
+    const chain = { last, isHeld: false };
+    const toLog = closing && (await extendChain(tx, chain, closing, isDateDoubtful));
+    if (toLog !== null) await this.#log(tx, [toLog], ring);
+  }
+
+  async #log(tx: Queryable, records: readonly StoredRecord[], ring: TrustedKeyRing): Promise<void> {
+    if (!this.parts.isLogged) return;
+    await appendToLog(
+      tx,
+      records.map(({ digest, envelope }) => ({
+        kind: 'record',
+        digest,
+        envelope,
+        publicKeys: envelope.signatures.flatMap(({ keyid }) => ring.find(keyid)?.publicKey ?? []),
+      })),
+    );
+    await requireNewestRing(tx, ring);
+  }
+}
+
+/** Why the record would not verify if it were logged now, which would also spoil its monitor's reports. */
+function obstacleOf(
+  { envelope, recordedAtMs }: StoredRecord,
+  newest: TrustedKeyRing,
+  root: RootFile,
+  nowMs: number,
+): string | null {
+  if (recordedAtMs > nowMs + MAX_CLOCK_SKEW_MS) return 'their date was wrong';
+  const { version } = predicateOf(envelope).keyring;
+  const ring = newest.at(version);
+  if (ring?.isWitnessed === true && nowMs - recordedAtMs > MAX_HELD_MS) {
+    return 'the date was not confirmed within three days';
+  }
+  const isSameTrust =
+    ring?.document.policy.witness === newest.document.policy.witness &&
+    version >= (anchorOf(newest, root)?.version ?? 0) &&
+    envelope.signatures.every(({ keyid }) => newest.find(keyid)?.revokedAtLogSize === null);
+  return isSameTrust ? null : 'the witnesses or the report key were replaced meanwhile';
+}

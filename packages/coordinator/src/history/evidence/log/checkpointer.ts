@@ -1,0 +1,308 @@
+/**
+ * Signs tree heads and has them cosigned.
+ *
+ *     idle   -- the log grew ---------------------------------> asking
+ *     asking -- all replied, or a quorum did LINGER_MS ago ---> idle
+ *     asking -- no quorum in time ----------------------------> idle, then a newer head
+ *
+ * Only one head is pending at a time. Losing one is harmless, since a later head covers its leaves.
+ * A cosigned head is stored and sent to all agents. Their next batches refer to it, which proves
+ * that those votes are newer.
+ */
+import {
+  addSignatureLines,
+  digestOf,
+  encodeBase64,
+  encodeUtf8,
+  headOf,
+  signCheckpoint,
+} from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { onWitnessReply, sendSeen, sendWitnessRequest, type Bus } from '@trustmonitor/bus';
+import type { WitnessReply } from '@trustmonitor/protocol';
+import {
+  insertCheckpoint,
+  selectNewestCheckpoint,
+  updateCosigned,
+  updateRefused,
+} from '../../../platform/store/checkpoints.ts';
+import { selectLogTree } from '../../../platform/store/log.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import { HttpWitnesses } from './http-witnesses.ts';
+import { isCheckpointDue } from './pace.ts';
+import { consistencyPath, batchProofsFor, proofsOfBatches } from './proofs.ts';
+import type { Transparency } from './transparency.ts';
+import { isEnough, nameOfKey, signerOf, type WitnessSet, type Witness } from './witnesses.ts';
+import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+
+/** A busy log gets one head a second at most (`pace.ts`). */
+const HEAD_EVERY_MS = 1_000;
+/** Once the policy is met, the slower witnesses get this long. */
+const LINGER_MS = 300;
+/** A head without a quorum is replaced after this time. */
+const COSIGN_TIMEOUT_MS = 5_000;
+/** What a witness answers if it cannot read the request or store its state, as on a full disk. */
+const WITNESS_FAILED = 400;
+const NOT_CONSISTENT = 422;
+const AFTER_A_LOSS =
+  '. If a newer copy of the database exists, restore it; otherwise run "trustmonitor log continue --root-key FILE"';
+
+export interface CheckpointerParts extends TaskParts {
+  readonly bus: Bus;
+  readonly transparency: Pick<Transparency, 'signer' | 'witnessSet'>;
+  /** Overrides the policy's URLs of public witnesses, by name. */
+  readonly witnessUrls: ReadonlyMap<string, string>;
+  /** Gives witnesses what a restore would lose. */
+  readonly tail?: {
+    handOver(witnesses: readonly Witness[], from: number, to: number): Promise<void>;
+    noteRefusal(witness: Witness, note: string): Promise<void>;
+  };
+}
+
+/** The head that awaits cosignatures. */
+interface PendingHead {
+  /** The witnesses and policies at the time of signing. */
+  readonly witnessSet: WitnessSet;
+  readonly size: number;
+  readonly note: string;
+  readonly askedAtMs: number;
+  /** Signature lines by the key that made them. */
+  readonly lines: Map<string, string>;
+  /** Agents that cosigned or refused. */
+  readonly answered: Set<string>;
+  /** Agents that were sent proofs of the batches that they reported missing. */
+  readonly shown: Set<string>;
+  enoughAtMs: number | null;
+}
+
+export class Checkpointer {
+  readonly #parts: CheckpointerParts;
+  readonly #repeater = new Repeater(() => this.#turn());
+  #public: HttpWitnesses;
+  /** Size of the newest tree that each witness is known to have cosigned. */
+  readonly #known = new Map<string, number>();
+  #pending: PendingHead | null = null;
+  #newestSize = 0;
+  #publishedAtMs = -Infinity;
+  #subscription: { unsubscribe(): void } | null = null;
+
+  constructor(parts: CheckpointerParts) {
+    this.#parts = parts;
+    this.#public = new HttpWitnesses(parts);
+  }
+
+  async start(): Promise<void> {
+    const { bus, database, log } = this.#parts;
+    const newest = await selectNewestCheckpoint(database, { cosigned: true });
+    this.#newestSize = newest?.size ?? 0;
+    this.#pending = null;
+    this.#public = new HttpWitnesses(this.#parts);
+    this.#subscription = onWitnessReply(
+      bus,
+      (reply) => this.#take(reply),
+      (subject, error) => log.warn({ subject, err: error }, 'malformed reply from a witness'),
+    );
+    const note = newest?.cosigned ?? null;
+    if (note !== null) sendSeen(bus, { v: 1, note });
+    this.#repeater.start();
+  }
+
+  async stop(): Promise<void> {
+    this.#public.stop();
+    this.#subscription?.unsubscribe();
+    await this.#repeater.stop();
+  }
+
+  /** The log grew. */
+  wake(): void {
+    this.#repeater.wake();
+  }
+
+  async #turn(): Promise<number> {
+    try {
+      const head = this.#pending;
+      if (head !== null && this.#isDone(head)) await this.#publish(head);
+      if (this.#pending === null) await this.#askAboutNewest();
+    } catch (error) {
+      this.#parts.log.error({ err: error }, 'cannot create a checkpoint');
+    }
+    return this.#pending === null ? HEAD_EVERY_MS : LINGER_MS;
+  }
+
+  #isDone(head: PendingHead): boolean {
+    const now = this.#parts.clock();
+    if (head.enoughAtMs === null) {
+      if (now - head.askedAtMs < COSIGN_TIMEOUT_MS) return false;
+      this.#parts.log.warn({ size: head.size }, 'too few witnesses answered; asking again');
+      this.#pending = null;
+      return false;
+    }
+    const all = head.answered.size === head.witnessSet.witnesses.length;
+    return all || now - head.enoughAtMs >= LINGER_MS;
+  }
+
+  async #askAboutNewest(): Promise<void> {
+    const { database, clock, transparency } = this.#parts;
+    const elapsedMs = Math.abs(clock() - this.#publishedAtMs);
+    if (!(await isCheckpointDue(database, this.#newestSize, elapsedMs))) return;
+    const tree = await selectLogTree(database);
+    // Read after the tree, so that the policy is at least as new as its leaves.
+    const witnessSet = await transparency.witnessSet(database, this.#newestSize);
+    const { signer } = transparency;
+    const root = headOf(tree, nodeVerifier.sha256);
+    const note = signCheckpoint({ origin: witnessSet.origin, size: tree.size, root }, signer);
+    await insertCheckpoint(database, { size: tree.size, root, note });
+    const head: PendingHead = {
+      witnessSet,
+      size: tree.size,
+      note,
+      askedAtMs: clock(),
+      lines: new Map(),
+      answered: new Set(),
+      shown: new Set(),
+      enoughAtMs: isEnough(witnessSet, new Set()) ? clock() : null,
+    };
+    this.#pending = head;
+    this.#askPublic(head);
+    for (const witness of witnessSet.witnesses) await this.#ask(head, witness);
+  }
+
+  #askPublic(head: PendingHead): void {
+    const { witnessUrls } = this.#parts;
+    for (const { name, url: stated } of head.witnessSet.others) {
+      const url = witnessUrls.get(name) ?? stated?.replace(/\/+$/, '');
+      if (url === undefined) continue;
+      void this.#public.ask({ name, url }, head, (lines) => {
+        if (this.#pending !== head) return;
+        this.#takeLines(head, name, lines);
+        this.#repeater.wake();
+      });
+    }
+  }
+
+  /** `missing`: batches that the witness wants proven, besides those added since its last tree. */
+  async #ask(
+    { size, note }: PendingHead,
+    { agent }: Witness,
+    missing: readonly string[] = [],
+  ): Promise<void> {
+    const { bus, database } = this.#parts;
+    const oldSize = Math.min(this.#known.get(agent) ?? this.#newestSize, size);
+    const proof = await consistencyPath(database, oldSize, size);
+    sendWitnessRequest(bus, agent, {
+      v: 1,
+      note,
+      oldSize,
+      consistency: proof.map((hash) => encodeBase64(hash)),
+      batches: [
+        ...(await batchProofsFor(database, agent, { from: oldSize, size })),
+        ...(await proofsOfBatches(database, missing, size)),
+      ],
+    });
+  }
+
+  #take(reply: WitnessReply): void {
+    const head = this.#pending;
+    const witness = head?.witnessSet.witnesses.find(({ agent }) => agent === reply.agent);
+    if (head === null || witness === undefined || reply.checkpoint !== head.size) return;
+    // A witness that has seen a larger tree than ours is refusing.
+    const isBehind = reply.size <= head.size;
+    if (reply.status === 409 && isBehind && !head.answered.has(reply.agent)) {
+      this.#askAgain(head, witness, reply.size);
+      return;
+    }
+    if (reply.missing.length > 0 && !head.shown.has(reply.agent)) {
+      head.shown.add(reply.agent);
+      this.#resend(head, witness, reply.missing);
+      return;
+    }
+    head.answered.add(reply.agent);
+    if (reply.status === 200 && reply.line !== null) {
+      this.#known.set(witness.agent, head.size);
+      this.#takeLines(head, witness.name, [reply.line]);
+    } else {
+      void this.#alarm(witness, reply);
+      if (reply.status !== WITNESS_FAILED) this.#noteRefusal(head, witness);
+    }
+    this.#repeater.wake();
+  }
+
+  #noteRefusal({ note }: PendingHead, witness: Witness): void {
+    this.#parts.tail?.noteRefusal(witness, note).catch((error: unknown) => {
+      this.#parts.log.error({ err: error, witness: witness.name }, 'cannot answer a refusal');
+    });
+  }
+
+  /** The witness has a different tree size than expected, as after a restart. */
+  #askAgain(head: PendingHead, witness: Witness, size: number): void {
+    if (this.#known.get(witness.agent) === size) {
+      head.answered.add(witness.agent);
+      return;
+    }
+    this.#known.set(witness.agent, size);
+    this.#resend(head, witness, []);
+  }
+
+  #resend(head: PendingHead, witness: Witness, missing: readonly string[]): void {
+    this.#ask(head, witness, missing).catch((error: unknown) => {
+      this.#parts.log.error({ err: error, witness: witness.name }, 'cannot contact a witness');
+    });
+  }
+
+  /** Ignores lines that no known witness signed. */
+  #takeLines(head: PendingHead, witness: string, lines: readonly string[]): void {
+    const { clock, log } = this.#parts;
+    const { witnessSet, note } = head;
+    const signed = lines.flatMap((line) => {
+      const key = signerOf(note, line, witnessSet);
+      return key === undefined ? [] : [[nameOfKey(key), line] as const];
+    });
+    if (signed.length === 0) log.error({ witness }, 'a cosignature does not verify');
+    for (const [name, line] of signed) head.lines.set(name, line);
+    if (isEnough(witnessSet, new Set(head.lines.keys()))) head.enoughAtMs ??= clock();
+  }
+
+  /** A refusal can mean data loss or tampering. A witness that could not judge proves nothing. */
+  async #alarm(
+    witness: Witness,
+    { status, reason, checkpoint, size }: WitnessReply,
+  ): Promise<void> {
+    const { database, log } = this.#parts;
+    if (status === WITNESS_FAILED && size <= checkpoint) {
+      log.warn({ witness: witness.name, reason }, 'a witness cannot cosign: see its log');
+      return;
+    }
+    log.error(
+      { witness: witness.name, status, reason, checkpoint, knows: size },
+      'a witness refuses to cosign: the log may have been rolled back or forked',
+    );
+    // Only a longer or different history proves that this database lost something.
+    const isProven = size > checkpoint || status === NOT_CONSISTENT;
+    const advice = isProven ? AFTER_A_LOSS : '';
+    const refused =
+      size > checkpoint
+        ? `${witness.name} has seen ${size} entries, and this database has ${checkpoint}`
+        : `${witness.name} says: ${reason}`;
+    await updateRefused(database, checkpoint, refused + advice).catch((error: unknown) => {
+      log.warn({ err: error }, 'the refusal of a witness cannot be stored');
+    });
+  }
+
+  async #publish(head: PendingHead): Promise<void> {
+    const { database, bus, clock } = this.#parts;
+    const note = addSignatureLines(head.note, [...head.lines.values()]);
+    const isFirst = await updateCosigned(database, {
+      size: head.size,
+      cosigned: note,
+      noteDigest: digestOf(encodeUtf8(note)),
+      cosignedAtMs: head.enoughAtMs ?? clock(),
+    });
+    const from = this.#newestSize;
+    this.#newestSize = head.size;
+    this.#publishedAtMs = clock();
+    this.#pending = null;
+    // Otherwise another coordinator has already sent its checkpoint.
+    if (isFirst) sendSeen(bus, { v: 1, note });
+    await this.#parts.tail?.handOver(head.witnessSet.witnesses, from, head.size);
+  }
+}

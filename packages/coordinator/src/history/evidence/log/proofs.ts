@@ -1,0 +1,126 @@
+/** Proofs from the stored tiles: no tree is ever recomputed. */
+import {
+  encodeHex,
+  formatTlogProof,
+  planConsistency,
+  planInclusion,
+  signedUnder,
+  tilePath,
+  encodeBase64,
+  type ProofPlan,
+  type WitnessPolicy,
+} from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { TrustMonitorError, type LogPlace, type WitnessRequest } from '@trustmonitor/protocol';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectCosignedPlaces } from '../../../platform/store/checkpoints.ts';
+import { selectLogIndexes, selectAgentBatchIndexes } from '../../../platform/store/log.ts';
+import { loadTiles } from './tile-cache.ts';
+
+const { sha256 } = nodeVerifier;
+
+/**
+ * Audit paths of these leaves in the tree of `size` leaves. Each tile is read and hashed once:
+ * nearly all paths share the latest, partial tile.
+ */
+export async function inclusionPaths(
+  db: Queryable,
+  indexes: readonly number[],
+  size: number,
+): Promise<Uint8Array[][]> {
+  const plans = indexes.map((index) => planInclusion(index, size, sha256));
+  return buildProofs(db, plans);
+}
+
+/** Proof that the tree of `oldSize` leaves is a prefix of the tree of `size`. */
+export async function consistencyPath(
+  db: Queryable,
+  oldSize: number,
+  size: number,
+): Promise<Uint8Array[]> {
+  const [path] = await buildProofs(db, [planConsistency(oldSize, size, sha256)]);
+  return path ?? [];
+}
+
+async function buildProofs(db: Queryable, plans: readonly ProofPlan[]): Promise<Uint8Array[][]> {
+  const tiles = plans.flatMap((plan) => plan.tiles.map((tile) => [tilePath(tile), tile] as const));
+  const tileAt = await loadTiles(db, [...new Map(tiles).values()]);
+  return plans.map((plan) => plan.build(tileAt));
+}
+
+/** Places of logged payloads in the tree of `size` leaves, in the order of the digests. */
+export async function placesOf(
+  db: Queryable,
+  digests: readonly string[],
+  size: number,
+): Promise<LogPlace[]> {
+  if (digests.length === 0) return [];
+  const indexes = await selectLogIndexes(db, digests);
+  const places = digests.map((digest) => {
+    const index = indexes.get(digest);
+    if (index === undefined) throw new TrustMonitorError('internal', `${digest} is not logged`);
+    return index;
+  });
+  const paths = await inclusionPaths(db, places, size);
+  return places.map((index, i) => ({
+    index,
+    path: (paths[i] ?? []).map((hash) => encodeHex(hash)),
+  }));
+}
+
+/**
+ * A c2sp.org/tlog-proof against the first cosigned checkpoint that covers the payload, with the
+ * signatures that `policy` accepts. Null until such a checkpoint exists.
+ */
+export async function tlogProofOf(
+  db: Queryable,
+  digest: string,
+  policy: WitnessPolicy | null,
+): Promise<string | null> {
+  const place = (await selectCosignedPlaces(db, [digest])).get(digest);
+  if (place === undefined) throw new TrustMonitorError('internal', `${digest} is not logged`);
+  const { index, checkpoint } = place;
+  if (checkpoint === null) return null;
+  const [path = []] = await inclusionPaths(db, [index], checkpoint.size);
+  const { cosigned } = checkpoint;
+  const note = policy === null ? cosigned : signedUnder(cosigned, policy);
+  return formatTlogProof({ index, path, checkpoint: note });
+}
+
+/** The limit per message. The witness asks for any that are missing. */
+const MAX_PROOFS = 1_024;
+
+/** Inclusion proofs of an agent's own batches, which it requires before it cosigns. */
+export async function batchProofsFor(
+  db: Queryable,
+  agent: string,
+  { from, size }: { readonly from: number; readonly size: number },
+): Promise<WitnessRequest['batches']> {
+  return prove(db, await selectAgentBatchIndexes(db, agent, from, size, MAX_PROOFS), size);
+}
+
+/** Skips batches that are not in the tree of `size` leaves. */
+export async function proofsOfBatches(
+  db: Queryable,
+  digests: readonly string[],
+  size: number,
+): Promise<WitnessRequest['batches']> {
+  if (digests.length === 0) return [];
+  const indexes = [...(await selectLogIndexes(db, digests))].filter(([, index]) => index < size);
+  const batches = indexes.map(([digest, index]) => ({ digest, index }));
+  return prove(db, batches, size);
+}
+
+async function prove(
+  db: Queryable,
+  batches: readonly { readonly digest: string; readonly index: number }[],
+  size: number,
+): Promise<WitnessRequest['batches']> {
+  const indexes = batches.map(({ index }) => index);
+  const paths = await inclusionPaths(db, indexes, size);
+  return batches.map(({ digest, index }, i) => ({
+    batch: digest,
+    index,
+    path: (paths[i] ?? []).map((hash) => encodeBase64(hash)),
+  }));
+}

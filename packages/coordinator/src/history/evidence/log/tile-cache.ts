@@ -1,0 +1,49 @@
+/**
+ * Caches full tiles, which never change, with their computed subtree hashes. At a million leaves, a
+ * proof then reads at most one row, and hashes a third as much.
+ */
+import { TILE_WIDTH, Tile, type TileId } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectTiles, tileKey } from '../../../platform/store/log.ts';
+
+/** About 40 kB each with all heads: 10 MB. */
+const MAX_TILES = 256;
+
+/** One cache per `Queryable`: tiles read in a transaction may be rolled back. */
+const caches = new WeakMap<Queryable, Map<string, Tile>>();
+
+/** All these tiles, in one query at most. Throws `internal` for one that is not stored. */
+export async function loadTiles(
+  db: Queryable,
+  ids: readonly TileId[],
+): Promise<(id: TileId) => Tile> {
+  const cache = caches.get(db) ?? new Map<string, Tile>();
+  caches.set(db, cache);
+  const at = new Map<string, Tile>();
+  for (const { level, index } of ids) {
+    const known = cache.get(tileKey(level, index));
+    if (known !== undefined) at.set(tileKey(level, index), known);
+  }
+  const missing = ids.filter(({ level, index }) => !at.has(tileKey(level, index)));
+  if (missing.length > 0) {
+    for (const [key, bytes] of await selectTiles(db, missing)) {
+      at.set(key, new Tile(bytes, nodeVerifier.sha256));
+    }
+  }
+  for (const [key, tile] of at) if (tile.width === TILE_WIDTH) keep(cache, key, tile);
+  return ({ level, index }) => {
+    const tile = at.get(tileKey(level, index));
+    if (tile !== undefined) return tile;
+    throw new TrustMonitorError('internal', `tile ${level}/${index} of the log is missing`);
+  };
+}
+
+/** LRU eviction, using the Map's insertion order. */
+function keep(cache: Map<string, Tile>, key: string, tile: Tile): void {
+  cache.delete(key);
+  cache.set(key, tile);
+  const [oldest = key] = cache.keys();
+  if (cache.size > MAX_TILES) cache.delete(oldest);
+}

@@ -1,0 +1,85 @@
+/**
+ * Gets RFC 3161 time-stamps of the latest checkpoint from one authority: after each new record or
+ * report, and otherwise hourly. The authority sees only a hash.
+ */
+import { outbound } from '@trustmonitor/outbound';
+import { HOUR_MS } from '@trustmonitor/protocol';
+import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
+import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
+import { timeLimit } from '@trustmonitor/timeouts';
+import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import { selectNewestCheckpoint } from '../../../platform/store/checkpoints.ts';
+import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
+import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
+import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import { errorText } from '../../../platform/runtime/errors.ts';
+
+const POLL_EVERY_MS = 1_000;
+/** Between two requests: public authorities limit their rate. */
+const PAUSE_MS = 15_000;
+const RETRY_MS = 60_000;
+const TIMEOUT_MS = 30_000;
+const MAX_ANSWER_BYTES = 32 * 1024;
+
+export class Timestamper implements Duty {
+  readonly #url: string;
+  readonly #parts: TaskParts;
+  #stopping = new AbortController();
+  readonly #repeater = new Repeater(async () => {
+    try {
+      return (await this.stampIfDue()) ? PAUSE_MS : POLL_EVERY_MS;
+    } catch (error) {
+      const fields = { err: error, authority: new URL(this.#url).host };
+      if (!this.#stopping.signal.aborted) this.#parts.log.warn(fields, 'cannot get a time-stamp');
+      return RETRY_MS;
+    }
+  });
+
+  constructor(url: string, parts: TaskParts) {
+    this.#url = url;
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#stopping = new AbortController();
+    this.#repeater.start();
+  }
+
+  stop(): Promise<void> {
+    this.#stopping.abort();
+    return this.#repeater.stop();
+  }
+
+  /** Returns whether it was due. Stores only a token that verifies. */
+  async stampIfDue(): Promise<boolean> {
+    const { database, clock } = this.#parts;
+    // Includes checkpoints without cosignatures: an external clock matters most while witnesses are
+    // offline.
+    const newest = await selectNewestCheckpoint(database, { cosigned: false });
+    if (newest === null) return false;
+    const { size, note } = newest;
+    if (!(await isTimestampDue(database, this.#url, size, clock() - HOUR_MS))) return false;
+    const checkpoint = parseNote(note).text;
+    const token = await this.#ask(encodeUtf8(checkpoint)).catch(async (error: unknown) => {
+      await countFailure(database, this.#url, errorText(error));
+      throw error;
+    });
+    await insertTimestamp(database, this.#url, { size, checkpoint, token }, clock());
+    return true;
+  }
+
+  async #ask(data: Uint8Array): Promise<Uint8Array> {
+    const response = await outbound.request(this.#url, {
+      method: 'POST',
+      headers: { 'content-type': 'application/timestamp-query' },
+      body: Buffer.from(timestampRequest(data)),
+      signal: timeLimit(TIMEOUT_MS, this.#stopping.signal),
+    });
+    const body = await boundedBody(response, MAX_ANSWER_BYTES);
+    if (!response.ok) throw new Error(`the authority answered HTTP ${response.status}`);
+    const token = tokenOfResponse(body);
+    openTimestamp(token, data);
+    return token;
+  }
+}

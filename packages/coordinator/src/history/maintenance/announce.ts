@@ -1,0 +1,156 @@
+/**
+ * Maintenance is announced: each occurrence of a window is signed and logged before it begins.
+ *
+ *     of a window -- less than a day before --> announced --> running --> over
+ *                                                   |            |
+ *                                        cancelled |            | ended early
+ *                                                   v            v
+ *                                                  over         over
+ *
+ * Announcements are immutable: `end` only brings the end forward, to the start for a cancellation.
+ * A window written after its start is announced late, and excludes no earlier time from uptime.
+ *
+ * The caller holds the window's lock. The lock order is always window, then log.
+ */
+import { occurrencesFrom } from '@trustmonitor/alerting';
+import { signMaintenance, type Signer } from '@trustmonitor/evidence';
+import {
+  MAX_MAINTAINED,
+  formatTimestamp,
+  isSelected,
+  makeUuid7,
+  type MaintenancePredicate,
+  type MaintenanceWindow,
+} from '@trustmonitor/protocol';
+import { randomBytes } from 'node:crypto';
+import { requireNewestRing } from '../../core/keys/keyrings.ts';
+import type { RingReference } from '../../core/signing/record.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { lockLogTree } from '../../platform/store/log.ts';
+import { updatePlannedUntil } from './maintenance-table.ts';
+import { selectSelectable } from '../../platform/store/selectable-table.ts';
+import {
+  insertOccurrence,
+  insertStatement,
+  selectUnfinished,
+  selectStatements,
+  updateOccurrenceEnd,
+  type StoredOccurrence,
+  type StoredStatement,
+} from './occurrences-table.ts';
+import { tooLarge } from '../../platform/runtime/errors.ts';
+import { logSigned } from '../../core/signing/signing.ts';
+
+export interface Announcer {
+  readonly network: string;
+  readonly signer: Signer;
+  readonly ring: RingReference;
+  readonly isLogged: boolean;
+}
+
+/** How long before its start an occurrence of a recurring window is announced. */
+export const ANNOUNCE_AHEAD_MS = 86_400_000;
+
+/**
+ * Announces a window's due occurrences, from `plannedUntilMs` on: a recurring one up to a day ahead,
+ * any other at once. Throws `RingSuperseded` when `ring` is not the newest.
+ */
+export async function announceDue(
+  tx: Queryable,
+  window: MaintenanceWindow,
+  plannedUntilMs: number,
+  nowMs: number,
+  announcer: Announcer,
+): Promise<void> {
+  const isOnce = window.schedule.type === 'once';
+  const untilMs = isOnce ? Number.POSITIVE_INFINITY : nowMs + ANNOUNCE_AHEAD_MS;
+  const due = occurrencesFrom(window.schedule, plannedUntilMs, untilMs).filter(
+    (occurrence) => occurrence.untilMs > nowMs,
+  );
+  if (due.length > 0) {
+    const monitors = await monitorsOf(tx, window);
+    const planned = due.map((occurrence): StoredOccurrence => ({
+      id: makeUuid7(nowMs, randomBytes(10)),
+      window: window.id,
+      definition: window,
+      startsAtMs: occurrence.fromMs,
+      endsAtMs: occurrence.untilMs,
+      monitors,
+    }));
+    for (const occurrence of planned) await insertOccurrence(tx, occurrence);
+    await signAndLog(tx, 'plan', planned, nowMs, announcer);
+  }
+  if (!isOnce) await updatePlannedUntil(tx, window.id, untilMs);
+}
+
+/** Ends a window's running occurrence, cancels its announced ones, or both. Returns how many. */
+export async function endUnfinished(
+  tx: Queryable,
+  window: string,
+  which: { readonly running: boolean; readonly announced: boolean },
+  nowMs: number,
+  announcer: Announcer,
+): Promise<number> {
+  const ended = (await selectUnfinished(tx, window, nowMs))
+    .filter(({ startsAtMs }) => (startsAtMs <= nowMs ? which.running : which.announced))
+    .map((occurrence) => ({ ...occurrence, endsAtMs: Math.max(occurrence.startsAtMs, nowMs) }));
+  for (const { id, endsAtMs } of ended) await updateOccurrenceEnd(tx, id, endsAtMs);
+  await signAndLog(tx, 'end', ended, nowMs, announcer);
+  return ended.length;
+}
+
+/** Fixed at the announcement: monitors created later are not included. */
+async function monitorsOf(tx: Queryable, { id, selector }: MaintenanceWindow): Promise<string[]> {
+  const monitors = (await selectSelectable(tx)).filter((monitor) => isSelected(monitor, selector));
+  if (monitors.length <= MAX_MAINTAINED) return monitors.map((monitor) => monitor.id).toSorted();
+  const message = `${id} selects ${monitors.length} monitors; the limit per window is ${MAX_MAINTAINED}`;
+  throw tooLarge('/selector', message, 'Write several windows, each for some of them.');
+}
+
+/** Signs and logs one step of each occurrence. */
+async function signAndLog(
+  tx: Queryable,
+  step: 'plan' | 'end',
+  occurrences: readonly StoredOccurrence[],
+  nowMs: number,
+  announcer: Announcer,
+): Promise<void> {
+  if (occurrences.length === 0) return;
+  await lockLogTree(tx);
+  await requireNewestRing(tx, announcer.ring);
+  const stored = await selectStatements(tx, occurrences);
+  const statements = occurrences.map((occurrence) => {
+    const plan = stored.find((statement) => statement.occurrence === occurrence.id) ?? null;
+    return signStep(step, occurrence, plan, nowMs, announcer);
+  });
+  for (const statement of statements) await insertStatement(tx, statement);
+  if (announcer.isLogged) await logSigned(tx, 'maintenance', statements, announcer.signer);
+}
+
+function signStep(
+  step: 'plan' | 'end',
+  occurrence: StoredOccurrence,
+  plan: StoredStatement | null,
+  nowMs: number,
+  { network, signer, ring }: Announcer,
+): StoredStatement {
+  // Never before the plan, even when a clock was set back between two processes.
+  const recordedAtMs = Math.max(nowMs, plan?.recordedAtMs ?? 0);
+  const { selector, reason, uptime } = occurrence.definition;
+  const predicate: MaintenancePredicate = {
+    network,
+    window: occurrence.window,
+    occurrence: occurrence.id,
+    step,
+    previous: plan?.digest ?? null,
+    startsAt: formatTimestamp(occurrence.startsAtMs),
+    endsAt: formatTimestamp(occurrence.endsAtMs),
+    selector,
+    monitors: [...occurrence.monitors],
+    reason,
+    uptime,
+    recordedAt: formatTimestamp(recordedAtMs),
+    keyring: { version: ring.version, digest: ring.digest },
+  };
+  return { ...signMaintenance(predicate, signer), occurrence: occurrence.id, step, recordedAtMs };
+}

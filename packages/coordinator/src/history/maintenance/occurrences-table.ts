@@ -1,0 +1,193 @@
+/** Occurrences of maintenance, and the signed statements that announced them. */
+import type { Span } from '@trustmonitor/evidence';
+import type { Envelope, MaintenanceWindow, Uuid7 } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
+
+export interface StoredOccurrence {
+  readonly id: Uuid7;
+  readonly window: string;
+  /** The window as it was when this was announced. */
+  readonly definition: MaintenanceWindow;
+  readonly startsAtMs: number;
+  /** The same as the start for one that was cancelled. */
+  readonly endsAtMs: number;
+  /** Ids, sorted. */
+  readonly monitors: readonly string[];
+}
+
+export interface StoredStatement {
+  /** SHA-256 of the payload, in hex. */
+  readonly digest: string;
+  readonly occurrence: Uuid7;
+  readonly step: 'plan' | 'end';
+  readonly envelope: Envelope;
+  readonly recordedAtMs: number;
+}
+
+async function selectWhere(db: Queryable, clauses: string, values: readonly unknown[]) {
+  const { rows } = await db.query<StoredOccurrence>(
+    `select id, window_id as "window", definition, monitors,
+            ${epochMs('starts_at')} as "startsAtMs", ${epochMs('ends_at')} as "endsAtMs"
+       from maintenance_occurrence where ${clauses}`,
+    values,
+  );
+  return rows;
+}
+
+export async function insertOccurrence(tx: Queryable, occurrence: StoredOccurrence): Promise<void> {
+  const { id, window, definition, startsAtMs, endsAtMs, monitors } = occurrence;
+  await tx.query(
+    `insert into maintenance_occurrence (id, window_id, definition, starts_at, ends_at, monitors)
+     values ($1, $2, $3, $4, $5, $6)`,
+    [id, window, definition, new Date(startsAtMs), new Date(endsAtMs), monitors],
+  );
+}
+
+export async function updateOccurrenceEnd(
+  tx: Queryable,
+  id: Uuid7,
+  endsAtMs: number,
+): Promise<void> {
+  await tx.query('update maintenance_occurrence set ends_at = $2 where id = $1', [
+    id,
+    new Date(endsAtMs),
+  ]);
+}
+
+/** A window's running and upcoming occurrences, in time order. */
+export async function selectUnfinished(
+  db: Queryable,
+  window: string,
+  nowMs: number,
+): Promise<StoredOccurrence[]> {
+  const clauses = 'window_id = $1 and ends_at > $2 and ends_at > starts_at order by starts_at, id';
+  return selectWhere(db, clauses, [window, new Date(nowMs)]);
+}
+
+/** The latest end of a window's started occurrences; null if none has started. */
+export async function selectBegunUntil(
+  db: Queryable,
+  window: string,
+  nowMs: number,
+): Promise<number | null> {
+  const { rows } = await db.query<{ until: Date | null }>(
+    `select max(ends_at) as until from maintenance_occurrence
+      where window_id = $1 and starts_at <= $2 and ends_at > starts_at`,
+    [window, new Date(nowMs)],
+  );
+  return rows[0]?.until?.getTime() ?? null;
+}
+
+/** A window's latest occurrences, including past ones, in time order. */
+export async function selectNewestOccurrences(
+  db: Queryable,
+  window: string,
+  limit: number,
+): Promise<StoredOccurrence[]> {
+  const clauses = 'window_id = $1 order by starts_at desc, id desc limit $2';
+  return (await selectWhere(db, clauses, [window, limit])).toReversed();
+}
+
+/** The occurrences of all windows that are running at that time. */
+export async function selectRunning(db: Queryable, atMs: number): Promise<StoredOccurrence[]> {
+  const clauses = 'ends_at > $1 and starts_at <= $1 order by starts_at, id';
+  return selectWhere(db, clauses, [new Date(atMs)]);
+}
+
+/** The occurrences of all windows that are running or upcoming at that time. */
+export async function selectAnnounced(db: Queryable, atMs: number): Promise<StoredOccurrence[]> {
+  const clauses = 'ends_at > $1 and ends_at > starts_at order by starts_at, id';
+  return selectWhere(db, clauses, [new Date(atMs)]);
+}
+
+/** These monitors' occurrences that ended in the span, newest first. */
+export async function selectPast(
+  db: Queryable,
+  monitors: readonly string[],
+  { fromMs, toMs }: Span,
+  limit: number,
+): Promise<StoredOccurrence[]> {
+  const clauses = `ends_at > $2 and ends_at <= $3 and ends_at > starts_at and monitors && $1::text[]
+    order by starts_at desc, id desc limit $4`;
+  return selectWhere(db, clauses, [monitors, new Date(fromMs), new Date(toMs), limit]);
+}
+
+/** A monitor's announced occurrences in a period, in time order. */
+export async function selectOccurrencesWithin(
+  db: Queryable,
+  monitor: string,
+  { fromMs, toMs }: Span,
+  limit: number,
+): Promise<StoredOccurrence[]> {
+  const clauses = `ends_at > $2 and starts_at < $3 and ends_at > starts_at and $1 = any(monitors)
+    order by starts_at, id limit $4`;
+  return selectWhere(db, clauses, [monitor, new Date(fromMs), new Date(toMs), limit]);
+}
+
+export interface ExcludedTime extends Span {
+  readonly monitor: string;
+}
+
+/**
+ * Each monitor's excluded maintenance that touches the span, counted from its announcement, with
+ * overlaps merged.
+ */
+export async function selectExcludedTimes(
+  db: Queryable,
+  monitors: readonly string[],
+  { fromMs, toMs }: Span,
+): Promise<ExcludedTime[]> {
+  const { rows } = await db.query<ExcludedTime>(
+    `select monitor, ${epochMs('lower(span)')} as "fromMs", ${epochMs('upper(span)')} as "toMs"
+       from (select m.monitor,
+                    unnest(range_agg(tstzrange(
+                      least(greatest(o.starts_at, s.recorded_at, outage.ends_at), o.ends_at),
+                      o.ends_at))) as span
+               from maintenance_occurrence o
+               join maintenance_statement s on s.occurrence = o.id and s.step = 'plan'
+               cross join unnest(o.monitors) as m (monitor)
+               -- Nothing is taken out of an outage whose first failing round came before the notice.
+               left join lateral (
+                 select ends_at
+                   from (select id, opened_at, coalesce(resolved_at, 'infinity') as ends_at
+                           from incident
+                          where monitor = m.monitor and coalesce(resolved_at, 'infinity') > s.recorded_at
+                          order by opened_at limit 1) i
+                   left join record r on r.incident = i.id and r.step = 'open'
+                  where s.recorded_at > coalesce(
+                          (convert_from(decode(r.envelope ->> 'payload', 'base64'), 'utf8')::json
+                             #>> '{predicate,rounds,0,openedAt}')::timestamptz,
+                          i.opened_at)) outage on true
+              where o.ends_at > $2 and o.starts_at < $3 and s.recorded_at < o.ends_at
+                and o.definition ->> 'uptime' = 'excluded' and m.monitor = any($1::text[])
+              group by m.monitor) as excluded
+      order by monitor, span`,
+    [monitors, new Date(fromMs), new Date(toMs)],
+  );
+  return rows;
+}
+
+export async function insertStatement(tx: Queryable, statement: StoredStatement): Promise<void> {
+  const { digest, occurrence, step, envelope, recordedAtMs } = statement;
+  await tx.query(
+    `insert into maintenance_statement (digest, occurrence, step, envelope, recorded_at)
+     values (decode($1, 'hex'), $2, $3, $4, $5)`,
+    [digest, occurrence, step, envelope, new Date(recordedAtMs)],
+  );
+}
+
+/** The plan of each occurrence, and its end if it has one. */
+export async function selectStatements(
+  db: Queryable,
+  occurrences: readonly { readonly id: Uuid7 }[],
+): Promise<StoredStatement[]> {
+  const { rows } = await db.query<StoredStatement>(
+    `select encode(digest, 'hex') as digest, occurrence, step, envelope,
+            ${epochMs('recorded_at')} as "recordedAtMs"
+       from maintenance_statement where occurrence = any($1::uuid[])
+      order by occurrence, step desc`,
+    [occurrences.map(({ id }) => id)],
+  );
+  return rows;
+}

@@ -1,0 +1,50 @@
+/**
+ * Announces occurrences of recurring windows a day ahead. It runs on one coordinator at a time; if
+ * two overlap, the window's lock serialises them.
+ */
+import type { ReportKey } from '../../core/keys/report-key.ts';
+import { lockById } from '../../platform/store/advisory-locks.ts';
+import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
+import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { signing, type SigningParts } from '../../core/signing/signing.ts';
+
+/** Plan again once the horizon has advanced this far. */
+const STEP_MS = 600_000;
+
+interface PlannerParts extends Omit<SigningParts, 'signer'>, TaskParts {
+  readonly reportKey: Pick<ReportKey, 'inForce'>;
+}
+
+export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
+  protected readonly schedule = { everyMs: 60_000 };
+  protected readonly failure = 'cannot announce maintenance';
+
+  /** One transaction per window, so that a failing one does not block the others. */
+  async run(): Promise<void> {
+    const { database, clock, log } = this.parts;
+    const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
+    for (const id of await selectWindowsToPlan(database, reachMs)) {
+      try {
+        await this.#announce(id);
+      } catch (error) {
+        log.error({ err: error, window: id }, 'cannot announce a maintenance window');
+      }
+    }
+  }
+
+  #announce(id: string): Promise<void> {
+    const { clock, network, isLogged, reportKey } = this.parts;
+    const signer = reportKey.inForce();
+    return signing(this.parts, async (tx, ring) => {
+      await lockById(tx, 'window', id);
+      const window = await selectWindow(tx, id);
+      if (window?.definition.schedule.type !== 'cron') return;
+      const { definition, plannedUntilMs } = window;
+      const nowMs = clock();
+      // Catch up on occurrences that were due while no planner ran.
+      const fromMs = Math.max(plannedUntilMs, nowMs - window.definition.schedule.durationMs);
+      await announceDue(tx, definition, fromMs, nowMs, { network, signer, ring, isLogged });
+    });
+  }
+}

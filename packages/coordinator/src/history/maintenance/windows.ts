@@ -1,0 +1,147 @@
+/** Stores, announces and ends maintenance windows. */
+import { requireSchedule } from '@trustmonitor/alerting';
+import {
+  MAINTENANCE_KIND,
+  TrustMonitorError,
+  completeMaintenance,
+  parseTimestamp,
+  type MaintenanceInput,
+  type MaintenanceWindow,
+  type OwnerName,
+} from '@trustmonitor/protocol';
+import { isDeepStrictEqual } from 'node:util';
+import { auditedFields } from '../../platform/resources/index.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { markWindowRemoved, upsertWindow, type StoredWindow } from './maintenance-table.ts';
+import { selectBegunUntil } from './occurrences-table.ts';
+import { announceDue, endUnfinished, type Announcer } from './announce.ts';
+
+export interface Change {
+  readonly actor: Actor;
+  readonly nowMs: number;
+  readonly announcer: Announcer;
+}
+
+/** Throws `input.invalid` with the field. */
+export function prepareWindow(input: MaintenanceInput, nowMs: number): MaintenanceWindow {
+  const window = completeMaintenance(input);
+  requireSchedule(window.schedule, nowMs);
+  return window;
+}
+
+/**
+ * Writes a locked window if it has changed. Announced occurrences that have not started are cancelled
+ * and announced again; ended ones stay ended. Throws `maintenance.begun` for a one-off window that
+ * has started.
+ */
+export async function writeWindow(
+  tx: Queryable,
+  window: MaintenanceWindow,
+  stored: StoredWindow | null,
+  owner: OwnerName | null,
+  { actor, nowMs, announcer }: Change,
+): Promise<void> {
+  if (stored !== null && isDeepStrictEqual(stored.definition, window)) return;
+  const { id } = window;
+  const begunUntilMs = stored === null ? null : await selectBegunUntil(tx, id, nowMs);
+  await requireChangeable(tx, window, stored, nowMs);
+  await endUnfinished(tx, id, { running: false, announced: true }, nowMs, announcer);
+  const plannedUntilMs = plannedFrom(window, begunUntilMs, nowMs);
+  await upsertWindow(tx, window, owner, plannedUntilMs);
+  await announceDue(tx, window, plannedUntilMs, nowMs, announcer);
+  await insertAudit(tx, {
+    actor,
+    action: stored === null ? 'maintenance.created' : 'maintenance.changed',
+    subject: id,
+    detail: auditedFields(MAINTENANCE_KIND, stored, { definition: window }),
+    before: stored === null ? null : digestOfState(stored.definition),
+    after: digestOfState(window),
+  });
+}
+
+/** Throws `maintenance.begun` if the stored window cannot become `window`. */
+export async function requireChangeable(
+  db: Queryable,
+  window: MaintenanceWindow,
+  stored: StoredWindow | null,
+  nowMs: number,
+): Promise<void> {
+  if (stored?.definition.schedule.type !== 'once') return;
+  requireAfter(window, await selectBegunUntil(db, window.id, nowMs), nowMs);
+}
+
+/** An occurrence that is running or was ended early must not be announced again. */
+function requireAfter(window: MaintenanceWindow, begunUntilMs: number | null, nowMs: number): void {
+  const { id, schedule } = window;
+  if (begunUntilMs === null) return;
+  const isRunning = begunUntilMs > nowMs;
+  const isEarlier = schedule.type === 'once' && parseTimestamp(schedule.from) < begunUntilMs;
+  if (isRunning || (isEarlier && !isPast(window, nowMs))) throw begun(id, isRunning);
+}
+
+/**
+ * Where the search for occurrences starts. It includes one that should be running now, unless that
+ * overlaps the last started occurrence, which ends at `begunUntilMs`.
+ */
+function plannedFrom(
+  { schedule }: MaintenanceWindow,
+  begunUntilMs: number | null,
+  nowMs: number,
+): number {
+  if (schedule.type === 'once') return parseTimestamp(schedule.from);
+  return Math.min(nowMs, Math.max(nowMs - schedule.durationMs, begunUntilMs ?? -Infinity));
+}
+
+export function isPast({ schedule }: MaintenanceWindow, nowMs: number): boolean {
+  return schedule.type === 'once' && parseTimestamp(schedule.until) <= nowMs;
+}
+
+/** Ends the running occurrence. An upcoming one is cancelled only for a one-off window. */
+export async function endWindow(
+  tx: Queryable,
+  { definition: { id, schedule } }: StoredWindow,
+  { actor, nowMs, announcer }: Change,
+): Promise<void> {
+  const which = { running: true, announced: schedule.type === 'once' };
+  const ended = await endUnfinished(tx, id, which, nowMs, announcer);
+  if (ended === 0) {
+    throw new TrustMonitorError('maintenance.idle', `no occurrence of ${id} is running`, {
+      hint: `To stop future occurrences, delete the window: \`trustmonitor maintenance end ${id} --remove\`.`,
+    });
+  }
+  await insertAudit(tx, { actor, action: 'maintenance.ended', subject: id, detail: { ended } });
+}
+
+/** Ends the running occurrence, cancels upcoming ones, and deletes the window. Announcements are kept. */
+export async function removeWindow(
+  tx: Queryable,
+  { definition }: StoredWindow,
+  { actor, nowMs, announcer }: Change,
+): Promise<void> {
+  const { id } = definition;
+  const ended = await endUnfinished(tx, id, { running: true, announced: true }, nowMs, announcer);
+  await markWindowRemoved(tx, id);
+  const before = digestOfState(definition);
+  const detail = { ended, ...auditedFields(MAINTENANCE_KIND, { definition }, null) };
+  await insertAudit(tx, { actor, action: 'maintenance.removed', subject: id, detail, before });
+}
+
+export function exists(id: string, where: string, owner: OwnerName | null): TrustMonitorError {
+  const whose = owner === null ? '' : `, applied by "${owner}"`;
+  const detail = `window ${id} already exists${whose}`;
+  return new TrustMonitorError('maintenance.exists', detail, {
+    where,
+    fields: [{ pointer: where, detail }],
+    hint: 'Choose another id, or change the existing window.',
+  });
+}
+
+function begun(id: string, isRunning: boolean): TrustMonitorError {
+  return new TrustMonitorError('maintenance.begun', `${id} has started and cannot be changed`, {
+    hint: isRunning
+      ? `End it early (\`trustmonitor maintenance end ${id}\`, or POST /v1/maintenance/${id}/end), or create a window with another id.`
+      : 'It is over: undo the change, delete the window, or give it a start after its end.',
+  });
+}

@@ -1,0 +1,106 @@
+/** Creates partitions in advance and drops expired ones, at startup and then hourly. */
+import { HOUR_MS } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import type { Clocks } from '../../platform/runtime/clock.ts';
+import { applyRetention, archiveLog } from './retention.ts';
+import { selectOldestPending } from './retention-table.ts';
+import { IN_ROWS_MS } from '../../platform/store/blocks/rollup-block.ts';
+import type { Database } from '../../platform/store/database.ts';
+import {
+  DAY_MS,
+  ensurePartitions,
+  ensurePartitionsBetween,
+  rewriteSparse,
+  selectWholeSince,
+} from '../../platform/store/partitions.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
+
+const EVERY_MS = 3_600_000;
+
+/** A rewrite locks its partition, so it waits until packing has had hours to empty it. */
+const MARGIN_MS = 4 * HOUR_MS;
+export const PACKED_AFTER_MS = [
+  ['result', 2 * HOUR_MS + MARGIN_MS],
+  ['round', 2 * HOUR_MS + MARGIN_MS],
+  ['rollup_minute', IN_ROWS_MS.minute + MARGIN_MS],
+  ['verdict_minute', IN_ROWS_MS.minute + MARGIN_MS],
+  ['rollup_hour', IN_ROWS_MS.hour + DAY_MS],
+  ['verdict_hour', IN_ROWS_MS.hour + DAY_MS],
+] as const;
+
+export interface PartitionKeeperParts extends Clocks {
+  readonly database: Database;
+  readonly log: Logger;
+  readonly retention: Retention;
+}
+
+export class PartitionKeeper {
+  readonly #parts: PartitionKeeperParts;
+  #timer: NodeJS.Timeout | null = null;
+  #dropping: Promise<void> = Promise.resolve();
+
+  constructor(parts: PartitionKeeperParts) {
+    this.#parts = parts;
+  }
+
+  /** A failure at startup is fatal. Later failures are logged, and leave days to fix the cause. */
+  async start(): Promise<void> {
+    const { log } = this.#parts;
+    await this.#makeAhead();
+    this.#dropping = this.#drop();
+    this.#timer = setInterval(() => {
+      this.#dropping = this.#dropping
+        .then(() => this.#makeAhead())
+        .catch((error: unknown) => log.error({ err: error }, 'cannot create upcoming partitions'))
+        .then(() => this.#drop())
+        .then(() => this.#archive());
+    }, EVERY_MS);
+  }
+
+  async #makeAhead(): Promise<void> {
+    const { database, clock, log } = this.#parts;
+    const waiting = await ensurePartitions(database, clock());
+    if (waiting > 0) log.warn({ waiting }, 'partitions wait for a backup or a long query to end');
+  }
+
+  async stop(): Promise<void> {
+    if (this.#timer !== null) clearInterval(this.#timer);
+    await this.#dropping;
+  }
+
+  /** Never at the start: a failed upgrade may still roll back to a release that cannot read the archive. */
+  async #archive(): Promise<void> {
+    const { database, log } = this.#parts;
+    await archiveLog(database).catch((error: unknown) => {
+      log.warn({ err: error }, 'cannot archive the log; retrying in an hour');
+    });
+  }
+
+  /**
+   * Rollups take the oldest partition for the start of the data. After a long suspend, the rows that wait
+   * for them are in the default partition, so their day gets its own before older ones go. False if it is locked.
+   */
+  async #markPending(sinceMs = Infinity): Promise<boolean> {
+    const { database, settled } = this.#parts;
+    if (sinceMs >= settled() - DAY_MS) return true;
+    const day = Math.floor(sinceMs / DAY_MS);
+    return (await ensurePartitionsBetween(database, day - 1, day)) === 0;
+  }
+
+  /** Partitions that are in use are retried in an hour. */
+  async #drop(): Promise<void> {
+    const { database, settled, log, retention } = this.#parts;
+    try {
+      const pending = await selectOldestPending(database, await selectWholeSince(database));
+      if (!(await this.#markPending(pending.round))) return;
+      const partitions = await applyRetention(database, retention, settled(), pending);
+      if (partitions > 0) log.info({ partitions }, 'dropped expired data');
+      // Packing leaves free space that a past partition never reuses.
+      for (const [table, afterMs] of PACKED_AFTER_MS) {
+        await rewriteSparse(database, table, Math.floor((settled() - afterMs) / DAY_MS));
+      }
+    } catch (error) {
+      log.warn({ err: error }, 'cannot apply retention; retrying in an hour');
+    }
+  }
+}

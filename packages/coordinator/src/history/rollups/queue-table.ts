@@ -1,0 +1,84 @@
+/** The work queue of rollups: minutes that commits wrote to, and hours and days that are out of date. */
+import type { Queryable } from '../../platform/store/database.ts';
+import { isOwn, type Shards } from './share-table.ts';
+import { columnsOf, type CoarseLevel, type MonitorBucket } from './rollups-table.ts';
+
+/** Rows have no key, and a position can be reused, so the inserting transaction is part of the name. */
+const NOTE_ID = `ctid::text || xmin::text`;
+
+export interface DirtyMinutes {
+  /** For `deleteNotes`, once the minutes are written. */
+  readonly notes: readonly string[];
+  readonly minutes: readonly MonitorBucket[];
+}
+
+/**
+ * The minutes that were written to and have ended by `before`, each once, from at most `limit` notes. Those
+ * before `since` or after `until` (an agent can invent round ids) are left out.
+ *
+ * A note goes with its first monitor. Nearly all are written by one coordinator about its own monitors.
+ */
+export async function selectDirtyMinutes(
+  db: Queryable,
+  { since, before, until }: { since: Date; before: Date; until: Date },
+  limit: number,
+  shards: Shards,
+): Promise<DirtyMinutes> {
+  const { rows } = await db.query<{ notes: string[] | null; minutes: [string, string[]][] | null }>(
+    `with note as (
+       select ${NOTE_ID} as id, minute, monitors from rollup_dirty
+        where (minute < $2 or minute > $3) and ${isOwn('monitors[1]', '$5')} limit $4),
+     dirty as (
+       select minute, json_agg(monitor order by monitor collate "C") as monitors
+         from (select distinct minute, unnest(monitors) as monitor from note
+                where minute >= $1 and minute < $2) as each_once group by minute)
+     select (select json_agg(id) from note) as notes,
+            (select json_agg(json_build_array(minute, monitors) order by minute) from dirty) as minutes`,
+    [since, before, until, limit, shards],
+  );
+  const minutes = (rows[0]?.minutes ?? []).flatMap(([minute, monitors]) => {
+    const at = new Date(minute);
+    return monitors.map((monitor) => ({ monitor, at }));
+  });
+  return { notes: rows[0]?.notes ?? [], minutes };
+}
+
+export async function deleteNotes(tx: Queryable, notes: readonly string[]): Promise<void> {
+  await tx.query(`delete from rollup_dirty where ${NOTE_ID} = any ($1::text[])`, [notes]);
+}
+
+/** Days wait for their hours. */
+const IS_READY = `not exists (
+  select from rollup_due h where d.level = 'day' and h.level = 'hour' and h.monitor = d.monitor
+     and h.at >= d.at and h.at < d.at + interval '1 day')`;
+
+/** At most `limit` due buckets that start by `lastStart`. */
+export async function selectDueBuckets(
+  db: Queryable,
+  level: CoarseLevel,
+  { lastStart, limit, shards }: { lastStart: Date; limit: number; shards: Shards },
+): Promise<MonitorBucket[]> {
+  const { rows } = await db.query<MonitorBucket>(
+    `select monitor, at from rollup_due d
+      where d.level = $1 and d.at <= $2 and ${IS_READY} and ${isOwn('d.monitor', '$4')} limit $3`,
+    [level, lastStart, limit, shards],
+  );
+  return rows;
+}
+
+/** Dequeues and returns those of these buckets that are still due. */
+export async function takeDue(
+  tx: Queryable,
+  level: CoarseLevel,
+  buckets: readonly MonitorBucket[],
+): Promise<MonitorBucket[]> {
+  const { rows } = await tx.query<MonitorBucket>(
+    `delete from rollup_due where ctid = any (array(
+       select (select d.ctid from rollup_due d
+                where d.level = $3 and d.monitor = b.monitor and d.at = b.at and ${IS_READY})
+         from unnest($1::text[], $2::timestamptz[]) as b (monitor, at)))
+     returning monitor, at`,
+    [...columnsOf(buckets), level],
+  );
+  return rows;
+}

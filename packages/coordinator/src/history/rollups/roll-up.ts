@@ -1,0 +1,154 @@
+/**
+ * Raw rows -> minutes -> hours -> days.
+ *
+ *     rollup_dirty (by the commit) -> minute written, its hour and day due
+ *     hour due, and over           -> hour written from its minutes
+ *     day due, over, no hour due   -> day written from its hours
+ *
+ * Once an hour is written, its raw rows are packed (`packing/pack.ts`), and later its minutes
+ * (`packing/pack-rollups.ts`). Each coordinator does this for its shards (`share-table.ts`).
+ *
+ * A bucket is always rebuilt from all its parts, so rollups are idempotent and a late result only
+ * makes its minute dirty again. The commit just records which minutes it wrote to, in one row.
+ * Incrementing buckets in the commit would also be exactly-once, but would add a minute, hour and
+ * day update per result to the transaction that everything waits for.
+ *
+ * A due bucket is read from its parts until it is written (`history.ts`), so readers never see the
+ * delay.
+ */
+import { insertDueHours } from './packing-table.ts';
+import { mayBePacked, unpackFor } from './pack.ts';
+import { selectDueBlocks, unpackParts } from './rollup-blocks-table.ts';
+import { lockMonitors, type Shards } from './share-table.ts';
+import { FULL_SPEED, repeatStep, runStep, type Pace } from './steps.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { DAY_MS, selectWholeSince } from '../../platform/store/partitions.ts';
+import { rollMinutesByMeasurement, rollUpByMeasurement } from './measurements-table.ts';
+import { deleteNotes, selectDirtyMinutes, selectDueBuckets, takeDue } from './queue-table.ts';
+import {
+  rollMinutesByRegion,
+  rollMinutesByVerdict,
+  rollUpByRegion,
+  rollUpByVerdict,
+  type CoarseLevel,
+  type MonitorBucket,
+} from './rollups-table.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
+
+const MINUTE_MS = 60_000;
+/** A minute's rounds close shortly after it ends. Later results make it dirty again. */
+const MINUTE_SETTLES_MS = 15_000;
+/**
+ * Longer than any reader's settling delay (`history.ts`), so that a partly settled bucket is still
+ * read from its parts.
+ */
+const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
+const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
+
+/** Enough for a whole minute (two for each commit), so that no monitor's minute is built twice. */
+const NOTES_AT_ONCE = 5_000;
+/** Per transaction. An hour is built from sixty times as many rows as a minute. */
+const MINUTES_AT_ONCE = 1_000;
+const COARSE_AT_ONCE = 250;
+
+type RollupRetention = Pick<Retention, 'rawDays' | 'minuteDays'>;
+
+/** Updates all rollups to `nowMs`, unless retention is running. Returns how many buckets were written. */
+export async function rollUp(
+  database: Database,
+  kept: RollupRetention,
+  nowMs: number,
+): Promise<number> {
+  const minutes = await rollUpMinutes(database, kept, nowMs, FULL_SPEED);
+  return minutes + (await rollUpCoarse(database, nowMs, FULL_SPEED));
+}
+
+/**
+ * A minute is rebuilt only while raw rows and minutes are kept for its whole day, and the day before: a
+ * result that comes later than that stays raw. Notes are deleted last, so an interrupted pass is repeated.
+ */
+export async function rollUpMinutes(
+  database: Database,
+  { rawDays, minuteDays }: RollupRetention,
+  nowMs: number,
+  pace: Pace,
+  shards: Shards = null,
+): Promise<number> {
+  const keptSinceMs = Math.floor(nowMs / DAY_MS - Math.min(rawDays, minuteDays) + 1) * DAY_MS;
+  // Retention may be behind the clock, as after a week switched off.
+  const since = new Date(Math.min(keptSinceMs, await selectWholeSince(database)));
+  const before = new Date(Math.floor((nowMs - MINUTE_SETTLES_MS) / MINUTE_MS) * MINUTE_MS);
+  const range = { since, before, until: new Date(nowMs + DAY_MS) };
+  let written = 0;
+  for (;;) {
+    const { notes, minutes } = await selectDirtyMinutes(database, range, NOTES_AT_ONCE, shards);
+    if (notes.length === 0) return written;
+    for (let at = 0; at < minutes.length; at += MINUTES_AT_ONCE) {
+      const chunk = minutes.slice(at, at + MINUTES_AT_ONCE);
+      const count = await runStep(database, (tx) => rollMinutes(tx, chunk, since, nowMs));
+      written += count;
+      if (count === 0 || !(await pace())) return written;
+    }
+    await deleteNotes(database, notes);
+  }
+}
+
+export async function rollUpCoarse(
+  database: Database,
+  nowMs: number,
+  pace: Pace,
+  shards: Shards = null,
+): Promise<number> {
+  const hours = await repeatStep(database, pace, (tx) => rollCoarse(tx, 'hour', nowMs, shards));
+  return hours + (await repeatStep(database, pace, (tx) => rollCoarse(tx, 'day', nowMs, shards)));
+}
+
+async function rollMinutes(
+  tx: Queryable,
+  minutes: readonly MonitorBucket[],
+  since: Date,
+  nowMs: number,
+): Promise<number> {
+  const monitors = minutes.map(({ monitor }) => monitor);
+  await lockMonitors(tx, monitors);
+  const late = minutes.filter((minute) => mayBePacked(minute, nowMs));
+  const recent = minutes.filter((minute) => !mayBePacked(minute, nowMs));
+  await unpackFor(tx, late, nowMs);
+  await rollMinutesByRegion(tx, minutes);
+  await rollMinutesByMeasurement(tx, minutes);
+  // Apart, because the hours between the two stay packed.
+  for (const some of [late, recent]) {
+    if (some.length > 0) await rollMinutesByVerdict(tx, some, since);
+  }
+  await unpackParts(tx, await selectDueBlocks(tx, monitors));
+  return minutes.length;
+}
+
+async function rollCoarse(
+  tx: Queryable,
+  level: CoarseLevel,
+  nowMs: number,
+  shards: Shards,
+): Promise<number> {
+  const lastStart = new Date(nowMs - WIDTH_MS[level] - COARSE_SETTLES_MS[level]);
+  const due = await selectDueBuckets(tx, level, { lastStart, limit: COARSE_AT_ONCE, shards });
+  if (due.length === 0) return 0;
+  await lockMonitors(
+    tx,
+    due.map(({ monitor }) => monitor),
+  );
+  const buckets = await takeDue(tx, level, due);
+  if (buckets.length === 0) return 0;
+  await unpackParts(
+    tx,
+    buckets.map((bucket) => ({ ...bucket, level })),
+  );
+  await rollUpByRegion(tx, level, buckets);
+  await rollUpByMeasurement(tx, level, buckets);
+  await rollUpByVerdict(tx, level, buckets);
+  if (level === 'hour') {
+    const hours = buckets.map(({ monitor, at }) => ({ monitor, hour: at }));
+    await insertDueHours(tx, hours, null);
+  }
+  return buckets.length;
+}

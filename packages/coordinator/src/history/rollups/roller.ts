@@ -1,0 +1,99 @@
+/**
+ * Rolls up and packs this coordinator's shards in the background, and yields to the decision loop
+ * whenever checks are late.
+ */
+import { HOUR_MS } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import type { Clocks } from '../../platform/runtime/clock.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { yieldToChecks } from '../../platform/runtime/yield.ts';
+import { packRollups } from './pack-rollups.ts';
+import { packDue } from './pack.ts';
+import type { Database } from '../../platform/store/database.ts';
+import { selectShare, type Shards } from './share-table.ts';
+import type { Pace } from './steps.ts';
+import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
+
+const EVERY_MS = 20_000;
+/** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */
+const SLICE_MS = 5_000;
+const BETWEEN_SLICES_MS = 500;
+const LONGEST_YIELD_MS = 500;
+/**
+ * For so long after the start, and after a coordinator of an earlier release was last seen, one may
+ * return that reads only the older forms.
+ */
+const PROBATION_MS = HOUR_MS;
+
+interface RollerParts extends Clocks {
+  readonly database: Database;
+  readonly log: Logger;
+  readonly retention: Retention;
+  /** How far the decision loop is behind. */
+  readonly lagMs: () => number;
+  readonly heldShards: () => readonly number[];
+}
+
+export class Roller {
+  readonly #parts: RollerParts;
+  #probationFromMs: number;
+  readonly #repeater = new Repeater(async () =>
+    (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS,
+  );
+  #isStopping = false;
+  /** The latest sweep of rollups: its hour, and the monitor after which it goes on, if it has not ended. */
+  #sweep: { hour: number; after: string | null } = { hour: 0, after: null };
+
+  constructor(parts: RollerParts) {
+    this.#parts = parts;
+    this.#probationFromMs = parts.settled();
+  }
+
+  start(): void {
+    this.#repeater.start(EVERY_MS);
+  }
+
+  stop(): Promise<void> {
+    this.#isStopping = true;
+    return this.#repeater.stop();
+  }
+
+  /** One pass. Work that fails stays queued for the next. Returns whether the slice was too short. */
+  async roll(): Promise<boolean> {
+    const { database, clock, settled, log, retention, heldShards } = this.#parts;
+    try {
+      const held = heldShards();
+      if (held.length === 0) return false;
+      const { shards, isUpgraded } = await selectShare(database, held);
+      await rollUpMinutes(database, retention, clock(), () => this.#yield(), shards);
+      const endsAt = performance.now() + SLICE_MS;
+      const pace = async () => (await this.#yield()) && performance.now() < endsAt;
+      if (!isUpgraded) this.#probationFromMs = settled();
+      const isLegacy = settled() < this.#probationFromMs + PROBATION_MS;
+      await rollUpCoarse(database, clock(), pace, shards);
+      await packDue(database, clock(), { pace, shards, isLegacy });
+      if (!isLegacy) await this.#packRollups(pace, shards);
+      return performance.now() >= endsAt;
+    } catch (error) {
+      log.warn({ err: error }, 'cannot roll up history; retrying');
+      return false;
+    }
+  }
+
+  /** Rollups become old enough on the hour. */
+  async #packRollups(pace: Pace, shards: Shards): Promise<void> {
+    const { database, settled } = this.#parts;
+    const nowMs = settled();
+    const hour = Math.floor(nowMs / HOUR_MS);
+    if (this.#sweep.after === null && this.#sweep.hour !== hour) this.#sweep = { hour, after: '' };
+    const { after } = this.#sweep;
+    if (after === null) return;
+    this.#sweep.after = await packRollups(database, nowMs, { pace, shards, after });
+  }
+
+  async #yield(): Promise<boolean> {
+    await yieldToChecks(this.#parts.lagMs, LONGEST_YIELD_MS);
+    return !this.#isStopping;
+  }
+}

@@ -1,0 +1,271 @@
+/** Every reader returns the same data for packed rounds as for rows. */
+import { readFileSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { gunzipSync } from 'node:zlib';
+import { verifyBundle, verifyKeyRings } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import type { Envelope, Result, RootFile, Verdict } from '@trustmonitor/protocol';
+import { createTestDatabase } from '@trustmonitor/testkit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { selectFirstFailed, selectWithFindings } from '../../../src/causes/findings-table.ts';
+import { bundleOf } from '../../../src/history/evidence/evidence.ts';
+import { appendToLog } from '../../../src/core/signing/append.ts';
+import { selectRoundsWithin, selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
+import { KeyRings } from '../../../src/core/keys/keyrings.ts';
+import { selectLatencyDelta } from '../../../src/gate/gate-table.ts';
+import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
+import { packDue } from '../../../src/history/rollups/pack.ts';
+import { rollUp } from '../../../src/history/rollups/roll-up.ts';
+import { selectLastGood } from '../../../src/platform/store/last-good.ts';
+import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
+import { selectKeyRings } from '../../../src/platform/store/keyrings.ts';
+import { selectLogEntries, selectLoggedEnvelope } from '../../../src/platform/store/log.ts';
+import { migrate } from '../../../src/platform/store/migrate.ts';
+import { ensurePartitionsBetween, rewriteSparse } from '../../../src/platform/store/partitions.ts';
+import { insertBatches, insertResults } from '../../../src/platform/store/results.ts';
+import { selectResults, selectWarnings } from '../../../src/platform/store/results.ts';
+import { insertRounds, selectRound, selectRoundPage } from '../../../src/platform/store/rounds.ts';
+import { Sql, testStore } from '../../support/database.ts';
+import { until } from '../../support/until.ts';
+import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const DAY = 24 * HOUR;
+const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
+const T0 = Math.floor(Date.now() / HOUR) * HOUR - 8 * HOUR;
+const UNTIL = T0 + 5 * HOUR;
+const MONITORS = ['checkout', 'cart'];
+
+const { database, url } = await testStore();
+const sql = new Sql(url);
+afterAll(() => sql.close());
+
+/** Unusual values that a target or an agent can put into a result. */
+const ODD = [
+  {},
+  {
+    v: 2,
+    timeoutMs: 5_000,
+    warnings: [{ code: 'address_silent', detail: '"q\\": [{\n\u0001 # +5 é 😀' }],
+  },
+  { attempt: 2 },
+  {
+    v: 2,
+    timeoutMs: 5_000,
+    warnings: [],
+    findings: [{ code: 'route', detail: 'lost', values: { hops: ['a', 'b'] } }],
+  },
+  { outcome: 'down', failure: { class: 'read_timeout', attribution: 'target', detail: '{"a":1}' } },
+  { startedAt: '2020-02-29T23:59:59.999Z', durationMs: 1e15 },
+] as Partial<Result>[];
+const VERDICTS: Verdict[] = ['up', 'up', 'up', 'degraded', 'down'];
+
+const rounds = MONITORS.flatMap((monitor, m) =>
+  Array.from({ length: (UNTIL - T0) / MINUTE }, (_, i) => {
+    const openedAtMs = T0 + i * MINUTE + m * 7;
+    const verdict = VERDICTS[i % 37 === 0 ? 4 : i % 4]!;
+    return roundRow({
+      id: newId(openedAtMs),
+      monitor,
+      verdict,
+      openedAtMs,
+      closedAtMs: openedAtMs + i,
+    });
+  }),
+);
+
+async function fill(): Promise<void> {
+  for (const id of MONITORS) await insertMonitor(database, id);
+  const results = rounds.flatMap(({ id: round, monitor }, i) => {
+    const odd = ODD[i % 11]!;
+    const own = resultOf({ round, monitor, ...odd } as Parameters<typeof resultOf>[0]);
+    return i % 3 === 0 ? [{ ...own, attempt: 3, final: false }, own] : [own];
+  });
+  for (let at = 0; at < results.length; at += 50) {
+    const { batch, rows } = batchOf(...results.slice(at, at + 50));
+    await insertBatches(database, [batch]);
+    await insertResults(database, rows);
+  }
+  await insertRounds(database, rounds);
+}
+
+beforeAll(async () => {
+  await ensurePartitionsBetween(database, Math.floor(T0 / DAY) - 1, Math.floor(T0 / DAY) + 1);
+  await fill();
+});
+
+/** The results of every kind of query on rounds. */
+async function answers(): Promise<object> {
+  const ids = rounds.map(({ id }) => id);
+  const middle = rounds[130]!.id;
+  const span = { fromMs: T0 + 20 * MINUTE, toMs: T0 + 3.5 * HOUR };
+  const pages = [
+    { from: null, to: null, before: null },
+    { from: new Date(span.fromMs), to: new Date(span.toMs), before: null },
+    { from: null, to: null, before: middle },
+    { from: new Date(T0 + HOUR), to: new Date(T0 + 2 * HOUR), before: middle },
+  ];
+  return {
+    rounds: await Promise.all(
+      ids.filter((_, i) => i % 41 === 0).map((id) => selectRound(database, id)),
+    ),
+    results: await selectResults(database, ids),
+    some: await selectResults(database, [ids[0]!, ids[200]!, newId(T0 + 5)]),
+    warnings: await selectWarnings(database, ids),
+    pages: await Promise.all(
+      pages.flatMap((page) =>
+        [1, 50, 1_000].map((limit) => selectRoundPage(database, 'checkout', page, limit)),
+      ),
+    ),
+    spans: await selectVerdictSpans(database, 'checkout', span),
+    within: await selectRoundsWithin(database, 'checkout', span),
+    failed: await selectFirstFailed(database, 'checkout', rounds[111]!.id),
+    findings: await selectWithFindings(database, 'checkout', rounds[5]!.id),
+    latency: await selectLatencyDelta(database, MONITORS, 2 * DAY),
+    good: await selectLastGood(database, [{ monitor: 'cart', round: rounds.at(-200)!.id }]),
+  };
+}
+
+test('blocks read the same as rows, and are unpacked for late results', async () => {
+  await rollUp(database, KEEP, UNTIL + 3 * HOUR);
+  const inRows = await answers();
+  const before = await sql.count('round');
+  await packDue(database, UNTIL + 3 * HOUR);
+  // The newest rounds stay.
+  expect(await sql.count('round_block')).toBe(2 * 3);
+  expect(await sql.count('round')).toBe(before - 2 * 3 * 60);
+  expect(await sql.count('result', 'round < $1', [newId(T0 + 3 * HOUR - 1)])).toBe(0);
+  expect(await answers()).toEqual(inRows);
+
+  const rolled = 'select * from verdict_minute order by monitor, at';
+  const minutes = await sql.rows(rolled);
+  const again = batchOf(resultOf({ round: rounds[88]!.id }));
+  await insertResults(
+    database,
+    again.rows.map((row) => ({ ...row, counted: false })),
+  );
+  expect(await answers()).toEqual(inRows);
+  await rollUp(database, KEEP, UNTIL + 3 * HOUR);
+  expect(await sql.count('round_block')).toBeLessThan(2 * 3);
+  expect(await sql.rows(rolled)).toEqual(minutes);
+  expect(await answers()).toEqual(inRows);
+  await packDue(database, UNTIL + 4 * HOUR);
+  expect(await sql.count('round_block')).toBe(2 * 3);
+  expect(await answers()).toEqual(inRows);
+});
+
+test('every reader of round and result rows accounts for blocks', async () => {
+  const source = new URL('../../../src/', import.meta.url);
+  const files = (await readdir(source, { recursive: true })).filter((name) => name.endsWith('.ts'));
+  const readers = files.filter((name) =>
+    /\b(?:from|join) (?:round|result)\b/.test(readFileSync(new URL(name, source), 'utf8')),
+  );
+  // Before adding a file: data older than a few hours is in `round_block` (docs/storage.md). The
+  // file must also use `selectPacked`, `packedHours` or `selectPackedRounds`, or read only a
+  // monitor's newest rounds.
+  expect(readers.map((name) => name.replaceAll('\\', '/')).toSorted()).toEqual([
+    'borrowed/borrowed-table.ts',
+    'causes/findings-table.ts',
+    'gate/gate-table.ts',
+    'history/days/spans-table.ts',
+    'history/packing/packing-table.ts',
+    'history/retention-table.ts',
+    'history/rollup/measurements-table.ts',
+    'history/rollup/rollups-table.ts',
+    'loop/last-good-table.ts',
+    'self-monitoring/notices/unknown-table.ts',
+    'self-monitoring/notices/unrecorded-table.ts',
+    'store/results.ts',
+    'store/rounds.ts',
+  ]);
+});
+
+test('incidents in the release’s database verify after packing and retention', async () => {
+  const released = new URL('../../../../../test/released/data/0.1.0/', import.meta.url);
+  const dump = gunzipSync(readFileSync(new URL('database.sql.gz', released))).toString();
+  const of = JSON.parse(readFileSync(new URL('answers.json', released), 'utf8')) as Record<
+    string,
+    RootFile
+  >;
+  const root = of['/v1/keys/root']!;
+  const target = await createTestDatabase();
+  const old = new Sql(target.url);
+  // Strip psql meta-commands.
+  await old.rows(dump.replaceAll(/^\\.*$/gm, ''));
+  await old.close();
+  const db = await openDatabase({ url: target.url });
+  const now = new Sql(target.url);
+  await migrate(db);
+  const envelopes = (await selectKeyRings(db, 0)).map(({ envelope }) => envelope);
+  const keyRings = new KeyRings(root, verifyKeyRings(envelopes, root, nodeVerifier), envelopes);
+  const incidents = (await now.rows<{ id: string }>('select id from incident')).map(({ id }) => id);
+  const bundles = () => Promise.all(incidents.map((id) => bundleOf(db, id, keyRings)));
+  const inRows = await bundles();
+
+  const [last] = await now.rows<{ at: Date }>('select max(opened_at) as at from round');
+  const lastMs = last!.at.getTime();
+  const laterMs = Math.max(lastMs, Date.now()) + 6 * HOUR;
+  await goOn(db, now, lastMs + 2 * HOUR);
+  const documents = async () => {
+    const leaves = await selectLogEntries(db, 0, 300);
+    const read = leaves.map(({ digest }) => selectLoggedEnvelope(db, digest));
+    return { leaves, envelopes: await Promise.all(read) };
+  };
+  const logged = await documents();
+  const batches = await now.count('batch');
+  await rollUp(db, KEEP, lastMs + 6 * HOUR);
+  await packDue(db, laterMs);
+  expect(await now.count('round', 'opened_at <= $1', [last!.at])).toBe(0);
+  expect(await now.count('log_leaves')).toBe(1);
+  // Each agent's newest batch remains, as do those in the incomplete tile.
+  expect(await now.count('batch')).toBeLessThan(batches - 200);
+  expect(await bundles()).toEqual(inRows);
+  expect(await documents()).toEqual(logged);
+
+  const day = Math.floor(lastMs / DAY);
+  const rowsLeft = await now.count('round');
+  // Vacuum may come first.
+  await until('the space of packed results to be free', async () => {
+    await rewriteSparse(db, 'result', day + 1, 1);
+    const [size] = await now.rows<{ bytes: number }>(
+      'select sum(pg_table_size(inhrelid))::float8 as bytes from pg_inherits where inhparent = $1::regclass',
+      ['result'],
+    );
+    return size!.bytes < 200_000;
+  });
+  await rewriteSparse(db, 'round', day + 1, 1);
+  expect(await now.count('round')).toBe(rowsLeft);
+
+  await applyRetention(db, KEEP, laterMs + 20 * DAY);
+  expect(await now.count('round_block')).toBe(0);
+  expect(await now.count('log_leaves', 'batches is not null')).toBe(0);
+  await archiveLog(db);
+  expect(await now.count('log_entry', 'idx < 256')).toBeLessThan(100);
+  expect((await documents()).leaves).toEqual(logged.leaves);
+  for (const [i, bundle] of (await bundles()).entries()) {
+    expect(bundle).toEqual(inRows[i]);
+    expect(verifyBundle(bundle!, root, { verifier: nodeVerifier }).passed).toBe(true);
+  }
+  await Promise.all([db.close(), now.close()]);
+});
+
+/** Adds enough later rounds and leaves for the older ones to be packed. */
+async function goOn(db: Database, from: Sql, atMs: number): Promise<void> {
+  const monitors = await from.rows<{ monitor: string }>('select distinct monitor from round');
+  const later = monitors.flatMap(({ monitor }) =>
+    Array.from({ length: 70 }, (_, i) => roundRow({ id: newId(atMs + i * 1_000), monitor })),
+  );
+  await insertRounds(db, later);
+  const batches = Array.from({ length: 220 }, (_, i) =>
+    batchOf(...Array.from({ length: 1 + (i % 3) }, () => resultOf())),
+  ).map(({ batch }) => batch);
+  await insertBatches(db, batches);
+  const leaves = batches.map(({ digest, envelope }) => ({
+    kind: 'batch' as const,
+    digest,
+    envelope: JSON.parse(envelope) as Envelope,
+    publicKeys: [new Uint8Array(32)],
+  }));
+  await db.transaction((tx) => appendToLog(tx, leaves));
+}

@@ -1,0 +1,47 @@
+/** A result that arrives hours late changes its own minute, and no other. */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import { afterAll, expect, test } from 'vitest';
+import { packDue } from '../../../src/history/rollups/pack.ts';
+import { rollUp } from '../../../src/history/rollups/roll-up.ts';
+import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
+import { insertBatches, insertResults } from '../../../src/platform/store/results.ts';
+import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { Sql, testStore } from '../../support/database.ts';
+import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
+
+const KEEP = { rawDays: 14, minuteDays: 7 };
+const T0 = Date.UTC(2026, 2, 10);
+const END = T0 + 5 * HOUR_MS;
+
+const { database, url } = await testStore();
+const sql = new Sql(url);
+afterAll(() => sql.close());
+
+/** Down in the second hour. */
+function roundAt(atMs: number) {
+  const verdict = Math.floor((atMs - T0) / HOUR_MS) === 1 ? 'down' : 'up';
+  return roundRow({ id: newId(atMs), openedAtMs: atMs, closedAtMs: atMs, verdict });
+}
+
+test('packed hours between a late result and the current minute keep their uptime', async () => {
+  await ensurePartitionsBetween(database, T0 / DAY_MS, T0 / DAY_MS);
+  await insertMonitor(database, 'checkout', { intervalMs: 30_000 });
+  const rounds = Array.from({ length: 600 }, (_, i) => roundAt(T0 + 15_000 + i * 30_000));
+  await insertRounds(database, rounds);
+  await rollUp(database, KEEP, END + MINUTE_MS);
+  await packDue(database, END + MINUTE_MS);
+  expect(await sql.count('round_block')).toBe(3);
+
+  const late = batchOf(resultOf({ round: rounds[10]!.id, outcome: 'up' }));
+  await insertBatches(database, [late.batch]);
+  await insertResults(database, late.rows);
+  await insertRounds(database, [roundAt(END + 15_000)]);
+  await rollUp(database, KEEP, END + 2 * MINUTE_MS);
+
+  expect(await sql.rows('select at, up from rollup_minute')).toEqual([
+    { at: new Date(T0 + 5 * MINUTE_MS), up: 1 },
+  ]);
+  const totals = `select sum(up + down)::int as rounds, sum(up_ms)::int as up, sum(down_ms)::int as down
+                    from verdict_minute`;
+  expect(await sql.rows(totals)).toEqual([{ rounds: 601, up: 4 * HOUR_MS, down: HOUR_MS }]);
+});
