@@ -155,7 +155,7 @@ module.exports = {
       comment: 'The decision loop writes to the outbox; how a message is sent is not its subject',
       severity: 'error',
       from: { path: '^packages/coordinator/src/core/loop/' },
-      to: { path: '^packages/coordinator/src/alerts/channels/' },
+      to: { path: '^packages/coordinator/src/alerting/channels/' },
     },
     {
       name: 'rooms-store-below',

@@ -1,6 +1,6 @@
 /** The coordinator's settings, with their variables and defaults. */
 import { readBorrowedSettings, type BorrowedSettings } from './fleet/second-opinions/settings.ts';
-import { readBootstrapUrl } from './domains/settings.ts';
+import { readBootstrapUrl } from './alerting/domain-expiry/settings.ts';
 import type { TrustSettings } from './server/tls-settings.ts';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,7 +12,7 @@ import {
   MAX_AUTHORITIES,
 } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
-import type { DeadManSettings } from './self-monitoring/dead-man.ts';
+import type { DeadManSettings } from './alerting/self-monitoring/dead-man.ts';
 import type { GateSettings } from './gate/gate.ts';
 import { readStages } from './gate/stages-file.ts';
 import { readLimits } from './server/api/limits.ts';
@@ -38,7 +38,7 @@ import {
 } from './platform/runtime/environment.ts';
 import { SETTINGS, type DefaultedName, type Retention } from './platform/runtime/settings.ts';
 import { invalid } from './platform/runtime/setting-problem.ts';
-import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerts/links.ts';
+import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerting/messages/links.ts';
 import type { ApiSettings } from './server/api/settings.ts';
 
 export interface CoordinatorConfig extends ApiSettings, TrustSettings {

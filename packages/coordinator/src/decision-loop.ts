@@ -1,7 +1,7 @@
 /** Composes the decision loop: shard leases, the schedule and the cycle. */
 import { onBatch } from '@trustmonitor/bus';
 import { isPush } from '@trustmonitor/protocol';
-import { AnomalyKeeper } from './anomalies/keeper.ts';
+import { AnomalyKeeper } from './alerting/anomalies/detector.ts';
 import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { FleetBrake } from './fleet/brake/brake.ts';
 import { BrakeKeeper } from './fleet/brake/evaluator.ts';
@@ -18,14 +18,14 @@ import {
 } from './platform/leases/peer-notifications.ts';
 import { shardSplitter } from './platform/leases/splitter.ts';
 import { Tenancy } from './core/loop/shard-ownership.ts';
-import type { LinkSettings } from './alerts/links.ts';
+import type { LinkSettings } from './alerting/messages/links.ts';
 import { QuarantineKeeper, type QuarantineParts } from './fleet/quarantine/manager.ts';
-import { IncidentAnnouncer } from './incidents/announcer.ts';
+import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
 import { JobSender, type JobSenderParts } from './core/loop/job-sender.ts';
 import { newRoundId } from './core/jobs/round-id.ts';
 import type { DecisionLoop } from './core/loop/running-loop.ts';
 import { notify } from './platform/store/notifications.ts';
-import { WarningKeeper, type WarningKeeperParts } from './warnings/keeper.ts';
+import { WarningKeeper, type WarningKeeperParts } from './alerting/warnings/evaluator.ts';
 import { WatchList } from './core/jobs/scheduler.ts';
 
 export interface LoopParts extends Pick<

@@ -23,7 +23,7 @@ import { Credentials } from './core/agents/credentials.ts';
 import { Enrolment } from './fleet/enrolment/enrolment.ts';
 import { requireFreePort } from './server/listen.ts';
 import { BrokerLink } from './platform/leases/broker-link.ts';
-import { Expiries, type ExpiriesParts } from './self-monitoring/expiry/expiries.ts';
+import { Expiries, type ExpiriesParts } from './alerting/self-monitoring/expiry/expiries.ts';
 import { KeyRingKeeper } from './core/keys/keyring-poller.ts';
 import { loadKeyRings, type KeyRings } from './core/keys/keyrings.ts';
 import { ReportKey } from './core/keys/report-key.ts';

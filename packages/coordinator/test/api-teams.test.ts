@@ -1,7 +1,7 @@
 /** Walks the whole API as the admin of one team: nothing may say `zebra` or `okapi`, as the other team does. */
 import type { CreatedToken, MonitorResource, PlanResult } from '@trustmonitor/protocol';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { neighboursOf } from '../src/causes/around.ts';
+import { neighboursOf } from '../src/alerting/causes/around.ts';
 import { quick, type List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { each, fill, idsFor, routesOpenTo } from './support/api-walk.ts';

@@ -20,11 +20,11 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { askGate, type GateParts } from '../src/gate/gate.ts';
 import { FLEET_KEPT_MS, objectivesOf } from '../src/gate/objectives.ts';
 import { PromiseCache } from '../src/platform/runtime/promise-cache.ts';
-import { objectivesAbout } from '../src/slo/objectives.ts';
+import { objectivesAbout } from '../src/alerting/slo/objectives.ts';
 import { GateStats } from '../src/gate/stats.ts';
 import { SYSTEM } from '../src/platform/store/audit.ts';
 import { selectGateView, selectLatencyDelta } from '../src/gate/gate-table.ts';
-import { selectLevelledMonitors } from '../src/slo/slos-table.ts';
+import { selectLevelledMonitors } from '../src/alerting/slo/slos-table.ts';
 import {
   selectLogEntries,
   selectLogTree,

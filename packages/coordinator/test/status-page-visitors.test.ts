@@ -3,7 +3,7 @@ import { createGuard } from '@trustmonitor/probes';
 import type { CreatedToken, PageSubscriber, StatusPageFiles } from '@trustmonitor/protocol';
 import { request } from 'undici';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { guardedPost } from '../src/alerts/channels/guarded-post.ts';
+import { guardedPost } from '../src/alerting/channels/guarded-post.ts';
 import { openSecretBox } from '../src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../src/status-pages/subscribers/page-updates.ts';
 import { openDatabase } from '../src/platform/store/database.ts';

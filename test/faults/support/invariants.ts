@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
-import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/alerts/channels/outbox-table.ts';
+import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/alerting/channels/outbox-table.ts';
 import { CLI } from '../../support/program.ts';
 import { until } from '../../support/until.ts';
 import { say, promisedMs } from './scale.ts';

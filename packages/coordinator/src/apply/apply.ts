@@ -1,6 +1,6 @@
 /** Applies a prepared plan in one transaction, and tells the running parts what has changed. */
 import type { PlanResult } from '@trustmonitor/protocol';
-import { changeSigned } from '../evidence/signed-change.ts';
+import { changeSigned } from '../alerting/incidents/signed-change.ts';
 import { runningAfter } from '../history/maintenance/running.ts';
 import type { MonitorChangeParts } from '../monitors/change.ts';
 import type { Applying } from '../platform/resources/index.ts';

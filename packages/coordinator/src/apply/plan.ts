@@ -17,8 +17,8 @@ import {
   type Scope,
   type SloChange,
 } from '@trustmonitor/protocol';
-import { CHANNELS } from '../alerts/channels/resource.ts';
-import { ROUTING } from '../alerts/routing.ts';
+import { CHANNELS } from '../alerting/channels/resource.ts';
+import { ROUTING } from '../alerting/routing/routing.ts';
 import { WINDOWS } from '../history/maintenance/resource.ts';
 import { withStableIds } from '../history/maintenance/stable-ids.ts';
 import type { Change } from '../history/maintenance/windows.ts';
@@ -34,13 +34,13 @@ import {
   type Applying,
   type Run,
 } from '../platform/resources/index.ts';
-import { SLOS } from '../slo/resource.ts';
+import { SLOS } from '../alerting/slo/resource.ts';
 import { lock, shareLock } from '../platform/store/advisory-locks.ts';
 import { selectChannels, selectChannelsOwned } from '../platform/store/channels.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { STATUS_PAGES } from '../status-pages/resource.ts';
-import { ROTATIONS } from '../on-call/resource.ts';
-import { PERSONAL_CHANNELS } from '../on-call/filed-channels.ts';
+import { ROTATIONS } from '../alerting/on-call/resource.ts';
+import { PERSONAL_CHANNELS } from '../alerting/on-call/filed-channels.ts';
 import { selectSelectable } from '../platform/store/selectable-table.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
 import { publishedBy } from '../status-pages/published.ts';

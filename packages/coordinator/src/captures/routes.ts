@@ -1,7 +1,7 @@
 /** The screenshots and page logs of an incident: for its team, and by choice for the readers of its proof. */
 import { checkKindOf, CaptureList, Sha256Hex, Strict, Uuid7 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectProofLink } from '../evidence/proof-links-table.ts';
+import { selectProofLink } from '../alerting/incidents/proof-links-table.ts';
 import { ofOwner } from '../server/api/access/teams.ts';
 import { PUBLIC_PAGE, secured } from '../server/api/browser.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';

@@ -2,7 +2,7 @@
 import { uptimeOf } from '@trustmonitor/evidence';
 import { formatCoverage, formatSpan, percentOf } from '@trustmonitor/protocol';
 import { oneLine } from '@trustmonitor/channels';
-import { pagesOf } from '../alerts/links.ts';
+import { pagesOf } from '../alerting/messages/links.ts';
 import { markup, said, type Markup } from '../platform/runtime/markup.ts';
 import { NO_TIME, totalOf, WEEK_MS, type MonitorWeek, type Time, type Week } from './week.ts';
 

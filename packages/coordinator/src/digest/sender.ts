@@ -1,5 +1,5 @@
 /** Sends each recipient the digest of the last week, once; a mail that fails is retried hourly. */
-import { sendMail } from '../alerts/channels/send-mail.ts';
+import { sendMail } from '../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';
 import { digestMail } from './mail.ts';

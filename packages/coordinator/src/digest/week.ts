@@ -4,7 +4,7 @@ import { DAY_MS } from '@trustmonitor/protocol';
 import { excludedTimes } from '../history/uptime/excluded-times.ts';
 import { selectVerdictSums, timeOf } from '../history/uptime/slo-sums-table.ts';
 import type { Queryable } from '../platform/store/database.ts';
-import { selectWarningsSince, type WarningsSince } from '../warnings/index.ts';
+import { selectWarningsSince, type WarningsSince } from '../alerting/warnings/index.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
 
 export const WEEK_MS = 7 * DAY_MS;

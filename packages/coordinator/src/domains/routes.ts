@@ -3,7 +3,7 @@ import { DomainResource, PageOf, PageQuery } from '@trustmonitor/protocol';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { paginate } from '../server/api/page.ts';
-import { selectDomains, type StoredDomain } from './domains-table.ts';
+import { selectDomains, type StoredDomain } from '../alerting/domain-expiry/domains-table.ts';
 
 const BY_NAME = { key: 'domain', pattern: /^[\w.-]{1,253}$/ } as const;
 

@@ -16,8 +16,8 @@ import type { Queryable } from '../platform/store/database.ts';
 import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { tooLarge } from '../platform/runtime/errors.ts';
-import { hasTraffic, selectTraffic } from '../traffic/traffic-table.ts';
-import { sumTraffic, reportedUntilMs } from '../traffic/figures.ts';
+import { hasTraffic, selectTraffic } from '../alerting/traffic/traffic-table.ts';
+import { sumTraffic, reportedUntilMs } from '../alerting/traffic/figures.ts';
 
 /** A monitor without a verdict for this many intervals counts as unknown. */
 const STALE_INTERVALS = 3;

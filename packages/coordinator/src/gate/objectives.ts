@@ -6,10 +6,10 @@ import {
   type SliStatus,
 } from '@trustmonitor/protocol';
 import type { PromiseCache } from '../platform/runtime/promise-cache.ts';
-import { objectivesAbout, type Objective } from '../slo/objectives.ts';
-import { statusesOf } from '../slo/status.ts';
+import { objectivesAbout, type Objective } from '../alerting/slo/objectives.ts';
+import { statusesOf } from '../alerting/slo/status.ts';
 import type { Queryable } from '../platform/store/database.ts';
-import { selectLevelledMonitors, type LevelledMonitor } from '../slo/slos-table.ts';
+import { selectLevelledMonitors, type LevelledMonitor } from '../alerting/slo/slos-table.ts';
 import { tooLarge } from '../platform/runtime/errors.ts';
 
 const MILLI = 1_000;

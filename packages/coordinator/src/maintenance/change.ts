@@ -1,6 +1,6 @@
 /** Schedules, changes, ends or deletes one window: one transaction each, with its announcements. */
 import type { MaintenanceInput, MaintenanceWindow } from '@trustmonitor/protocol';
-import { changeSigned, type SignedChangeParts } from '../evidence/signed-change.ts';
+import { changeSigned, type SignedChangeParts } from '../alerting/incidents/signed-change.ts';
 import { found, invalidInput } from '../platform/runtime/input-errors.ts';
 import { lockById } from '../platform/store/advisory-locks.ts';
 import type { Actor } from '../platform/store/audit.ts';

@@ -2,7 +2,7 @@
 import { uuid7Time } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import type { CycleStats } from '../core/loop/cycle-stats.ts';
-import type { Ending } from '../self-monitoring/expiry/expiries.ts';
+import type { Ending } from '../alerting/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../gate/stats.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
 import { membersOf, type Watched, type WatchList } from '../core/jobs/scheduler.ts';
@@ -18,7 +18,7 @@ import { exposeProcess } from './process-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-families.ts';
 import { storedFamilies } from './stored-families.ts';
 import type { GaugesParts } from './cached-gauges.ts';
-import { selectSlos } from '../slo/slos-table.ts';
+import { selectSlos } from '../alerting/slo/slos-table.ts';
 import { Reach } from '../platform/teams/index.ts';
 
 export interface MetricsParts extends FleetParts, GaugesParts {

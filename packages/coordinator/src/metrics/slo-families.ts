@@ -1,7 +1,7 @@
 /** SLO metrics, identical on every coordinator. */
 import { formatDuration, type SliStatus, type SloResource } from '@trustmonitor/protocol';
-import { loadObjectives } from '../slo/objectives.ts';
-import { statusesOf } from '../slo/status.ts';
+import { loadObjectives } from '../alerting/slo/objectives.ts';
+import { statusesOf } from '../alerting/slo/status.ts';
 import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 

@@ -1,6 +1,6 @@
 /** Metrics from the database, identical on every coordinator. */
 import { NOTICE_TOPICS } from '@trustmonitor/protocol';
-import { WARNING_KINDS } from '../warnings/index.ts';
+import { WARNING_KINDS } from '../alerting/warnings/index.ts';
 import type { StoredGauges } from './gauges-table.ts';
 import { byLabel, gauge, type Family } from './exposition.ts';
 

@@ -9,8 +9,8 @@ import {
   type Monitor,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { requireDependencies, requireUnneeded } from '../alerts/dependencies.ts';
-import { changeSigned } from '../evidence/signed-change.ts';
+import { requireDependencies, requireUnneeded } from '../alerting/routing/dependencies.ts';
+import { changeSigned } from '../alerting/incidents/signed-change.ts';
 import { selectSelectable } from '../platform/store/selectable-table.ts';
 import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import { newlyPublished } from '../status-pages/places.ts';

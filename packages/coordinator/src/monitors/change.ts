@@ -1,7 +1,7 @@
 /** Creates, replaces, edits or deletes one monitor: one transaction each, with its audit entry. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { requireDependencies } from '../alerts/dependencies.ts';
-import { changeSigned, type SignedChangeParts } from '../evidence/signed-change.ts';
+import { requireDependencies } from '../alerting/routing/dependencies.ts';
+import { changeSigned, type SignedChangeParts } from '../alerting/incidents/signed-change.ts';
 import type { SecretBox } from '../platform/runtime/secret-box.ts';
 import { found } from '../platform/runtime/input-errors.ts';
 import { shareLock } from '../platform/store/advisory-locks.ts';
@@ -12,7 +12,7 @@ import { lockMonitor, selectMonitor, type StoredMonitor } from '../platform/stor
 import type { PreparedMonitor } from './monitor-secrets.ts';
 import { removeMonitors, requireChannels, writeMonitor } from './monitors.ts';
 import { requireWritable, takenId, type Reach } from '../platform/teams/index.ts';
-import { requireCallees } from '../on-call/own-alerts.ts';
+import { requireCallees } from '../alerting/on-call/own-alerts.ts';
 
 export interface MonitorChangeParts extends SignedChangeParts {
   readonly secretBox: SecretBox;

@@ -18,7 +18,7 @@ import {
 } from '@trustmonitor/protocol';
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import { isDeepStrictEqual } from 'node:util';
-import type { Closings } from '../evidence/close-incidents.ts';
+import type { Closings } from '../alerting/incidents/close-incidents.ts';
 import { sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from '../fleet/heartbeats/expected.ts';
 import { expectReports } from '../fleet/heartbeats/expect.ts';

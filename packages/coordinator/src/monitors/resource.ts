@@ -5,7 +5,7 @@ import {
   requireDependencies,
   requireUnneeded,
   type DependencyChange,
-} from '../alerts/dependencies.ts';
+} from '../alerting/routing/dependencies.ts';
 import type { Applying, Resource } from '../platform/resources/index.ts';
 import { lockMonitors, selectMonitors, type StoredMonitor } from '../platform/store/monitors.ts';
 import { requireKept, type PreparedMonitor } from './monitor-secrets.ts';
@@ -19,8 +19,8 @@ import {
   type Writer,
 } from './monitors.ts';
 import { selectOwnedBeside, selectRevisionNumbers, updateOwners } from './ownership-table.ts';
-import { requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
-import { rotationsAfter } from '../on-call/resource.ts';
+import { requireColleagues, unknownInSection } from '../alerting/on-call/own-alerts.ts';
+import { rotationsAfter } from '../alerting/on-call/resource.ts';
 import { requireWritable, type Reach } from '../platform/teams/index.ts';
 
 export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Applying & Writer> = {

@@ -1,6 +1,6 @@
 /** Closes incidents that earlier releases left open when their monitor was paused. */
 import { DAY_MS } from '@trustmonitor/protocol';
-import { Closings } from '../evidence/close-incidents.ts';
+import { Closings } from '../alerting/incidents/close-incidents.ts';
 import type { ReportKey } from '../core/keys/report-key.ts';
 import type { KeyRings } from '../core/keys/keyrings.ts';
 import { SYSTEM } from '../platform/store/audit.ts';

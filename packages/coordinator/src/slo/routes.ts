@@ -15,17 +15,17 @@ import {
   writtenSlo,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { budgetHistory } from './budget-history.ts';
-import { loadObjectives, type SloSelection } from './objectives.ts';
-import { budgetSpending } from './spending.ts';
-import { statusesOf } from './status.ts';
-import { selectSlo } from './slos-table.ts';
+import { budgetHistory } from '../alerting/slo/budget-history.ts';
+import { loadObjectives, type SloSelection } from '../alerting/slo/objectives.ts';
+import { budgetSpending } from '../alerting/slo/spending.ts';
+import { statusesOf } from '../alerting/slo/status.ts';
+import { selectSlo } from '../alerting/slo/slos-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
 import { paginate } from '../server/api/page.ts';
 import { acceptEitherForm } from '../server/api/written.ts';
 import { requireSameId } from '../platform/runtime/input-errors.ts';
-import { saveSlo, deleteSlo, requireUnowned, noSlo } from './change.ts';
+import { saveSlo, deleteSlo, requireUnowned, noSlo } from '../alerting/slo/change.ts';
 import { idIn, ofSelector, reachIn, type TeamGuard } from '../server/api/access/teams.ts';
 import { takenId, type Reach } from '../platform/teams/index.ts';
 import type { Queryable } from '../platform/store/database.ts';

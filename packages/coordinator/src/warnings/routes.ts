@@ -10,19 +10,23 @@ import {
   WarningResource,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectAlert } from '../alerts/alerts-table.ts';
+import { selectAlert } from '../alerting/messages/alerts-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { BY_UUID, paginate } from '../server/api/page.ts';
 import { showTrack } from '../incidents/routes/show.ts';
 import { found } from '../platform/runtime/input-errors.ts';
-import { acknowledgeWarning } from './acknowledge.ts';
-import { selectWarningPage, type ListedWarning, type WarningFilter } from './warnings-table.ts';
+import { acknowledgeWarning } from '../alerting/warnings/acknowledge.ts';
+import {
+  selectWarningPage,
+  type ListedWarning,
+  type WarningFilter,
+} from '../alerting/warnings/warnings-table.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../server/api/access/teams.ts';
 import type { Reach } from '../platform/teams/index.ts';
 import type { Queryable } from '../platform/store/database.ts';
 import { redactAlerts } from '../incidents/routes/limits.ts';
-import { withChannelNames } from '../on-call/people.ts';
+import { withChannelNames } from '../alerting/on-call/people.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({

@@ -1,10 +1,10 @@
 /** One message of each type, with names that attempt markup, mention and header injection. */
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
-import type { GroupMessage } from '../../src/alerts/message.ts';
-import type { IncidentMessage } from '../../src/alerts/incident-message.ts';
-import type { Message as Payload } from '../../src/alerts/announce.ts';
-import { anomalyMessageOf } from '../../src/anomalies/message.ts';
-import type { Message } from '../../src/alerts/channels/registry.ts';
+import type { GroupMessage } from '../../src/alerting/messages/message.ts';
+import type { IncidentMessage } from '../../src/alerting/messages/incident-message.ts';
+import type { Message as Payload } from '../../src/alerting/messages/announce.ts';
+import { anomalyMessageOf } from '../../src/alerting/anomalies/message.ts';
+import type { Message } from '../../src/alerting/channels/registry.ts';
 import { monitorOf } from './watched.ts';
 
 const at = formatTimestamp(Date.parse('2026-01-31T12:00:00Z'));

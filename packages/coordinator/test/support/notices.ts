@@ -1,5 +1,5 @@
 /** Fixtures for the tests of self-monitoring. */
-import { selectFailing } from '../../src/self-monitoring/notices/notices-table.ts';
+import { selectFailing } from '../../src/alerting/self-monitoring/notices/notices-table.ts';
 import type { Queryable } from '../../src/platform/store/database.ts';
 
 export async function insertUnknownMonitor(database: Queryable, now: number): Promise<void> {

@@ -12,7 +12,7 @@ import {
   WebPushKey,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
-import { digestOfChannel } from '../channels/channels.ts';
+import { digestOfChannel } from '../../alerting/channels/channels.ts';
 import { selectChannelPage, type StoredChannel } from '../../platform/store/channels.ts';
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
@@ -24,8 +24,13 @@ import {
   etagOfDigest,
 } from '../../server/api/preconditions.ts';
 import { requireSameId } from '../../platform/runtime/input-errors.ts';
-import { vapidKeysOf } from '../channels/vapid.ts';
-import { isApproved, requireChannel, saveChannel, deleteChannel } from '../change-channel.ts';
+import { vapidKeysOf } from '../../alerting/channels/vapid.ts';
+import {
+  isApproved,
+  requireChannel,
+  saveChannel,
+  deleteChannel,
+} from '../../alerting/channels/change-channel.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 
 const Path = Strict({ id: Slug });

@@ -8,12 +8,15 @@ import {
   Slug,
   Strict,
 } from '@trustmonitor/protocol';
-import { selectDeliveryPage, type StoredDelivery } from '../deliveries-table.ts';
-import { requireChannel } from '../change-channel.ts';
+import {
+  selectDeliveryPage,
+  type StoredDelivery,
+} from '../../alerting/channels/deliveries-table.ts';
+import { requireChannel } from '../../alerting/channels/change-channel.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate } from '../../server/api/page.ts';
-import { sendTest, testSettings } from '../test-channel.ts';
+import { sendTest, testSettings } from '../../alerting/channels/test-channel.ts';
 
 const Path = Strict({ id: Slug });
 const BY_NUMBER = { key: 'number', pattern: /^[1-9]\d{0,15}$/ } as const;

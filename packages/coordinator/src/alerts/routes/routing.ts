@@ -9,9 +9,9 @@ import {
   writtenRouting,
 } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { calleesIn } from '../../on-call/callees.ts';
+import { calleesIn } from '../../alerting/on-call/callees.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
-import { selectRouting } from '../alerts-table.ts';
+import { selectRouting } from '../../alerting/messages/alerts-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import {
@@ -21,8 +21,8 @@ import {
 } from '../../server/api/preconditions.ts';
 import { releaseOf } from '../../server/api/released/clients.ts';
 import { acceptEitherForm } from '../../server/api/written.ts';
-import { previewRouting } from '../preview-routing.ts';
-import { replaceRouting } from '../replace-routing.ts';
+import { previewRouting } from '../../alerting/routing/preview-routing.ts';
+import { replaceRouting } from '../../alerting/routing/replace-routing.ts';
 
 export function routingRoutes(app: Router, { database, clock }: ApiContext): void {
   const api = endpoints(app, 'routing');

@@ -1,6 +1,6 @@
 /** Serves the built-in runbooks from files, so that they are available during an outage. */
 import { readFile } from 'node:fs/promises';
-import { RUNBOOK_NAMES } from '../runbooks.ts';
+import { RUNBOOK_NAMES } from '../../alerting/messages/runbooks.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';
 import type { Router } from '../../server/api/context.ts';

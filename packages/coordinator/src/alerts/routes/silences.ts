@@ -8,13 +8,17 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { silenceWarnings } from '../silence-warnings.ts';
+import { silenceWarnings } from '../../alerting/routing/silence-warnings.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
-import { selectSilence, selectSilencePage, type StoredSilence } from '../silences-table.ts';
+import {
+  selectSilence,
+  selectSilencePage,
+  type StoredSilence,
+} from '../../alerting/routing/silences-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { keeping, paginate, BY_UUID } from '../../server/api/page.ts';
-import { createSilence, stopSilence, requireSilence } from '../silences.ts';
+import { createSilence, stopSilence, requireSilence } from '../../alerting/routing/silences.ts';
 import { ofSelector, reachIn } from '../../server/api/access/teams.ts';
 
 const Path = Strict({ id: Uuid7 });

@@ -9,7 +9,7 @@ import { reportDocument } from '../document/report.ts';
 import { reportFileOf } from '../uptime/report-file.ts';
 import { selectReport } from '../uptime/reports-table.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
-import { sendMail } from '../../alerts/channels/send-mail.ts';
+import { sendMail } from '../../alerting/channels/send-mail.ts';
 
 interface EmailParts {
   readonly database: Queryable;

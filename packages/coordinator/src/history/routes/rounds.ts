@@ -21,7 +21,7 @@ import {
   type StoredWarnings,
 } from '../../platform/store/results.ts';
 import { selectRound, selectRoundPage, type StoredRound } from '../../platform/store/rounds.ts';
-import { traceUrlOf } from '../../alerts/links.ts';
+import { traceUrlOf } from '../../alerting/messages/links.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../server/api/page.ts';

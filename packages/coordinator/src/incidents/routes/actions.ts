@@ -11,8 +11,8 @@ import {
 import { selectAcks, type IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { acknowledge, addNote } from '../notes.ts';
-import { resolveByHand } from '../resolve.ts';
+import { acknowledge, addNote } from '../../alerting/incidents/notes.ts';
+import { resolveByHand } from '../../alerting/incidents/resolve.ts';
 import { showIncident } from './show.ts';
 import { ofIncident, redactorFor } from './limits.ts';
 import { reachIn } from '../../server/api/access/teams.ts';

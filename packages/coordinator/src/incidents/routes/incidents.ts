@@ -31,12 +31,12 @@ import {
   sendBundle,
   sendSigstore,
 } from '../../evidence/routes/send-evidence.ts';
-import { noEvidence } from '../no-evidence.ts';
+import { noEvidence } from '../../alerting/incidents/no-evidence.ts';
 import { showIncident, loadIncidentDetail } from './show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 import { ofIncident, redactAlerts, redactTimeline, redactorFor } from './limits.ts';
-import { withChannelNames } from '../../on-call/people.ts';
+import { withChannelNames } from '../../alerting/on-call/people.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({

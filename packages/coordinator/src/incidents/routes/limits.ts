@@ -1,6 +1,6 @@
 /** Limits incidents to a team, and leaves out what they say about the monitors of others. */
 import type { IncidentAlert, TimelineEntry } from '@trustmonitor/protocol';
-import { UNNAMED } from '../../causes/around.ts';
+import { UNNAMED } from '../../alerting/causes/around.ts';
 import { ofOwner } from '../../server/api/access/teams.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident, type StoredIncident } from '../../platform/store/incidents.ts';

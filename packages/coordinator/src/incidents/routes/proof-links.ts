@@ -5,15 +5,15 @@
 import { readProofPage } from '@trustmonitor/evidence/node';
 import { ProofLinkResource, Strict, Uuid7 } from '@trustmonitor/protocol';
 import { bundleOf } from '../../history/evidence/evidence.ts';
-import { selectProofLink } from '../../evidence/proof-links-table.ts';
+import { selectProofLink } from '../../alerting/incidents/proof-links-table.ts';
 import { placeNamed } from '../../fleet/regions/places.ts';
 import { selectRegionLocations } from '../../fleet/regions/region-locations-table.ts';
 import { aboutMonitor } from '../../status-pages/about-proof.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { noEvidence } from '../no-evidence.ts';
-import { shareProof, withdrawProof } from '../share-proof.ts';
+import { noEvidence } from '../../alerting/incidents/no-evidence.ts';
+import { shareProof, withdrawProof } from '../../alerting/incidents/share-proof.ts';
 import { showProofLink } from './show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, sendStandalonePage } from '../../server/api/browser.ts';

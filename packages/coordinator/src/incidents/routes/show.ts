@@ -10,7 +10,10 @@ import {
   type Uuid7,
   type Warning,
 } from '@trustmonitor/protocol';
-import { selectDeliveriesOf, type StoredDelivery } from '../../alerts/deliveries-table.ts';
+import {
+  selectDeliveriesOf,
+  type StoredDelivery,
+} from '../../alerting/channels/deliveries-table.ts';
 import {
   selectIncidentNotes,
   type IncidentNote,
@@ -19,14 +22,14 @@ import type { StoredIncident } from '../../platform/store/incidents.ts';
 import { selectRecords, type StoredRecord } from '../../platform/store/records.ts';
 import { selectCosignedPlaces, type CosignedPlace } from '../../platform/store/checkpoints.ts';
 import { selectWarnings, type StoredWarnings } from '../../platform/store/results.ts';
-import { selectProofLink, type ProofLink } from '../../evidence/proof-links-table.ts';
+import { selectProofLink, type ProofLink } from '../../alerting/incidents/proof-links-table.ts';
 import { showPlace } from '../../evidence/routes/show-checkpoint.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectAlert } from '../../alerts/alerts-table.ts';
+import { selectAlert } from '../../alerting/messages/alerts-table.ts';
 import { roundsOf } from '../../history/evidence/evidence.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
-import { usersSentence } from '../../alerts/insight.ts';
-import { usersFindings } from '../../traffic/users.ts';
+import { usersSentence } from '../../alerting/messages/insight.ts';
+import { usersFindings } from '../../alerting/traffic/users.ts';
 
 export function showIncident(
   incident: StoredIncident,

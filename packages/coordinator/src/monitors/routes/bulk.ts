@@ -5,7 +5,7 @@ import { changeMonitors, misfit, previewBulk, requireMeant, selectedIds } from '
 import { reachFor } from '../../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { createSilence } from '../../alerts/silences.ts';
+import { createSilence } from '../../alerting/routing/silences.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 
 type Caller = Pick<FastifyRequest, 'token' | 'permission' | 'actor'>;

@@ -12,7 +12,7 @@ import {
   type MonitorRevisionResource,
 } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { showUnconfirmed } from '../../alerts/second-opinion.ts';
+import { showUnconfirmed } from '../../alerting/messages/second-opinion.ts';
 import { runningWindows, shownMaintenance } from '../../history/maintenance/running.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';

@@ -1,7 +1,7 @@
 /** The page behind a link that acknowledges. It stands alone, so that it loads at once on a phone. */
 import { createHash } from 'node:crypto';
 import { escapeHtml } from '@trustmonitor/channels';
-import { isWaiting, type AckLink, type LinkedAlert } from '../ack-link.ts';
+import { isWaiting, type AckLink, type LinkedAlert } from '../../alerting/delivery/ack-link.ts';
 
 const STYLE = `
 :root { color-scheme: light dark; font: 17px/1.45 system-ui, sans-serif }

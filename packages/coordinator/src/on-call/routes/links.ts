@@ -10,8 +10,8 @@ import { found } from '../../platform/runtime/input-errors.ts';
 import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../sign-in/routes/cookie.ts';
 import { requireSameOrigin } from '../../sign-in/routes/same-origin.ts';
 import { useSession } from '../../sign-in/sessions-table.ts';
-import { acknowledgeLink, openLink, type AckLink } from '../ack-link.ts';
-import { calendarAt } from '../own-calendar.ts';
+import { acknowledgeLink, openLink, type AckLink } from '../../alerting/delivery/ack-link.ts';
+import { calendarAt } from '../../alerting/on-call/own-calendar.ts';
 import { ACK_POLICY, ackPage, type Asking } from './ack-page.ts';
 
 const options = {

@@ -11,15 +11,26 @@ import {
   formatTimestamp,
   type ShiftResource,
 } from '@trustmonitor/protocol';
-import { selectFailingChannels } from '../../alerts/channels/outbox-table.ts';
+import { selectFailingChannels } from '../../alerting/channels/outbox-table.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../server/api/access/teams.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { usersOfRotation } from '../rotations.ts';
-import { findPerson, loadPeople, whyUnreachable, type Person } from '../people.ts';
-import { selectRotations, type StoredRotation } from '../rotations-table.ts';
-import { addOverride, removeOverride } from '../rotations.ts';
-import { AHEAD_MS, membersOf, nameOf, shiftsOf, warningOf } from '../schedule.ts';
+import { usersOfRotation } from '../../alerting/on-call/rotations.ts';
+import {
+  findPerson,
+  loadPeople,
+  whyUnreachable,
+  type Person,
+} from '../../alerting/on-call/people.ts';
+import { selectRotations, type StoredRotation } from '../../alerting/on-call/rotations-table.ts';
+import { addOverride, removeOverride } from '../../alerting/on-call/rotations.ts';
+import {
+  AHEAD_MS,
+  membersOf,
+  nameOf,
+  shiftsOf,
+  warningOf,
+} from '../../alerting/on-call/schedule.ts';
 
 /** They swap only among its members, and learn nothing of who else has an account. */
 const ofOwnRotation: TeamGuard = async (request, _reach, db) => {

@@ -9,13 +9,13 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { selectFailingChannels } from '../../alerts/channels/outbox-table.ts';
+import { selectFailingChannels } from '../../alerting/channels/outbox-table.ts';
 import { showDelivery } from '../../alerts/routes/deliveries.ts';
-import { sendTest } from '../../alerts/test-channel.ts';
+import { sendTest } from '../../alerting/channels/test-channel.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
-import { calendarUrl } from '../own-calendar.ts';
+import { calendarUrl } from '../../alerting/on-call/own-calendar.ts';
 import {
   addOwnChannel,
   orderOwnChannels,
@@ -23,8 +23,8 @@ import {
   renewOwnCalendar,
   requirePerson,
   type Self,
-} from '../own-channels.ts';
-import type { Person } from '../people.ts';
+} from '../../alerting/on-call/own-channels.ts';
+import type { Person } from '../../alerting/on-call/people.ts';
 
 const Path = Strict({ id: Slug });
 const ANYBODY = { scope: 'token', teams: 'shared' } as const;

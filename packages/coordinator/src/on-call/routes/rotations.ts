@@ -19,11 +19,16 @@ import {
 } from '../../server/api/preconditions.ts';
 import { requireSameId } from '../../platform/runtime/input-errors.ts';
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
-import { readCalendar } from '../calendar-reader.ts';
-import { selectRotations } from '../rotations-table.ts';
-import { HIDDEN_PATH, removeRotation, requireRotation, saveRotation } from '../rotations.ts';
+import { readCalendar } from '../../alerting/on-call/calendar-reader.ts';
+import { selectRotations } from '../../alerting/on-call/rotations-table.ts';
+import {
+  HIDDEN_PATH,
+  removeRotation,
+  requireRotation,
+  saveRotation,
+} from '../../alerting/on-call/rotations.ts';
 import { BY_SLUG, paginate } from '../../server/api/page.ts';
-import { selectFiled } from '../filed-channels.ts';
+import { selectFiled } from '../../alerting/on-call/filed-channels.ts';
 
 const Path = Strict({ id: Slug });
 

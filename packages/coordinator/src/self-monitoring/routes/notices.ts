@@ -1,7 +1,10 @@
 /** Current and past problems of the monitoring itself. */
 import { NoticeResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectNoticePage, type StoredNotice } from '../notices/notices-table.ts';
+import {
+  selectNoticePage,
+  type StoredNotice,
+} from '../../alerting/self-monitoring/notices/notices-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID } from '../../server/api/page.ts';

@@ -1,11 +1,11 @@
 /** The parts of the coordinator that routes may use. */
-import type { LastResortKeeper } from '../../self-monitoring/last-resort.ts';
+import type { LastResortKeeper } from '../../alerting/self-monitoring/last-resort.ts';
 import type { Bus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { AnomalyKeeper } from '../../anomalies/keeper.ts';
+import type { AnomalyKeeper } from '../../alerting/anomalies/detector.ts';
 import type { BorrowedPlaces } from '../../fleet/second-opinions/index.ts';
 import type { AgentRoster } from '../../core/agents/agents.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
@@ -16,8 +16,8 @@ import type { Credentials } from '../../core/agents/credentials.ts';
 import type { GateStats } from '../../gate/stats.ts';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
 import type { Transparency } from '../../history/evidence/log/transparency.ts';
-import type { Expiries } from '../../self-monitoring/expiry/expiries.ts';
-import type { SelfCheck } from '../../self-monitoring/self-check/self-check.ts';
+import type { Expiries } from '../../alerting/self-monitoring/expiry/expiries.ts';
+import type { SelfCheck } from '../../alerting/self-monitoring/self-check/self-check.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Metrics } from '../../metrics/metrics.ts';

@@ -1,12 +1,12 @@
 /** Deletes the API's expired data. Idempotent, so every replica runs it. */
 import type { FastifyInstance } from 'fastify';
-import { pruneWarnings } from '../../warnings/warnings-table.ts';
-import { pruneAlerts } from '../../alerts/alerts-table.ts';
-import { pruneTrafficBans } from '../../traffic/bans/bans-table.ts';
+import { pruneWarnings } from '../../alerting/warnings/warnings-table.ts';
+import { pruneAlerts } from '../../alerting/messages/alerts-table.ts';
+import { pruneTrafficBans } from '../../alerting/traffic/bans/bans-table.ts';
 import { pruneBans } from '../../api-bans/bans-table.ts';
 import { pruneEvents } from '../../platform/store/events.ts';
 import { pruneIdempotency } from './idempotency-table.ts';
-import { pruneNotices } from '../../self-monitoring/notices/notices-table.ts';
+import { pruneNotices } from '../../alerting/self-monitoring/notices/notices-table.ts';
 import { pruneSessions, pruneSignInCodes } from '../../sign-in/sessions-table.ts';
 import type { ApiContext } from './context.ts';
 import { emitLostAgents } from '../../events/agent-watch.ts';

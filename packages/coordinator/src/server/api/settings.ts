@@ -1,7 +1,7 @@
 /** The settings that routes read. */
 import type { InstallerSettings } from '../../fleet/installer/line.ts';
 import type { GateSettings } from '../../gate/gate.ts';
-import type { ShownSettings } from '../../self-monitoring/shown-settings.ts';
+import type { ShownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
 import type { OidcSettings } from '../../sign-in/oidc/settings.ts';
 import type { TlsSettings } from '../tls-settings.ts';
 import type { ApiLimits } from './limits.ts';

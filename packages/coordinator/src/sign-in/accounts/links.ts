@@ -1,7 +1,7 @@
 /** Creates and mails the one-time links with which a person chooses how to sign in. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
-import { sendMailThrough } from '../../alerts/channels/send-mail.ts';
+import { sendMailThrough } from '../../alerting/channels/send-mail.ts';
 import { findAccount, type Account } from '../../platform/accounts/index.ts';
 import { hashToken, newSecret } from '../../platform/runtime/token.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';

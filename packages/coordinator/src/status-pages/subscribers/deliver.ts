@@ -1,7 +1,7 @@
 /** Sends one message to one subscriber, by email, Slack or webhook. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import { guardedPost } from '../../alerts/channels/guarded-post.ts';
-import { RecipientRefused, sendMail } from '../../alerts/channels/send-mail.ts';
+import { guardedPost } from '../../alerting/channels/guarded-post.ts';
+import { RecipientRefused, sendMail } from '../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { wordsOf } from '../languages/index.ts';

@@ -1,6 +1,6 @@
 /** Records a message that a subscriber did not get. Only the receiver's permanent refusal suspends. */
 import { cleanText } from '@trustmonitor/protocol';
-import { RecipientRefused } from '../../alerts/channels/send-mail.ts';
+import { RecipientRefused } from '../../alerting/channels/send-mail.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import { insertAudit, SYSTEM } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';

@@ -7,7 +7,7 @@
  */
 import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import { RecipientRefused } from '../../alerts/channels/send-mail.ts';
+import { RecipientRefused } from '../../alerting/channels/send-mail.ts';
 import type { Duty } from '../../platform/leases/leader-tasks.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';

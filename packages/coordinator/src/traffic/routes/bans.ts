@@ -8,11 +8,11 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectTrafficBanPage } from '../bans/bans-table.ts';
+import { selectTrafficBanPage } from '../../alerting/traffic/bans/bans-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID } from '../../server/api/page.ts';
-import { liftBan, requireBan } from '../bans/lift.ts';
+import { liftBan, requireBan } from '../../alerting/traffic/bans/lift.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({

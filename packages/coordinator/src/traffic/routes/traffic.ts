@@ -1,7 +1,7 @@
 /** Golden signals of real user traffic, by service and stage. */
 import { ServiceName, Strict, Traffic, TrafficQuery, TrafficSource } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { trafficOf, trafficSources } from '../figures.ts';
+import { trafficOf, trafficSources } from '../../alerting/traffic/figures.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { instantOf } from '../../server/api/page.ts';

@@ -7,7 +7,10 @@ import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope, Result, RootFile, Verdict } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { selectFirstFailed, selectWithFindings } from '../../../src/causes/findings-table.ts';
+import {
+  selectFirstFailed,
+  selectWithFindings,
+} from '../../../src/alerting/causes/findings-table.ts';
 import { bundleOf } from '../../../src/history/evidence/evidence.ts';
 import { appendToLog } from '../../../src/core/signing/append.ts';
 import { selectRoundsWithin, selectVerdictSpans } from '../../../src/history/days/spans-table.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { gridOf } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { selectHourLatencies } from '../../../src/anomalies/baselines-table.ts';
+import { selectHourLatencies } from '../../../src/alerting/anomalies/baselines-table.ts';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import {
   selectBlocksBetween,

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
-import { insertOutbox, claimOutbox } from '../../../src/alerts/channels/outbox-table.ts';
+import { insertOutbox, claimOutbox } from '../../../src/alerting/channels/outbox-table.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { holdShards, noteTurn, takeShards } from '../../../src/platform/leases/lease-table.ts';

@@ -1,0 +1,114 @@
+/**
+ * Maintains agents' trust scores. Each coordinator buffers its observations and adds them to the
+ * table within five seconds, or thirty while every vote agrees, so a crash loses only those seconds.
+ *
+ * Agents that are flagged together share one notification.
+ */
+import { PUSH, isTrustMonitorError } from '@trustmonitor/protocol';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { enqueueForAll } from '../delivery/enqueue.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertEvents } from '../../platform/store/events.ts';
+import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trust-table.ts';
+import type { Observation } from '../../core/votes/judge.ts';
+import { flagMessageOf } from './message.ts';
+import { rescore, unknownScore } from '../../fleet/trust/score.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { grouped } from '../../history/rollups/summary.ts';
+import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
+
+/** Bounds the buffer while the database is down; the oldest are dropped. */
+const MAX_WAITING = 100_000;
+const AGREEING_WAIT_MS = 30_000;
+/** An agent is reported at most once in this time. */
+const QUIET_MS = 3_600_000;
+
+export interface TrustKeeperParts extends TaskParts {
+  readonly apiUrl: string;
+  /** Agents outside the key ring are ignored. */
+  readonly keyRings: Pick<KeyRings, 'ring'>;
+  /** Called when there is a message to send. */
+  readonly onQueued: () => void;
+}
+
+interface Change {
+  readonly trust: StoredTrust;
+  readonly wasFlagged: boolean;
+}
+
+export class TrustKeeper extends PeriodicTask<TrustKeeperParts> {
+  protected readonly schedule = { everyMs: 5_000, firstInMs: 5_000 };
+  protected readonly failure = "cannot store the agents' trust scores";
+  #waiting: Observation[] = [];
+  #flushedAtMs = -Infinity;
+
+  /** Flushes the buffer if it can. */
+  override async stop(): Promise<void> {
+    await super.stop();
+    await this.#flush();
+  }
+
+  /** Buffers committed observations. */
+  observe(seen: readonly Observation[]): void {
+    for (const observation of seen) this.#waiting.push(observation);
+    const surplus = this.#waiting.length - MAX_WAITING;
+    if (surplus > 0) this.#waiting.splice(0, surplus);
+  }
+
+  async run(): Promise<void> {
+    const isRecent = Math.abs(this.parts.clock() - this.#flushedAtMs) < AGREEING_WAIT_MS;
+    const isRoutine = this.#waiting.every((one) => one.type === 'vote' && one.stance === 'agrees');
+    if (!isRecent || !isRoutine) await this.#flush();
+  }
+
+  async #flush(): Promise<void> {
+    const { database, keyRings, onQueued, log } = this.parts;
+    const { ring } = keyRings;
+    const seen = this.#waiting.filter(({ agent }) => agent !== PUSH.agent && ring.hasAgent(agent));
+    this.#waiting = [];
+    if (seen.length === 0) return;
+    this.#flushedAtMs = this.parts.clock();
+    try {
+      const flagged = await database.transaction((tx) => this.#add(tx, seen));
+      if (flagged.length === 0) return;
+      log.warn({ agents: flagged.map(({ agent }) => agent) }, 'agents vote against the quorum');
+      onQueued();
+    } catch (error) {
+      log.warn({ err: error }, this.failure);
+      // Retry only temporary failures.
+      if (isTrustMonitorError(error, 'postgres.unavailable')) {
+        this.#waiting = [...seen, ...this.#waiting];
+      }
+    }
+  }
+
+  /** Returns the agents named in the notification. */
+  async #add(tx: Queryable, seen: readonly Observation[]): Promise<StoredTrust[]> {
+    const { clock, apiUrl } = this.parts;
+    const nowMs = clock();
+    const known = await lockTrust(tx);
+    const changes = [...grouped(seen, ({ agent }) => agent)].map(([agent, of]): Change => {
+      const before = known.get(agent);
+      const score = rescore(before?.score ?? unknownScore(nowMs), of, nowMs);
+      const wasFlagged = before !== undefined && isFlagged(before);
+      return { trust: { agent, score, toldAtMs: before?.toldAtMs ?? null }, wasFlagged };
+    });
+    const notified = changes
+      .filter((change) => shouldNotify(change, nowMs))
+      .map(({ trust }) => trust);
+    const rows = changes.map(({ trust }) =>
+      notified.includes(trust) ? { ...trust, toldAtMs: nowMs } : trust,
+    );
+    await upsertTrust(tx, rows);
+    const flipped = changes.filter(({ trust, wasFlagged }) => isFlagged(trust) !== wasFlagged);
+    const trusts = flipped.map(({ trust }) => trust);
+    await insertEvents(tx, await auditFlags(tx, trusts, nowMs));
+    if (notified.length > 0) await enqueueForAll(tx, flagMessageOf(notified, nowMs, apiUrl));
+    return notified;
+  }
+}
+
+function shouldNotify({ trust, wasFlagged }: Change, nowMs: number): boolean {
+  if (wasFlagged || !isFlagged(trust)) return false;
+  return trust.toldAtMs === null || nowMs - trust.toldAtMs >= QUIET_MS;
+}

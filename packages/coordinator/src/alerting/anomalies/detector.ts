@@ -1,0 +1,303 @@
+/**
+ * Loads the history and hourly baselines of newly tracked monitors, stores the start and end of
+ * anomalies, and queues alerts for the router (`alerts/`) if the monitor enables them.
+ *
+ * Works in batches: 50,000 monitors load within minutes of a takeover, more slowly while checks are
+ * late. Hourly baselines load at the same rate, starting ten minutes before the hour.
+ */
+import type { Logger } from 'pino';
+import {
+  UNKNOWN_LATENCY,
+  restoredShape,
+  withHourly,
+  type Facets,
+  type LatencyState,
+  type ShapeState,
+} from '@trustmonitor/alerting';
+import { anomalyPolicyOf, isPush, type AnomalyKind, type Monitor } from '@trustmonitor/protocol';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Decisions } from '../../core/votes/decide.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { LinkSettings } from '../messages/links.ts';
+import type { Registration } from '../../platform/leases/coordinators-table.ts';
+import type { Epochs } from '../../platform/leases/lease-table.ts';
+import { holdShards } from '../../platform/leases/lease-table.ts';
+import {
+  selectAnomalies,
+  selectOrphanedAnomalies,
+  type StoredAnomaly,
+} from '../../platform/store/anomalies.ts';
+import { selectCheckedSince } from './baselines-table.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { yieldToChecks } from '../../platform/runtime/yield.ts';
+import type { Watched, WatchList } from '../../core/jobs/scheduler.ts';
+import { loadHours, loadLatencies, type Learner } from './load.ts';
+import { ending, type AnomalyChange } from './changes.ts';
+import { AnomalyTracker, isLookedFor } from './tracker.ts';
+import { writeChanges } from './write.ts';
+
+const LOOK_EVERY_MS = 1_000;
+const LEARN_AT_ONCE = 500;
+const LONGEST_YIELD_MS = 3_000;
+/** A sweep scans all monitors and is not urgent, so it waits 1 ms for each, and at least this long. */
+const SWEEP_EVERY_MS = 5_000;
+const HOUR_MS = 3_600_000;
+/** Shapes that change on every request are saved hourly; stable ones are saved once. */
+const SAVE_EVERY_MS = HOUR_MS;
+/** Per sweep, so 50,000 monitors are saved within twenty minutes. */
+const SAVE_AT_ONCE = 2_500;
+/** Load the next hour's baseline early, so that jobs running on the hour are expected. */
+const AHEAD_MS = 600_000;
+
+export interface AnomalyKeeperParts {
+  readonly watchList: Pick<WatchList, 'get' | 'size'>;
+  readonly database: Database;
+  readonly keyRings: Pick<KeyRings, 'members'>;
+  /** The shards this coordinator holds. Nothing is written for other shards. */
+  readonly tenancy: { readonly held: Epochs };
+  readonly me: Pick<Registration, 'id'>;
+  readonly clock: Clock;
+  /** How far the decision loop is behind. */
+  readonly lagMs: () => number;
+  readonly links: Pick<LinkSettings, 'apiUrl'>;
+  readonly log: Logger;
+}
+
+export class AnomalyKeeper {
+  readonly #parts: AnomalyKeeperParts;
+  readonly #tracker: AnomalyTracker;
+  readonly #repeater = new Repeater(async () => {
+    if (this.loading > 0) await yieldToChecks(this.#parts.lagMs, LONGEST_YIELD_MS);
+    await this.look();
+    return LOOK_EVERY_MS;
+  });
+  #sweptAtMs = -Infinity;
+
+  constructor(parts: AnomalyKeeperParts, tracker = new AnomalyTracker(parts.watchList)) {
+    this.#parts = parts;
+    this.#tracker = tracker;
+  }
+
+  /** How many monitors are waiting for their baselines. */
+  get loading(): number {
+    return this.#tracker.loading;
+  }
+
+  start(): void {
+    this.#repeater.start(LOOK_EVERY_MS);
+  }
+
+  stop(): Promise<void> {
+    return this.#repeater.stop();
+  }
+
+  /** Called by the loop after each commit. Only updates memory. */
+  observe(decisions: Pick<Decisions, 'results' | 'rounds'>): void {
+    this.#tracker.observe(decisions);
+  }
+
+  /** For metrics. Null until the baseline is loaded on this coordinator. */
+  latencyOf(id: string): LatencyState | null {
+    return this.#tracker.latencyOf(id);
+  }
+
+  /** For metrics. Also null if the responses have no shape. */
+  shapeOf(id: string): ShapeState | null {
+    return this.#tracker.shapeOf(id);
+  }
+
+  /** The latency baseline from memory, or from the database if it is not tracked here. */
+  async usualOf(definition: Monitor): Promise<LatencyState> {
+    const { database, clock } = this.#parts;
+    if (!isLookedFor(definition, 'latency')) return UNKNOWN_LATENCY;
+    const known = this.#tracker.latencyOf(definition.id);
+    if (known !== null) return known;
+    const nowMs = clock();
+    const since = await selectCheckedSince(database, [definition.id]);
+    const learner = { definition, sinceMs: since.get(definition.id) ?? nowMs, open: null };
+    const learnt = await loadLatencies(database, [learner], this.#regions, nowMs);
+    const hours = await loadHours(database, since, [Math.floor(nowMs / HOUR_MS)]);
+    const state = learnt.get(definition.id) ?? UNKNOWN_LATENCY;
+    return withHourly(state, hours.get(definition.id) ?? new Map());
+  }
+
+  /** Like `usualOf`, for the response shape. Stored shapes may be up to an hour old. */
+  async usualFormOf(stored: Pick<Watched, 'definition' | 'checkDigest'>): Promise<Facets> {
+    const { id } = stored.definition;
+    const known = this.#tracker.shapeOf(id);
+    if (known !== null) return known.facets;
+    return formsOf((await selectForms(this.#parts.database, [id])).get(id), stored);
+  }
+
+  /** Runs one pass. Failed steps are retried in the next. */
+  async look(): Promise<void> {
+    const nowMs = this.#parts.clock();
+    const isSweeping =
+      nowMs - this.#sweptAtMs >= Math.max(SWEEP_EVERY_MS, this.#parts.watchList.size);
+    if (isSweeping) {
+      this.#tracker.sweep();
+      await this.#attempt(() => this.#endOrphaned());
+    }
+    await this.#attempt(() => this.#learn());
+    await this.#attempt(() => this.#learnHours());
+    await this.#attempt(() => this.#write());
+    if (isSweeping) await this.#attempt(() => this.#saveForms());
+  }
+
+  get #regions(): number {
+    return this.#parts.keyRings.members.filter((member) => !isPush(member)).length;
+  }
+
+  /** Reads the database, because a monitor may have been deleted or changed while untracked. */
+  async #endOrphaned(): Promise<void> {
+    const { database, clock, tenancy } = this.#parts;
+    const nowMs = clock();
+    for (const { kind, watched, isChanged } of await selectOrphanedAnomalies(database)) {
+      if (!tenancy.held.has(watched.shard)) continue;
+      this.#tracker.changes.add(ending(watched, kind, nowMs, isChanged ? 'changed' : 'unwatched'));
+    }
+    this.#sweptAtMs = nowMs;
+  }
+
+  async #learn(): Promise<void> {
+    const { database, clock } = this.#parts;
+    const tracker = this.#tracker;
+    const unlearnt = tracker.unlearnt(LEARN_AT_ONCE);
+    if (unlearnt.length === 0) return;
+    const nowMs = clock();
+    const ids = unlearnt.map(({ definition }) => definition.id);
+    const since = await selectCheckedSince(database, ids);
+    const open = await selectAnomalies(database, ids);
+    const learners = unlearnt.map((watched): Learner => {
+      const { id } = watched.definition;
+      const sinceMs = since.get(id) ?? nowMs;
+      return { ...watched, sinceMs, open: openOf(open, watched, 'latency') };
+    });
+    const latencies = await loadLatencies(database, learners, this.#regions, nowMs);
+    const forms = await selectForms(database, ids);
+    for (const watched of unlearnt) {
+      const { id } = watched.definition;
+      const latency = latencies.get(id) ?? UNKNOWN_LATENCY;
+      const shape = shapeOf(forms.get(id), openOf(open, watched, 'shape'), watched, latency);
+      tracker.learn(watched, { latency, shape }, nowMs);
+    }
+  }
+
+  async #learnHours(): Promise<void> {
+    const { database, clock } = this.#parts;
+    const tracker = this.#tracker;
+    const nowMs = clock();
+    const first = Math.floor(nowMs / HOUR_MS);
+    const last = Math.floor((nowMs + AHEAD_MS) / HOUR_MS);
+    const ids = tracker.without(last, LEARN_AT_ONCE).map(({ definition }) => definition.id);
+    if (ids.length === 0) return;
+    const since = await selectCheckedSince(database, ids);
+    const hours = await loadHours(database, since, [...new Set([first, last])]);
+    for (const id of ids) tracker.learnHours(id, last, hours.get(id) ?? new Map());
+  }
+
+  async #write(): Promise<void> {
+    const { database, log } = this.#parts;
+    const tracker = this.#tracker;
+    const changes = tracker.changes.take();
+    if (changes.length === 0) return;
+    try {
+      await database.transaction((tx) => this.#writeChanges(tx, changes));
+    } catch (error) {
+      tracker.changes.giveBack(changes);
+      throw error;
+    }
+    for (const { end, kind, watched, reason } of changes) {
+      const what = end === null ? 'an anomaly began' : 'an anomaly ended';
+      log.info({ monitor: watched.definition.id, kind, reason }, what);
+    }
+  }
+
+  async #saveForms(): Promise<void> {
+    const { database, clock } = this.#parts;
+    const nowMs = clock();
+    const unsaved = this.#tracker.unsaved(nowMs - SAVE_EVERY_MS, SAVE_AT_ONCE);
+    if (unsaved.length === 0) return;
+    await database.transaction(async (tx) => {
+      const still = await this.#stillHeld(tx, unsaved);
+      const held = unsaved.filter(({ watched }) => still.has(watched.shard));
+      await upsertForms(
+        tx,
+        held.map(({ watched, facets }) => storedFormsOf(watched, facets)),
+      );
+    });
+    this.#tracker.saved(unsaved, nowMs);
+  }
+
+  /** Locks the shards that are still held until the transaction ends, and returns them. */
+  #stillHeld(
+    tx: Queryable,
+    about: readonly { readonly watched: Pick<Watched, 'shard'> }[],
+  ): Promise<Set<number>> {
+    const { me, tenancy } = this.#parts;
+    const shards = new Set(about.map(({ watched }) => watched.shard));
+    return holdShards(tx, me.id, new Map([...tenancy.held].filter(([shard]) => shards.has(shard))));
+  }
+
+  /** Stores an accepted shape with the end of its anomaly, so it stays normal after a takeover. */
+  async #writeChanges(tx: Queryable, changes: readonly AnomalyChange[]): Promise<void> {
+    const still = await this.#stillHeld(tx, changes);
+    const held = changes.filter(({ watched }) => still.has(watched.shard));
+    const accepted = held.filter(({ end }) => end === 'accepted');
+    await upsertForms(
+      tx,
+      accepted.flatMap(({ watched }) => {
+        const facets = this.#tracker.formsOf(watched);
+        return facets === null ? [] : [storedFormsOf(watched, facets)];
+      }),
+    );
+    await writeChanges(tx, held, this.#parts.links);
+  }
+
+  async #attempt(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.#parts.log.warn({ err: error }, 'cannot update anomalies; retrying');
+    }
+  }
+}
+
+/** The monitor's ongoing anomaly, unless its check has changed since. */
+function openOf(
+  stored: readonly StoredAnomaly[],
+  { definition, checkDigest }: Watched,
+  kind: AnomalyKind,
+): StoredAnomaly | null {
+  const goesOn = (one: StoredAnomaly): boolean =>
+    one.monitor === definition.id && one.kind === kind && one.checkDigest === checkDigest;
+  return stored.find(goesOn) ?? null;
+}
+
+function shapeOf(
+  stored: StoredForms | undefined,
+  open: StoredAnomaly | null,
+  watched: Watched,
+  { regions: heard }: LatencyState,
+): ShapeState {
+  const goesOn = open && {
+    beganAtMs: open.beganAtMs,
+    regions: new Set([...heard.keys(), ...Object.keys(open.regions)]),
+  };
+  return restoredShape(formsOf(stored, watched), goesOn, anomalyPolicyOf(watched.definition));
+}
+
+const storedFormsOf = (
+  { definition, checkDigest }: Pick<Watched, 'definition' | 'checkDigest'>,
+  facets: Facets,
+): StoredForms => ({ monitor: definition.id, checkDigest, facets });
+
+/** Shapes learnt for a different check do not apply. */
+function formsOf(
+  stored: StoredForms | undefined,
+  { checkDigest }: Pick<Watched, 'checkDigest'>,
+): Facets {
+  return stored?.checkDigest === checkDigest ? stored.facets : {};
+}

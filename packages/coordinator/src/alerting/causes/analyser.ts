@@ -1,0 +1,108 @@
+/**
+ * Updates explanations after incidents open, since some findings arrive late: path traces take
+ * seconds, and neighbours fail within the minute. The incident page and the next notification use
+ * the latest explanation.
+ *
+ * Runs outside the decision loop. Nothing waits for it, and a restart loses at most a better
+ * explanation.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import type { Decisions } from '../../core/votes/decide.ts';
+import { selectLastGood } from '../../platform/store/last-good.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';
+import { selectMonitor } from '../../platform/store/monitors.ts';
+import { selectResults } from '../../platform/store/results.ts';
+import { lookAround } from './around.ts';
+import { explain } from './explain.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+
+/** Batches the findings of several regions. */
+const GATHER_MS = 500;
+/** Related failures are confirmed by then. */
+const NEIGHBOURS_MS = [15_000, 75_000];
+const LONGEST_WAIT_MS = 60_000;
+/** In a total outage, incidents beyond this keep their first explanation. */
+const MAX_INCIDENTS = 500;
+
+interface Due {
+  readonly incident: Uuid7;
+  /** In ascending order. */
+  readonly times: readonly number[];
+}
+
+export class CauseKeeper {
+  readonly #parts: TaskParts;
+  readonly #repeater = new Repeater(() => this.#turn());
+  /** When to explain each monitor's latest incident again. */
+  readonly #due = new Map<string, Due>();
+
+  constructor(parts: TaskParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#repeater.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#repeater.stop();
+  }
+
+  observe({ incidents, results }: Pick<Decisions, 'incidents' | 'results'>): void {
+    const nowMs = this.#parts.clock();
+    for (const { watched, effect } of incidents) {
+      if (effect.step !== 'open' || this.#due.size >= MAX_INCIDENTS) continue;
+      const times = NEIGHBOURS_MS.map((ms) => nowMs + ms);
+      this.#due.set(watched.definition.id, { incident: effect.incident.id, times });
+    }
+    for (const { result, counted } of results) {
+      if (counted || result.v === 1 || result.findings === undefined) continue;
+      this.#hasten(result.monitor, nowMs + GATHER_MS);
+    }
+    this.#repeater.wake();
+  }
+
+  #hasten(monitor: string, atMs: number): void {
+    const due = this.#due.get(monitor);
+    if (due === undefined || (due.times[0] ?? Infinity) <= atMs) return;
+    this.#due.set(monitor, { ...due, times: [atMs, ...due.times] });
+  }
+
+  async #turn(): Promise<number> {
+    const { clock, log } = this.#parts;
+    for (const [monitor, { incident, times }] of this.#due) {
+      const [next = 0, ...later] = times;
+      if (next > clock()) continue;
+      if (later.length === 0) this.#due.delete(monitor);
+      else this.#due.set(monitor, { incident, times: later });
+      await this.#explain(incident).catch((error: unknown) =>
+        log.warn({ err: error, incident }, 'cannot update the likely cause of an incident'),
+      );
+    }
+    const next = Math.min(...[...this.#due.values()].map(({ times: [atMs = 0] }) => atMs));
+    return Math.max(1, Math.min(LONGEST_WAIT_MS, next - clock()));
+  }
+
+  async #explain(id: Uuid7): Promise<void> {
+    const { database } = this.#parts;
+    const incident = await selectIncident(database, id);
+    const monitor = await selectMonitor(database, incident?.monitor ?? '');
+    if (incident === null || monitor === null) return;
+    const { definition } = monitor;
+    const { regions, explanation } = incident.summary;
+    const good = await selectLastGood(database, [{ monitor: definition.id, round: id }]);
+    const votes = (await selectResults(database, [id])).filter(({ counted }) => counted);
+    const opened = {
+      id,
+      regions,
+      monitor: definition,
+      good: good.get(definition.id) ?? [],
+      votes: votes.map(({ result }) => result),
+    };
+    const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);
+    const newer = await explain(database, opened, around);
+    if (!isDeepStrictEqual(newer, explanation)) await updateExplanation(database, id, newer);
+  }
+}

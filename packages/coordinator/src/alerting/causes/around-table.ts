@@ -1,0 +1,60 @@
+/** Concurrent incidents that may be related. */
+import type { Selectable, Uuid7 } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+
+export interface OtherIncident {
+  readonly monitor: Selectable & { readonly name: string };
+  readonly addresses: readonly string[];
+  readonly failedAtMs: number;
+  readonly reason: string;
+}
+
+interface Row extends Required<Selectable> {
+  addresses: string[] | null;
+  failed_at_ms: string | null;
+  opened_at: Date;
+  reason: string;
+}
+
+/** In a total outage, the newest are a sufficient sample. */
+const MAX_ROWS = 200;
+
+/** Incidents that are open or were opened since `sinceMs`, newest first. */
+export async function selectOthers(db: Queryable, sinceMs: number): Promise<OtherIncident[]> {
+  const { rows } = await db.query<Row>(
+    `select i.monitor as id, i.summary ->> 'monitorName' as name,
+            r.definition ->> 'group' as "group", coalesce(r.definition -> 'labels', '{}') as labels,
+            i.summary -> 'explanation' -> 'addresses' as addresses,
+            i.summary -> 'explanation' ->> 'failedAtMs' as failed_at_ms,
+            i.opened_at, i.summary ->> 'reason' as reason
+       from (select * from (select * from incident where id >= uuid7_floor($1)
+                             order by id desc limit $2) as newest
+             union
+             select * from (select * from incident where resolved_at is null
+                             order by id desc limit $2) as open) as i
+       join monitor m on m.id = i.monitor
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      order by i.id desc`,
+    [new Date(sinceMs), MAX_ROWS],
+  );
+  return rows.map(({ id, name, group, labels, ...row }) => ({
+    monitor: { id, name, group, labels },
+    addresses: row.addresses ?? [],
+    failedAtMs: row.failed_at_ms === null ? row.opened_at.getTime() : Number(row.failed_at_ms),
+    reason: row.reason,
+  }));
+}
+
+/** Omits incidents without a cause. */
+export async function selectCauses(
+  db: Queryable,
+  incidents: readonly Uuid7[],
+): Promise<Map<string, string>> {
+  if (incidents.length === 0) return new Map();
+  const { rows } = await db.query<{ id: string; cause: string }>(
+    `select id, summary -> 'explanation' ->> 'cause' as cause from incident
+      where id = any($1::uuid[]) and summary -> 'explanation' ->> 'cause' is not null`,
+    [incidents],
+  );
+  return new Map(rows.map(({ id, cause }) => [id, cause]));
+}

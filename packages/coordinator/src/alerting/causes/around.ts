@@ -1,0 +1,82 @@
+/** The context of a failure: other incidents, and maintenance. */
+import type { Neighbour, PlannedWindow, PlannedWork } from '@trustmonitor/alerting';
+import { isIP } from 'node:net';
+import { isSelected, type Monitor, type Team } from '@trustmonitor/protocol';
+import ipaddr from 'ipaddr.js';
+import { runningWindows } from '../../history/maintenance/running.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectOthers, type OtherIncident } from './around-table.ts';
+import { selectTeams } from '../../platform/teams/index.ts';
+
+export interface Around {
+  readonly others: readonly OtherIncident[];
+  readonly windows: readonly PlannedWindow[];
+  readonly teams: readonly Team[];
+}
+
+/** Stands for a monitor that some who read the explanation may not see. */
+export const UNNAMED = 'a monitor of another team';
+
+/** Related failures are confirmed within a few minutes of each other. */
+const BEFORE_MS = 5 * 60_000;
+
+/** Read once for all monitors that fail at that time. */
+export async function lookAround(db: Queryable, atMs: number): Promise<Around> {
+  const all = await selectOthers(db, atMs - BEFORE_MS);
+  // Only the newest incident of each monitor.
+  const others = all.filter(
+    ({ monitor }, i) => all.findIndex((one) => one.monitor.id === monitor.id) === i,
+  );
+  return { others, windows: await runningWindows(db, atMs), teams: await selectTeams(db) };
+}
+
+/** `addresses`: the IP addresses that were probed. */
+export function neighboursOf(
+  monitor: Monitor,
+  addresses: readonly string[],
+  { others, teams }: Around,
+): Neighbour[] {
+  const readers = teams.filter(({ selector }) => isSelected(monitor, selector));
+  return others.flatMap((other): Neighbour[] => {
+    const { id, name } = other.monitor;
+    if (id === monitor.id) return [];
+    const shared = sharedWith(monitor, addresses, other);
+    if (shared === null) return [];
+    const isKnown = readers.every(({ selector }) => isSelected(other.monitor, selector));
+    const told = isKnown ? { name, reason: other.reason } : { name: UNNAMED, reason: 'it is down' };
+    return [{ ...told, ...shared, failedAtMs: other.failedAtMs }];
+  });
+}
+
+function sharedWith(
+  { dependsOn = [] }: Monitor,
+  addresses: readonly string[],
+  other: OtherIncident,
+): Pick<Neighbour, 'shares' | 'place'> | null {
+  const isNeeded = dependsOn.some((one) =>
+    typeof one === 'string' ? one === other.monitor.id : isSelected(other.monitor, one),
+  );
+  if (isNeeded) return { shares: 'dependency', place: null };
+  const address = addresses.find((one) => other.addresses.includes(one));
+  if (address !== undefined) return { shares: 'address', place: address };
+  const networks = new Set(other.addresses.map(networkOf));
+  const network = addresses.map(networkOf).find((one) => one !== null && networks.has(one));
+  return network === undefined || network === null ? null : { shares: 'network', place: network };
+}
+
+/** The smallest routable prefix: a /24, or a /48 for IPv6. Null for an invalid address. */
+function networkOf(address: string): string | null {
+  if (isIP(address) === 0) return null;
+  const parsed = ipaddr.process(address);
+  const [bits, kind] = parsed.kind() === 'ipv4' ? [24, ipaddr.IPv4] : [48, ipaddr.IPv6];
+  const cidr = `${parsed.toNormalizedString().replace(/%.*/, '')}/${bits}`;
+  return `${kind.networkAddressFromCIDR(cidr).toString()}/${bits}`;
+}
+
+/** The monitor's maintenance in progress at that time. */
+export function plannedFor(monitor: Monitor, atMs: number, { windows }: Around): PlannedWork[] {
+  return windows
+    .filter(({ fromMs, untilMs }) => fromMs <= atMs && untilMs > atMs)
+    .filter(({ selector }) => isSelected(monitor, selector))
+    .map(({ reason, fromMs }) => ({ reason, fromMs }));
+}

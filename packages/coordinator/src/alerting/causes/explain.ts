@@ -1,0 +1,162 @@
+/** Collects the findings for an incident, and derives its likely cause. */
+import { causeOf, type RegionFinding, type Scene, type Witness } from '@trustmonitor/alerting';
+import {
+  checkKindOf,
+  MACHINE_FINDING,
+  PAGE_LOG_FINDING,
+  SCREENSHOT_FINDING,
+  SERVICE_LABEL,
+  failureSeen,
+  lastOriginOf,
+  uuid7Time,
+  type IncidentFinding,
+  type Monitor,
+  type Result,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import { reasonIn } from '../messages/reason.ts';
+import { selectDeploymentsWithin } from '../../history/deployments/deployments-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { Explanation } from '../../platform/store/incidents.ts';
+import { usersFindings } from '../traffic/users.ts';
+import { neighboursOf, plannedFor, type Around } from './around.ts';
+import { selectFirstFailed, selectWithFindings } from './findings-table.ts';
+
+/** Deployments this recent are listed; the cause rules decide whether one is to blame. */
+const DEPLOYED_WITHIN_MS = 30 * 60_000;
+const MAX_DEPLOYMENTS = 20;
+const MAX_FINDINGS = 64;
+const MAX_NEIGHBOURS = 20;
+
+export interface Opened {
+  /** Id of the incident, and of the round that opened it. */
+  readonly id: Uuid7;
+  readonly monitor: Monitor;
+  /** All members of that round. */
+  readonly regions: readonly string[];
+  /** Its votes. */
+  readonly votes: readonly Result[];
+  /** What regions saw when the monitor was last up. */
+  readonly good: readonly Result[];
+}
+
+/** Uses stored data only, so it can run in the opening transaction or later. */
+export async function explain(db: Queryable, opened: Opened, around: Around): Promise<Explanation> {
+  const { id, monitor, votes, regions } = opened;
+  const first = await selectFirstFailed(db, monitor.id, id);
+  const failedAtMs = uuid7Time(first);
+  const addresses = addressesOf(votes);
+  const scene: Scene = {
+    failedAtMs,
+    witnesses: regions.map((region) => witnessOf(region, opened)),
+    findings: findingsIn(await selectWithFindings(db, monitor.id, first)),
+    neighbours: neighboursOf(monitor, addresses, around),
+    deployments: await deploymentsBefore(db, monitor, failedAtMs),
+    maintenance: plannedFor(monitor, failedAtMs, around),
+  };
+  const users = await usersFindings(db, monitor, failedAtMs, null);
+  const findings = [...scene.findings, ...knownIn(scene), ...users];
+  return { cause: causeOf(scene), findings, addresses, failedAtMs };
+}
+
+/** The addresses probed by the regions that voted down. */
+function addressesOf(votes: readonly Result[]): string[] {
+  const down = votes.filter(({ outcome }) => outcome === 'down');
+  return [...new Set(down.flatMap(({ response }) => response?.address ?? []))];
+}
+
+function witnessOf(region: string, { monitor, votes, good }: Opened): Witness {
+  const vote = votes.find((one) => one.region === region);
+  const comparable = good.filter((one) => vote !== undefined && isSameServer(monitor, one, vote));
+  const before = comparable.find((one) => one.region === region) ?? comparable[0];
+  return {
+    region,
+    vote: vote?.outcome ?? 'abstain',
+    failureClass: vote === undefined ? null : (failureSeen(vote)?.class ?? null),
+    reason: vote === undefined ? null : reasonIn(vote),
+    response: vote?.response ?? null,
+    before: before?.response ?? null,
+  };
+}
+
+/**
+ * An edit, a redirect or another step may reach another host, whose address and certificate are not
+ * comparable.
+ */
+function isSameServer({ check }: Monitor, before: Result, now: Result): boolean {
+  if (before.check !== now.check) return false;
+  if (checkKindOf(check).changesHost !== true) return true;
+  const origin = lastOriginOf(check, now);
+  return origin !== null && origin === lastOriginOf(check, before);
+}
+
+/** Deduplicated per region: a finding is repeated with the next vote. */
+const EXPLAIN_NOTHING = new Set([MACHINE_FINDING, SCREENSHOT_FINDING, PAGE_LOG_FINDING]);
+
+function findingsIn(results: readonly Result[]): RegionFinding[] {
+  const found = new Map<string, RegionFinding>();
+  for (const result of results) {
+    const { findings = [] } = result.v === 1 ? {} : result;
+    for (const finding of findings.filter(({ code }) => !EXPLAIN_NOTHING.has(code))) {
+      found.set(JSON.stringify([result.region, finding]), { region: result.region, ...finding });
+    }
+  }
+  return [...found.values()].slice(0, MAX_FINDINGS);
+}
+
+async function deploymentsBefore(
+  db: Queryable,
+  { labels }: Monitor,
+  failedAtMs: number,
+): Promise<Scene['deployments']> {
+  const service = labels[SERVICE_LABEL];
+  if (service === undefined) return [];
+  const from = new Date(failedAtMs - DEPLOYED_WITHIN_MS);
+  // The end is exclusive.
+  const to = new Date(failedAtMs + 1);
+  const all = await selectDeploymentsWithin(db, service, from, to, MAX_DEPLOYMENTS);
+  return all
+    .filter(({ outcome }) => outcome !== 'failed')
+    .map(({ version, deployedAt }) => {
+      return { service, version, deployedAtMs: deployedAt.getTime() };
+    });
+}
+
+/** The coordinator's own knowledge, as findings. */
+function knownIn({ deployments, neighbours, maintenance }: Scene): IncidentFinding[] {
+  return [
+    ...deployments.map(({ service, version, deployedAtMs }) =>
+      finding('deployment', `${service} ${version} was deployed`, deployedAtMs, {
+        service,
+        version,
+      }),
+    ),
+    ...maintenance.map(({ reason, fromMs }) =>
+      finding('maintenance', `maintenance began: ${reason}`, fromMs, { reason }),
+    ),
+    ...neighbours.slice(0, MAX_NEIGHBOURS).map(({ name, shares, place, reason, failedAtMs }) => {
+      const what = shares === 'dependency' ? 'which this depends on,' : `in ${place}`;
+      const where = shares === 'address' ? `at ${place}` : what;
+      return finding('neighbour', `${name}, ${where} failed: ${reason}`, failedAtMs, {
+        name,
+        shares,
+        ...(place === null ? {} : { place }),
+      });
+    }),
+  ];
+}
+
+function finding(
+  code: string,
+  detail: string,
+  atMs: number,
+  values: Readonly<Record<string, string>>,
+): IncidentFinding {
+  const all = Object.entries({ ...values, at: new Date(atMs).toISOString() });
+  return {
+    region: null,
+    code,
+    detail: detail.slice(0, 500),
+    values: Object.fromEntries(all.map(([name, value]) => [name, [value.slice(0, 300)]])),
+  };
+}

@@ -1,0 +1,66 @@
+/** Channels in a monitors file. */
+import {
+  CHANNEL_KIND,
+  ROUTING_KIND,
+  TrustMonitorError,
+  channelsOf,
+  secretFieldsOf,
+  type ChannelInput,
+} from '@trustmonitor/protocol';
+import type { Resource } from '../../platform/resources/index.ts';
+import { lockById } from '../../platform/store/advisory-locks.ts';
+import {
+  selectChannelUsers,
+  selectChannelsById,
+  selectChannelsOwned,
+  updateChannelOwners,
+  type OwnedChannel,
+} from '../../platform/store/channels.ts';
+import { selectRouting } from '../messages/alerts-table.ts';
+import { isSensitive, removeChannel, sealChannel, viewOf, writeChannel } from './channels.ts';
+
+export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
+  kind: CHANNEL_KIND,
+  prepare: (input) => input,
+  idOf: ({ id }) => id,
+
+  select: selectChannelsById,
+  selectOwned: selectChannelsOwned,
+
+  validate: ({ item, stored }, { box }) => void sealChannel(item, stored, box),
+  async requireUnused(db, { pruned }, settles) {
+    const routed = channelsOf((await selectRouting(db)) ?? {}).map(({ channel }) => channel);
+    for (const channel of pruned) {
+      const users = await selectChannelUsers(db, channel);
+      if (routed.includes(channel)) users.push({ kind: ROUTING_KIND.name, id: ROUTING_KIND.name });
+      const left = users.filter(({ kind, id }) => !settles(kind, id)).map(({ id }) => id);
+      if (left.length === 0) continue;
+      const message = `${channel} cannot be pruned: ${left.slice(0, 5).join(', ')} would lose notifications`;
+      throw new TrustMonitorError('channel.busy', message, {
+        hint: 'Remove the channel there first, or keep it in the file.',
+      });
+    }
+  },
+
+  before: viewOf,
+  after: ({ item, stored }, { box }) => viewOf(sealChannel(item, stored, box)),
+  guesses: (input) =>
+    Object.entries(input)
+      .filter(([field, value]) =>
+        secretFieldsOf(input.type).includes(field)
+          ? [value].flat().some((one) => typeof one === 'string')
+          : isSensitive(input.type, field, value),
+      )
+      .map(([field]) => field),
+
+  async lock(tx, { ids, pruned }) {
+    for (const id of [...ids, ...pruned].toSorted()) await lockById(tx, 'channel', id);
+  },
+  async write(tx, changed, { box }, { actor }) {
+    for (const { item, stored } of changed) await writeChannel(tx, item, stored, box, actor);
+  },
+  async remove(tx, pruned, _run, { actor }) {
+    for (const stored of pruned) await removeChannel(tx, stored, actor);
+  },
+  updateOwners: updateChannelOwners,
+};

@@ -1,0 +1,80 @@
+/** Sends a test message to a channel. */
+import {
+  formatTimestamp,
+  makeUuid7,
+  type ChannelInput,
+  type ChannelTest,
+} from '@trustmonitor/protocol';
+import { randomBytes } from 'node:crypto';
+import type { TestMessage } from '../messages/announce.ts';
+import { sealChannel, unsealChannel } from './channels.ts';
+import { insertReceipts } from './receipts-table.ts';
+import { deliver } from './registry.ts';
+import { vapidKeysOf } from './vapid.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import { channelIdOf, selectChannel, type StoredChannel } from '../../platform/store/channels.ts';
+import { insertDone, type StoredDelivery } from './deliveries-table.ts';
+import type { Database } from '../../platform/store/database.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+
+/** A user is waiting for the result. */
+const TEST_TIMEOUT_MS = 10_000;
+
+interface Parts {
+  readonly database: Database;
+  readonly secretBox: SecretBox;
+  readonly clock: Clock;
+}
+
+/** Sent once, bypassing the outbox: it neither queues nor is retried. */
+async function deliverTest({ secretBox, clock }: Parts, stored: StoredChannel, actor: Actor) {
+  const channel = unsealChannel(stored, secretBox);
+  const id = channelIdOf(stored);
+  const atMs = clock();
+  const message = {
+    id: makeUuid7(atMs, randomBytes(10)),
+    createdAt: new Date(atMs),
+    payload: {
+      type: 'channel.test',
+      at: formatTimestamp(atMs),
+      summary: `A test of the channel ${id}, asked for by ${actor.name}`,
+    } satisfies TestMessage,
+  };
+  const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
+  const delivery = await deliver(channel, message, signal, vapidKeysOf(secretBox), atMs, stored);
+  const error = delivery.ok ? null : delivery.error;
+  return { message, delivery, error };
+}
+
+/** Tests settings without saving them. A stored secret goes only where saving would let it go. */
+export async function testSettings(
+  parts: Parts,
+  input: ChannelInput,
+  actor: Actor,
+): Promise<ChannelTest> {
+  const { database, secretBox } = parts;
+  const unsaved = sealChannel(input, await selectChannel(database, input.id), secretBox);
+  const { error } = await deliverTest(parts, unsaved, actor);
+  const detail = { delivered: error === null, saved: false };
+  await insertAudit(database, { actor, action: 'channel.tested', subject: input.id, detail });
+  return { error };
+}
+
+/** Tests a stored channel, and adds the outcome to its deliveries. */
+export async function sendTest(
+  parts: Parts,
+  stored: StoredChannel,
+  actor: Actor,
+): Promise<StoredDelivery> {
+  const id = channelIdOf(stored);
+  const { message, delivery, error } = await deliverTest(parts, stored, actor);
+  return parts.database.transaction(async (tx) => {
+    const done = await insertDone(tx, { ...message, channel: id, error });
+    const detail = { delivered: delivery.ok };
+    await insertAudit(tx, { actor, action: 'channel.tested', subject: id, detail });
+    if (!delivery.ok || delivery.receipts === undefined) return done;
+    await insertReceipts(tx, message.id, delivery.receipts);
+    return { ...done, state: 'pending', endedAt: null };
+  });
+}

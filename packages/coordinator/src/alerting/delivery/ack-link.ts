@@ -1,0 +1,105 @@
+/**
+ * The link that acknowledges the alerts of one message in the name of the person who got it. It ends
+ * with that person's access, with the channel that carried it, and after two weeks.
+ */
+import { createHmac } from 'node:crypto';
+import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
+import { hasAckLapsed } from '../messages/alerts-table.ts';
+import type { Message } from '../messages/announce.ts';
+import { selectOutboxRow } from '../channels/outbox-table.ts';
+import { selectAcks } from '../../platform/store/incident-notes-table.ts';
+import { isIncident, isWarning, type AlertMessage } from '../messages/message.ts';
+import { acknowledge } from '../incidents/notes.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Actor } from '../../platform/store/audit.ts';
+import type { Database } from '../../platform/store/database.ts';
+import { selectIncident } from '../../platform/store/incidents.ts';
+import { acknowledgeWarning } from '../warnings/acknowledge.ts';
+import { selectWarningPage } from '../warnings/warnings-table.ts';
+import { findPersonalChannel, type Person } from '../on-call/people.ts';
+import { ACK_PURPOSE, alertsFor, isAcknowledgeable } from './personal-message.ts';
+import { claimedId, isSigned } from '../../platform/runtime/signed-id.ts';
+import { LINK_DAYS } from '../../platform/runtime/settings.ts';
+
+const VALID_MS = LINK_DAYS * DAY_MS;
+/** These post to the link itself, from a button or a program. */
+const POSTING: readonly ChannelType[] = ['ntfy', 'webpush', 'webhook'];
+
+interface Parts {
+  readonly database: Database;
+  readonly secretBox: SecretBox;
+  readonly clock: () => number;
+  readonly settings: { readonly publicUrl: string };
+}
+
+export interface LinkedAlert {
+  readonly message: AlertMessage;
+  readonly url: string;
+  readonly isResolved: boolean;
+  readonly acknowledgedBy: string | null;
+}
+
+export interface AckLink {
+  readonly person: Person;
+  readonly alerts: readonly LinkedAlert[];
+  /** Whether a bare POST acknowledges. Never for a link that was sent as text. */
+  readonly takesPost: boolean;
+  /** Three digits that the page shows, and that a person types in a browser that is not known. */
+  readonly number: string;
+}
+
+export const isWaiting = (alert: LinkedAlert): boolean =>
+  !alert.isResolved && alert.acknowledgedBy === null;
+
+/** Changes nothing. Null if the link is not valid. */
+export async function openLink({ database, secretBox, clock }: Parts, secret: string) {
+  if (!isSigned(secretBox, ACK_PURPOSE, secret)) return null;
+  const row = await selectOutboxRow(database, claimedId(secret) ?? '');
+  if (row === null || clock() - row.createdAt.getTime() > VALID_MS) return null;
+  const found = await findPersonalChannel(database, row.channel);
+  if (found === null) return null;
+  const { person, stored } = found;
+  const theirs = await alertsFor(database, row.payload as Message, person, 'incidents:write');
+  const alerts: LinkedAlert[] = [];
+  for (const one of theirs.filter(isAcknowledgeable))
+    alerts.push(...(await stateOf(database, one)));
+  if (alerts.length === 0) return null;
+  const takesPost = POSTING.includes(stored.definition.type);
+  return { person, alerts, takesPost, number: numberOf(secretBox, secret) } satisfies AckLink;
+}
+
+/** From 200 to 899, so that it is none of the values that form fillers try first, such as 123. */
+function numberOf(box: SecretBox, secret: string): string {
+  const hash = createHmac('sha256', box.deriveKey('acknowledge number')).update(secret).digest();
+  return String(200 + (hash.readUInt32BE() % 700));
+}
+
+async function stateOf(db: Database, message: AlertMessage): Promise<LinkedAlert[]> {
+  if (isWarning(message)) {
+    return (await selectWarningPage(db, { id: message.warning }, 1)).map((warning) => ({
+      message,
+      url: message.links.warning,
+      isResolved: warning.resolvedAt !== null,
+      acknowledgedBy: warning.acknowledged?.by ?? null,
+    }));
+  }
+  const incident = isIncident(message) ? await selectIncident(db, message.incident) : null;
+  if (incident === null || !isIncident(message)) return [];
+  const ack = (await selectAcks(db, [incident.id])).get(incident.id);
+  const acknowledgedBy =
+    ack === undefined || (await hasAckLapsed(db, incident.id)) ? null : ack.actor;
+  const isResolved = incident.resolvedAtMs !== null;
+  return [{ message, url: message.links.incident, isResolved, acknowledgedBy }];
+}
+
+export async function acknowledgeLink(parts: Parts, { alerts }: AckLink, actor: Actor) {
+  const { database, settings, clock } = parts;
+  for (const { message } of alerts.filter(isWaiting)) {
+    if (isWarning(message)) {
+      const acknowledgement = { id: message.warning, note: null, actor, atMs: clock() };
+      await acknowledgeWarning(database, acknowledgement, settings.publicUrl);
+    } else if (isIncident(message)) {
+      await acknowledge(database, settings.publicUrl, message.incident, null, actor);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+/** Queues messages in the outbox, with the ordering keys from their story. */
+import { cleanText, type Uuid7 } from '@trustmonitor/protocol';
+import { isIncident } from '../messages/message.ts';
+import type { Message } from '../messages/announce.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertOutbox } from '../channels/outbox-table.ts';
+import { storyOf } from '../messages/story.ts';
+import { readAwaitingChannels, readNoticeChannels } from '../on-call/notice-channels.ts';
+import { channelIdOf } from '../../platform/store/channels.ts';
+
+/**
+ * Queues the message for each channel, in the transaction of its event. It waits only for earlier
+ * messages on the same subject.
+ */
+export async function enqueue(
+  tx: Queryable,
+  channels: readonly string[],
+  message: Message,
+): Promise<void> {
+  const { keys } = storyOf(message);
+  const payload = withPlainTexts(message);
+  await insertOutbox(tx, { channels, incidents: incidentsOf(message), keys, payload });
+}
+
+/** For messages about the monitoring itself, which are not routed. A recovery follows its notice. */
+export async function enqueueForAll(tx: Queryable, message: Message): Promise<void> {
+  const channels = await readNoticeChannels(tx, Date.parse(message.at));
+  const { alert, keys } = storyOf(message);
+  const awaiting = alert === 'close' ? await readAwaitingChannels(tx, keys) : [];
+  await enqueue(tx, [...new Set([...channels.map(channelIdOf), ...awaiting])], message);
+}
+
+/** Also sanitises text stored by earlier releases, and text from targets and jobs. */
+function withPlainTexts(message: Message): Message {
+  return JSON.parse(JSON.stringify(message), (_, value: unknown) =>
+    typeof value === 'string' ? cleanText(value, 'lines') : value,
+  ) as Message;
+}
+
+function incidentsOf(message: Message): Uuid7[] {
+  const all = message.type === 'alerts.grouped' ? message.alerts : [message];
+  return [...new Set(all.flatMap((one) => (isIncident(one) ? [one.incident] : [])))];
+}

@@ -1,0 +1,52 @@
+/** Fits a message to the person who gets it, by their roles at the time of each attempt. */
+import type { Scope } from '@trustmonitor/protocol';
+import type { Message } from '../messages/announce.ts';
+import { groupMessages, type AlertMessage } from '../messages/message.ts';
+import { alertsAsSeen, alertsIn, teamMessage } from './team-message.ts';
+import { withhold } from '../messages/withheld.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { reachOf } from '../../platform/teams/index.ts';
+import type { Person } from '../on-call/people.ts';
+import { signId } from '../../platform/runtime/signed-id.ts';
+
+export const ACK_PURPOSE = 'acknowledge';
+
+/** The alerts of the message for whose monitors the person has the scope. */
+export async function alertsFor(db: Queryable, message: Message, person: Person, scope: Scope) {
+  const reach = reachOf(person.token, scope);
+  if (reach === null) return [];
+  const seen = await alertsAsSeen(db, message, reach);
+  return seen.flatMap(({ alert, isOwn }) => (isOwn ? [alert] : []));
+}
+
+/** Incidents and warnings, in the messages that ask for a response. */
+export const isAcknowledgeable = ({ type }: AlertMessage): boolean =>
+  /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(type);
+
+interface Parts {
+  readonly database: Queryable;
+  readonly secretBox: SecretBox;
+  readonly apiUrl: string;
+}
+
+/** With the link that acknowledges it. Null if the person may see nothing of it. */
+export async function personalMessage(
+  { database, secretBox, apiUrl }: Parts,
+  { id, payload }: { readonly id: string; readonly payload: Message },
+  person: Person,
+): Promise<(Message & { readonly acknowledgeUrl?: string }) | null> {
+  const reach = reachOf(person.token, 'incidents:read');
+  if (reach === null) return null;
+  if (alertsIn(payload).length === 0) return teamMessage(database, payload, reach, apiUrl);
+  const fitted = (await alertsAsSeen(database, payload, reach)).map(({ alert, isOwn }) =>
+    isOwn ? alert : withhold(alert, apiUrl),
+  );
+  // A recovery closes what their pager opened while they could see the monitor.
+  const seen = fitted.filter((one) => one.type !== 'alert.withheld' || one.state === 'close');
+  if (seen.length === 0) return null;
+  const message = groupMessages(seen, Date.parse(payload.at));
+  const theirs = await alertsFor(database, message, person, 'incidents:write');
+  if (!theirs.some(isAcknowledgeable)) return message;
+  return { ...message, acknowledgeUrl: `${apiUrl}/ack/${signId(secretBox, ACK_PURPOSE, id)}` };
+}

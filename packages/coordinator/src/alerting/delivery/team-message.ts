@@ -1,0 +1,104 @@
+/**
+ * Fits a message to the teams whose channel or member gets it. The router has chosen them by what they
+ * may see; this asks again at each attempt, since teams and labels change while a message waits.
+ */
+import type { NoticeTopic } from '@trustmonitor/protocol';
+import { selectSlo } from '../slo/slos-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { Reach, selectTeams } from '../../platform/teams/index.ts';
+import { selectWarningPage } from '../warnings/warnings-table.ts';
+import type { Message } from '../messages/announce.ts';
+import { groupMessages, isIncident, isWarning, type AlertMessage } from '../messages/message.ts';
+import { withhold } from '../messages/withheld.ts';
+
+/** These are about what all teams rely on, and name no monitor, channel, page or person. */
+const COMMON_TOPICS: readonly NoticeTopic[] = [
+  'rounds.overdue',
+  'region.lost',
+  'broker.away',
+  'database.away',
+  'region.quarantined',
+  'quarantine.withheld',
+  'fleet.held',
+  'clock.wrong',
+  'selfcheck.failing',
+  'monitoring.gap',
+  'disk.filling',
+  'resource.exhausted',
+];
+
+/** A channel that belongs to teams sees what they see together. */
+export async function reachOfChannel(db: Queryable, channel: string): Promise<Reach> {
+  const teams = (await selectTeams(db)).filter(({ channels }) => channels.includes(channel));
+  return teams.length === 0 ? Reach.ALL : new Reach(teams);
+}
+
+/** Empty for a message about the monitoring itself. */
+export function alertsIn(message: Message): AlertMessage[] {
+  const all = message.type === 'alerts.grouped' ? message.alerts : [message];
+  return all.filter((one): one is AlertMessage => 'monitor' in one);
+}
+
+/** The message's alerts as these teams get them. `isOwn`: it is about nothing but their monitors. */
+export async function alertsAsSeen(
+  db: Queryable,
+  message: Message,
+  reach: Reach,
+): Promise<{ readonly alert: AlertMessage; readonly isOwn: boolean }[]> {
+  const among = await reach.ids(db);
+  if (among === null) return alertsIn(message).map((alert) => ({ alert, isOwn: true }));
+  const seen: { alert: AlertMessage; isOwn: boolean }[] = [];
+  for (const one of alertsIn(message)) {
+    // A cause may name a monitor that failed at the same time.
+    const alert = isIncident(one) ? { ...one, cause: null } : one;
+    seen.push({ alert, isOwn: await isWithin(db, alert, reach, among) });
+  }
+  return seen;
+}
+
+async function isWithin(db: Queryable, alert: AlertMessage, reach: Reach, among: string[]) {
+  if ('slo' in alert) {
+    if (alert.monitor !== null) return among.includes(alert.monitor);
+    const stored = await selectSlo(db, alert.slo);
+    // The last message of a deleted SLO holds only its id, as its key does.
+    if (stored === null) return alert.objective === null;
+    return reach.hasSelected(db, stored.definition.selector);
+  }
+  if (!among.includes(alert.monitor.id)) return false;
+  if (!isWarning(alert)) return true;
+  const [warning] = await selectWarningPage(db, { id: alert.warning, among }, 1);
+  return warning?.concernsOthers === false;
+}
+
+/** Never drops anything: what is not theirs arrives without its details. */
+export async function teamMessage(
+  db: Queryable,
+  message: Message,
+  reach: Reach,
+  apiUrl: string,
+): Promise<Message> {
+  if (!reach.isLimited) return message;
+  if (alertsIn(message).length === 0) return teamNotice(db, message, reach, apiUrl);
+  const seen = await alertsAsSeen(db, message, reach);
+  const fitted = seen.map(({ alert, isOwn }) => (isOwn ? alert : withhold(alert, apiUrl)));
+  return groupMessages(fitted, Date.parse(message.at));
+}
+
+async function teamNotice(
+  db: Queryable,
+  message: Message,
+  reach: Reach,
+  apiUrl: string,
+): Promise<Message> {
+  const among = new Set(await reach.ids(db));
+  const own = (ids: readonly string[]) => ids.filter((id) => among.has(id));
+  if ('monitors' in message) return { ...message, monitors: own(message.monitors) };
+  if ('agents' in message) {
+    const agents = message.agents.map((one) => ({ ...one, monitors: own(one.monitors) }));
+    return { ...message, agents };
+  }
+  if (!('topic' in message) || COMMON_TOPICS.includes(message.topic)) return message;
+  const isTheirs =
+    message.topic === 'outage.unrecorded' && message.subjects.every((id) => among.has(id));
+  return isTheirs ? message : withhold(message, apiUrl);
+}

@@ -1,0 +1,151 @@
+/** Looks up each monitored domain once a day, and reports those that end soon or are on hold. */
+import { cleanText, DAY_MS, HOUR_MS, warningLimitMs } from '@trustmonitor/protocol';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { selectMonitor } from '../../platform/store/monitors.ts';
+import { reportProblems } from '../warnings/index.ts';
+import {
+  keepDomains,
+  selectDomains,
+  selectMonitorsVersion,
+  selectRunningMonitors,
+  selectWarnedDomains,
+  updateErrors,
+  updateRegistration,
+  type WarnedDomain,
+} from './domains-table.ts';
+import { findProblem, listDomains } from './problem.ts';
+import { RdapClient } from './rdap.ts';
+
+/** Registries limit their clients' rates. */
+const LOOKUPS_PER_RUN = 10;
+const RETRY_MS = 3 * HOUR_MS;
+const MONITORS_AT_ONCE = 1_000;
+
+interface DomainWatchParts extends TaskParts {
+  readonly apiUrl: string;
+  /** The list of registries; null if lookups are turned off. */
+  readonly rdapBootstrapUrl: string | null;
+}
+
+interface Use {
+  readonly domains: readonly string[];
+  readonly limitMs: number;
+}
+
+export class DomainWatch extends PeriodicTask<DomainWatchParts> {
+  protected readonly schedule = { everyMs: 30_000 };
+  protected readonly failure = 'cannot check the registration of domains';
+  readonly #rdap =
+    this.parts.rdapBootstrapUrl === null ? null : new RdapClient(this.parts.rdapBootstrapUrl);
+  #stopping = new AbortController();
+  #version = '';
+  /** By monitor. */
+  #uses = new Map<string, Use>();
+  #idleUntilMs = 0;
+
+  override start(): void {
+    this.#stopping = new AbortController();
+    this.#version = '';
+    super.start();
+  }
+
+  override stop(): Promise<void> {
+    this.#stopping.abort();
+    return super.stop();
+  }
+
+  async run(): Promise<void> {
+    const { database, clock } = this.parts;
+    const rdap = this.#rdap;
+    const version = await selectMonitorsVersion(database);
+    const isIdle = clock() < this.#idleUntilMs && this.#idleUntilMs - clock() <= HOUR_MS;
+    if (version === this.#version && isIdle) return;
+    if (version !== this.#version && rdap !== null) this.#uses = await this.#readUses();
+    const used = new Set([...this.#uses.values()].flatMap(({ domains }) => domains));
+    await keepDomains(database, [...used]);
+    const hasMore = rdap !== null && (await this.#lookUpDue(rdap));
+    await this.#report();
+    this.#version = version;
+    this.#idleUntilMs = hasMore ? 0 : clock() + HOUR_MS;
+  }
+
+  async #readUses(): Promise<Map<string, Use>> {
+    const uses = new Map<string, Use>();
+    for (let after: string | undefined = ''; after !== undefined;) {
+      const page = await selectRunningMonitors(this.parts.database, after, MONITORS_AT_ONCE);
+      for (const monitor of page) {
+        const limitMs = warningLimitMs(monitor, 'domain');
+        const domains = listDomains(monitor.check);
+        if (limitMs !== null && domains.length > 0) uses.set(monitor.id, { domains, limitMs });
+      }
+      after = page.at(-1)?.id;
+    }
+    return uses;
+  }
+
+  /** True if more are due. */
+  async #lookUpDue(rdap: RdapClient): Promise<boolean> {
+    const { database, clock } = this.parts;
+    const due = (await selectDomains(database))
+      // A time more than two days ahead was written under a wrong clock.
+      .filter(({ dueAt }) => dueAt === null || +dueAt <= clock() || +dueAt > clock() + 2 * DAY_MS)
+      .map(({ domain }) => domain);
+    if (due.length === 0) return false;
+    const { signal } = this.#stopping;
+    try {
+      await rdap.prepare(clock(), signal);
+    } catch (error) {
+      await this.#fail(due, error);
+      return false;
+    }
+    for (const domain of due.slice(0, LOOKUPS_PER_RUN)) {
+      if (this.isStopping) return true;
+      const found = await rdap
+        .lookUp(domain, signal)
+        .catch((error: unknown) => this.#fail([domain], error));
+      const times = { atMs: clock(), dueAtMs: clock() + DAY_MS };
+      if (found !== undefined) await updateRegistration(database, domain, found, times);
+    }
+    return due.length > LOOKUPS_PER_RUN;
+  }
+
+  /** What was known of the domains still counts. */
+  async #fail(domains: readonly string[], error: unknown): Promise<undefined> {
+    const { database, clock, log } = this.parts;
+    if (this.isStopping) return undefined;
+    log.warn({ err: error, domains: domains.slice(0, 10) }, 'cannot look up domains by RDAP');
+    const text = cleanText(error instanceof Error ? error.message : String(error)).slice(0, 300);
+    await updateErrors(database, domains, text, clock() + RETRY_MS);
+    return undefined;
+  }
+
+  /** Writes only for monitors whose problems differ from their open warnings. */
+  async #report(): Promise<void> {
+    const { database, clock, apiUrl } = this.parts;
+    const stored = new Map((await selectDomains(database)).map((one) => [one.domain, one]));
+    const warned = new Map<string, WarnedDomain[]>();
+    for (const one of await selectWarnedDomains(database)) {
+      warned.set(one.monitor, [...(warned.get(one.monitor) ?? []), one]);
+    }
+    for (const id of new Set([...this.#uses.keys(), ...warned.keys()])) {
+      const { domains = [], limitMs = 0 } = this.#uses.get(id) ?? {};
+      const problems = domains
+        .flatMap((domain) => stored.get(domain) ?? [])
+        .flatMap((domain) => findProblem(domain, limitMs, clock()) ?? []);
+      if (fingerprint(problems) === fingerprint(warned.get(id) ?? [])) continue;
+      const monitor = (await selectMonitor(database, id))?.definition;
+      // The review of warnings resolves those of deleted and paused monitors.
+      if (monitor?.enabled !== true) continue;
+      const report = { kind: { name: 'domain' }, monitor, problems, atMs: clock() };
+      await database.transaction((tx) => reportProblems(tx, report, apiUrl));
+    }
+  }
+}
+
+const fingerprint = (
+  all: readonly { subject: string | undefined; reason: string; stage: number }[],
+): string =>
+  all
+    .map(({ subject, reason, stage }) => `${subject} ${stage} ${reason}`)
+    .toSorted()
+    .join('\n');

@@ -1,0 +1,145 @@
+/**
+ * Closes incidents without a recovery: manually, or because the monitor is paused or deleted. Each
+ * gets a signed `amend` record with the reason. The monitor's state is reset, so a continuing
+ * failure opens a new incident. The monitor's coordinator notices at its next commit
+ * (`loop/commit.ts`).
+ */
+import type { Closing } from '@trustmonitor/alerting';
+import type { Signer } from '@trustmonitor/evidence';
+import { TrustMonitorError, formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
+import { insertAlertEvents } from '../messages/alerts-table.ts';
+import { closingMessageOf, type CloseReason } from '../messages/announce.ts';
+import { storedFacts } from '../messages/facts.ts';
+import { requireNewestRing } from '../../core/keys/keyrings.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertEvents } from '../../platform/store/events.ts';
+import {
+  lockIncident,
+  lockOpenIncidents,
+  resolveIncident,
+  type StoredIncident,
+} from '../../platform/store/incidents.ts';
+import { deleteState } from '../../platform/store/monitor-states.ts';
+import { selectMonitor } from '../../platform/store/monitors.ts';
+import { amendmentOf } from '../../core/signing/amendment.ts';
+import { extendChain, selectChain } from '../../core/signing/held-table.ts';
+import type { RingReference } from '../../core/signing/record.ts';
+import { logSigned } from '../../core/signing/signing.ts';
+
+export interface ClosingParts {
+  readonly ring: RingReference;
+  /** Null without a valid key: the incident is then closed unsigned. */
+  readonly signer: Signer | null;
+  readonly isDateDoubtful?: boolean;
+  readonly clock: Clock;
+  readonly isLogged: boolean;
+  readonly apiUrl: string;
+}
+
+/** Signed records are public, so these name no users. */
+const REASONS: Readonly<Record<Closing, string>> = {
+  paused: 'paused: the monitor is not checked from this time on',
+  deleted: 'deleted: the monitor was removed at this time',
+};
+
+const reasonOf = (why: CloseReason): string => (why.by === 'hand' ? why.reason : REASONS[why.by]);
+
+interface Locked {
+  readonly incident: StoredIncident;
+  readonly why: CloseReason;
+}
+
+/**
+ * The incidents that one transaction closes. Locks follow the decision loop's order: incidents,
+ * then monitors, then the log.
+ */
+export class Closings {
+  readonly #tx: Queryable;
+  readonly #actor: Actor;
+  readonly #parts: ClosingParts;
+  readonly #locked: Locked[] = [];
+
+  constructor(tx: Queryable, actor: Actor, parts: ClosingParts) {
+    this.#tx = tx;
+    this.#actor = actor;
+    this.#parts = parts;
+  }
+
+  /** Locks the open incidents of monitors about to be paused or deleted. Call before locking these. */
+  expect(monitors: readonly string[]): Promise<void> {
+    return lockOpenIncidents(this.#tx, monitors);
+  }
+
+  /**
+   * Throws `not_found`, or `incident.resolved` when manually resolving a resolved incident. One
+   * that recovered just before its monitor changed is skipped.
+   */
+  async add(id: Uuid7, why: CloseReason): Promise<void> {
+    const incident = await lockIncident(this.#tx, id);
+    if (incident === null) throw new TrustMonitorError('not_found', `there is no incident ${id}`);
+    const { resolvedAtMs } = incident;
+    if (resolvedAtMs !== null) {
+      if (why.by !== 'hand') return;
+      throw new TrustMonitorError('incident.resolved', `incident ${id} is already resolved`, {
+        hint: `It was resolved at ${formatTimestamp(resolvedAtMs)}. There is nothing to do.`,
+      });
+    }
+    this.#locked.push({ incident, why });
+  }
+
+  /** Throws `RingSuperseded` if the key ring is outdated. */
+  async write(): Promise<void> {
+    if (this.#locked.length === 0) return;
+    const tx = this.#tx;
+    const { isLogged, signer, ring } = this.#parts;
+    const closed = [];
+    for (const locked of this.#locked) closed.push(await this.#close(locked));
+    if (isLogged && signer !== null) {
+      const records = closed.flatMap(({ record }) => record ?? []);
+      await logSigned(tx, 'record', records, signer);
+      await requireNewestRing(tx, ring);
+    }
+    await insertEvents(
+      tx,
+      closed.map(({ id: incident, monitor, verdict, resolvedAtMs }) => {
+        const at = formatTimestamp(resolvedAtMs);
+        return { type: 'incident.resolved', at, incident, monitor, verdict };
+      }),
+    );
+  }
+
+  /** Returns the resolved incident, with its record if there is one to log. */
+  async #close({ incident, why }: Locked) {
+    const tx = this.#tx;
+    const chain = await selectChain(tx, incident.id);
+    const reason = reasonOf(why);
+    const record = amendmentOf(chain.last, reason, this.#parts);
+    const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#parts.clock(), incident.openedAtMs);
+    const closed = { ...incident, resolvedAtMs };
+    await resolveIncident(tx, incident.id, incident.verdict, resolvedAtMs);
+    await deleteState(tx, incident.monitor);
+    const { isDateDoubtful = false } = this.#parts;
+    const toLog = record && (await extendChain(tx, chain, record, isDateDoubtful));
+    await this.#announce(closed, why);
+    await insertAudit(tx, {
+      actor: this.#actor,
+      action: 'incident.resolved',
+      subject: incident.id,
+      before: chain.last?.digest ?? null,
+      after: digestOfState({ reason, record: record?.digest ?? null }),
+    });
+    return { ...closed, record: toLog };
+  }
+
+  async #announce(incident: StoredIncident, why: CloseReason): Promise<void> {
+    const { apiUrl } = this.#parts;
+    const monitor = await selectMonitor(this.#tx, incident.monitor);
+    const runbook = monitor?.definition.runbook ?? null;
+    const facts = storedFacts(incident, monitor?.definition ?? null);
+    const message = closingMessageOf(incident, why, { apiUrl, runbook });
+    await insertAlertEvents(this.#tx, [{ step: 'resolved', facts, message }]);
+  }
+}

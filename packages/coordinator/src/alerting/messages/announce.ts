@@ -1,0 +1,232 @@
+/** Builds the notification for a step of an incident. */
+import type { Closing } from '@trustmonitor/alerting';
+import {
+  isProbed,
+  formatTimestamp,
+  targetOf,
+  traceIdOf,
+  type Monitor,
+  type Result,
+  type Timestamp,
+  type Uuid7,
+  type Verdict,
+} from '@trustmonitor/protocol';
+import type { IncidentMessage } from './incident-message.ts';
+import type { FlappingMessage, GroupMessage, WithheldMessage } from './message.ts';
+import type { About, IncidentEffect } from '../../core/jobs/effects.ts';
+import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
+import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
+import { incidentRunbook, runbookUrl } from './runbooks.ts';
+import { secondOpinionOf } from './second-opinion.ts';
+import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
+import type { IncidentSummary, StoredIncident } from '../../platform/store/incidents.ts';
+import type { StoredResult } from '../../platform/store/results.ts';
+import type {
+  AnomalyMessage,
+  WarningMessage,
+  SloMessage,
+  FlagMessage,
+  MonitoringMessage,
+  NoticeMessage,
+  GapMessage,
+} from './payloads.ts';
+
+/** The body of a notification. Each channel renders it in its own format. */
+export type Message =
+  | IncidentMessage
+  | FlappingMessage
+  | GroupMessage
+  | MonitoringMessage
+  | NoticeMessage
+  | GapMessage
+  | FlagMessage
+  | SloMessage
+  | AnomalyMessage
+  | WarningMessage
+  | WithheldMessage
+  | TestMessage;
+
+export interface TestMessage {
+  readonly type: 'channel.test';
+  readonly at: Timestamp;
+  readonly summary: string;
+}
+
+const TYPES = {
+  open: 'incident.opened',
+  update: 'incident.updated',
+  resolve: 'incident.resolved',
+} as const;
+
+/**
+ * Summarises the step's last round for lists and messages. `good`: the regions' results from when
+ * the monitor was last up.
+ */
+export function summarise(
+  { watched, effect }: About<IncidentEffect>,
+  results: readonly StoredResult[],
+  good: readonly Result[] = [],
+): IncidentSummary {
+  const last = effect.rounds.at(-1);
+  return {
+    monitorName: watched.definition.name,
+    target: targetOf(watched.definition.check),
+    regionsDown: (last?.votes ?? [])
+      .filter(({ vote }) => vote === 'down')
+      .map(({ region }) => region)
+      .toSorted(),
+    regions: (last?.members ?? []).map(({ region }) => region),
+    reason: reasonOf(results, last?.id),
+    insight: last === undefined ? NO_INSIGHT : insightOf(last, results, good),
+    secondOpinion: secondOpinionOf(last),
+  };
+}
+
+/** `summary` describes this step's round, `opened` the round that opened the incident. */
+export function announcementOf(
+  { watched, effect }: About<IncidentEffect>,
+  summary: IncidentSummary,
+  opened: IncidentSummary,
+  { apiUrl, traceUrlTemplate, dashboardUrlTemplate }: LinkSettings,
+): IncidentMessage {
+  const { definition } = watched;
+  const isOver = effect.step === 'resolve';
+  const { failureClass, dissent, changes } = (isOver ? opened : summary).insight ?? NO_INSIGHT;
+  const last = effect.rounds.at(-1);
+  const dashboard = dashboardUrlOf(definition.id, dashboardUrlTemplate);
+  return {
+    type: TYPES[effect.step],
+    at: formatTimestamp(effect.at),
+    incident: effect.incident.id,
+    monitor: { id: definition.id, name: definition.name, target: summary.target },
+    verdict: effect.verdict,
+    summary: sentenceOf(definition, effect, summary),
+    // A recovery has no failures, so it repeats the reason for the opening.
+    reason: isOver ? opened.reason : summary.reason,
+    cause: opened.explanation?.cause ?? null,
+    users: isOver ? null : usersIn(opened),
+    failureClass,
+    dissent: isOver ? [] : dissent,
+    changes: isOver ? [] : changes,
+    since: formatTimestamp(effect.incident.openedAt),
+    regionsDown: summary.regionsDown,
+    regions: summary.regions,
+    ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),
+    runbook: definition.runbook,
+    trace: last ? { id: traceIdOf(last.id), url: traceUrlOf(last.id, traceUrlTemplate) } : null,
+    ...incidentLinks(effect.incident.id, effect.verdict, apiUrl, dashboard),
+  };
+}
+
+const usersIn = ({ explanation }: IncidentSummary): string | null =>
+  usersSentence(explanation?.findings ?? []);
+
+function sentenceOf(
+  { name, check }: Monitor,
+  effect: IncidentEffect,
+  summary: IncidentSummary,
+): string {
+  const total = summary.regions.length;
+  const state = effect.step === 'resolve' ? 'up again' : effect.verdict;
+  if (summary.secondOpinion) return `${name} is ${state}: ${summary.secondOpinion.summary}`;
+  if (effect.step === 'resolve') {
+    // Regions that abstain or were not asked do not count.
+    const votes = effect.rounds.at(-1)?.votes.filter(({ vote }) => vote === 'up') ?? [];
+    const up = new Set(votes.map(({ region }) => region)).size;
+    return `${name} is up again, confirmed from ${up} of ${total} regions`;
+  }
+  if (effect.isNewReason) return `${name} is still ${effect.verdict}, now for another reason`;
+  if (total === 1 && isProbed(check)) {
+    return `${name} is ${state}: unconfirmed (only ${summary.regions.join()} checks it)`;
+  }
+  return `${name} is ${effect.verdict}: ${summary.regionsDown.length} of ${total} regions agree`;
+}
+
+export interface MessageSettings {
+  readonly apiUrl: string;
+  readonly runbook: string | null;
+}
+
+/** Why an incident is closed: a user's reason, or a change of its monitor. */
+export type CloseReason =
+  | { readonly by: 'hand'; readonly reason: string }
+  | { readonly by: Closing };
+
+/** The notification for an incident that ends without a recovery: manually, or with its monitor. */
+export function closingMessageOf(
+  incident: StoredIncident,
+  why: CloseReason,
+  settings: MessageSettings,
+): IncidentMessage {
+  const { summary, openedAtMs, resolvedAtMs } = incident;
+  return {
+    ...storedMessageOf(incident, settings),
+    type: TYPES.resolve,
+    at: formatTimestamp(resolvedAtMs ?? openedAtMs),
+    summary: closingSentence(summary.monitorName, why),
+  };
+}
+
+function closingSentence(name: string, why: CloseReason): string {
+  return why.by === 'hand'
+    ? `The incident of ${name} was resolved manually: ${why.reason}`
+    : `${name} was ${why.by}: its incident is closed, and notifications end`;
+}
+
+export function acknowledgedMessageOf(
+  incident: StoredIncident,
+  { actor, at, note }: Pick<IncidentNote, 'actor' | 'at' | 'note'>,
+  settings: MessageSettings,
+): IncidentMessage {
+  const words = note === null ? '' : `: ${note}`;
+  return {
+    ...storedMessageOf(incident, settings),
+    type: 'incident.acknowledged',
+    at: formatTimestamp(at.getTime()),
+    summary: `${actor} acknowledged the incident of ${incident.summary.monitorName}${words}`,
+  };
+}
+
+function storedMessageOf(
+  { id, monitor, verdict, summary, openedAtMs }: StoredIncident,
+  { apiUrl, runbook }: MessageSettings,
+): Omit<IncidentMessage, 'type' | 'at' | 'summary'> {
+  return {
+    incident: id,
+    monitor: { id: monitor, name: summary.monitorName, target: summary.target },
+    verdict,
+    reason: summary.reason,
+    cause: summary.explanation?.cause ?? null,
+    users: usersIn(summary),
+    since: formatTimestamp(openedAtMs),
+    regionsDown: summary.regionsDown,
+    regions: summary.regions,
+    ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),
+    runbook,
+    trace: null,
+    failureClass: summary.insight?.failureClass ?? null,
+    dissent: [],
+    changes: [],
+    ...incidentLinks(id, verdict, apiUrl, null),
+  };
+}
+
+function incidentLinks(
+  incident: Uuid7,
+  verdict: Verdict,
+  apiUrl: string,
+  dashboard: string | null,
+): Pick<IncidentMessage, 'links' | 'verify'> {
+  const pages = pagesOf(apiUrl);
+  const resource = `${apiUrl}/v1/incidents/${incident}`;
+  return {
+    links: {
+      incident: pages.incident(incident),
+      evidence: pages.proof(incident),
+      api: { incident: resource, evidence: `${resource}/evidence` },
+      runbook: runbookUrl(apiUrl, incidentRunbook(verdict)),
+      dashboard,
+    },
+    verify: `trustmonitor evidence ${incident} > bundle.json && trustmonitor verify bundle.json --root root.json`,
+  };
+}

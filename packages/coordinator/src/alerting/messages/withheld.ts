@@ -1,0 +1,31 @@
+/** What a team's channel gets in place of a message that is not its own: a page, but no details. Pure. */
+import type { Message } from './announce.ts';
+import type { Story } from './story-facts.ts';
+import { storyOf } from './story.ts';
+import { pagesOf } from './links.ts';
+import type { WithheldMessage } from './message.ts';
+
+const STATES: Readonly<Record<Story['alert'], string>> = {
+  open: 'needs attention',
+  pulse: 'needs attention',
+  acknowledge: 'is acknowledged',
+  close: 'is resolved',
+};
+
+export function withhold(message: Message, apiUrl: string): WithheldMessage {
+  const { alert, severity, keys, at } = storyOf(message);
+  const isNotice = 'topic' in message && message.topic !== 'outage.unrecorded';
+  const what = isNotice
+    ? `A problem of the monitoring (${message.topic})`
+    : 'An alert of another team';
+  return {
+    type: 'alert.withheld',
+    at,
+    summary: `${what} ${STATES[alert]}`,
+    state: alert,
+    severity,
+    // Unchanged, so that a pager closes what it opened, whichever of the two messages is withheld.
+    keys,
+    links: { console: pagesOf(apiUrl).overview },
+  };
+}

@@ -1,0 +1,63 @@
+/** Keeps the rotations that follow a calendar up to date. While one fails, its last events stay in force. */
+import { OutboundError, outbound } from '@trustmonitor/outbound';
+import { DAY_MS, MINUTE_MS, type Rotation } from '@trustmonitor/protocol';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { selectDueCalendars, updateCalendar } from './rotations-table.ts';
+
+const READ_EVERY_MS = 5 * MINUTE_MS;
+const TIMEOUT_MS = 10_000;
+const MAX_BYTES = 2 * 1024 * 1024;
+/** The period of a rotation's calendar that is kept, and of a person's that is served. */
+export const CALENDAR = { backMs: 30 * DAY_MS, aheadMs: 120 * DAY_MS };
+
+export class CalendarReader extends PeriodicTask {
+  /** An applied file's calendar is read before its gap would be notified. */
+  protected readonly schedule = { everyMs: 20_000 };
+  protected readonly failure = 'cannot update the calendars of rotations';
+
+  async run(): Promise<void> {
+    const { database, clock } = this.parts;
+    for (const due of await selectDueCalendars(database, new Date(clock() - READ_EVERY_MS))) {
+      if (!this.isStopping) await readCalendar(this.parts, due);
+    }
+  }
+}
+
+/** Stores its events, or why there are none. */
+export async function readCalendar(
+  { database, clock }: TaskParts,
+  rotation: Rotation,
+): Promise<void> {
+  const { ical, timezone } = rotation;
+  if (ical === undefined) return;
+  const period = {
+    fromMs: clock() - CALENDAR.backMs,
+    untilMs: clock() + CALENDAR.aheadMs,
+    timezone,
+  };
+  const outcome = await download(ical)
+    .then(async (text) => ({ events: (await import('./ical.ts')).readEvents(text, period) }))
+    .catch((error: unknown) => ({ error: wordsOf(error) }));
+  await updateCalendar(database, rotation, outcome);
+}
+
+/** Without the address, which is a credential. */
+function wordsOf(error: unknown): string {
+  if (error instanceof OutboundError) return `its server cannot be reached (${error.code})`;
+  return error instanceof Error ? error.message : 'unknown error';
+}
+
+async function download(url: string): Promise<string> {
+  const reply = await outbound.request(url.replace(/^webcal:/, 'https:'), {
+    headers: { accept: 'text/calendar, */*' },
+    followRedirects: true,
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  });
+  if (!reply.ok) {
+    reply.discard();
+    throw new Error(`its server answers HTTP ${reply.status}`);
+  }
+  const body = await reply.bytes(MAX_BYTES);
+  if (body === null) throw new Error('it is larger than 2 MiB');
+  return body.toString();
+}

@@ -1,0 +1,71 @@
+/** Says whom the names of people and rotations stand for, and who stands in when nobody else is reached. */
+import { nextShift, type Callee, type Responder } from '@trustmonitor/alerting';
+import { channelsOf, covers, parseRecipient } from '@trustmonitor/protocol';
+import { reachOf } from '../../platform/teams/index.ts';
+import { findPerson, whyUnreachable, type Person } from './people.ts';
+import type { StoredRotation } from './rotations-table.ts';
+import { AHEAD_MS, membersOf, shiftsOf } from './schedule.ts';
+
+/** The people and rotations that the tree names, with their pointers. */
+export const calleesIn = (tree: Parameters<typeof channelsOf>[0]) =>
+  calleesAmong(channelsOf(tree).map(({ channel, pointer }) => ({ name: channel, pointer })));
+
+export type OwnAlerts = readonly { readonly notify: string }[] | null | undefined;
+
+/** The same for the `alerts` of a monitor or an SLO. */
+export const calleesOf = (alerts: OwnAlerts) =>
+  calleesAmong(
+    (alerts ?? []).map(({ notify }, i) => ({ name: notify, pointer: `/alerts/${i}/notify` })),
+  );
+
+const calleesAmong = (named: readonly { name: string; pointer: string }[]) =>
+  named
+    .map((one) => ({ ...one, ...parseRecipient(one.name) }))
+    .filter(({ kind }) => kind !== 'channel');
+
+export type NamedCallee = ReturnType<typeof calleesAmong>[number];
+
+export interface Staff {
+  readonly people: readonly Person[];
+  readonly rotations: readonly StoredRotation[];
+}
+
+export function calleeAt(name: string, { people, rotations }: Staff, atMs: number): Callee {
+  const named = parseRecipient(name);
+  const respondersOf = (names: readonly string[]): Responder[] =>
+    names.flatMap((who) => responderOf(findPerson(people, who)));
+  const rotation = rotations.find(({ definition }) => definition.id === named.id);
+  if (named.kind !== 'rotation' || rotation === undefined) {
+    const onCall = named.kind === 'person' ? respondersOf([named.id]) : [];
+    return { onCall, fallback: [], members: [] };
+  }
+  return {
+    onCall: respondersOf(whoIsOn(rotation, named.isNext, atMs)),
+    fallback: rotation.definition.fallback ?? [],
+    members: membersOf(rotation, people).flatMap(responderOf),
+  };
+}
+
+export function whoIsOn(
+  rotation: StoredRotation,
+  isNext: boolean,
+  atMs: number,
+): readonly string[] {
+  const shifts = shiftsOf(rotation, atMs, atMs + (isNext ? AHEAD_MS : 1));
+  return (isNext ? nextShift(shifts) : shifts[0])?.people ?? [];
+}
+
+/** The admins of everything who can be notified; without any, everybody who can. */
+export function adminsAmong(people: readonly Person[]): Person[] {
+  const reachable = people.filter((person) => whyUnreachable(person) === null);
+  const admins = reachable.filter(({ token }) => covers(token.scopes, 'admin'));
+  return admins.length > 0 ? admins : reachable;
+}
+
+export function responderOf(person: Person | null): Responder[] {
+  const reach = person && reachOf(person.token, 'incidents:read');
+  const usable = person?.channels.filter(({ stored }) => stored !== null) ?? [];
+  if (reach === null || usable.length === 0) return [];
+  const channels = usable.map(({ id, afterMs }) => ({ channel: id, afterMs }));
+  return [{ channels, sees: reach.teams?.map(({ selector }) => selector) ?? null }];
+}

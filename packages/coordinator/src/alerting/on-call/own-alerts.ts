@@ -1,0 +1,64 @@
+/** Checks the people and rotations that the `alerts` of a monitor or an SLO name. */
+import { TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
+import { requireNoFaults } from '../../platform/resources/index.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { Reach } from '../../platform/teams/index.ts';
+import { calleesOf, type NamedCallee, type OwnAlerts } from './callees.ts';
+import { findPerson, loadPeople, type Person } from './people.ts';
+import { selectRotations } from './rotations-table.ts';
+import { unknownCallees } from './rotations.ts';
+import { membersOf } from './schedule.ts';
+
+/** Names that it has already may stay, so that a colleague's removal blocks no edit. */
+export async function requireCallees(
+  db: Queryable,
+  reach: Reach,
+  alerts: OwnAlerts,
+  before: OwnAlerts,
+) {
+  const added = addedTo(before, alerts);
+  if (added.length === 0) return;
+  await requireColleagues(db, reach, alerts, before);
+  const rotations = (await selectRotations(db)).map(({ definition }) => definition.id);
+  requireNoFaults(await unknownCallees(db, added, rotations));
+}
+
+/** Within a team only its people can be named, and the rotations that one of them is in. */
+export async function requireColleagues(
+  db: Queryable,
+  reach: Reach,
+  alerts: OwnAlerts,
+  before: OwnAlerts,
+) {
+  const added = addedTo(before, alerts);
+  if (!reach.isLimited || added.length === 0) return;
+  const [people, rotations] = [await loadPeople(db), await selectRotations(db)];
+  const isColleague = (person: Person | null): boolean =>
+    person?.token.teamRoles.some(({ team }) => reach.teams?.some(({ id }) => id === team.id)) ===
+    true;
+  for (const { kind, id, name, pointer } of added) {
+    const rotation = rotations.find(({ definition }) => definition.id === id);
+    const named =
+      kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
+    if (named?.some(isColleague) === true) continue;
+    throw new TrustMonitorError('auth.forbidden', `your teams have no ${name}`, {
+      where: pointer,
+      hint: 'Name somebody with a role in the team, or a rotation that they are in.',
+    });
+  }
+}
+
+/** For a section of a monitors file, with pointers relative to it. */
+export async function unknownInSection(
+  db: Queryable,
+  section: readonly OwnAlerts[],
+  rotations: () => Promise<readonly string[]>,
+): Promise<FieldError[]> {
+  const named = section.flatMap((alerts, i) =>
+    calleesOf(alerts).map((one) => ({ ...one, pointer: `/${i}${one.pointer}` })),
+  );
+  return named.length === 0 ? [] : unknownCallees(db, named, await rotations());
+}
+
+const addedTo = (before: OwnAlerts, alerts: OwnAlerts): NamedCallee[] =>
+  calleesOf(alerts).filter(({ name }) => before?.some(({ notify }) => notify === name) !== true);

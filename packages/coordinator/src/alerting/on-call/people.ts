@@ -1,0 +1,142 @@
+/** People, with the channels that reach them now. */
+import { covers, slugOf, type Channel } from '@trustmonitor/protocol';
+import { selectSealedChannels, type StoredChannel } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { reachOf } from '../../platform/teams/index.ts';
+import { selectPeople, type PersonRow, type PersonalRow } from './people-table.ts';
+
+const PREFIX = 'person-';
+/** The end of the id of the mail that reaches a person who has added no channel. */
+const DEFAULT = 'default-mail';
+
+export interface PersonalChannel extends Pick<PersonalRow, 'id' | 'afterMs'> {
+  readonly label: string;
+  readonly isDefault: boolean;
+  /** Null if the team has no channel to send it through. */
+  readonly stored: StoredChannel | null;
+}
+
+export interface Person extends PersonRow {
+  readonly channels: readonly PersonalChannel[];
+}
+
+/** `known`: the shared channels, if the caller has read them. */
+export async function loadPeople(
+  db: Queryable,
+  known?: readonly StoredChannel[],
+): Promise<Person[]> {
+  const shared = known ?? (await selectSealedChannels(db));
+  return (await selectPeople(db)).map((person) => {
+    const channels = rowsOf(person).map((row) => ({
+      id: row.id,
+      afterMs: row.afterMs,
+      label: labelOf(row.definition),
+      isDefault: person.rows.length === 0,
+      stored: resolve(row, person, shared),
+    }));
+    return { ...person, channels };
+  });
+}
+
+/** Readable in an incident's timeline, and unique by `suffix` and the end of the account's id. */
+export function personalId({ id, email, name }: PersonRow, suffix: string): string {
+  const who = slugOf(email?.split('@')[0] ?? name).slice(0, 16);
+  return `${PREFIX}${who}-${id.slice(-8)}-${suffix}`;
+}
+
+const rowsOf = (person: PersonRow): readonly PersonalRow[] =>
+  person.rows.length > 0 ? person.rows : defaultRows(person);
+
+function defaultRows(person: PersonRow): PersonalRow[] {
+  if (person.email === null) return [];
+  const definition = { by: 'mail', to: person.email } as const;
+  return [
+    { id: personalId(person, DEFAULT), afterMs: 0, definition, sealedSecrets: {}, filed: null },
+  ];
+}
+
+function labelOf(definition: PersonalRow['definition']): string {
+  if (definition.by !== 'channel') {
+    return `${{ mail: 'Mail', sms: 'SMS', call: 'Call' }[definition.by]} to ${definition.to}`;
+  }
+  const { channel } = definition;
+  if (channel.type === 'webpush') return `Push to ${channel.device ?? 'a browser'}`;
+  return `${channel.id} (${channel.type})`;
+}
+
+function resolve(
+  { id: alias, definition, sealedSecrets, filed }: PersonalRow,
+  { token }: PersonRow,
+  shared: readonly StoredChannel[],
+): StoredChannel | null {
+  if (definition.by === 'channel') {
+    // Only those who may edit channels may make the server call into its own network.
+    const isPublicOnly = filed === null && !covers(token.scopes, 'channels:write');
+    return { definition: definition.channel, sealedSecrets, alias, isPublicOnly };
+  }
+  const { by, to } = definition;
+  const sender = shared.find((one) => one.definition.type === (by === 'mail' ? 'email' : 'twilio'));
+  if (sender === undefined) return null;
+  const { cc: _cc, bcc: _bcc, ...account } = sender.definition as Channel & Record<'cc' | 'bcc', 0>;
+  const addressed = { ...account, to: [to], ...(by !== 'mail' && { by }) } as Channel;
+  return { definition: addressed, sealedSecrets: sender.sealedSecrets, alias };
+}
+
+/** By email address or, for calendars, by a name that only one person has. */
+export function findPerson(people: readonly Person[], who: string): Person | null {
+  const named = people.filter(({ name }) => name.toLowerCase() === who.toLowerCase());
+  if (who.includes('@')) return people.find(({ email }) => email === who.toLowerCase()) ?? null;
+  return named.length === 1 ? (named[0] ?? null) : null;
+}
+
+/**
+ * Completes a sentence that begins with their name; null if they can be notified. `failing`: the ids of
+ * the personal channels whose messages do not arrive.
+ */
+export function whyUnreachable(
+  person: Person | null,
+  failing: readonly string[] = [],
+): string | null {
+  if (person === null) return 'has no account';
+  if (reachOf(person.token, 'incidents:read') === null) return 'may not see incidents';
+  const usable = person.channels.filter(({ stored }) => stored !== null);
+  if (usable.length === 0) return 'has no personal channel';
+  return usable.every(({ id }) => failing.includes(id)) ? 'has only failing channels' : null;
+}
+
+/** The personal channel with this id, and whose it is. */
+export async function findPersonalChannel(db: Queryable, id: string) {
+  if (!id.startsWith(PREFIX)) return null;
+  for (const person of await loadPeople(db)) {
+    const stored = person.channels.find((one) => one.id === id)?.stored ?? null;
+    if (stored !== null) return { person, stored };
+  }
+  return null;
+}
+
+/**
+ * Adds to the entries about a personal channel whose it is, without its address. Call it after
+ * redaction: what a reader may not see has no id left to be named by.
+ */
+export async function withChannelNames<Entry extends object>(
+  db: Queryable,
+  entries: readonly Entry[],
+): Promise<Entry[]> {
+  const idOf = (entry: Entry): string => ('channel' in entry ? String(entry.channel) : '');
+  if (!entries.some((entry) => idOf(entry).startsWith(PREFIX))) return [...entries];
+  const names = new Map(
+    (await selectPeople(db)).flatMap((person) =>
+      rowsOf(person).map(({ id, definition }) => {
+        const way = definition.by === 'channel' ? definition.channel.type : definition.by;
+        return [id, `${person.name} (${way})`] as const;
+      }),
+    ),
+  );
+  return entries.map((entry) => {
+    const channelName = names.get(idOf(entry));
+    return channelName === undefined ? entry : { ...entry, channelName };
+  });
+}
+
+export const storedChannelsOf = (people: readonly Person[]): StoredChannel[] =>
+  people.flatMap(({ channels }) => channels.flatMap(({ stored }) => stored ?? []));

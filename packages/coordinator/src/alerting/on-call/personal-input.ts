@@ -1,0 +1,80 @@
+/** Reads a personal channel as a person or a file writes it. Throws `input.invalid`. */
+import { randomBytes } from 'node:crypto';
+import {
+  HOUR_MS,
+  badField,
+  parseDuration,
+  type Channel,
+  type ChannelType,
+  type PersonalChannelInput,
+} from '@trustmonitor/protocol';
+import { sealChannel } from '../channels/channels.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { PersonRow, PersonalRow } from './people-table.ts';
+import { personalId } from './people.ts';
+
+export type Described = Pick<PersonalRow, 'afterMs' | 'definition' | 'sealedSecrets'>;
+
+/** Mail and SMS use the team's account, and a template would run a person's code on the server. */
+const NOT_PERSONAL: readonly ChannelType[] = ['email', 'twilio', 'template'];
+const MAIL = {
+  type: 'email',
+  pattern: /^[^\s<>@,;:"()[\]\\]+@[^\s<>@,;:"()[\]\\]+$/,
+  example: 'an address such as ada@example.com',
+};
+const PHONE = {
+  type: 'twilio',
+  pattern: /^\+[1-9]\d{6,14}$/,
+  example: 'a number with its country code, such as +4930123456',
+};
+
+/** `stored` holds the secrets that the input may refer to. `shared`: the team's channels. */
+export function readPersonalChannel(
+  input: PersonalChannelInput,
+  stored: Described | null,
+  box: SecretBox,
+  shared: readonly Pick<Channel, 'type'>[],
+): Described {
+  const { by, to = '', channel, after = '0s' } = input;
+  const afterMs = readDelay(after, '/after');
+  if (by === 'channel') return { afterMs, ...sealed(input, stored, box) };
+  const { type, pattern, example } = by === 'mail' ? MAIL : PHONE;
+  if (channel !== undefined) throw badField('/channel', `is not used with by: ${by}`);
+  if (!pattern.test(to)) throw badField('/to', `must be ${example}`);
+  if (!shared.some((one) => one.type === type)) {
+    throw badField(
+      '/by',
+      `cannot be ${by} yet: the team has no ${type} channel to send it through`,
+    );
+  }
+  return { afterMs, definition: { by, to }, sealedSecrets: {} };
+}
+
+function sealed({ channel, to }: PersonalChannelInput, stored: Described | null, box: SecretBox) {
+  if (channel === undefined) throw badField('/channel', 'is required with by: channel');
+  if (to !== undefined) throw badField('/to', 'is not used with by: channel');
+  if (NOT_PERSONAL.includes(channel.type)) {
+    throw badField('/channel/type', 'cannot be personal: choose mail, sms, call or another type');
+  }
+  if (channel.lastResort !== undefined)
+    throw badField('/channel/lastResort', 'is for team channels');
+  const before =
+    stored?.definition.by === 'channel'
+      ? { definition: stored.definition.channel, sealedSecrets: stored.sealedSecrets }
+      : null;
+  const { definition, sealedSecrets } = sealChannel(channel, before, box);
+  return { definition: { by: 'channel', channel: definition } as const, sealedSecrets };
+}
+
+export function readDelay(after: string | number, pointer: string): number {
+  const ms = parseDuration(after, pointer);
+  if (ms > HOUR_MS) throw badField(pointer, 'must be at most 1h');
+  return ms;
+}
+
+export function newPersonalId(person: PersonRow, { by, channel }: PersonalChannelInput): string {
+  return personalId(
+    person,
+    `${(channel?.type ?? by).slice(0, 16)}-${randomBytes(3).toString('hex')}`,
+  );
+}

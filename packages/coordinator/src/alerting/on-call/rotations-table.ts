@@ -1,0 +1,105 @@
+/** Rotations, with what their calendars said and the overrides made outside their definitions. */
+import type { Span } from '@trustmonitor/alerting';
+import type { OwnerName, Rotation, Uuid7 } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+
+export interface StoredRotation {
+  readonly definition: Rotation;
+  readonly owner: OwnerName | null;
+  readonly events: readonly Span[];
+  /** Why its calendar could not be read the last time. */
+  readonly error: string | null;
+  /** Oldest first. */
+  readonly overrides: readonly (Span & { readonly id: Uuid7 })[];
+}
+
+/** By id; null selects all. */
+export async function selectRotations(
+  db: Queryable,
+  ids: readonly string[] | null = null,
+): Promise<StoredRotation[]> {
+  const { rows } = await db.query<StoredRotation>(
+    `select definition, owner, events, error,
+            (select coalesce(jsonb_agg(jsonb_build_object('id', o.id, 'person', person,
+                      'fromMs', (extract(epoch from from_at) * 1000)::bigint,
+                      'untilMs', (extract(epoch from until_at) * 1000)::bigint) order by o.id), '[]')
+               from rotation_override o where o.rotation = r.id) as overrides
+       from rotation r where $1::text[] is null or id = any($1::text[]) order by id`,
+    [ids],
+  );
+  return rows;
+}
+
+export async function selectRotationsOwned(
+  db: Queryable,
+  owner: OwnerName,
+  beside: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(
+    'select id from rotation where owner = $1 and id <> all($2::text[]) order by id',
+    [owner, beside],
+  );
+  return rows.map(({ id }) => id);
+}
+
+export async function upsertRotation(tx: Queryable, rotation: Rotation, owner: OwnerName | null) {
+  await tx.query(
+    `insert into rotation as r (id, definition, owner) values ($1, $2, $3)
+     on conflict (id) do update set definition = excluded.definition, owner = excluded.owner,
+       events = case when r.definition -> 'ical' = excluded.definition -> 'ical'
+                     then r.events else '[]' end,
+       tried_at = null, error = null`,
+    [rotation.id, rotation, owner],
+  );
+}
+
+export async function updateRotationOwners(
+  tx: Queryable,
+  ids: readonly string[],
+  owner: OwnerName,
+) {
+  await tx.query('update rotation set owner = $2 where id = any($1::text[])', [ids, owner]);
+}
+
+export async function deleteRotation(tx: Queryable, id: string): Promise<void> {
+  await tx.query('delete from rotation where id = $1', [id]);
+}
+
+/** Those with a calendar that was not tried since `before`. */
+export async function selectDueCalendars(db: Queryable, before: Date): Promise<Rotation[]> {
+  const { rows } = await db.query<{ definition: Rotation }>(
+    `select definition from rotation
+      where definition ->> 'ical' is not null and (tried_at is null or tried_at < $1)`,
+    [before],
+  );
+  return rows.map(({ definition }) => definition);
+}
+
+/** A failure keeps the last events. Does nothing if the rotation has changed since. */
+export async function updateCalendar(
+  db: Queryable,
+  rotation: Rotation,
+  { events, error }: { readonly events?: readonly Span[]; readonly error?: string },
+): Promise<void> {
+  await db.query(
+    `update rotation set events = coalesce($3::jsonb, events), error = $4, tried_at = now()
+      where id = $1 and definition = $2::jsonb`,
+    [rotation.id, rotation, events === undefined ? null : JSON.stringify(events), error ?? null],
+  );
+}
+
+/** Also forgets those of the rotation that ended a month ago. */
+export async function insertOverride(tx: Queryable, rotation: string, span: Span): Promise<Uuid7> {
+  const { rows } = await tx.query<{ id: Uuid7 }>(
+    `with pruned as (
+       delete from rotation_override where rotation = $1 and until_at < now() - interval '31 days')
+     insert into rotation_override (rotation, person, from_at, until_at) values ($1, $2, $3, $4)
+     returning id`,
+    [rotation, span.person, new Date(span.fromMs), new Date(span.untilMs)],
+  );
+  return (rows[0] as { id: Uuid7 }).id;
+}
+
+export async function deleteOverride(tx: Queryable, id: Uuid7): Promise<void> {
+  await tx.query('delete from rotation_override where id = $1', [id]);
+}

@@ -1,0 +1,225 @@
+/** Validates, writes and deletes rotations and their overrides. */
+import { readOverride, readRota, type Span } from '@trustmonitor/alerting';
+import {
+  ROTATION_KIND,
+  ROUTING_KIND,
+  TrustMonitorError,
+  badField,
+  type FieldError,
+  type OverrideInput,
+  type OwnerName,
+  type Rotation,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import { selectRouting } from '../messages/alerts-table.ts';
+import { listSome } from '../../platform/runtime/text.ts';
+import { selectAccounts } from '../../platform/accounts/index.ts';
+import { auditedFields, requireNoFaults, type View } from '../../platform/resources/index.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import { selectChannelUsers, selectChannels } from '../../platform/store/channels.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { calleesIn, type NamedCallee } from './callees.ts';
+import {
+  deleteOverride,
+  deleteRotation,
+  insertOverride,
+  selectRotations,
+  upsertRotation,
+  type StoredRotation,
+} from './rotations-table.ts';
+
+const MAX_OVERRIDES = 200;
+/** Stands for the path of a calendar's address, which is its credential. */
+export const HIDDEN_PATH = '/...';
+
+export const noAccount = (email: string): string =>
+  `nobody has the address ${email}: invite them first, with \`trustmonitor users invite\``;
+
+/** Throws `input.invalid` for what is wrong with it by itself. */
+export function checkRotation(rotation: Rotation): Rotation {
+  readRota(rotation);
+  const { ical } = rotation;
+  if (ical !== undefined && (!URL.canParse(ical) || ical.endsWith(HIDDEN_PATH))) {
+    throw badField('/ical', 'must be the whole address of the calendar');
+  }
+  return rotation;
+}
+
+/** The people and channels that it names and that do not exist. Past overrides may name anybody. */
+export async function unknownIn(
+  db: Queryable,
+  rotation: Rotation,
+  { channels, nowMs }: { readonly channels: readonly { id: string }[]; readonly nowMs: number },
+): Promise<FieldError[]> {
+  const known = new Set((await selectAccounts(db)).map(({ email }) => email));
+  const { turns, overrides } = readRota(rotation);
+  const unknown = (email: string, pointer: string): FieldError[] =>
+    known.has(email) ? [] : [{ pointer, detail: noAccount(email) }];
+  return [
+    ...(turns?.people ?? []).flatMap((email, i) => unknown(email, `/people/${i}`)),
+    ...overrides.flatMap(({ person, untilMs }, i) =>
+      untilMs > nowMs ? unknown(person, `/overrides/${i}/person`) : [],
+    ),
+    ...(rotation.fallback ?? []).flatMap((id, i) =>
+      channels.some((one) => one.id === id)
+        ? []
+        : [{ pointer: `/fallback/${i}`, detail: `there is no channel ${id}` }],
+    ),
+  ];
+}
+
+export const viewOf = (definition: Rotation): View<Rotation> => ({
+  definition,
+  hidden: definition.ical === undefined ? {} : { ical: definition.ical },
+});
+
+export async function requireRotation(db: Queryable, id: string): Promise<StoredRotation> {
+  const hint = '`trustmonitor on-call` lists existing ones.';
+  return found((await selectRotations(db, [id]))[0], `rotation ${id}`, hint);
+}
+
+/** Under the lock on routing. */
+export async function writeRotation(
+  tx: Queryable,
+  rotation: Rotation,
+  stored: StoredRotation | null,
+  owner: OwnerName | null,
+  actor: Actor,
+): Promise<void> {
+  const [before, after] = [stored && digestOfState(stored.definition), digestOfState(rotation)];
+  if (before === after) return;
+  await upsertRotation(tx, rotation, owner);
+  const detail = auditedFields(
+    ROTATION_KIND,
+    stored && viewOf(stored.definition),
+    viewOf(rotation),
+  );
+  const entry = { actor, action: 'rotation.written', subject: rotation.id };
+  await insertAudit(tx, { ...entry, detail, before, after });
+}
+
+export async function dropRotation(tx: Queryable, { definition }: StoredRotation, actor: Actor) {
+  await deleteRotation(tx, definition.id);
+  const detail = auditedFields(ROTATION_KIND, viewOf(definition), null);
+  const entry = { actor, action: 'rotation.deleted', subject: definition.id };
+  await insertAudit(tx, { ...entry, detail, before: digestOfState(definition) });
+}
+
+/** The routing, and the monitors and SLOs, that name the rotation. */
+export async function usersOfRotation(db: Queryable, id: string) {
+  const isRouted = calleesIn((await selectRouting(db)) ?? {}).some((one) => one.id === id);
+  return [
+    ...(isRouted ? [{ kind: ROUTING_KIND.name, id: ROUTING_KIND.name }] : []),
+    ...(await selectChannelUsers(db, `rotation:${id}`)),
+    ...(await selectChannelUsers(db, `rotation:${id}/next`)),
+  ];
+}
+
+/** `settles`: whether the same change writes or deletes that user. */
+export async function requireUnrouted(
+  db: Queryable,
+  ids: readonly string[],
+  settles: (kind: string, id: string) => boolean = () => false,
+): Promise<void> {
+  for (const rotation of ids) {
+    const users = (await usersOfRotation(db, rotation))
+      .filter(({ kind, id }) => !settles(kind, id))
+      .map(({ kind, id }) => (kind === ROUTING_KIND.name ? 'the routing' : `the ${kind} ${id}`));
+    if (users.length === 0) continue;
+    const message = `rotation:${rotation} is named by ${listSome([...new Set(users)])}`;
+    throw new TrustMonitorError('rotation.in_use', message, { hint: 'Remove it there first.' });
+  }
+}
+
+interface Parts {
+  readonly database: Database;
+  readonly clock: () => number;
+}
+
+/** `check` sees the stored one under its lock, and throws to refuse. */
+export function saveRotation(
+  { database, clock }: Parts,
+  rotation: Rotation,
+  actor: Actor,
+  check: (stored: Rotation | null) => void,
+): Promise<void> {
+  checkRotation(rotation);
+  return database.transaction(async (tx) => {
+    await lock(tx, 'telling');
+    const [stored = null] = await selectRotations(tx, [rotation.id]);
+    check(stored?.definition ?? null);
+    const channels = await selectChannels(tx);
+    requireNoFaults(await unknownIn(tx, rotation, { channels, nowMs: clock() }));
+    await writeRotation(tx, rotation, stored, stored?.owner ?? null, actor);
+  });
+}
+
+export function removeRotation({ database }: Parts, id: string, actor: Actor): Promise<void> {
+  return database.transaction(async (tx) => {
+    await lock(tx, 'telling');
+    const stored = await requireRotation(tx, id);
+    await requireUnrouted(tx, [id]);
+    await dropRotation(tx, stored, actor);
+  });
+}
+
+export function addOverride(
+  { database, clock }: Parts,
+  rotation: string,
+  input: OverrideInput,
+  actor: Actor,
+): Promise<Span & { id: Uuid7 }> {
+  return database.transaction(async (tx) => {
+    await lock(tx, 'telling');
+    const { definition, overrides } = await requireRotation(tx, rotation);
+    const span = readOverride(input, definition.timezone);
+    if (span.untilMs <= clock()) throw badField('/until', 'is in the past');
+    if (overrides.filter(({ untilMs }) => untilMs > clock()).length >= MAX_OVERRIDES) {
+      throw badField(
+        '/from',
+        `would be one too many: a rotation has up to ${MAX_OVERRIDES} overrides`,
+      );
+    }
+    if (!(await selectAccounts(tx)).some(({ email }) => email === span.person)) {
+      requireNoFaults([{ pointer: '/person', detail: noAccount(span.person) }]);
+    }
+    const id = await insertOverride(tx, rotation, span);
+    await insertAudit(tx, {
+      actor,
+      action: 'override.added',
+      subject: rotation,
+      detail: { id, ...input },
+    });
+    return { id, ...span };
+  });
+}
+
+export function removeOverride({ database }: Parts, rotation: string, id: Uuid7, actor: Actor) {
+  return database.transaction(async (tx) => {
+    const { overrides } = await requireRotation(tx, rotation);
+    const detail = {
+      ...found(
+        overrides.find((one) => one.id === id),
+        `override ${id}`,
+      ),
+    };
+    await deleteOverride(tx, id);
+    await insertAudit(tx, { actor, action: 'override.removed', subject: rotation, detail });
+  });
+}
+
+/** The people and rotations among `named` that do not exist. `rotations`: the ids of those that do. */
+export async function unknownCallees(
+  db: Queryable,
+  named: readonly NamedCallee[],
+  rotations: readonly string[],
+): Promise<FieldError[]> {
+  const emails = (await selectAccounts(db)).map(({ email }) => email);
+  return named.flatMap(({ kind, id, pointer }) => {
+    if (kind === 'person') return emails.includes(id) ? [] : [{ pointer, detail: noAccount(id) }];
+    return rotations.includes(id) ? [] : [{ pointer, detail: `there is no rotation ${id}` }];
+  });
+}

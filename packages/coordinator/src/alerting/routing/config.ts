@@ -1,0 +1,170 @@
+/** Loads the router's current configuration. */
+import { maintenanceOf, type ChannelFacts, type RoutingConfig } from '@trustmonitor/alerting';
+import type { ChannelType, QuarantineReason, Routing, Team } from '@trustmonitor/protocol';
+import { runningWindows } from '../../history/maintenance/running.ts';
+import { selectRouting } from '../messages/alerts-table.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import {
+  channelIdOf,
+  selectReceivers,
+  selectSealedChannels,
+  type Receiver,
+  type StoredChannel,
+} from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectDrains } from '../../fleet/drains/drains-table.ts';
+import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
+import { selectOpenSilences } from './silences-table.ts';
+import { selectSubjects } from './subjects-table.ts';
+import { quarantinedIn } from '../../fleet/quarantine/plan.ts';
+import {
+  adminsAmong,
+  calleeAt,
+  calleesIn,
+  calleesOf,
+  responderOf,
+  type OwnAlerts,
+  type Staff,
+} from '../on-call/callees.ts';
+import { loadPeople, storedChannelsOf } from '../on-call/people.ts';
+import { selectRotations } from '../on-call/rotations-table.ts';
+import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { selectTeams } from '../../platform/teams/index.ts';
+
+/** The most alerts in one message. */
+const MAX_ITEMS = 100;
+/** These need one request per alert, and all requests must finish within 10 s. */
+const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm'];
+const MAX_REQUESTS = 20;
+/** These wake people up, so warnings reach them only by a route. */
+const PAGING: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm', 'twilio', 'pushover'];
+
+const REASONS: Readonly<Record<QuarantineReason, string>> = {
+  canaries: 'its canaries fail',
+  flagged: 'its agents are unreliable',
+  lost: 'none of its agents is connected',
+};
+
+/** `keys`: the subjects of the alerts, see `selectSubjects`. `unsaved` replaces the stored tree. */
+export async function readRoutingConfig(
+  db: Queryable,
+  atMs: number,
+  keys: readonly string[] = [],
+  unsaved?: Routing,
+): Promise<RoutingConfig> {
+  return (await readRouting(db, atMs, keys, unsaved)).configAt(atMs);
+}
+
+/** What the database cannot say while it is away. */
+interface Later {
+  /** The own routes of monitors that are down. */
+  readonly alerts?: readonly OwnAlerts[];
+  readonly failing?: readonly string[];
+}
+
+export interface ReadRouting {
+  /** Shared and personal ones. */
+  readonly channels: readonly StoredChannel[];
+  /** Follows the handovers since it was read. */
+  configAt(atMs: number, later?: Later): RoutingConfig;
+}
+
+export async function readRouting(
+  db: Queryable,
+  readAtMs: number,
+  keys: readonly string[] = [],
+  unsaved?: Routing,
+): Promise<ReadRouting> {
+  const rules = await readRules(db, readAtMs, keys, unsaved);
+  const stored = await selectSealedChannels(db);
+  const people = await loadPeople(db, stored);
+  const personal = storedChannelsOf(people);
+  const known = {
+    people,
+    personal,
+    rotations: await selectRotations(db),
+    channels: stored.length === 0 ? [] : await selectReceivers(db),
+    teams: stored.length === 0 ? [] : await selectTeams(db),
+    failing: personal.length === 0 ? [] : await selectFailingChannels(db),
+  };
+  const own = [...rules.subjects.values()].map(({ alerts }) => alerts);
+  return {
+    channels: [...stored, ...personal],
+    configAt(atMs, { alerts = [], failing = [] } = {}) {
+      const named = [...calleesIn(rules.tree), ...[...own, ...alerts].flatMap(calleesOf)];
+      const names = [...new Set(named.map(({ name }) => name))].toSorted();
+      const now = { ...known, failing: [...known.failing, ...failing] };
+      return { ...rules, ...recipientsAt(rules.tree, names, now, atMs) };
+    },
+  };
+}
+
+async function readRules(
+  db: Queryable,
+  atMs: number,
+  keys: readonly string[],
+  unsaved: Routing | undefined,
+): Promise<Omit<RoutingConfig, 'version' | 'channels'>> {
+  const tree = unsaved ?? (await selectRouting(db)) ?? {};
+  const windows = await runningWindows(db, atMs);
+  const quarantined = quarantinedIn(await selectQuarantine(db));
+  const { region: drained } = await selectDrains(db);
+  return {
+    tree,
+    subjects: await selectSubjects(db, keys),
+    silences: (await selectOpenSilences(db, new Date(atMs))).map(
+      ({ id, match, startsAt, endsAt, reason }) => ({
+        id,
+        match,
+        reason,
+        fromMs: startsAt.getTime(),
+        untilMs: endsAt.getTime(),
+      }),
+    ),
+    regionsOut: new Map([
+      ...quarantined.map(({ region, reason }): [string, string] => [region, REASONS[reason]]),
+      ...[...drained.keys()].map((region): [string, string] => [region, 'it is drained']),
+    ]),
+    mutesOf: (monitor, at) => {
+      const found = maintenanceOf(windows, monitor, at);
+      if (found === null) return [];
+      return [{ kind: 'maintenance', by: found.id, untilMs: found.until, why: found.reason }];
+    },
+  };
+}
+
+interface Known extends Staff {
+  readonly channels: readonly Receiver[];
+  readonly personal: readonly StoredChannel[];
+  readonly teams: readonly Team[];
+  readonly failing: readonly string[];
+}
+
+/** The channels, and whom the `names` of people and rotations stand for at that time. */
+function recipientsAt(tree: Routing, names: readonly string[], known: Known, atMs: number) {
+  const { channels, personal, teams, failing, people } = known;
+  const callees = names.map((name) => [name, calleeAt(name, known, atMs)] as const);
+  const admins = adminsAmong(people).flatMap(responderOf);
+  const shared = channels.map(({ id, type, receiver }): [string, ChannelFacts] => {
+    const own = teams.filter((team) => team.channels.includes(id)).map(({ selector }) => selector);
+    return [id, { ...factsOfType(type), receiver, ...(own.length > 0 && { teams: own }) }];
+  });
+  const ofPeople = personal.map((one): [string, ChannelFacts] => {
+    const id = channelIdOf(one);
+    const isFailing = failing.includes(id);
+    return [id, { ...factsOfType(one.definition.type), isPersonal: true, isFailing }];
+  });
+  const more = { callees, ofPeople, teams, admins };
+  const hasMore = Object.values(more).some(({ length }) => length > 0);
+  return {
+    version: digestOfState({ tree, channels, ...(hasMore && more) }).slice(0, 16),
+    channels: new Map([...shared, ...ofPeople]),
+    callees: new Map(callees),
+    admins,
+  };
+}
+
+const factsOfType = (type: ChannelType): ChannelFacts => ({
+  maxItems: ONE_REQUEST_PER_ALERT.includes(type) ? MAX_REQUESTS : MAX_ITEMS,
+  isPaging: PAGING.includes(type),
+});

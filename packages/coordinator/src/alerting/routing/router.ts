@@ -1,0 +1,223 @@
+/**
+ * Routes alerts: passes new events and elapsed time to the pure router, and commits its state with
+ * the messages. It runs on one coordinator at a time; if two overlap, a row lock serialises them and
+ * the second reloads the state.
+ *
+ * After a crash, the next coordinator routes the uncommitted events again.
+ */
+import {
+  NO_ALERTS,
+  route,
+  type AlertChange,
+  type RoutingState,
+  type Item,
+  type Routed,
+  type RoutingConfig,
+} from '@trustmonitor/alerting';
+import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
+import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import {
+  hasAlertEvents,
+  lockAlertTurn,
+  markRouted,
+  raiseAlertTurn,
+  selectAlertEvents,
+  selectRoutingState,
+  writeChanges,
+  selectAlertMessages,
+} from '../messages/alerts-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertEvents } from '../../platform/store/events.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { readRoutingConfig } from './config.ts';
+import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { selectCauses } from '../causes/around-table.ts';
+import { enqueue } from '../delivery/enqueue.ts';
+import { selectOpenMonitors } from '../../platform/store/incidents.ts';
+import { isIncident, messageOf, groupMessages, type AlertMessage } from '../messages/message.ts';
+
+/** Polled this often, even without a wake-up. */
+const POLL_EVERY_MS = 1_000;
+/** Holds on open alerts (a region, a window) are re-evaluated this often. */
+const SWEEP_EVERY_MS = 5_000;
+const MAX_EVENTS_PER_TURN = 500;
+
+export interface AlertRouterParts extends TaskParts {
+  readonly apiUrl: string;
+  /** Called when there is a message to send. */
+  readonly onQueued: () => void;
+}
+
+interface Known {
+  /** The version of the stored state; null until it is read. */
+  readonly version: number | null;
+  readonly state: RoutingState;
+  readonly nextAtMs: number;
+}
+
+const UNREAD: Known = { version: null, state: NO_ALERTS, nextAtMs: 0 };
+
+export class AlertRouter implements Duty {
+  readonly #parts: AlertRouterParts;
+  readonly #repeater = new Repeater(() => this.#turns());
+  #known: Known = UNREAD;
+  #sweptAtMs = 0;
+
+  constructor(parts: AlertRouterParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#known = UNREAD;
+    this.#repeater.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#repeater.stop();
+  }
+
+  /** Call after a new alert event or silence. */
+  wake(): void {
+    this.#sweptAtMs = 0;
+    this.#repeater.wake();
+  }
+
+  async #turns(): Promise<number> {
+    try {
+      const isMore = await this.look();
+      return isMore ? 0 : this.#waitMs();
+    } catch (error) {
+      this.#known = UNREAD;
+      this.#parts.log.warn({ err: error }, 'cannot route alerts');
+      return POLL_EVERY_MS;
+    }
+  }
+
+  /** Runs one turn if there may be work, and returns whether more is waiting. */
+  async look(): Promise<boolean> {
+    const { database, clock, onQueued } = this.#parts;
+    if (!this.#isDue(clock()) && !(await hasAlertEvents(database))) return false;
+    this.#sweptAtMs = clock();
+    const turn = await database.transaction((tx) => this.#turn(tx));
+    this.#known = turn.known;
+    if (turn.messages > 0) onQueued();
+    return turn.isMore;
+  }
+
+  #isDue(nowMs: number): boolean {
+    const { nextAtMs, state } = this.#known;
+    if (nowMs >= nextAtMs) return true;
+    // Polls come on ticks, so the one at the right time may be a little early.
+    return state.alerts.size > 0 && nowMs - this.#sweptAtMs >= SWEEP_EVERY_MS - POLL_EVERY_MS / 2;
+  }
+
+  #waitMs(): number {
+    return Math.max(1, Math.min(POLL_EVERY_MS, this.#known.nextAtMs - this.#parts.clock()));
+  }
+
+  async #turn(tx: Queryable): Promise<{ known: Known; messages: number; isMore: boolean }> {
+    const version = await lockAlertTurn(tx);
+    const isKnown = version === this.#known.version;
+    const before = isKnown ? this.#known.state : await selectRoutingState(tx);
+    const news = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
+    const atMs = this.#parts.clock();
+    const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
+    const routed = route(before, { atMs, news }, config);
+    const messages = await writeMessages(tx, routed, { ...this.#parts, before, config, atMs });
+    const isChanged = await writeChanges(tx, before, routed);
+    await markRouted(tx, news);
+    if (isChanged) await raiseAlertTurn(tx);
+    await insertEvents(tx, flappingEvents(before, routed.state, atMs));
+    const { state, nextAtMs } = routed;
+    const known = {
+      version: isChanged ? version + 1 : version,
+      state,
+      nextAtMs: nextAtMs ?? Infinity,
+    };
+    return { known, messages, isMore: news.length === MAX_EVENTS_PER_TURN };
+  }
+}
+
+/** The keys of the settings that these alerts depend on. */
+function subjectsOf({ alerts, monitors }: RoutingState, news: readonly AlertChange[]): string[] {
+  const all = [...alerts.values(), ...news].map(({ facts }) => facts);
+  return [
+    ...new Set([
+      ...monitors.keys(),
+      ...all.flatMap(({ subject, monitor, about = [], covers = [] }) =>
+        [subject ?? [], monitor?.id ?? [], about, covers].flat(),
+      ),
+    ]),
+  ];
+}
+
+function flappingEvents(before: RoutingState, after: RoutingState, atMs: number): LiveEvent[] {
+  const isFlapping = ({ monitors }: RoutingState, monitor: string): boolean =>
+    (monitors.get(monitor)?.flappingSinceMs ?? null) !== null;
+  const all = new Set([...before.monitors.keys(), ...after.monitors.keys()]);
+  return [...all].flatMap((monitor): LiveEvent[] => {
+    const flaps = isFlapping(after, monitor);
+    if (flaps === isFlapping(before, monitor)) return [];
+    const type = flaps ? 'monitor.flapping' : 'monitor.settled';
+    return [{ type, at: formatTimestamp(atMs), monitor }];
+  });
+}
+
+/** The router's inputs in this turn. */
+interface Turn extends AlertRouterParts {
+  readonly before: RoutingState;
+  readonly config: RoutingConfig;
+  readonly atMs: number;
+}
+
+/**
+ * Queues the router's output in the outbox, and returns the number of messages. Items whose events
+ * were pruned are skipped, or they would block all others.
+ */
+async function writeMessages(
+  tx: Queryable,
+  { sends, state }: Routed,
+  { before, config, atMs, apiUrl, log }: Turn,
+): Promise<number> {
+  if (sends.length === 0) return 0;
+  const items = sends.flatMap((send) => send.items);
+  const stored = await selectAlertMessages(tx, [...new Set(items.map(({ news }) => news))]);
+  const pruned = new Set(items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert));
+  if (pruned.size > 0) {
+    log.error({ alerts: [...pruned] }, 'skipped alerts whose messages were pruned');
+  }
+  const incidents = [...stored.values()].filter(isIncident);
+  const down = await selectOpenMonitors(
+    tx,
+    incidents.map(({ monitor }) => monitor.id),
+  );
+  // Causes found since the messages were written.
+  const causes = await selectCauses(
+    tx,
+    incidents.map(({ incident }) => incident),
+  );
+  const render = (item: Item): AlertMessage[] => {
+    const message = stored.get(item.news);
+    if (message === undefined) return [];
+    const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
+    const sinceMs = alert?.openedAtMs ?? atMs;
+    const isDown = isIncident(message) && down.has(message.monitor.id);
+    const life = isIncident(message) ? config.subjects.get(message.monitor.id)?.life : undefined;
+    const context = { atMs, sinceMs, isDown, life: life ?? 'watched', apiUrl };
+    return [messageOf(item, withCause(message, causes), context)];
+  };
+  let written = 0;
+  for (const { channel, items: some } of sends) {
+    const messages = some.flatMap(render);
+    if (messages.length === 0) continue;
+    await enqueue(tx, [channel], groupMessages(messages, atMs));
+    written += 1;
+  }
+  return written;
+}
+
+function withCause(message: AlertMessage, causes: ReadonlyMap<string, string>): AlertMessage {
+  if (!isIncident(message)) return message;
+  const cause = causes.get(message.incident);
+  return cause === undefined ? message : { ...message, cause };
+}

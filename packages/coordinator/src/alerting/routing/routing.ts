@@ -1,0 +1,69 @@
+/** Writes the routing tree, through the API or as a section of a monitors file. */
+import {
+  ROUTING_KIND,
+  TrustMonitorError,
+  channelsOf,
+  completeRouting,
+  parseRecipient,
+  type Routing,
+  type RoutingInput,
+} from '@trustmonitor/protocol';
+import { auditedFields, type Resource } from '../../platform/resources/index.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectRouting, upsertRouting } from '../messages/alerts-table.ts';
+import { rotationsAfter } from '../on-call/resource.ts';
+import { unknownCallees } from '../on-call/rotations.ts';
+import { calleesIn } from '../on-call/callees.ts';
+
+export const ROUTING: Resource<
+  RoutingInput,
+  { readonly input: RoutingInput; readonly definition: Routing },
+  { readonly definition: Routing; readonly owner: null }
+> = {
+  kind: ROUTING_KIND,
+  prepare: (input) => ({ input, definition: completeRouting(input) }),
+  idOf: () => ROUTING_KIND.name,
+  select: async (db) =>
+    new Map([[ROUTING_KIND.name, { definition: (await selectRouting(db)) ?? {}, owner: null }]]),
+  validate: ({ item }, { channels }) => requireNamedChannels(item.input, channels),
+  validateAll: async (db, { items: [item] }, run) =>
+    unknownCallees(db, calleesIn(item?.input ?? {}), await rotationsAfter(db, run)),
+  before: ({ definition }) => ({ definition }),
+  after: ({ item: { definition } }) => ({ definition }),
+  lock: (tx) => lock(tx, 'telling'),
+  async write(tx, changed, _run, { actor }) {
+    for (const { item } of changed) await writeRouting(tx, item.definition, actor);
+  },
+};
+
+/** Writes the tree, unless it is unchanged. */
+export async function writeRouting(tx: Queryable, routing: Routing, actor: Actor): Promise<void> {
+  const stored = await selectRouting(tx);
+  const [before, after] = [digestOfState(stored ?? {}), digestOfState(routing)];
+  if (stored !== null && before === after) return;
+  await upsertRouting(tx, routing);
+  const entry = { actor, action: 'routing.updated', subject: 'routing' };
+  const detail = auditedFields(ROUTING_KIND, { definition: stored ?? {} }, { definition: routing });
+  await insertAudit(tx, { ...entry, detail, before: stored === null ? null : before, after });
+}
+
+/** A route to a missing channel would lose alerts silently. */
+export function requireNamedChannels(
+  input: RoutingInput,
+  channels: readonly { readonly id: string }[],
+): void {
+  const fields = channelsOf(input)
+    .filter(({ channel }) => parseRecipient(channel).kind === 'channel')
+    .filter(({ channel }) => !channels.some(({ id }) => id === channel))
+    .map(({ channel, pointer }) => ({ pointer, detail: `there is no channel ${channel}` }));
+  const [first] = fields;
+  if (first === undefined) return;
+  throw new TrustMonitorError('input.invalid', first.detail, {
+    fields,
+    where: first.pointer,
+    hint: 'Create it first: PUT /v1/channels/ID, or `notifications` of the same file.',
+  });
+}

@@ -1,0 +1,56 @@
+/** Starts and ends silences. */
+import type { SilenceInput, Uuid7 } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable, Database } from '../../platform/store/database.ts';
+import { endSilence, insertSilence, selectSilence, type StoredSilence } from './silences-table.ts';
+import { found, requireInstant } from '../../platform/runtime/input-errors.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+
+export async function createSilence(
+  { database, clock }: { readonly database: Database; readonly clock: Clock },
+  body: SilenceInput,
+  actor: Actor,
+): Promise<StoredSilence> {
+  const { match, reason } = body;
+  const time = timeOf(body, clock());
+  return database.transaction(async (tx) => {
+    const stored = await insertSilence(tx, { match, reason, ...time, createdBy: actor.name });
+    await insertAudit(tx, {
+      actor,
+      action: 'silence.created',
+      subject: stored.id,
+      detail: { until: body.until, reason },
+      after: digestOfState(body),
+    });
+    return stored;
+  });
+}
+
+export function stopSilence(database: Database, id: Uuid7, actor: Actor): Promise<void> {
+  return database.transaction(async (tx) => {
+    await requireSilence(tx, id);
+    if (!(await endSilence(tx, id, actor.name))) return;
+    await insertAudit(tx, { actor, action: 'silence.ended', subject: id });
+  });
+}
+
+/** Throws `input.invalid` unless the end is after both the start and the present. */
+function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date; endsAt: Date } {
+  const startsAtMs = from === undefined ? nowMs : requireInstant(from, '/from').getTime();
+  const endsAtMs = requireInstant(until, '/until').getTime();
+  if (endsAtMs <= Math.max(nowMs, startsAtMs)) {
+    const detail = endsAtMs <= nowMs ? 'is over already' : 'is not after from';
+    throw new TrustMonitorError('input.invalid', `/until ${detail}`, {
+      where: '/until',
+      fields: [{ pointer: '/until', detail }],
+      hint: 'Give the time at which notifications should resume.',
+    });
+  }
+  return { startsAt: new Date(startsAtMs), endsAt: new Date(endsAtMs) };
+}
+
+export async function requireSilence(db: Queryable, id: Uuid7): Promise<StoredSilence> {
+  return found(await selectSilence(db, id), `silence ${id}`);
+}

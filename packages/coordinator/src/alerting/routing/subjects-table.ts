@@ -1,0 +1,109 @@
+/** The current monitor and SLO settings of open alerts. */
+import { lifeOf, type OwnRoute, type Subject } from '@trustmonitor/alerting';
+import type { Dependency, Monitor, Selectable } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { ownRoutes, settleMsOf } from '../messages/facts.ts';
+
+interface MonitorRow extends Required<Selectable> {
+  readonly revision: number;
+  readonly is_deleted: boolean;
+  readonly enabled: boolean;
+  readonly depends_on: readonly Dependency[] | null;
+  readonly alerts: Monitor['alerts'];
+  readonly interval_ms: number;
+  readonly recover_rounds: number;
+}
+
+interface SloRow {
+  readonly id: string;
+  readonly revision: string;
+  /** The monitor that it belongs to; null for an SLO of several. */
+  readonly monitor: Selectable | null;
+  readonly alerts: readonly Pick<OwnRoute, 'notify' | 'onResolve'>[] | null;
+}
+
+/** `keys` are monitor ids, `slo/ID` or `warning/ID`. Unknown keys are omitted. */
+export async function selectSubjects(
+  db: Queryable,
+  keys: readonly string[],
+): Promise<Map<string, Subject>> {
+  if (keys.length === 0) return new Map();
+  const shared = await selectSharedWarnings(db, keys);
+  const { rows: monitors } = await db.query<MonitorRow>(
+    `select m.id, m.revision, m.deleted_at is not null as is_deleted,
+            r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
+            r.definition -> 'labels' as labels, (r.definition ->> 'enabled')::boolean as enabled,
+            r.definition -> 'dependsOn' as depends_on, nullif(r.definition -> 'alerts', 'null') as alerts,
+            (r.definition ->> 'intervalMs')::float8 as interval_ms,
+            (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds
+       from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any($1::text[])`,
+    [[...keys, ...shared.flatMap(({ covers }) => covers)]],
+  );
+  // A monitor's SLO is routed like the monitor.
+  const { rows: slos } = await db.query<SloRow>(
+    `select 'slo/' || id as id, updated_at::text as revision, null::jsonb as monitor,
+            nullif(definition -> 'alerts', 'null') as alerts
+       from slo where 'slo/' || id = any($1::text[])
+     union all
+     select 'slo/monitor:' || m.id, m.revision::text,
+            jsonb_build_object('id', m.id, 'name', r.definition -> 'name',
+              'group', r.definition -> 'group', 'labels', r.definition -> 'labels'),
+            nullif(r.definition -> 'alerts', 'null')
+       from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any($2::text[])`,
+    [keys, keys.flatMap((key) => /^slo\/monitor:(.*)/.exec(key)?.[1] ?? [])],
+  );
+  return new Map([
+    ...monitors.map((row): [string, Subject] => [row.id, subjectOfMonitor(row)]),
+    ...slos.map((row): [string, Subject] => [row.id, subjectOfSlo(row)]),
+    ...shared.map(({ id, ...row }): [string, Subject] => [id, { ...NO_SETTINGS, ...row }]),
+  ]);
+}
+
+const NO_SETTINGS = {
+  life: 'watched',
+  monitor: null,
+  dependsOn: [],
+  settleMs: null,
+  alerts: null,
+} as const;
+
+interface SharedRow {
+  readonly id: string;
+  readonly revision: string;
+  readonly about: string[];
+  readonly covers: string[];
+}
+
+/** The monitors that see each warning, and all that have had it. Its revision changes with any. */
+async function selectSharedWarnings(db: Queryable, keys: readonly string[]): Promise<SharedRow[]> {
+  const ids = keys.flatMap((key) => /^warning\/(.+)$/.exec(key)?.[1] ?? []);
+  if (ids.length === 0) return [];
+  const { rows } = await db.query<SharedRow>(
+    `select 'warning/' || s.warning as id, array_agg(m.id order by m.id) as covers,
+            array_agg(m.id order by m.id) filter (where s.is_seen) as about,
+            sum(hashtextextended(m.id || s.is_seen::text, m.revision))::text as revision
+       from warning_monitor s join monitor m on m.id = s.monitor
+      where s.warning = any($1::uuid[]) group by s.warning having bool_or(s.is_seen)`,
+    [ids],
+  );
+  return rows;
+}
+
+function subjectOfMonitor(row: MonitorRow): Subject {
+  const { id, name, group, labels } = row;
+  const policy = { recoverRounds: row.recover_rounds };
+  return {
+    revision: `${row.revision}${row.is_deleted ? ' deleted' : ''}`,
+    life: lifeOf(row.is_deleted ? null : row),
+    monitor: { id, name, group, labels },
+    dependsOn: row.depends_on ?? [],
+    settleMs: settleMsOf({ intervalMs: row.interval_ms, policy }),
+    alerts: ownRoutes(row.alerts),
+  };
+}
+
+function subjectOfSlo({ revision, monitor, alerts }: SloRow): Subject {
+  return { ...NO_SETTINGS, revision, monitor, alerts: ownRoutes(alerts) };
+}

@@ -1,0 +1,106 @@
+/**
+ * Gives the agents that a channel names in `lastResort` what they need to notify it when the server
+ * is lost. Every coordinator hears every keepalive, so all of them assign the same turns.
+ */
+import { createHmac } from 'node:crypto';
+import { machineId } from '@trustmonitor/bus';
+import { canonicalText } from '@trustmonitor/evidence';
+import type {
+  LastResortOrder,
+  LastResortOrders,
+  LastResortReport,
+  LastResortStatus,
+  OpenedChannel,
+} from '@trustmonitor/protocol';
+import { unsealChannel } from '../channels/channels.ts';
+import { vapidKeysOf } from '../channels/vapid.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { selectSealedChannels } from '../../platform/store/channels.ts';
+
+const TURNS = ['sender', 'standby'] as const;
+/**
+ * A standby cannot know whether the sender died with the server. It sends only to services that
+ * merge messages with the same key, so that people get one alert either way.
+ */
+const MERGING: readonly OpenedChannel['type'][] = ['pagerduty', 'opsgenie', 'jsm'];
+
+interface Parts extends TaskParts {
+  readonly secretBox: SecretBox;
+  readonly apiUrl: string;
+  readonly roster: { isAlive(agent: string): boolean };
+}
+
+export class LastResortKeeper extends PeriodicTask<Parts> {
+  protected readonly schedule = { everyMs: 10_000 };
+  protected readonly failure = 'cannot read the channels for the last-resort alert';
+  readonly #machine = machineId();
+  readonly #reports = new Map<string, LastResortReport>();
+  /** Null until they are read: agents then keep their orders. */
+  #channels: readonly OpenedChannel[] | null = null;
+
+  async run(): Promise<void> {
+    const { database, secretBox } = this.parts;
+    this.#channels = (await selectSealedChannels(database))
+      .filter(({ definition }) => definition.lastResort !== undefined)
+      .map((stored) => unsealChannel(stored, secretBox));
+  }
+
+  /** For an authenticated keepalive: the agent's orders, if it holds others. */
+  answer(agent: string, report: LastResortReport): LastResortOrders | undefined {
+    this.#reports.set(agent, report);
+    if (this.#channels === null) return undefined;
+    const due = this.#ordersFor(agent);
+    return due.digest === report.digest ? undefined : due;
+  }
+
+  /** The machine of each agent that has named one. */
+  get machines(): ReadonlyMap<string, string> {
+    return new Map([...this.#reports].map(([agent, { machine }]) => [agent, machine]));
+  }
+
+  get agents(): LastResortStatus['agents'] {
+    return (this.#channels ?? []).flatMap((channel) =>
+      this.#inTurn(channel).map((agent) => {
+        const isCurrent = this.#reports.get(agent)?.digest === this.#ordersFor(agent).digest;
+        const problem =
+          this.#whyUnable(agent, channel) ?? (isCurrent ? null : 'it has not got the channel yet');
+        const isOnServer = this.#isOnServer(agent);
+        return { channel: channel.id, agent, isOnServer, ...(problem !== null && { problem }) };
+      }),
+    );
+  }
+
+  #ordersFor(agent: string): LastResortOrders {
+    const { secretBox, apiUrl } = this.parts;
+    const orders = (this.#channels ?? [])
+      .filter(({ lastResort = [] }) => lastResort.includes(agent))
+      .map((channel): LastResortOrder => {
+        const turns = MERGING.includes(channel.type) ? TURNS : TURNS.slice(0, 1);
+        const role = turns[this.#inTurn(channel).indexOf(agent)] ?? 'reserve';
+        const vapid = channel.type === 'webpush' && { vapid: vapidKeysOf(secretBox) };
+        return { channel, role, apiUrl, ...vapid };
+      });
+    if (orders.length === 0) return { digest: '', orders };
+    const hmac = createHmac('sha256', secretBox.deriveKey('last resort'));
+    return { digest: hmac.update(canonicalText(orders)).digest('base64url'), orders };
+  }
+
+  /** The operator's order, but last those that cannot send, and before them those that would die with us. */
+  #inTurn(channel: OpenedChannel): string[] {
+    const rank = (agent: string): number =>
+      this.#whyUnable(agent, channel) === null ? Number(this.#isOnServer(agent)) : 2;
+    return (channel.lastResort ?? []).toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  #isOnServer(agent: string): boolean {
+    return this.#reports.get(agent)?.machine === this.#machine;
+  }
+
+  #whyUnable(agent: string, { id }: OpenedChannel): string | null {
+    if (!this.parts.roster.isAlive(agent)) return 'no agent of that name is connected';
+    const report = this.#reports.get(agent);
+    if (report === undefined) return 'it needs release 0.3.0 or later';
+    return report.unreachable.find(({ channel }) => channel === id)?.reason ?? null;
+  }
+}

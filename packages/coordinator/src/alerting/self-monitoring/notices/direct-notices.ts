@@ -1,0 +1,135 @@
+/**
+ * The notices that were sent past the outbox, and still need their recovery. They wait here until
+ * they can be stored as open notices; `watch.ts` then ends them like any other.
+ *
+ * People fix a full disk or a hung database with a restart, so the list is also kept in a file. Its
+ * room is reserved at the start, and it is overwritten in place, which works on a full disk.
+ */
+import { constants } from 'node:fs';
+import { open, readFile } from 'node:fs/promises';
+import { finishesWithin } from '@trustmonitor/timeouts';
+import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import { lockNotices, upsertNotices } from './notices-table.ts';
+import type { Failing } from './notices.ts';
+
+/** Room for about a thousand notices. */
+const RESERVED_BYTES = 256 * 1024;
+const RETRY_MS = 2_000;
+const IDLE_MS = 3_600_000;
+const STOP_MS = 1_000;
+
+const keyOf = ({ topic, subject }: Failing): string => `${topic} ${subject}`;
+
+export class DirectNotices implements Duty {
+  /** While spare rounds run, they send the recoveries of their outages themselves. */
+  keepsOutages = false;
+  /** Whether `watch.ts` runs on this coordinator, and so notifies of its database. */
+  hasWatch = false;
+  readonly #parts: Pick<TaskParts, 'database' | 'log'>;
+  readonly #file: string | null;
+  readonly #open = new Map<string, Failing>();
+  readonly #repeater = new Repeater(async () => {
+    await this.store().catch((err: unknown) => this.#parts.log.debug({ err }, 'notices wait'));
+    return this.#open.size === 0 ? IDLE_MS : RETRY_MS;
+  });
+  #storing: Promise<void> | null = null;
+  #saving: Promise<void> = Promise.resolve();
+
+  /** Without a `file`, a restart forgets them. */
+  constructor(parts: Pick<TaskParts, 'database' | 'log'>, file: string | null = null) {
+    this.#parts = parts;
+    this.#file = file;
+  }
+
+  async start(): Promise<void> {
+    const text = this.#file === null ? '' : await readFile(this.#file, 'utf8').catch(() => '');
+    for (const notice of parseNotices(text)) this.#open.set(keyOf(notice), notice);
+    await this.#save(RESERVED_BYTES);
+    this.#repeater.start();
+  }
+
+  async stop(): Promise<void> {
+    this.keepsOutages = false;
+    const stored = this.#repeater.stop().then(() => this.store());
+    await finishesWithin(STOP_MS, Promise.allSettled([stored]));
+    await finishesWithin(STOP_MS, this.#saving);
+  }
+
+  /** The channel has got these notices. */
+  add(notices: readonly Failing[], channel: string): void {
+    for (const notice of notices) {
+      const channels = new Set([...(this.#open.get(keyOf(notice))?.channels ?? []), channel]);
+      this.#open.set(keyOf(notice), { ...notice, isNotified: true, channels: [...channels] });
+    }
+    void this.#save();
+    this.#repeater.wake();
+  }
+
+  /** The channel has got their recovery. */
+  remove(notices: readonly Failing[], channel: string): void {
+    for (const key of notices.map(keyOf)) {
+      const known = this.#open.get(key);
+      const channels = known?.channels?.filter((one) => one !== channel) ?? [];
+      if (known === undefined || channels.length === 0) this.#open.delete(key);
+      else this.#open.set(key, { ...known, channels });
+    }
+    void this.#save();
+  }
+
+  /** Moves them to the database. Calls share one transaction: a second could reopen what has ended. */
+  store(): Promise<void> {
+    return (this.#storing ??= this.#store().finally(() => (this.#storing = null)));
+  }
+
+  async #store(): Promise<void> {
+    const due = [...this.#open.values()].filter(
+      ({ topic }) => topic !== 'outage.unrecorded' || !this.keepsOutages,
+    );
+    if (due.length === 0) return;
+    await this.#parts.database.transaction(async (tx) => {
+      await lockNotices(tx);
+      await upsertNotices(tx, due);
+    });
+    for (const one of due) if (this.#open.get(keyOf(one)) === one) this.#open.delete(keyOf(one));
+    void this.#save();
+  }
+
+  /** One notice a line, up to an empty line. Never rejects. */
+  #save(leastBytes = 0): Promise<void> {
+    const path = this.#file;
+    if (path === null) return this.#saving;
+    const write = async (): Promise<void> => {
+      const lines = [...this.#open.values()].map((notice) => `${JSON.stringify(notice)}\n`);
+      const file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
+      try {
+        await file.writeFile(`${lines.join('')}\n`.padEnd(leastBytes, '\n'));
+        await file.datasync();
+      } finally {
+        await file.close();
+      }
+    };
+    this.#saving = this.#saving.then(write).catch((err: unknown) => {
+      this.#parts.log.warn({ err }, 'cannot write TM_STATE_FILE: a restart may lose recoveries');
+    });
+    return this.#saving;
+  }
+}
+
+/** Stops at the first line that is no notice, such as one that a crash has cut short. */
+function parseNotices(text: string): Failing[] {
+  const notices: Failing[] = [];
+  for (const line of text.split('\n')) {
+    try {
+      const { topic, subject, detail, sinceMs, channels } = JSON.parse(line) as Failing;
+      if (![topic, subject, detail, ...(channels ?? [0])].every((one) => typeof one === 'string'))
+        break;
+      if (!Number.isFinite(sinceMs) || channels === undefined) break;
+      notices.push({ topic, subject, detail, sinceMs, channels, blinds: false, isNotified: true });
+    } catch {
+      break;
+    }
+  }
+  return notices;
+}

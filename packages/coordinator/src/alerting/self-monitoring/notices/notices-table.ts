@@ -1,0 +1,203 @@
+/**
+ * The stored state of notices. That of unknown monitors is the one row of `self_alert`, where
+ * coordinators of earlier releases expect it during a rolling upgrade.
+ */
+import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
+import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
+import { unknownTroubles } from './unknown-table.ts';
+import { OVERDUE } from '../../../core/jobs/punctuality.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { epochMs } from '../../../platform/store/sql-time.ts';
+import { WITHHELD } from '../../channels/outbox-table.ts';
+
+export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blinds'> {
+  readonly id: Uuid7;
+  readonly topic: NoticeTopic;
+  readonly told: boolean;
+  readonly beganAt: Date;
+  readonly endedAt: Date | null;
+}
+
+/** Locked until the end of the transaction, so that two coordinators cannot both notify. */
+export async function lockNotices(tx: Queryable): Promise<Failing[]> {
+  await tx.query('lock table notice in share row exclusive mode');
+  await tx.query('select from self_alert for update');
+  return [...(await selectOpenNotices(tx)), ...(await selectUnknownNotice(tx))];
+}
+
+/** Not for a transaction, whose statements cannot overlap. */
+export async function selectFailing(db: Queryable): Promise<Failing[]> {
+  return (await Promise.all([selectOpenNotices(db), selectUnknownNotice(db)])).flat();
+}
+
+async function selectOpenNotices(db: Queryable): Promise<Failing[]> {
+  const { rows } = await db.query<Omit<Failing, 'channels'> & { channels: string[] | null }>(
+    `select topic, subject, detail, blinds, told as "isNotified", channels,
+            ${epochMs('began_at')} as "sinceMs"
+       from notice where ended_at is null order by topic, subject`,
+  );
+  return rows.map(({ channels, ...row }) => ({ ...row, ...(channels && { channels }) }));
+}
+
+async function selectUnknownNotice(db: Queryable): Promise<Failing[]> {
+  const { rows } = await db.query<{ unknown: number; at: Date }>(
+    'select unknown, at from self_alert where unknown > 0',
+  );
+  const size = rows[0]?.unknown ?? 0;
+  const atMs = rows[0]?.at.getTime() ?? 0;
+  return unknownTroubles(size).map((trouble) => ({
+    ...trouble,
+    sinceMs: atMs,
+    isNotified: true,
+    lastNotified: { size, atMs },
+  }));
+}
+
+async function updateUnknownNotice(tx: Queryable, size: number, at: Date): Promise<void> {
+  await tx.query('update self_alert set unknown = $1, at = $2', [size, at]);
+}
+
+/** Whether a notice needs no write unless it is notified. */
+export function isStored(notice: Failing, stored: readonly Failing[]): boolean {
+  if (notice.topic === UNKNOWN_MONITORS) return true;
+  const row = stored.find((one) => isSame(one, notice));
+  return row?.detail === notice.detail && row.blinds === notice.blinds;
+}
+
+/** Inserts new notices and updates open ones. */
+export async function upsertNotices(tx: Queryable, notices: readonly Failing[]): Promise<void> {
+  const last = notices.find(({ topic }) => topic === UNKNOWN_MONITORS)?.lastNotified;
+  if (last !== undefined) await updateUnknownNotice(tx, last.size, new Date(last.atMs));
+  const some = notices.filter(({ topic }) => topic !== UNKNOWN_MONITORS);
+  await tx.query(
+    `insert into notice (topic, subject, detail, blinds, told, began_at, channels)
+     select topic, subject, detail, blinds, told, began_at, string_to_array(channels, ' ')
+       from unnest($1::text[], $2::text[], $3::text[], $4::bool[], $5::bool[], $6::timestamptz[],
+                   $7::text[]) as one (topic, subject, detail, blinds, told, began_at, channels)
+     on conflict (topic, subject) where ended_at is null do update
+       set detail = excluded.detail, blinds = excluded.blinds, told = excluded.told,
+           channels = (select array_agg(distinct id)
+                         from unnest(notice.channels || excluded.channels) as id)`,
+    [
+      some.map(({ topic }) => topic),
+      some.map(({ subject }) => subject),
+      some.map(({ detail }) => detail),
+      some.map(({ blinds }) => blinds),
+      some.map(({ isNotified }) => isNotified),
+      some.map(({ sinceMs }) => new Date(sinceMs)),
+      some.map(({ channels }) => channels?.join(' ') ?? null),
+    ],
+  );
+}
+
+export async function endNotices(
+  tx: Queryable,
+  some: readonly Pick<Failing, 'topic' | 'subject'>[],
+  at: Date,
+): Promise<void> {
+  if (some.some(({ topic }) => topic === UNKNOWN_MONITORS)) await updateUnknownNotice(tx, 0, at);
+  await tx.query(
+    `update notice set ended_at = greatest($3, began_at)
+       from unnest($1::text[], $2::text[]) as over (topic, subject)
+      where notice.topic = over.topic and notice.subject = over.subject and ended_at is null`,
+    [some.map(({ topic }) => topic), some.map(({ subject }) => subject), at],
+  );
+}
+
+/** One page, newest first; `state` null: all. */
+export async function selectNoticePage(
+  db: Queryable,
+  filter: { readonly state: 'open' | 'ended' | null; readonly before: Uuid7 | null },
+  limit: number,
+): Promise<StoredNotice[]> {
+  const { rows } = await db.query<StoredNotice>(
+    `select id, topic, subject, detail, blinds, told, began_at as "beganAt", ended_at as "endedAt"
+       from notice
+      where ($1::text is null or ($1 = 'open') = (ended_at is null))
+        and ($2::uuid is null or id < $2)
+      order by id desc limit $3`,
+    [filter.state, filter.before, limit],
+  );
+  return rows;
+}
+
+/** Deletes notices that ended more than `days` ago. */
+export async function pruneNotices(db: Queryable, days: number): Promise<void> {
+  await db.query('delete from notice where ended_at < now() - make_interval(days => $1)', [days]);
+}
+
+/** Watched monitors that are overdue (`punctuality.ts`) at `nowMs`. */
+export async function countOverdue(db: Queryable, nowMs: number): Promise<number> {
+  const { rows } = await db.query<{ count: number }>(
+    `with quiet as materialized (
+       -- Definitions are large: those of monitors that just had a round are not read.
+       select m.id, m.revision, s.last_round_at,
+              to_timestamp((s.state ->> 'pausedUntil')::float8 / 1000) as paused_until
+         from monitor m left join monitor_state s on s.monitor = m.id
+        where m.deleted_at is null and coalesce(s.last_round_at, '-infinity')
+              < $1::timestamptz - make_interval(secs => $3::float8 / 1000))
+     select count(*)::int as count
+       from quiet q, lateral (select definition, created_at from monitor_revision
+                               where monitor = q.id and revision = q.revision limit 1) as r
+      where (r.definition ->> 'enabled')::boolean
+        and greatest(q.last_round_at, q.paused_until, r.created_at) < $1::timestamptz - make_interval(
+              secs => ($2 * (r.definition ->> 'intervalMs')::float8 + $3) / 1000)`,
+    [new Date(nowMs), OVERDUE.intervals, OVERDUE.graceMs],
+  );
+  return rows[0]?.count ?? 0;
+}
+
+/** Counts each channel's undelivered messages that were queued before `before`. */
+export async function selectStuckChannels(
+  db: Queryable,
+  before: Date,
+): Promise<{ channel: string; waiting: number }[]> {
+  const { rows } = await db.query<{ channel: string; waiting: number }>(
+    `select channel, count(*)::int as waiting from outbox
+      where delivered_at is null and given_up_at is null and created_at < $1
+      group by channel order by channel`,
+    [before],
+  );
+  return rows;
+}
+
+export interface GivenUp {
+  readonly channel: string;
+  readonly messages: number;
+  /** Why the last of them was given up. */
+  readonly error: string;
+}
+
+/**
+ * Channels with messages given up since `since`. Excludes test messages and this notice's own, which
+ * would keep it open indefinitely.
+ */
+export async function selectGivenUp(db: Queryable, since: Date): Promise<GivenUp[]> {
+  const { rows } = await db.query<GivenUp>(
+    `select o.channel, count(*)::int as messages,
+            (array_agg(coalesce(o.last_error, '') order by o.given_up_at desc))[1] as error
+       from outbox o
+      where o.given_up_at >= $1 and o.last_error is distinct from $2
+        and (o.channel in (select id from channel union all select id from personal_channel)
+             or o.channel like 'person-%-default-mail')
+        and o.payload ->> 'type' is distinct from 'channel.test'
+        and o.payload ->> 'topic' is distinct from 'outbox.given_up'
+      group by o.channel order by o.channel`,
+    [since, WITHHELD],
+  );
+  return rows;
+}
+
+/** Monitors whose report cannot be signed, or has failed `attempts` times to reach a current recipient. */
+export async function selectUnreportedMonitors(db: Queryable, attempts: number): Promise<string[]> {
+  const { rows } = await db.query<{ monitor: string }>(
+    `select monitor from sla where error is not null
+     union
+     select monitor from sla_delivery d join sla using (monitor)
+      where sent_at is null and attempts >= $1 and d.error is not null
+        and definition #> '{email,to}' ? recipient
+     order by monitor`,
+    [attempts],
+  );
+  return rows.map(({ monitor }) => monitor);
+}

@@ -1,0 +1,25 @@
+import type { Queryable } from '../../../platform/store/database.ts';
+import type { Trouble } from './notices.ts';
+
+/**
+ * Pages whose mail has failed for five minutes, through no fault of the recipients and for all of
+ * them. A subscriber's cursor lags two minutes behind its last mail.
+ */
+export async function findFailingPages(db: Queryable): Promise<Trouble[]> {
+  const { rows } = await db.query<{ page: string; error: string }>(
+    `select page, error
+       from (select page, min(failing_since) as since, max(last_error) as error
+               from status_page_subscriber
+              where failing_since < now() - interval '5 minutes' and retry_at > now() - interval '1 hour'
+                and kind = 'email' and confirmed_at is not null and suspended_at is null
+              group by page) f
+      where not exists (select from status_page_subscriber s
+                         where s.page = f.page and kind = 'email' and confirmed_at is not null
+                           and failures = 0 and sent_until > f.since - interval '3 minutes')
+      order by page`,
+  );
+  return rows.map(({ page: subject, error }) => {
+    const detail = `The status page ${subject} cannot email its subscribers: ${error}`;
+    return { topic: 'subscribers.failing', subject, detail, blinds: false };
+  });
+}

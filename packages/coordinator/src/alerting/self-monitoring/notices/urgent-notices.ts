@@ -1,0 +1,266 @@
+/** Finds the problems of the monitoring itself that can arise within seconds. */
+import type { Bus } from '@trustmonitor/bus';
+import { isPush, type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
+import { clockSentences, type ComparedClocks } from '../../../fleet/clocks/index.ts';
+import type { KeyRings } from '../../../core/keys/keyrings.ts';
+import { LOST_IN_DATABASE_AFTER_MS } from '../../../core/agents/lost.ts';
+import type { StoredChannel } from '../../../platform/store/channels.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { mostlyEmpty } from '../../../platform/store/has-rows.ts';
+import { selectBrokerStates } from '../../../platform/leases/coordinators-table.ts';
+import { selectRefused } from '../../../platform/store/checkpoints.ts';
+import { selectDrains } from '../../../fleet/drains/drains-table.ts';
+import { selectQuarantine } from '../../../fleet/quarantine/quarantine-table.ts';
+import { countOverdue } from './notices-table.ts';
+import { selectHeldFleets, type HeldFleet } from '../../../fleet/brake/brake-table.ts';
+import { findLostRegions, mayHaveLostRegions } from '../../../fleet/quarantine/lost-regions.ts';
+import { quarantinedIn, type RegionRecord } from '../../../fleet/quarantine/plan.ts';
+import {
+  selectCoordinatorStates,
+  type StoredCoordinatorState,
+} from '../coordinator-state-table.ts';
+import { stepsPassed, type Ending } from '../expiry/expiries.ts';
+import { isSame, type Failing, type Trouble } from './notices.ts';
+import { shortageTroubles, type Machine } from './shortage-notices.ts';
+import { listSome } from '../../../platform/runtime/text.ts';
+
+/** A withheld quarantine is refreshed every 10 s. */
+const WITHHELD_FOR_MS = 30_000;
+/** A held fleet is refreshed every 10 s. */
+const HELD_FOR_MS = 30_000;
+/** A witness that refuses for this long will not recover unaided. */
+const REFUSED_FOR_MS = 15_000;
+const ABOUT_REGIONS: readonly Trouble['topic'][] = ['region.lost', 'region.quarantined'];
+
+/** What this coordinator knows about itself and the agents without the database. */
+export interface OwnState {
+  /** Why the self-check fails, or null. */
+  readonly failing: string | null;
+  /** Whether it fails only to sign, so that outages are still notified. */
+  readonly isOnlyUnsigned: boolean;
+  /** Whether alerts are raised and not routed, which no other notice explains. */
+  readonly isUnrouted: boolean;
+  readonly isOutboxUnwritable: boolean;
+  /** Whether it or an agent has just started. */
+  readonly isSettling: boolean;
+  /** Those that get notices, as last read. */
+  readonly channels: readonly StoredChannel[];
+  /** This coordinator first. */
+  readonly machines: readonly [Machine, ...Machine[]];
+}
+
+export interface TroubleParts {
+  /** This coordinator's name. */
+  readonly name: string;
+  readonly own?: OwnState | null;
+  /** Whether the database has only just returned, so that others may not have registered again. */
+  readonly isStale?: boolean;
+  readonly database: Queryable;
+  readonly bus: Pick<Bus, 'connected'>;
+  readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
+  /** Expiring certificates and keys, if they are tracked. */
+  readonly expiries?: { readonly known: readonly Ending[] };
+  readonly clocks?: ComparedClocks;
+}
+
+/** Lists causes before their consequences. `known`: the open notices. */
+export async function findTroubles(
+  parts: TroubleParts,
+  known: readonly Failing[],
+  nowMs: number,
+): Promise<Trouble[]> {
+  const { database, keyRings } = parts;
+  const polled = mostlyEmpty(database);
+  const [mayHaveLost, { region: drained }, quarantine, held, others, refused] = await Promise.all([
+    mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
+    selectDrains(polled),
+    selectQuarantine(polled),
+    selectHeldFleets(polled, new Date(nowMs - HELD_FOR_MS)),
+    selectCoordinatorStates(polled, parts.name),
+    selectRefused(polled, new Date(nowMs - REFUSED_FOR_MS)),
+  ]);
+  const lost = mayHaveLost
+    ? await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs)
+    : [];
+  const overdue = await countOverdue(database, nowMs);
+  // Drained regions raise no new notices. An open one stays open, since ending it would announce a recovery.
+  const isNews = ({ topic, subject }: Trouble): boolean =>
+    !ABOUT_REGIONS.includes(topic) ||
+    !drained.has(subject) ||
+    known.some((one) => isSame(one, { topic, subject }));
+  return [
+    ...(await brokerTroubles(parts, known, lost, drained)).filter(isNews),
+    ...wrongClocks(parts, nowMs),
+    ...withheldRegions([...quarantine.values()], lost, nowMs),
+    ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
+    ...shortageTroubles(machinesOf(parts, others), known, nowMs),
+    ...failingSelfCheck(parts.own ?? null),
+    ...failingSigners(parts, others),
+    ...heldFleet(held),
+    ...endingSoon(parts.expiries?.known ?? [], nowMs - (parts.clocks?.unconfirmedMs ?? 0)),
+    ...refusedLog(refused),
+    ...(overdue === 0 ? [] : [overdueRounds(overdue)]),
+  ];
+}
+
+function wrongClocks({ clocks }: TroubleParts, nowMs: number): Trouble[] {
+  const found = clocks === undefined ? [] : clockSentences(clocks, nowMs);
+  return found.map((one) => ({ topic: 'clock.wrong', ...one, blinds: false }));
+}
+
+/**
+ * While no coordinator reaches the broker, the regions' state is unknown and stays as it was. If only
+ * one is cut off, the others take over its monitors.
+ */
+async function brokerTroubles(
+  parts: TroubleParts,
+  known: readonly Failing[],
+  silent: readonly string[],
+  drained: ReadonlyMap<string, unknown>,
+): Promise<Trouble[]> {
+  const states = await selectBrokerStates(parts.database);
+  if (!parts.bus.connected && !states.some(({ broker }) => broker === 'there')) {
+    const detail = 'No coordinator reaches the broker: no checks are running';
+    return [
+      { topic: 'broker.away', subject: '', detail, blinds: true },
+      ...known.filter(({ topic }) => topic === 'region.lost'),
+    ];
+  }
+  const away = states.filter(({ broker }) => broker === 'away');
+  return [
+    ...away.map(({ name: subject }): Trouble => {
+      const detail = `The coordinator ${subject} does not reach the broker: others check its monitors`;
+      return { topic: 'broker.away', subject, detail, blinds: false };
+    }),
+    ...lostRegions(parts, silent, drained),
+  ];
+}
+
+function lostRegions(
+  { keyRings }: TroubleParts,
+  silent: readonly string[],
+  drained: ReadonlyMap<string, unknown>,
+): Trouble[] {
+  const regions = new Set(keyRings.members.filter((m) => !isPush(m)).map((m) => m.region));
+  const lost = silent.filter((region) => regions.has(region));
+  const blinds = [...regions].every((region) => lost.includes(region) || drained.has(region));
+  return lost.map((subject) => {
+    const detail = `No agent in ${subject} is connected, so the region has no vote`;
+    return { topic: 'region.lost', subject, detail, blinds };
+  });
+}
+
+const REASONS: Readonly<Record<QuarantineReason, string>> = {
+  canaries: 'its canaries fail',
+  flagged: 'its agents are wrong about most of what they see',
+  lost: 'none of its agents is connected',
+};
+
+/** A lost region is notified as `region.lost` instead. */
+function quarantinedRegion({ region: subject, reason }: RegionRecord): Trouble {
+  const detail = `${subject} is in quarantine and has no vote: ${REASONS[reason]}`;
+  const isQuiet = reason === 'lost';
+  return {
+    topic: 'region.quarantined',
+    subject,
+    detail,
+    blinds: false,
+    isConfirmed: true,
+    isQuiet,
+  };
+}
+
+/** A region that was only lost is reliable as soon as it is back. */
+function withheldRegions(
+  records: readonly RegionRecord[],
+  lost: readonly string[],
+  nowMs: number,
+): Trouble[] {
+  const regions = records
+    .filter(({ withheldAtMs: at }) => at !== null && nowMs - at < WITHHELD_FOR_MS)
+    .filter(({ region, reason }) => reason !== 'lost' || lost.includes(region))
+    .map(({ region }) => region);
+  if (regions.length === 0) return [];
+  const detail =
+    `${regions.join(', ')} cannot vote reliably, and the other regions are too few to decide without ` +
+    'them: none is put in quarantine';
+  return [{ topic: 'quarantine.withheld', subject: '', detail, blinds: true }];
+}
+
+/** Uses the counts from the start of the hold, and is notified once. */
+function heldFleet(held: readonly HeldFleet[]): Trouble[] {
+  if (held.length === 0) return [];
+  const total = (of: (one: HeldFleet) => number): number => held.reduce((n, one) => n + of(one), 0);
+  const changed = total(({ flipped }) => flipped);
+  const settled = total((one) => one.settled);
+  const detail =
+    `Fleet-wide change held for confirmation: ${changed} of ${settled} monitors fail within a ` +
+    'minute. Incidents open after one more round, before which agents ask their canaries again';
+  return [{ topic: 'fleet.held', subject: '', detail, blinds: false, isConfirmed: true }];
+}
+
+/** The notice of each threshold replaces that of the one before, so that each is notified. */
+function endingSoon(expiries: readonly Ending[], nowMs: number): Trouble[] {
+  return expiries.flatMap((ending): Trouble[] => {
+    const at = new Date(ending.endsAtMs).toISOString().slice(0, 10);
+    const advice = ending.name === 'key ring' ? `: ${RENEW_ADVICE}` : '';
+    const detail = `The ${ending.name} ${ending.endsAtMs <= nowMs ? 'expired' : 'expires'} on ${at}${advice}`;
+    const replaces = stepsPassed(ending, nowMs).map(
+      (days) => `${ending.name}, ${days === 1 ? '1 day' : `${days} days`}`,
+    );
+    const subject = replaces.pop();
+    if (subject === undefined) return [];
+    const topic = 'credential.ending';
+    return [{ topic, subject, detail, replaces, blinds: false, isConfirmed: true }];
+  });
+}
+
+function refusedLog(refused: string | null): Trouble[] {
+  if (refused === null) return [];
+  const detail = `Witnesses refuse the transparency log, so new incidents have no evidence: ${refused}`;
+  return [{ topic: 'log.refused', subject: '', detail, blinds: false, isConfirmed: true }];
+}
+
+function machinesOf(
+  { own, isStale }: TroubleParts,
+  others: readonly StoredCoordinatorState[],
+): Machine[] {
+  const coordinators = others
+    .filter(({ isGone }) => !isGone || isStale === true)
+    .map(({ name, startedAtMs, shortages, isGone }) => ({
+      name: `coordinator ${name}`,
+      startedAtMs,
+      shortages: isGone ? null : shortages,
+    }));
+  return [...(own?.machines ?? []), ...coordinators];
+}
+
+/** It waits `HOLD_MS` like the causes that have notices of their own, so that those come first. */
+function failingSelfCheck(own: OwnState | null): Trouble[] {
+  if (own === null || own.failing === null || own.isOnlyUnsigned) return [];
+  const detail = `The self-check fails, so outages go unnoticed: ${own.failing}`;
+  return [{ topic: 'selfcheck.failing', subject: '', detail, blinds: !own.isUnrouted }];
+}
+
+/** One notice for all: coordinators mostly lack the same key. */
+function failingSigners(
+  { own, name, isStale }: TroubleParts,
+  others: readonly StoredCoordinatorState[],
+): Trouble[] {
+  const all = [
+    { name, unsigned: own?.isOnlyUnsigned === true ? own.failing : null },
+    ...others.filter(({ isGone }) => !isGone || isStale === true),
+  ];
+  const failing = all.filter(({ unsigned }) => unsigned !== null);
+  const reason = failing[0]?.unsigned ?? null;
+  if (reason === null) return [];
+  const where = all.length === 1 ? '' : ` on ${listSome(failing.map((one) => one.name))}`;
+  const detail = `The self-check fails${where}, so incidents get no evidence: ${reason}`;
+  return [{ topic: 'selfcheck.failing', subject: 'signing', detail, blinds: false }];
+}
+
+function overdueRounds(overdue: number): Trouble {
+  const what = overdue === 1 ? '1 monitor was' : `${overdue} monitors were`;
+  const detail = `${what} not checked for two intervals`;
+  return { topic: 'rounds.overdue', subject: '', detail, blinds: false };
+}

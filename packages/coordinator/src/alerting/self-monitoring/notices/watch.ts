@@ -1,0 +1,209 @@
+/**
+ * Checks the monitoring itself and notifies once of each problem. It runs on one coordinator at a time;
+ * if two overlap, the lock on the notices serialises them.
+ *
+ * It keeps running while the database is unreachable, since no coordinator may be able to take over.
+ */
+import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { within } from '@trustmonitor/timeouts';
+import type { Clock } from '../../../platform/runtime/clock.ts';
+import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
+import { readNoticeChannels } from '../../on-call/notice-channels.ts';
+import type { Database, Queryable } from '../../../platform/store/database.ts';
+import { mostlyEmpty } from '../../../platform/store/has-rows.ts';
+import { DirectNotifier, type DirectParts } from './direct.ts';
+import { messagesOf, recoveriesFor } from './message.ts';
+import {
+  endNotices,
+  isStored,
+  lockNotices,
+  selectFailing,
+  upsertNotices,
+} from './notices-table.ts';
+import { evaluate, type Evaluation, type Failing, type Pending, type Trouble } from './notices.ts';
+import { findSlowTroubles, type SlowTroubleParts } from './slow-notices.ts';
+import { findTroubles, type TroubleParts } from './urgent-notices.ts';
+import {
+  hasUnknown,
+  selectUnknown,
+  selectUnknownDetail,
+  unknownTroubles,
+} from './unknown-table.ts';
+import { findLastingOutages } from './unrecorded-table.ts';
+
+const CHECK_EVERY_MS = 5_000;
+/** How often problems that arise slowly are looked for, while no problem is pending or open. */
+const SLOW_EVERY_MS = 30_000;
+/** The first monitor that turns unknown, or the last that recovers, triggers a check this quickly. */
+const POLL_EVERY_MS = 1_000;
+/** When the database is back, what agents and monitors last reported may be this old. */
+const STALE_FOR_MS = 15_000;
+/** A slower database counts as unreachable. */
+const DATABASE_TIMEOUT_MS = 10_000;
+
+export interface NoticeWatchParts extends TroubleParts, SlowTroubleParts, DirectParts {
+  readonly database: Database;
+  readonly clock: Clock;
+  /** Called when there is a message to send. */
+  readonly onQueued: () => void;
+}
+
+export class NoticeWatch implements Duty {
+  readonly #parts: NoticeWatchParts;
+  readonly #direct: DirectNotifier;
+  readonly #repeater = new Repeater(async () => {
+    if (await this.#isCheckDue()) await this.look({ isRoutine: true });
+    return POLL_EVERY_MS;
+  });
+  #pending: readonly Pending[] = [];
+  #nextCheckAt = 0;
+  #slowAtMs = -Infinity;
+  #hadUnknown = false;
+  #awaySinceMs: number | null = null;
+  #staleUntilMs = 0;
+  #inFlight: Promise<void> | null = null;
+
+  constructor(parts: NoticeWatchParts) {
+    this.#parts = parts;
+    this.#direct = new DirectNotifier(parts);
+  }
+
+  /** Forgets pending problems: another coordinator may have had the duty in between. */
+  start(): void {
+    this.#pending = [];
+    this.#nextCheckAt = 0;
+    this.#slowAtMs = -Infinity;
+    this.#parts.direct.hasWatch = true;
+    this.#repeater.start();
+  }
+
+  async stop(): Promise<void> {
+    await this.#repeater.stop();
+    this.#parts.direct.hasWatch = false;
+    this.#awaySinceMs = null;
+    this.#direct.reset();
+  }
+
+  /** Runs one check. Never rejects. */
+  async look({ isRoutine = false } = {}): Promise<void> {
+    const { clock, log, own } = this.#parts;
+    const nowMs = clock();
+    try {
+      // A database on a full disk can still answer reads.
+      if (own?.isOutboxUnwritable === true) throw new DatabaseTimeout('it cannot be written');
+      await this.#exclusively(() => this.#check(nowMs, isRoutine));
+      this.#awaySinceMs = null;
+    } catch (error) {
+      if (isTrustMonitorError(error, 'postgres.unavailable') || error instanceof DatabaseTimeout) {
+        this.#awaySinceMs ??= nowMs;
+        this.#staleUntilMs = clock() + STALE_FOR_MS;
+        const disk = own?.machines[0].shortages?.find(({ kind }) => kind === 'disk');
+        if (own?.channels.length) this.#direct.channels = own.channels;
+        await this.#direct.notify(this.#awaySinceMs, clock(), disk?.detail);
+      } else {
+        log.error({ err: error }, 'the self-monitoring check failed');
+      }
+    }
+    // Between two polls, so that the one at the right time finds it due.
+    this.#nextCheckAt = performance.now() + CHECK_EVERY_MS - POLL_EVERY_MS / 2;
+  }
+
+  async #isCheckDue(): Promise<boolean> {
+    if (performance.now() >= this.#nextCheckAt) return true;
+    if (this.#awaySinceMs !== null) return false;
+    const hasChanged = hasUnknown(this.#parts.database).then((has) => has !== this.#hadUnknown);
+    // The next regular check reports a database that fails or hangs.
+    return within(CHECK_EVERY_MS, hasChanged, () => false).catch(() => false);
+  }
+
+  /** Starts `work` unless earlier work still hangs, in which case it waits for that instead. */
+  #exclusively(work: () => Promise<void>): Promise<void> {
+    this.#inFlight ??= work().finally(() => {
+      this.#inFlight = null;
+    });
+    return within(DATABASE_TIMEOUT_MS, this.#inFlight, () => {
+      throw new DatabaseTimeout('the database does not answer');
+    });
+  }
+
+  async #check(nowMs: number, isRoutine: boolean): Promise<void> {
+    const { database, direct, own, onQueued, log } = this.#parts;
+    await direct.store();
+    this.#direct.channels = own?.channels ?? (await readNoticeChannels(database, nowMs));
+    const [stored, isAnyUnknown] = await Promise.all([
+      selectFailing(mostlyEmpty(database)),
+      hasUnknown(database),
+    ]);
+    this.#hadUnknown = isAnyUnknown;
+    const count = isAnyUnknown ? (await selectUnknown(database)).count : 0;
+    const troubles = await this.#troubles(stored, nowMs, isRoutine);
+    const all = [
+      ...troubles,
+      ...(await findLastingOutages(database, stored)),
+      ...this.#unknown(count, nowMs),
+    ];
+    const preview = evaluate(all, { pending: this.#pending, failing: stored }, nowMs);
+    this.#pending = preview.pending;
+    const messages = hasChanges(preview, stored)
+      ? await database.transaction((tx) => this.#commit(tx, troubles, nowMs))
+      : [];
+    this.#direct.reset();
+    if (messages.length > 0) onQueued();
+    for (const { type, links: _links, ...facts } of messages) {
+      log[type === 'monitoring.recovered' ? 'info' : 'warn'](facts, type.replace('.', ' '));
+    }
+  }
+
+  async #troubles(
+    stored: readonly Failing[],
+    nowMs: number,
+    isRoutine: boolean,
+  ): Promise<Trouble[]> {
+    const isStale = nowMs < this.#staleUntilMs;
+    const troubles = (await findTroubles({ ...this.#parts, isStale }, stored, nowMs)).map((one) =>
+      isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
+    );
+    const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
+    if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return troubles;
+    const slow = await findSlowTroubles(this.#parts, stored, nowMs);
+    this.#slowAtMs = nowMs;
+    return [...troubles, ...slow];
+  }
+
+  #unknown(count: number, nowMs: number): Trouble[] {
+    const isSettling = this.#parts.own?.isSettling === true || nowMs < this.#staleUntilMs;
+    return unknownTroubles(count, isSettling);
+  }
+
+  /** Evaluates again under the lock, then stores the state with its notifications. */
+  async #commit(tx: Queryable, troubles: readonly Trouble[], nowMs: number) {
+    const { apiUrl, keyRings } = this.#parts;
+    const before = { pending: this.#pending, failing: await lockNotices(tx) };
+    const unknown = { ...(await selectUnknown(tx)), ...(await selectUnknownDetail(tx)) };
+    const all = [
+      ...troubles,
+      ...(await findLastingOutages(tx, before.failing)),
+      ...this.#unknown(unknown.count, nowMs),
+    ];
+    const after = evaluate(all, before, nowMs);
+    const messages = messagesOf(after, { ...unknown, members: keyRings.members }, nowMs, apiUrl);
+    for (const message of messages) await enqueueForAll(tx, message);
+    // Also personal channels, which are notified of unrecorded outages.
+    for (const id of new Set(after.ended.flatMap(({ channels = [] }) => channels))) {
+      const recoveries = recoveriesFor(id, after.ended, nowMs, apiUrl);
+      for (const message of recoveries) await enqueue(tx, [id], message);
+      messages.push(...recoveries);
+    }
+    await endNotices(tx, after.ended, new Date(nowMs));
+    await upsertNotices(tx, after.failing);
+    return messages;
+  }
+}
+
+function hasChanges({ failing, notify, ended }: Evaluation, stored: readonly Failing[]): boolean {
+  return notify.length + ended.length > 0 || !failing.every((one) => isStored(one, stored));
+}
+
+class DatabaseTimeout extends Error {}

@@ -1,0 +1,82 @@
+/** Sends one message for each time in which an outage would not have been notified. */
+import { randomUUID } from 'node:crypto';
+import { uptime } from 'node:os';
+import { formatDuration, formatTimestamp } from '@trustmonitor/protocol';
+import { enqueueForAll } from '../../delivery/enqueue.ts';
+import { formatUtc } from '../../messages/story-facts.ts';
+import { pagesOf } from '../../messages/links.ts';
+import { runbookUrl } from '../../messages/runbooks.ts';
+import type { Database } from '../../../platform/store/database.ts';
+import { endNotices, upsertNotices } from '../notices/notices-table.ts';
+import {
+  countWatched,
+  extendLastWatched,
+  lockLastWatched,
+  upsertLastWatched,
+  type LastWatched,
+} from './self-check-table.ts';
+import { GAP, type GapMessage } from '../../messages/payloads.ts';
+
+const THIS_PROCESS = randomUUID();
+
+export interface Watching {
+  readonly nowMs: number;
+  /** A shorter gap is not notified. */
+  readonly gapMs: number;
+  /** What this process saw fail since it last watched. */
+  readonly failure: string | null;
+  /** Whether it ran rounds that were not recorded in that time. */
+  readonly hadSpareRounds: boolean;
+  readonly apiUrl: string;
+}
+
+/** Stores that monitoring works now. Returns the message that it queued, if this ends a gap. */
+export async function recordWatching(
+  database: Database,
+  now: Watching,
+): Promise<GapMessage | null> {
+  const { nowMs, gapMs } = now;
+  const uptimeMs = uptime() * 1_000;
+  const watched = { atMs: nowMs, process: THIS_PROCESS, uptimeMs };
+  if (await extendLastWatched(database, watched, nowMs - gapMs)) return null;
+  return database.transaction(async (tx) => {
+    const last = await lockLastWatched(tx);
+    await upsertLastWatched(tx, watched);
+    if (last === null) return null;
+    // Uptime includes a suspend, but not a clock that was set forward.
+    const passedMs = last.process === THIS_PROCESS ? uptimeMs - last.uptimeMs : Infinity;
+    const sinceMs = Math.round(Math.max(last.atMs, nowMs - passedMs));
+    if (nowMs - sinceMs <= gapMs || (await countWatched(tx, 1)) === 0) return null;
+    const message = gapMessage(sinceMs, reasonOf(last, now), now);
+    const notice = { topic: GAP, subject: '', detail: message.summary, blinds: false } as const;
+    await upsertNotices(tx, [{ ...notice, sinceMs, isNotified: true }]);
+    await endNotices(tx, [notice], new Date(nowMs));
+    await enqueueForAll(tx, message);
+    return message;
+  });
+}
+
+function reasonOf({ reason, atMs, process: writer }: LastWatched, now: Watching): string | null {
+  const isLater = writer !== THIS_PROCESS && now.nowMs - performance.now() > atMs;
+  return (
+    reason ??
+    (isLater ? 'the coordinator hung or crashed, or its machine stopped unexpectedly' : now.failure)
+  );
+}
+
+function gapMessage(sinceMs: number, reason: string | null, now: Watching): GapMessage {
+  const [since, at] = [formatTimestamp(sinceMs), formatTimestamp(now.nowMs)];
+  const length = formatDuration(Math.round((now.nowMs - sinceMs) / 1_000) * 1_000);
+  const why = reason === null ? '' : `: ${reason}`;
+  const meanwhile = now.hadSpareRounds
+    ? '. Outages that agents could confirm meanwhile were notified, but not recorded'
+    : '';
+  return {
+    type: GAP,
+    at,
+    since,
+    summary: `Not watching from ${formatUtc(since)} to ${formatUtc(at)} (${length})${why}${meanwhile}`,
+    reason,
+    links: { notices: pagesOf(now.apiUrl).overview, runbook: runbookUrl(now.apiUrl, GAP) },
+  };
+}

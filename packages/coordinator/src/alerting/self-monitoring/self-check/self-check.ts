@@ -1,0 +1,213 @@
+/**
+ * Tests all the time whether an outage would be notified (`stages.ts`), on every coordinator.
+ *
+ *     starting -- a run passes ----------------------------> watching
+ *     starting -- none passes for `startMs` ---------------> failing
+ *     watching -- runs fail for `failMs` ------------------> failing
+ *     failing  -- a run passes ----------------------------> watching   notify the gap (`gaps.ts`)
+ *     failing  -- inside this process, for `restartMs` ----> stuck      the watchdog restarts it
+ *
+ * A run that fails only to sign is failing too, but outages are notified, so it leaves no gap.
+ *
+ * A restart does not bring back a database, broker or agent, and it would lose the channels that are
+ * notified directly. So only the schedule and the outbox can be stuck.
+ */
+import type { Shortage } from '@trustmonitor/protocol';
+import { finishesWithin } from '@trustmonitor/timeouts';
+import type { Decisions } from '../../../core/votes/decide.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import { recordWatching } from './gaps.ts';
+import { updateGapReason } from './self-check-table.ts';
+import { Stages, type Failure, type StageParts } from './stages.ts';
+
+export const SELF_CHECK_TIMES = {
+  /** Between runs that pass. */
+  everyMs: 30_000,
+  /** Between runs that fail, and between the records that verdicts go on. */
+  tickMs: 5_000,
+  stageMs: 7_000,
+  failMs: 20_000,
+  startMs: 60_000,
+  /** The guarantee: a longer time without watching is notified. */
+  gapMs: 60_000,
+  restartMs: 120_000,
+};
+export type SelfCheckTimes = typeof SELF_CHECK_TIMES;
+
+/** A shutdown waits this long to store its reason. */
+const STOP_MS = 1_000;
+
+export interface SelfCheckParts extends StageParts {
+  readonly apiUrl: string;
+  readonly shortages: { readonly current: readonly Shortage[] };
+  /** Of this coordinator and the agents. */
+  readonly countFullDisks: () => number;
+}
+
+export class SelfCheck {
+  readonly #parts: SelfCheckParts;
+  readonly #times: SelfCheckTimes;
+  readonly #stages: Stages;
+  readonly #repeater = new Repeater(async () => {
+    await this.#tick();
+    return this.#times.tickMs;
+  });
+  /** All times are monotonic. */
+  #startedAt = performance.now();
+  #passedAt: number | null = null;
+  #failure: (Failure & { readonly since: number }) | null = null;
+  /** Since when the same stage has failed. */
+  #stageSince = 0;
+  /** The first confirmed failure since watching was last recorded. */
+  #cause: string | null = null;
+  #hasSpareVotes = false;
+  #fullDisks = 0;
+  #hasNewVerdict = false;
+  #isStopped = false;
+  /** Called once, when the first run passes. */
+  onFirstPass: () => void = () => undefined;
+
+  constructor(parts: SelfCheckParts, times: SelfCheckTimes) {
+    this.#parts = parts;
+    this.#times = times;
+    this.#stages = new Stages(parts, times.stageMs);
+  }
+
+  get isStarting(): boolean {
+    return this.#passedAt === null && performance.now() - this.#startedAt < this.#times.startMs;
+  }
+
+  /** Why an outage would not be notified now, or null. */
+  get failing(): string | null {
+    const { failMs, restartMs } = this.#times;
+    const now = performance.now();
+    if (this.isStarting) return null;
+    if (this.#failure !== null) {
+      return now - this.#failure.since < failMs ? null : this.#explain(this.#failure);
+    }
+    const isSilent = now - (this.#passedAt ?? this.#startedAt) > restartMs;
+    return isSilent ? 'the self-check does not run' : null;
+  }
+
+  get health(): { readonly ok: boolean; readonly detail: string } {
+    const { failing } = this;
+    const effect = this.isOnlyUnsigned ? 'incidents get no evidence' : 'outages go unnoticed';
+    if (failing !== null) return { ok: false, detail: `${effect}: ${failing}` };
+    if (this.#passedAt === null) return { ok: true, detail: 'starting' };
+    const seconds = Math.round((performance.now() - this.#passedAt) / 1_000);
+    return { ok: true, detail: `the self-check passed ${seconds}s ago` };
+  }
+
+  /** Whether only a restart can help. */
+  get isStuck(): boolean {
+    const stage = this.#failure?.stage;
+    const isOurs = stage === 'schedule' || stage === 'outbox';
+    return isOurs && performance.now() - this.#stageSince > this.#times.restartMs;
+  }
+
+  /** Whether the database refuses writes, even if it answers reads. */
+  get isDatabaseAway(): boolean {
+    return this.#failure?.stage === 'database';
+  }
+
+  get isUnrouted(): boolean {
+    return this.#failure?.stage === 'router';
+  }
+
+  get isOnlyUnsigned(): boolean {
+    return this.#failure?.stage === 'signing';
+  }
+
+  /** Whether the last run did not get through, even if that is not confirmed yet. */
+  get isBlocked(): boolean {
+    return this.#failure !== null && !this.isOnlyUnsigned;
+  }
+
+  start(): void {
+    this.#startedAt = performance.now();
+    this.#repeater.start(this.#times.tickMs);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#stages.stop();
+    const stored = async (): Promise<void> => {
+      if (this.#passedAt !== null && this.#failure === null) await this.#record();
+      await updateGapReason(this.#parts.database, 'the coordinator was stopped');
+    };
+    const ended = Promise.allSettled([this.#repeater.stop(), stored()]);
+    await finishesWithin(STOP_MS, ended);
+  }
+
+  noteCommitted({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
+    this.#stages.noteCommitted(results);
+    this.#hasNewVerdict ||= rounds.some(({ effect }) => effect.round.verdict !== 'unknown');
+  }
+
+  /** Agents have voted in rounds that are not recorded. */
+  noteSpareVotes(): void {
+    this.#hasSpareVotes = true;
+  }
+
+  async #tick(): Promise<void> {
+    const isFresh = performance.now() - (this.#passedAt ?? -Infinity) < this.#times.everyMs;
+    const fullDisks = this.#parts.countFullDisks();
+    const isDue = !isFresh || this.#failure !== null || fullDisks > this.#fullDisks;
+    this.#fullDisks = fullDisks;
+    const failure = isDue ? await this.#stages.run() : null;
+    if (this.#isStopped) return;
+    const hasNewVerdict = this.#hasNewVerdict;
+    this.#hasNewVerdict = false;
+    if (failure !== null) await this.#fail(failure, hasNewVerdict);
+    else if (isDue) await this.#pass();
+    else if (hasNewVerdict) await this.#record();
+  }
+
+  async #pass(): Promise<void> {
+    await this.#record();
+    if (this.failing !== null) this.#parts.log.info('the self-check passes again');
+    if (this.#passedAt === null && !this.#isStopped) this.onFirstPass();
+    this.#passedAt = performance.now();
+    this.#failure = null;
+  }
+
+  async #fail(failure: Failure, hasNewVerdict: boolean): Promise<void> {
+    const { database, log } = this.#parts;
+    const now = performance.now();
+    // An overloaded loop is late but gives verdicts, and a restart would make it later.
+    const isLate = failure.stage === 'schedule' && hasNewVerdict;
+    if (failure.stage !== this.#failure?.stage || isLate) this.#stageSince = now;
+    const isSameEffect = this.isOnlyUnsigned === (failure.stage === 'signing');
+    this.#failure = { ...failure, since: (isSameEffect ? this.#failure?.since : null) ?? now };
+    if (this.isOnlyUnsigned) return this.#record();
+    const { failing } = this;
+    if (failing === null) return;
+    if (this.#cause === null) log.error(failure, 'the self-check fails');
+    this.#cause ??= failing;
+    const stored = updateGapReason(database, this.#cause).catch(() => undefined);
+    await finishesWithin(this.#times.stageMs, stored);
+  }
+
+  /** A failed write is repeated by the next tick. */
+  async #record(): Promise<void> {
+    const { database, clock, apiUrl, onQueued, log } = this.#parts;
+    const now = { nowMs: clock(), gapMs: this.#times.gapMs, failure: this.#cause, apiUrl };
+    const hadSpareRounds = this.#hasSpareVotes;
+    const recorded = recordWatching(database, { ...now, hadSpareRounds }).then(
+      (gap) => {
+        this.#cause = null;
+        this.#hasSpareVotes = false;
+        if (gap === null) return;
+        log.warn({ since: gap.since, reason: gap.reason }, gap.summary);
+        onQueued();
+      },
+      (error: unknown) => log.warn({ err: error }, 'cannot store that monitoring works'),
+    );
+    await finishesWithin(this.#times.stageMs, recorded);
+  }
+
+  #explain({ stage, detail }: Failure): string {
+    const full = this.#parts.shortages.current.find(({ kind }) => kind === 'disk');
+    return full === undefined || stage === 'broker' ? detail : `${detail}; ${full.detail}`;
+  }
+}

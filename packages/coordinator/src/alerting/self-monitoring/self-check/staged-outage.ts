@@ -1,0 +1,89 @@
+/**
+ * The built-in check. Agents run it as a one-off check, so it belongs to no monitor and touches no
+ * incident or uptime. Every agent release fails it without sending a packet (`SELF_CHECK_HOST`).
+ */
+import { checkDigest } from '@trustmonitor/evidence';
+import {
+  ONE_OFF,
+  RESULT_FORMAT,
+  SELF_CHECK_HOST,
+  completeMonitor,
+  formatTimestamp,
+  requiredVotes,
+  type Job,
+  type Member,
+  type Monitor,
+  type Result,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import { decideRound, type CountedVote } from '@trustmonitor/quorum';
+import { membersOf } from '../../../core/jobs/scheduler.ts';
+
+const { check: CHECK } = completeMonitor({
+  id: ONE_OFF,
+  name: 'Self-check',
+  type: 'tcp',
+  host: SELF_CHECK_HOST,
+  port: 9,
+  timeout: '5s',
+  interval: '1m',
+});
+const DIGEST = checkDigest(CHECK);
+
+/** An agent that reports one of these would abstain in a real outage too. */
+const UNFIT = new Set(['agent_overloaded', 'agent_offline', 'job_expired', 'internal_error']);
+
+type Sample = Pick<Monitor, 'check' | 'regions' | 'policy'>;
+
+export class StagedOutage {
+  readonly #round: Uuid7;
+  readonly #quorums: readonly { readonly members: Member[]; readonly required: number }[];
+  readonly #votes = new Map<string, CountedVote>();
+
+  /** The votes are counted by the regions and quorums of `monitors`, a sample of the real ones. */
+  constructor(round: Uuid7, monitors: readonly Sample[], enrolled: readonly Member[]) {
+    this.#round = round;
+    this.#quorums = monitors.map((monitor) => {
+      const members = membersOf(monitor, enrolled);
+      const groups = new Set(members.map(({ group }) => group)).size;
+      return { members, required: Math.max(1, requiredVotes(monitor.policy.quorum, groups)) };
+    });
+  }
+
+  /** The regions that have not voted. */
+  get missing(): string[] {
+    const regions = this.#quorums.flatMap(({ members }) => members.map(({ region }) => region));
+    return [...new Set(regions)].filter((region) => !this.#votes.has(region)).toSorted();
+  }
+
+  /** Whether these votes would confirm an outage of at least half of the monitors. */
+  get isConfirmed(): boolean {
+    const confirmed = this.#quorums.filter(({ members, required }) => {
+      const votes = members.flatMap(({ region }) => this.#votes.get(region) ?? []);
+      return decideRound(members, votes, required, { final: true }) === 'down';
+    });
+    return confirmed.length * 2 >= this.#quorums.length;
+  }
+
+  jobs(sender: Pick<Job, 'network' | 'shard'> & { coordinator: string }, nowMs: number): Job[] {
+    return this.missing.map((region) => ({
+      v: 1,
+      ...sender,
+      round: this.#round,
+      monitor: ONE_OFF,
+      region,
+      phase: 'verify',
+      issuedAt: formatTimestamp(nowMs),
+      expiresInMs: CHECK.timeoutMs,
+      check: { digest: DIGEST, definition: CHECK },
+      secrets: {},
+      resultFormat: RESULT_FORMAT,
+    }));
+  }
+
+  /** Takes a verified result. Those of other rounds are ignored. */
+  take({ round, final, failure, region, agent }: Result): void {
+    if (round !== this.#round || !final || failure === null || UNFIT.has(failure.class)) return;
+    this.#votes.set(region, { region, agent, vote: 'down', slow: false });
+  }
+}

@@ -1,0 +1,211 @@
+/** One run of the self-check: the path that an outage takes, stage by stage. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { sendJob, type Bus } from '@trustmonitor/bus';
+import { signEnvelope, verifySoleSignature } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import {
+  isPush,
+  isTrustMonitorError,
+  isProbed,
+  type Monitor,
+  type Result,
+} from '@trustmonitor/protocol';
+import { finishesWithin, within } from '@trustmonitor/timeouts';
+import { listSome } from '../../../platform/runtime/text.ts';
+import type { ReportKey } from '../../../core/keys/report-key.ts';
+import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { KeyRings } from '../../../core/keys/keyrings.ts';
+import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
+import { newRoundId } from '../../../core/jobs/round-id.ts';
+import { errorText } from '../../../platform/runtime/errors.ts';
+import { countOverdue } from '../notices/notices-table.ts';
+import { selectUnknown } from '../notices/unknown-table.ts';
+import {
+  countWatched,
+  deleteStagedEvent,
+  deleteStagedMessage,
+  insertStagedEvent,
+  insertStagedMessage,
+  isStagedMessageTaken,
+  selectFirstUnrouted,
+} from './self-check-table.ts';
+import { StagedOutage } from './staged-outage.ts';
+
+const SAMPLE_SIZE = 50;
+const POLL_MS = 100;
+/** No verifier accepts this type, so the signature is evidence of nothing. */
+const STAGED_TYPE = 'application/vnd.trustmonitor.self-check';
+
+export interface Failure {
+  readonly stage:
+    | 'database'
+    | 'broker'
+    | 'schedule'
+    | 'quorum'
+    | 'router'
+    | 'outbox'
+    | 'verdicts'
+    | 'signing';
+  readonly detail: string;
+}
+
+export interface StageParts extends TaskParts {
+  readonly bus: Bus;
+  readonly network: string;
+  readonly me: { readonly id: string };
+  readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
+  readonly reportKey: Pick<ReportKey, 'inForce'>;
+  readonly roster: Pick<AgentRoster, 'recipientOf'>;
+  readonly loop: () => DecisionLoop;
+  /** Wakes the outbox. */
+  readonly onQueued: () => void;
+}
+
+export class Stages {
+  readonly #parts: StageParts;
+  readonly #limitMs: number;
+  #onResult: ((result: Result) => void) | null = null;
+  #isStopped = false;
+
+  /** Each stage may take `limitMs`. */
+  constructor(parts: StageParts, limitMs: number) {
+    this.#parts = parts;
+    this.#limitMs = limitMs;
+  }
+
+  /** Receives results once they are verified and committed. */
+  noteCommitted(rows: readonly { readonly result: Result }[]): void {
+    if (this.#onResult !== null) for (const { result } of rows) this.#onResult(result);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** The first stage that fails, or null. Never rejects. */
+  async run(): Promise<Failure | null> {
+    const stages = [
+      () => this.#schedule(),
+      () => this.#quorum(),
+      () => this.#router(),
+      () => this.#outbox(),
+      () => this.#verdicts(),
+      // Last, because outages are notified without it.
+      () => Promise.resolve(this.#signing()),
+    ];
+    try {
+      for (const stage of stages) {
+        if (this.#isStopped) return null;
+        const late = (): Failure => ({ stage: 'database', detail: 'the database does not answer' });
+        const failure = this.#knownCause() ?? (await within(this.#limitMs * 2, stage(), late));
+        if (failure !== null) return this.#knownCause() ?? failure;
+      }
+      return null;
+    } catch (error) {
+      const stage = isTrustMonitorError(error, 'postgres.unavailable') ? 'database' : 'verdicts';
+      return { stage, detail: errorText(error) };
+    }
+  }
+
+  #knownCause(): Failure | null {
+    const { cycle, isFresh } = this.#parts.loop();
+    if (cycle.databaseAway || !isFresh) {
+      return { stage: 'database', detail: 'the database cannot be written' };
+    }
+    const detail = 'the broker cannot be reached';
+    return this.#parts.bus.connected ? null : { stage: 'broker', detail };
+  }
+
+  async #schedule(): Promise<Failure | null> {
+    const isInTime = await finishesWithin(this.#limitMs, this.#parts.loop().cycle.queueUp());
+    return isInTime ? null : { stage: 'schedule', detail: 'the schedule starts no checks in time' };
+  }
+
+  /** Broker, agents, verification, commit and quorum. */
+  async #quorum(): Promise<Failure | null> {
+    const { loop, keyRings, clock, bus, roster, network, me } = this.#parts;
+    const monitors = sampleOf(loop());
+    if (monitors.length === 0) return null;
+    if (keyRings.members.every((member) => isPush(member))) {
+      return { stage: 'quorum', detail: 'no agent has joined yet' };
+    }
+    const outage = new StagedOutage(newRoundId(clock()), monitors, keyRings.members);
+    const confirmed = new Promise<void>((resolve) => {
+      this.#onResult = (result) => {
+        outage.take(result);
+        if (result.failure !== null && outage.isConfirmed) resolve();
+      };
+    });
+    const sender = { network, coordinator: me.id, shard: loop().cycle.firstShard };
+    for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.recipientOf(job));
+    const isConfirmed = await finishesWithin(this.#limitMs, confirmed);
+    this.#onResult = null;
+    const detail = `too few regions vote to confirm an outage; no vote from ${listSome(outage.missing)}`;
+    return isConfirmed ? null : { stage: 'quorum', detail };
+  }
+
+  /** A router that works through a backlog passes. */
+  async #router(): Promise<Failure | null> {
+    const { database } = this.#parts;
+    const id = await insertStagedEvent(database);
+    try {
+      const first = await selectFirstUnrouted(database, id);
+      const hasMoved = async () => (await selectFirstUnrouted(database, id)) !== first;
+      if (first === null || (await this.#comesTrue(hasMoved))) return null;
+      return { stage: 'router', detail: 'alerts are raised but not routed to channels' };
+    } finally {
+      await deleteStagedEvent(database, id);
+    }
+  }
+
+  async #outbox(): Promise<Failure | null> {
+    const { database, onQueued } = this.#parts;
+    const id = await insertStagedMessage(database, { type: 'channel.test', summary: 'Self-check' });
+    try {
+      onQueued();
+      if (await this.#comesTrue(() => isStagedMessageTaken(database, id))) return null;
+      return { stage: 'outbox', detail: 'notifications are queued but not sent' };
+    } finally {
+      await deleteStagedMessage(database, id);
+    }
+  }
+
+  async #comesTrue(condition: () => Promise<boolean>): Promise<boolean> {
+    for (const endAt = performance.now() + this.#limitMs; performance.now() < endAt;) {
+      await pause(POLL_MS);
+      if (this.#isStopped || (await condition())) return true;
+    }
+    return false;
+  }
+
+  /** Signs with the key for incidents, and verifies by the key ring. */
+  #signing(): Failure | null {
+    const { reportKey, keyRings } = this.#parts;
+    try {
+      const envelope = signEnvelope(STAGED_TYPE, Buffer.from('{}'), reportKey.inForce());
+      verifySoleSignature(envelope, STAGED_TYPE, (kid) => keyRings.ring.find(kid), nodeVerifier);
+      return null;
+    } catch (error) {
+      return { stage: 'signing', detail: errorText(error) };
+    }
+  }
+
+  /** A few monitors without a verdict have notices of their own. */
+  async #verdicts(): Promise<Failure | null> {
+    const { database, clock } = this.#parts;
+    const { count: unknown } = await selectUnknown(database);
+    const lacking = Math.max(unknown, await countOverdue(database, clock()));
+    if (lacking === 0) return null;
+    const total = await countWatched(database, lacking * 2);
+    if (total >= lacking * 2) return null;
+    return { stage: 'verdicts', detail: `${lacking} of ${total} monitors get no verdict` };
+  }
+}
+
+/** Spread evenly over this coordinator's monitors that agents check. */
+function sampleOf({ monitors }: DecisionLoop): Monitor[] {
+  const all = [...monitors.all()].filter(({ definition }) => isProbed(definition.check));
+  const step = Math.ceil(all.length / SAMPLE_SIZE);
+  return all.filter((_, index) => index % step === 0).map(({ definition }) => definition);
+}

@@ -1,0 +1,126 @@
+/** Composes what a coordinator knows about its own state. */
+import { ShortageWatch } from '@trustmonitor/tracing';
+import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { Closing } from '../../platform/runtime/closing.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
+import type { CoordinatorState } from './coordinator-state-table.ts';
+import type { Machine } from './notices/shortage-notices.ts';
+import type { OwnState } from './notices/urgent-notices.ts';
+import { SelfCheck, type SelfCheckParts, type SelfCheckTimes } from './self-check/self-check.ts';
+import { StateReporter } from './state-reporter.ts';
+import { UnrecordedOutages, type UnrecordedParts } from './unrecorded/unrecorded-outages.ts';
+
+type Parts = Omit<SelfCheckParts, 'shortages' | 'countFullDisks'> &
+  Omit<UnrecordedParts, 'whyUnrecorded' | 'onVotes'> & {
+    readonly roster: AgentRoster;
+    readonly keyRings: KeyRings;
+  };
+
+export class SelfMonitoring implements OwnState {
+  readonly check: SelfCheck;
+  readonly #parts: Parts;
+  readonly #shortages: ShortageWatch;
+  readonly #times: SelfCheckTimes;
+  readonly #startedAt = performance.now();
+  readonly #startedAtMs: number;
+  #unrecorded: UnrecordedOutages | null = null;
+
+  constructor(parts: Parts, times: SelfCheckTimes, watchedDisk: string | null = null) {
+    this.#parts = parts;
+    this.#times = times;
+    this.#startedAtMs = parts.clock();
+    this.#shortages = new ShortageWatch(watchedDisk);
+    const countFullDisks = (): number => this.#countFullDisks();
+    this.check = new SelfCheck({ ...parts, shortages: this.#shortages, countFullDisks }, times);
+  }
+
+  /** Call once the loop runs. */
+  start(closing: Closing): void {
+    const whyUnrecorded = (): string | null => this.#whyUnrecorded();
+    const onVotes = (): void => this.check.noteSpareVotes();
+    const parts = { ...this.#parts, whyUnrecorded, onVotes };
+    const unrecorded = new UnrecordedOutages(parts, this.#times.tickMs);
+    this.#unrecorded = unrecorded;
+    const reporting = {
+      state: () => this.#state(),
+      isUnwritable: () => this.isOutboxUnwritable,
+      channels: () => this.channels,
+    };
+    const reporter = new StateReporter({ ...this.#parts, ...reporting }, this.#times.tickMs);
+    for (const part of [this.#shortages, this.check, unrecorded, reporter]) {
+      part.start();
+      closing.add(() => part.stop());
+    }
+  }
+
+  get channels(): readonly StoredChannel[] {
+    return this.#unrecorded?.channels ?? [];
+  }
+
+  get failing(): string | null {
+    return this.check.failing;
+  }
+
+  get isOnlyUnsigned(): boolean {
+    return this.check.isOnlyUnsigned;
+  }
+
+  get isUnrouted(): boolean {
+    return this.check.isUnrouted;
+  }
+
+  get isUnwritable(): boolean {
+    const { cycle, isFresh } = this.#parts.loop();
+    return cycle.databaseAway || !isFresh;
+  }
+
+  get isOutboxUnwritable(): boolean {
+    return this.isUnwritable || this.check.isDatabaseAway;
+  }
+
+  get isSettling(): boolean {
+    const { roster, keyRings, clock, bus } = this.#parts;
+    if (!bus.connected) return false;
+    const { startMs } = this.#times;
+    const isNew = ({ agent }: { readonly agent: string }): boolean =>
+      Math.abs(clock() - (roster.status(agent)?.startedAtMs ?? 0)) < startMs;
+    return performance.now() - this.#startedAt < startMs || keyRings.voters.some(isNew);
+  }
+
+  get machines(): [Machine, ...Machine[]] {
+    const { name, roster, keyRings } = this.#parts;
+    const startedAtMs = this.#startedAtMs;
+    return [
+      { name: `coordinator ${name}`, startedAtMs, shortages: this.#shortages.current },
+      ...keyRings.voters.map(({ agent }) => ({
+        name: `agent ${agent}`,
+        startedAtMs: roster.status(agent)?.startedAtMs ?? 0,
+        shortages: roster.shortagesOf(agent)?.filter((one) => !this.#shortages.covers(one)) ?? null,
+        covered: roster.shortagesOf(agent)?.filter((one) => this.#shortages.covers(one)) ?? [],
+      })),
+    ];
+  }
+
+  /** Null while the self-check starts: its predecessor's signing trouble may well go on. */
+  #state(): CoordinatorState | null {
+    const { failing, isOnlyUnsigned, isStarting } = this.check;
+    const shortages = this.#shortages.current;
+    if (isStarting && !shortages.some(({ kind }) => kind === 'disk')) return null;
+    return { startedAtMs: this.#startedAtMs, shortages, unsigned: isOnlyUnsigned ? failing : null };
+  }
+
+  /**
+   * Agents with a full disk cast no stored votes. Then the loop has nothing to write, and does not
+   * notice a database that is full too.
+   */
+  #whyUnrecorded(): string | null {
+    if (this.isUnwritable) return 'the database cannot be written';
+    return this.check.isBlocked && this.#countFullDisks() > 0 ? 'a disk is full' : null;
+  }
+
+  #countFullDisks(): number {
+    return this.machines.filter(({ shortages }) => shortages?.some(({ kind }) => kind === 'disk'))
+      .length;
+  }
+}

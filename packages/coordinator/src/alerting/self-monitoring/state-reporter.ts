@@ -1,0 +1,72 @@
+/**
+ * Makes this coordinator's shortages and signing trouble known, although only the coordinator with the
+ * duties sends notices. It stores them whenever they change. A full disk may prevent that write: then
+ * this coordinator notifies the channels directly, as the one with the duties does.
+ */
+import { finishesWithin } from '@trustmonitor/timeouts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
+import { upsertCoordinatorState, type CoordinatorState } from './coordinator-state-table.ts';
+import { DirectNotifier, type DirectParts } from './notices/direct.ts';
+
+/** A slower write counts as failed. */
+const WRITE_MS = 5_000;
+const STOP_MS = 1_000;
+
+export interface StateReporterParts extends TaskParts, DirectParts {
+  /** Null until it is known. */
+  readonly state: () => CoordinatorState | null;
+  readonly isUnwritable: () => boolean;
+  /** As last read. */
+  readonly channels: () => readonly StoredChannel[];
+}
+
+export class StateReporter extends PeriodicTask<StateReporterParts> {
+  protected readonly schedule: { everyMs: number };
+  protected readonly failure = 'cannot report the state of this coordinator';
+  readonly #direct: DirectNotifier;
+  #stored = '';
+  #writing: Promise<void> | null = null;
+  #awaySinceMs: number | null = null;
+
+  constructor(parts: StateReporterParts, everyMs: number) {
+    super(parts);
+    this.schedule = { everyMs };
+    this.#direct = new DirectNotifier(parts);
+  }
+
+  async run(): Promise<void> {
+    const { isUnwritable, direct, channels, clock } = this.parts;
+    const state = this.parts.state();
+    if (state === null) return;
+    const text = JSON.stringify(state);
+    if (text !== this.#stored) await finishesWithin(WRITE_MS, this.#write(state));
+    const disk = state.shortages.find(({ kind }) => kind === 'disk');
+    if (disk === undefined || direct.hasWatch || (text === this.#stored && !isUnwritable())) {
+      this.#awaySinceMs = null;
+      this.#direct.reset();
+      return;
+    }
+    this.#awaySinceMs ??= clock();
+    this.#direct.channels = channels();
+    await this.#direct.notify(this.#awaySinceMs, clock(), disk.detail);
+  }
+
+  /** The last write dates the state, so that its notices stay open during a restart. */
+  override async stop(): Promise<void> {
+    const state = this.parts.state();
+    const stopped = super.stop().then(() => state && this.#write(state));
+    await finishesWithin(STOP_MS, stopped);
+  }
+
+  /** Joins a write that still hangs. Never rejects. */
+  #write(state: CoordinatorState): Promise<void> {
+    const { database, name, log } = this.parts;
+    return (this.#writing ??= upsertCoordinatorState(database, name, state)
+      .then(
+        () => void (this.#stored = JSON.stringify(state)),
+        (err: unknown) => log.debug({ err }, this.failure),
+      )
+      .finally(() => (this.#writing = null)));
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Routes unrecorded outages like incidents, by the same pure router and a state in memory. It knows
+ * only these outages: a recorded one is not checked now, and would inhibit others after its end.
+ */
+import {
+  NO_ALERTS,
+  maySee,
+  route,
+  type AlertFacts,
+  type AlertChange,
+} from '@trustmonitor/alerting';
+import type { RoutingConfig, RoutingState, Send } from '@trustmonitor/alerting';
+import { incidentFacts } from '../../messages/facts.ts';
+import { newRoundId } from '../../../core/jobs/round-id.ts';
+import type { Failing } from '../notices/notices.ts';
+import type { SpareOutage } from './fallback-rounds.ts';
+
+/** One message to one channel. */
+export interface SpareMessage {
+  readonly channel: string;
+  readonly isOver: boolean;
+  /** The channel belongs to teams that do not have these monitors. */
+  readonly isWithheld: boolean;
+  readonly notices: Failing[];
+  /** Those of `notices` whose recovery the channel wants. */
+  readonly awaited: Failing[];
+}
+
+export class SpareRouter {
+  #state: RoutingState = NO_ALERTS;
+  #lastNews = 0;
+  /** By monitor. */
+  readonly #down = new Map<string, AlertFacts>();
+  /** By the key of their alert. */
+  readonly #notices = new Map<string, { notice: Failing; facts: AlertFacts }>();
+
+  /** `outages`: all that last now. Returns the messages that are due, in order. */
+  step(outages: readonly SpareOutage[], config: RoutingConfig, atMs: number): SpareMessage[] {
+    const lasting = new Set(outages.map(({ monitor }) => monitor.id));
+    const news: AlertChange[] = [];
+    for (const [monitor, facts] of this.#down) {
+      if (lasting.has(monitor)) continue;
+      this.#down.delete(monitor);
+      news.push({ id: ++this.#lastNews, step: 'resolved', facts });
+    }
+    for (const outage of outages.filter(({ monitor }) => !this.#down.has(monitor.id))) {
+      news.push({ id: ++this.#lastNews, step: 'opened', facts: this.#begin(outage, atMs) });
+    }
+    const { state, sends } = route(this.#state, { atMs, news }, config);
+    this.#state = state;
+    return sends.flatMap((send) => this.#split(send, config));
+  }
+
+  #begin({ monitor, reason }: SpareOutage, atMs: number): AlertFacts {
+    const facts = incidentFacts(monitor, {
+      id: newRoundId(atMs),
+      verdict: 'down',
+      regionsDown: [],
+    });
+    this.#down.set(monitor.id, facts);
+    const notice: Failing = {
+      topic: 'outage.unrecorded',
+      subject: monitor.id,
+      detail: `${monitor.name} is down${reason === '' ? '' : ` (${reason})`}`,
+      blinds: false,
+      sinceMs: atMs,
+      isNotified: true,
+    };
+    this.#notices.set(facts.key, { notice, facts });
+    return facts;
+  }
+
+  /** A notice's message holds either alerts or recoveries. Flapping has none. */
+  #split({ channel, items }: Send, config: RoutingConfig): SpareMessage[] {
+    const messages: SpareMessage[] = [];
+    for (const { alert, step } of items) {
+      const known = this.#notices.get(alert);
+      if (known === undefined) continue;
+      const { notice, facts } = known;
+      const [isOver, isWithheld] = [step === 'resolved', !maySee(channel, facts, config)];
+      const last = messages.at(-1);
+      if (last?.isOver !== isOver || last.isWithheld !== isWithheld)
+        messages.push({ channel, isOver, isWithheld, notices: [], awaited: [] });
+      const tracks = this.#state.alerts.get(alert)?.tracks ?? [];
+      messages.at(-1)?.notices.push(notice);
+      if (tracks.some((one) => one.channel === channel && one.onResolve))
+        messages.at(-1)?.awaited.push(notice);
+    }
+    return messages;
+  }
+}

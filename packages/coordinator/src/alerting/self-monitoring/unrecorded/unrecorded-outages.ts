@@ -1,0 +1,165 @@
+/**
+ * Notifies outages while they cannot be recorded, on every coordinator for its own monitors.
+ *
+ *     ready    -- nothing is recorded for a tick -----> checking   spare rounds, routed in memory
+ *     checking -- it is recorded again ---------------> ready      `DirectNotices` keeps open alerts
+ *
+ * A database on a full disk often still answers, so channels, routing, silences, maintenance and pauses
+ * are followed every tick in both states. Otherwise those last read apply, and rotations hand over as planned.
+ */
+import { randomUUID } from 'node:crypto';
+import { listSome } from '../../../platform/runtime/text.ts';
+import { readRouting, type ReadRouting } from '../../routing/config.ts';
+import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import type { StoredChannel } from '../../../platform/store/channels.ts';
+import type { DirectParts } from '../notices/direct.ts';
+import { failingMessages, recoveredMessages } from '../notices/message.ts';
+import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
+import { SpareRounds, type SpareRoundParts } from './fallback-rounds.ts';
+import { SpareRouter, type SpareMessage } from './fallback-router.ts';
+import { SpareSender } from './fallback-sender.ts';
+import { selectStoppedMonitors } from './stopped-monitors-table.ts';
+import { withhold } from '../../messages/withheld.ts';
+import { readNoticeChannels } from '../../on-call/notice-channels.ts';
+import type { NoticeMessage } from '../../messages/payloads.ts';
+
+const ROUNDS_EVERY_MS = 500;
+/** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */
+const READ_EVERY_TICKS = 6;
+const MAX_DESCRIBED = 5;
+
+export interface UnrecordedParts extends SpareRoundParts, DirectParts, TaskParts {
+  readonly roster: SpareRoundParts['roster'] & Pick<AgentRoster, 'onUnrecordedVotes'>;
+  /** Why an outage could not be recorded now, or null. */
+  readonly whyUnrecorded: () => string | null;
+  /** Called when agents vote in spare rounds. */
+  readonly onVotes: () => void;
+}
+
+export class UnrecordedOutages {
+  readonly #parts: UnrecordedParts;
+  readonly #tickMs: number;
+  readonly #sender: SpareSender;
+  readonly #repeater = new Repeater(() => {
+    try {
+      this.#step();
+    } catch (error) {
+      this.#parts.log.warn({ err: error }, 'cannot watch for outages without the database');
+    }
+    const checkingMs = Math.min(this.#tickMs, ROUNDS_EVERY_MS);
+    return Promise.resolve(this.#awaySince === null ? this.#tickMs : checkingMs);
+  });
+  /** Those for problems of the monitoring itself, as last read. */
+  channels: readonly StoredChannel[] = [];
+  #routing: ReadRouting | null = null;
+  #awaySince: number | null = null;
+  #spare: { readonly rounds: SpareRounds; readonly router: SpareRouter } | null = null;
+  #groupedAt = -Infinity;
+  #isReading = false;
+  #read: ReadMark | null = null;
+
+  constructor(parts: UnrecordedParts, tickMs: number) {
+    this.#parts = parts;
+    this.#tickMs = tickMs;
+    this.#sender = new SpareSender(parts, tickMs);
+    parts.roster.onUnrecordedVotes = (agent, votes) => {
+      if (this.#spare === null || votes.length === 0) return;
+      this.#spare.rounds.take(agent, votes, parts.clock());
+      parts.onVotes();
+    };
+  }
+
+  start(): void {
+    this.#repeater.start();
+  }
+
+  stop(): Promise<void> {
+    this.#sender.stop();
+    return this.#repeater.stop();
+  }
+
+  #step(): void {
+    const { whyUnrecorded, direct, clock } = this.#parts;
+    const why = whyUnrecorded();
+    if (why === null) {
+      this.#awaySince = null;
+      this.#spare = null;
+      this.#sender.forgetFailures();
+      direct.keepsOutages = false;
+      void this.#refresh();
+      return;
+    }
+    const now = performance.now();
+    this.#awaySince ??= now;
+    if (now - this.#awaySince < this.#tickMs) return;
+    direct.keepsOutages = true;
+    this.#spare ??= { rounds: new SpareRounds(this.#parts), router: new SpareRouter() };
+    const { rounds, router } = this.#spare;
+    rounds.tick(clock());
+    // Outages that begin within a tick share a message.
+    if (now - this.#groupedAt < this.#tickMs) return;
+    this.#groupedAt = now;
+    rounds.follow();
+    void this.#refresh();
+    if (this.#routing === null) return;
+    const { outages } = rounds;
+    const alerts = outages.map(({ monitor }) => monitor.alerts);
+    const config = this.#routing.configAt(clock(), { alerts, failing: this.#sender.failing });
+    for (const due of router.step(outages, config, clock())) this.#send(due, why);
+  }
+
+  /** Never rejects, and starts no read while another hangs. */
+  async #refresh(): Promise<void> {
+    if (this.#isReading) return;
+    this.#isReading = true;
+    const { database, clock, log } = this.#parts;
+    try {
+      if (await this.#isCurrent()) return;
+      const mark = await markRead(database, clock());
+      this.channels = await readNoticeChannels(database, mark.atMs);
+      this.#routing = await readRouting(database, mark.atMs);
+      this.#sender.channels = this.#routing.channels;
+      this.#read = mark;
+      const rounds = this.#spare?.rounds;
+      rounds?.follow(await selectStoppedMonitors(database, rounds.revisions));
+    } catch (err) {
+      log.debug({ err }, 'cannot read what unrecorded outages are routed by');
+    } finally {
+      this.#isReading = false;
+    }
+  }
+
+  async #isCurrent(): Promise<boolean> {
+    const { database, clock } = this.#parts;
+    if (this.#read === null || this.#awaySince !== null) return false;
+    if (Math.abs(clock() - this.#read.atMs) >= READ_EVERY_TICKS * this.#tickMs) return false;
+    return !(await hasRoutingChanged(database, this.#read, clock()));
+  }
+
+  #describe({ isOver, notices }: SpareMessage, why: string): NoticeMessage[] {
+    const { clock, apiUrl } = this.#parts;
+    if (isOver) return recoveredMessages(notices, clock(), apiUrl);
+    return failingMessages(notices, clock(), apiUrl).map((message) => {
+      const what =
+        notices.length > MAX_DESCRIBED
+          ? `${notices.length} monitors are down: ${listSome(message.subjects)}`
+          : message.summary;
+      return { ...message, summary: `${what}. Not yet recorded, because ${why}` };
+    });
+  }
+
+  #send(due: SpareMessage, why: string): void {
+    const { direct, log, apiUrl } = this.#parts;
+    const [whole] = this.#describe(due, why);
+    if (whole === undefined) return;
+    const payload = due.isWithheld ? withhold(whole, apiUrl) : whole;
+    log.warn({ channel: due.channel, monitors: due.notices.length }, payload.summary);
+    const message = { id: randomUUID(), payload, createdAt: new Date(payload.at) };
+    this.#sender.send(due.channel, message, () => {
+      if (due.isOver) direct.remove(due.notices, due.channel);
+      else direct.add(due.awaited, due.channel);
+    });
+  }
+}

@@ -1,0 +1,51 @@
+/** SLOs of several monitors in a monitors file. */
+import { SLO_KIND, completeSlo, type Slo, type SloInput } from '@trustmonitor/protocol';
+import { ownerAfter, type Resource } from '../../platform/resources/index.ts';
+import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
+import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
+import { requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
+import { rotationsAfter } from '../on-call/resource.ts';
+import { owningBySelector, requireOwnChannels } from '../../platform/teams/index.ts';
+
+export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
+  kind: SLO_KIND,
+  prepare: (input) => completeSlo(input),
+  idOf: ({ id }) => id,
+
+  select: async (db) => new Map((await selectSlos(db)).map((slo) => [slo.definition.id, slo])),
+  async selectOwned(db, owner, beside) {
+    const listed = new Set(beside);
+    const owned = (await selectSlos(db)).filter((slo) => slo.owner === owner);
+    return owned.map(({ definition }) => definition.id).filter((id) => !listed.has(id));
+  },
+
+  validate: ({ item }, { channels }) => requireSloChannels(item, channels),
+  validateAll: (db, { items }, run) =>
+    unknownInSection(
+      db,
+      items.map(({ alerts }) => alerts),
+      () => rotationsAfter(db, run),
+    ),
+  teams: {
+    owning: owningBySelector,
+    async requireWithin(db, { item, stored }, reach) {
+      await reach.requireContains(db, item.selector, '/selector');
+      requireOwnChannels(reach, item.alerts, stored?.definition.alerts);
+      await requireColleagues(db, reach, item.alerts, stored?.definition.alerts);
+    },
+  },
+  before: ({ definition }) => ({ definition }),
+  after: ({ item }) => ({ definition: item }),
+
+  lock: (tx) => lockSlos(tx),
+  async write(tx, changed, run, { actor }) {
+    for (const { item, stored } of changed) {
+      const owner = ownerAfter(run, SLO_KIND, stored?.owner ?? null);
+      await writeSlo(tx, { definition: item, owner }, stored, actor);
+    }
+  },
+  async remove(tx, pruned, _run, { actor }) {
+    for (const stored of pruned) await removeSlo(tx, stored, actor);
+  },
+  updateOwners: updateSloOwners,
+};

@@ -1,0 +1,84 @@
+/**
+ * Evaluates burn rates every minute and raises alerts. It runs on one coordinator at a time; if two
+ * overlap, a table lock serialises them. `alerting/src/slo/alert.ts` decides when to alert, and
+ * `alerts/` routes.
+ *
+ * Most budgets are skipped: only monitors with bad time in the last hours, or a recent slow response,
+ * can start to burn. Burning budgets are evaluated until they recover. Traffic budgets are always
+ * evaluated, since nearly every hour has a failed request.
+ */
+import { lockBurns, replaceBurns, selectBurns, type StoredBurn } from './slo-alerts-table.ts';
+import { selectSlowMonitors, selectSuspects } from '../../history/uptime/slo-sums-table.ts';
+import { burnChanges, storedAfter } from './burns.ts';
+import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from './measurement.ts';
+import { loadObjectives, type Objective } from './objectives.ts';
+import { countsRequests } from './requests.ts';
+import { notifyOfBurns } from './notify.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+
+/** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
+const SUSPECT_MS = 7 * 3_600_000;
+/** Scans overlap by this much, to catch late results. */
+const LATE_MS = 10 * 60_000;
+
+export class SloWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+  protected readonly schedule = { everyMs: 60_000 };
+  protected readonly failure = 'cannot evaluate burn rates';
+  /** The end of the last scan for slow responses. */
+  #scannedUntilMs = -Infinity;
+
+  override start(): void {
+    this.#scannedUntilMs = -Infinity;
+    super.start();
+  }
+
+  async run(): Promise<void> {
+    const { database, clock, apiUrl, log } = this.parts;
+    const nowMs = clock();
+    const objectives = await loadObjectives(database, {});
+    const stored = await selectBurns(database);
+    const suspects = await this.#suspectsOf(objectives, stored, nowMs);
+    const measurement = await measure(database, suspects, { nowMs, withBudgets: false });
+    const measured = suspects.map(({ objective }) => objective);
+    if (burnChanges(measured, stored, measurement).length > 0) {
+      const ids = new Set([...measured.map(({ id }) => id), ...stored.map(({ slo }) => slo)]);
+      const notified = await database.transaction(async (tx) => {
+        // Alerts that another coordinator started meanwhile wait for the next evaluation.
+        const locked = (await lockBurns(tx)).filter(({ slo }) => ids.has(slo));
+        const changes = burnChanges(measured, locked, measurement);
+        const burns = changes.map((change) => storedAfter(change, nowMs));
+        await replaceBurns(tx, burns);
+        return notifyOfBurns(tx, changes, { nowMs, apiUrl });
+      });
+      if (notified > 0) log.info({ notified }, 'burn rate alerts changed');
+    }
+    this.#scannedUntilMs = settledMs(nowMs);
+  }
+
+  /** Budgets that are burning, or could start to. */
+  async #suspectsOf(
+    objectives: readonly Objective[],
+    stored: readonly StoredBurn[],
+    nowMs: number,
+  ): Promise<Measurable[]> {
+    const { database } = this.parts;
+    const toMs = settledMs(nowMs);
+    const since = Math.max(toMs - SUSPECT_MS, this.#scannedUntilMs - LATE_MS);
+    const limits = objectives.flatMap(limitsOf);
+    const found: Readonly<Record<Sli, ReadonlySet<string>>> = {
+      availability: await selectSuspects(database, toMs - SUSPECT_MS, toMs),
+      latency: await selectSlowMonitors(database, limits, since, toMs),
+    };
+    const burning = new Set(stored.map(({ slo, sli }) => `${sli} ${slo}`));
+    const isSuspect = ({ id, members, level }: Objective, sli: Sli): boolean =>
+      countsRequests({ level }) ||
+      burning.has(`${sli} ${id}`) ||
+      members.some((member) => found[sli].has(member.id));
+    return objectives
+      .map((objective): Measurable => {
+        const slis = slisOf(objective.level).filter((sli) => isSuspect(objective, sli));
+        return { objective, slis };
+      })
+      .filter(({ slis }) => slis.length > 0);
+  }
+}

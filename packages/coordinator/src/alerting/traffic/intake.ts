@@ -1,0 +1,97 @@
+/**
+ * Receives traffic reports: verifies them like results, stores them, and only then replies. Every
+ * coordinator stores every report, idempotently.
+ */
+import { onTraffic, type Bus } from '@trustmonitor/bus';
+import { openTraffic } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import {
+  TRAFFIC_STEP_MS,
+  TrustMonitorError,
+  isTrustMonitorError,
+  parseTimestamp,
+  type TrafficBan,
+  type TrafficReceipt,
+  type TrafficReport,
+  type TrafficSum,
+} from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import { firstKeptMs } from '../../history/retention/retention.ts';
+import { isFinal } from '../../core/votes/intake.ts';
+import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
+import { insertReport } from './traffic-table.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
+
+export interface TrafficIntakeParts extends BanIntakeParts {
+  readonly bus: Bus;
+  readonly keyRings: Pick<KeyRings, 'ring'>;
+  readonly retention: Pick<Retention, 'minuteDays'>;
+  readonly log: Logger;
+}
+
+const STORED: TrafficReceipt = { v: 1, status: 'stored', reason: '' };
+const MAX_REASON = 300;
+
+/** Returns a function that unsubscribes. */
+export function takeTraffic(parts: TrafficIntakeParts): () => void {
+  const desk = new BanIntake(parts);
+  const taking = onTraffic(parts.bus, (agent, message) => take(agent, message, desk, parts));
+  return () => taking.unsubscribe();
+}
+
+/** Returns null for a temporary failure, so that the agent retries. */
+async function take(
+  agent: string,
+  message: Uint8Array,
+  desk: BanIntake,
+  { database, keyRings, retention, clock, log }: TrafficIntakeParts,
+): Promise<TrafficReceipt | null> {
+  let report: TrafficReport;
+  try {
+    report = open(agent, message, keyRings.ring);
+  } catch (error) {
+    log.warn({ agent, err: error }, 'cannot verify a traffic report');
+    return isTrustMonitorError(error) && isFinal(error) ? refusalOf(error) : null;
+  }
+  try {
+    await insertReport(database, report, new Date(firstKeptMs(clock(), retention.minuteDays)));
+    if (report.bans === undefined) return STORED;
+    return { ...STORED, bans: await desk.take(report, report.bans) };
+  } catch (error) {
+    log.warn({ agent, err: error }, 'cannot store a traffic report');
+    return null;
+  }
+}
+
+function refusalOf({ code, message }: TrustMonitorError): TrafficReceipt {
+  return { v: 1, status: 'refused', reason: `${code}: ${message}`.slice(0, MAX_REASON) };
+}
+
+/** The broker knows the sender by its NKey, the signature by its vote key: they must agree. */
+function open(agent: string, message: Uint8Array, ring: KeyRings['ring']): TrafficReport {
+  const { report, key } = openTraffic(message, ring, nodeVerifier);
+  if (key.agent !== agent) {
+    throw new TrustMonitorError('message.malformed', `${agent} sent a report of ${report.agent}`);
+  }
+  if (!ring.isStanding(key)) {
+    throw new TrustMonitorError('batch.invalid', `key ${key.kid} is revoked`);
+  }
+  for (const sum of report.sums) requireWhole(sum);
+  for (const ban of report.bans?.changed ?? []) requireStorable(ban);
+  return report;
+}
+
+/** Checks that a schema cannot express. */
+function requireWhole({ at, buckets, counts }: TrafficSum): void {
+  const atMs = parseTimestamp(at);
+  if (buckets.length === counts.length && atMs % TRAFFIC_STEP_MS === 0) return;
+  throw new TrustMonitorError('message.malformed', `the sum of ${at} is misaligned or incomplete`);
+}
+
+/** A report that the database rejects would be resent indefinitely, blocking later ones. */
+function requireStorable({ id, startedAt, until, client, reason, error }: TrafficBan): void {
+  const isSpan = parseTimestamp(startedAt) < (until === null ? Infinity : parseTimestamp(until));
+  if (isSpan && ![client, reason, error].join('').includes('\0')) return;
+  throw new TrustMonitorError('message.malformed', `ban ${id} has invalid times or text`);
+}

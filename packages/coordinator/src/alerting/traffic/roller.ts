@@ -1,0 +1,26 @@
+/** Rolls up finished hours of traffic. It runs on one coordinator at a time. */
+import type { Database } from '../../platform/store/database.ts';
+import { rollTrafficHours } from './traffic-table.ts';
+import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
+
+/** Agents report within seconds, and a late report makes its hour due again. */
+const SETTLES_MS = 65 * 60_000;
+const HOURS_AT_ONCE = 200;
+
+export class TrafficRoller extends PeriodicTask {
+  protected readonly schedule = { everyMs: 60_000, firstInMs: 60_000 };
+  protected readonly failure = 'cannot roll up traffic; retrying';
+
+  run(): Promise<void> {
+    return rollUpTraffic(this.parts.database, this.parts.clock());
+  }
+}
+
+/** Rolls up all finished hours that are due. */
+export async function rollUpTraffic(database: Database, nowMs: number): Promise<void> {
+  const before = new Date(nowMs - SETTLES_MS);
+  let written: number;
+  do {
+    written = await database.transaction((tx) => rollTrafficHours(tx, before, HOURS_AT_ONCE));
+  } while (written === HOURS_AT_ONCE);
+}

@@ -1,0 +1,70 @@
+/** Evaluates monitors' traffic assertions every ten seconds. It runs on one coordinator at a time. */
+import { brokenWords } from '@trustmonitor/alerting';
+import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { notifyOfTraffic, notifyOfBans, type TrafficNews } from './alerts.ts';
+import {
+  selectAlerting,
+  selectTrafficMonitors,
+  selectFloods,
+  selectTraffic,
+} from './traffic-table.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { sumTraffic, reportedUntilMs } from './figures.ts';
+
+const WINDOW_MS = 60_000;
+/** Two steps, plus the reporting delay. */
+const FLOOD_MS = 35_000;
+/** An alert ends after this long healthy, so that an intermittent problem is one alert. */
+const HEALTHY_FOR_MS = 120_000;
+
+export class TrafficWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+  protected readonly schedule = { everyMs: TRAFFIC_STEP_MS, firstInMs: TRAFFIC_STEP_MS };
+  protected readonly failure = 'cannot evaluate traffic alerts';
+  /** When there was last a problem, by kind and monitor. */
+  readonly #badAt = new Map<string, number>();
+
+  override start(): void {
+    this.#badAt.clear();
+    super.start();
+  }
+
+  async run(): Promise<void> {
+    const { database, clock } = this.parts;
+    const nowMs = clock();
+    for (const monitor of await selectTrafficMonitors(database)) {
+      const problem = await problemOf(database, monitor, nowMs);
+      await this.#notify({ kind: 'traffic', monitor, problem }, nowMs);
+    }
+    const floods = await selectFloods(database, nowMs - FLOOD_MS, nowMs);
+    const flooded = await selectAlerting(database, 'flood', SERVICE_LABEL, [...floods.keys()]);
+    for (const monitor of flooded) {
+      const problem = floods.get(monitor.labels[SERVICE_LABEL] ?? '') ?? null;
+      await this.#notify({ kind: 'flood', monitor, problem }, nowMs);
+    }
+    await notifyOfBans({ ...this.parts, nowMs });
+  }
+
+  async #notify(news: TrafficNews, nowMs: number): Promise<void> {
+    const { database, apiUrl, log } = this.parts;
+    const { kind, monitor, problem } = news;
+    const key = `${kind}/${monitor.id}`;
+    if (problem !== null) this.#badAt.set(key, nowMs);
+    const isSettling = nowMs - (this.#badAt.get(key) ?? -Infinity) < HEALTHY_FOR_MS;
+    if (problem === null && isSettling) return;
+    const isNews = await notifyOfTraffic(news, { database, apiUrl, nowMs });
+    if (isNews) log.info({ monitor: monitor.id, kind, problem }, 'traffic alert changed');
+  }
+}
+
+/** Describes all failing assertions. */
+async function problemOf(db: Queryable, monitor: Monitor, nowMs: number): Promise<string | null> {
+  const service = monitor.labels[SERVICE_LABEL];
+  if (service === undefined || !monitor.enabled) return null;
+  const stepMs = TRAFFIC_STEP_MS;
+  const toMs = reportedUntilMs(nowMs);
+  const rows = await selectTraffic(db, { service, fromMs: toMs - WINDOW_MS, toMs, stepMs });
+  const observed = sumTraffic(rows);
+  const broken = (monitor.traffic ?? []).flatMap((one) => brokenWords(one, observed) ?? []);
+  return broken.length === 0 ? null : broken.join('; ');
+}

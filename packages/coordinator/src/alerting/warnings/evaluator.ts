@@ -1,0 +1,237 @@
+/**
+ * Judges the committed rounds of this coordinator's monitors, and writes the warnings that change. A
+ * healthy round costs no query, and the keeper sleeps while there is nothing to read or write.
+ */
+import type { Logger } from 'pino';
+import { HOUR_MS, type Monitor, type Result } from '@trustmonitor/protocol';
+import type { LinkSettings } from '../messages/links.ts';
+import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { Registration } from '../../platform/leases/coordinators-table.ts';
+import { holdShards, type Epochs } from '../../platform/leases/lease-table.ts';
+import type { Decisions } from '../../core/votes/decide.ts';
+import type { Watched, WatchList } from '../../core/jobs/scheduler.ts';
+import { Repeater } from '../../platform/runtime/repeater.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { judgeRound, type Known, type Round } from './judge.ts';
+import type { Problem, WarningKind } from './kind.ts';
+import { WARNING_KINDS } from './kinds/index.ts';
+import { selectMemories, upsertMemories } from './memories-table.ts';
+import { reportProblems } from './report.ts';
+import { selectSeenWarnings, type StoredWarning } from './warnings-table.ts';
+
+const LOAD_AT_ONCE = 1_000;
+const WRITE_AT_ONCE = 200;
+const RETRY_MS = 1_000;
+/** Lets the first rounds of many monitors share one query. */
+const GATHER_MS = 200;
+const MAX_WAITING_ROUNDS = 8;
+const MAX_RESULTS = 512;
+const NOTHING: Known = {};
+
+export interface WarningKeeperParts {
+  readonly watchList: Pick<WatchList, 'get'>;
+  readonly roster: Pick<AgentRoster, 'addresses'>;
+  readonly database: Database;
+  /** Nothing is written for shards that this coordinator does not hold. */
+  readonly tenancy: { readonly held: Epochs };
+  readonly me: Pick<Registration, 'id'>;
+  readonly links: Pick<LinkSettings, 'apiUrl'>;
+  readonly log: Logger;
+}
+
+interface Followed extends Pick<Watched, 'definition' | 'checkDigest' | 'shard'> {
+  /** Of rounds that are still open. */
+  results: Result[];
+  /** Rounds that wait for the stored state; null once it is loaded. */
+  waiting: Round[] | null;
+  readonly kinds: Record<string, Known>;
+}
+
+interface Change {
+  readonly followed: Followed;
+  readonly kind: WarningKind;
+  readonly atMs: number;
+  readonly isReported: boolean;
+}
+
+export class WarningKeeper {
+  readonly #parts: WarningKeeperParts;
+  /** An edit or a takeover makes a new definition object, so the stored state is read again. */
+  readonly #followed = new WeakMap<Monitor, Followed>();
+  readonly #unloaded = new Set<Followed>();
+  readonly #changes = new Map<string, Change>();
+  readonly #repeater = new Repeater(() => this.#work());
+  readonly #addresses = (): string[] => this.#parts.roster.addresses();
+  #isIdle = true;
+
+  constructor(parts: WarningKeeperParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#repeater.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#repeater.stop();
+  }
+
+  /** Called by the loop after each commit. Only updates memory. */
+  observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
+    const { watchList } = this.#parts;
+    for (const { result, counted } of results) {
+      const watched = watchList.get(result.monitor);
+      if (watched?.checkDigest !== result.check || (result.final && !counted)) continue;
+      const followed = this.#follow(watched);
+      // Not `push`: the list has grown old, and even as garbage it would keep the result until a full collection.
+      if (followed.results.length < MAX_RESULTS) followed.results = [...followed.results, result];
+    }
+    for (const { watched, effect } of rounds) {
+      const now = watchList.get(watched.definition.id);
+      if (now?.definition === watched.definition) this.#close(now, effect.round);
+    }
+    if (!this.#isIdle || this.#unloaded.size + this.#changes.size === 0) return;
+    this.#isIdle = false;
+    this.#repeater.wake();
+  }
+
+  #follow({ definition, checkDigest, shard }: Watched): Followed {
+    const known = this.#followed.get(definition);
+    if (known !== undefined) return known;
+    const followed = { definition, checkDigest, shard, results: [], waiting: [], kinds: {} };
+    this.#followed.set(definition, followed);
+    this.#unloaded.add(followed);
+    return followed;
+  }
+
+  #close(watched: Watched, round: Round['round']): void {
+    const followed = this.#follow(watched);
+    const results = followed.results.filter((result) => result.round === round.id);
+    followed.results = followed.results.filter((result) => result.round > round.id);
+    const seen = {
+      monitor: watched.definition,
+      state: watched.state,
+      round,
+      results,
+      addresses: this.#addresses,
+    };
+    if (followed.waiting === null) this.#judge(followed, seen);
+    else followed.waiting = [...followed.waiting, seen].slice(-MAX_WAITING_ROUNDS);
+  }
+
+  #judge(followed: Followed, seen: Round): void {
+    for (const kind of WARNING_KINDS) {
+      const before = followed.kinds[kind.name] ?? NOTHING;
+      const after = this.#judgeSafely(kind, seen, before);
+      if (after === before) continue;
+      followed.kinds[kind.name] = after;
+      const key = `${followed.definition.id}/${kind.name}`;
+      const isReported = after.open !== before.open || this.#changes.get(key)?.isReported === true;
+      if (isReported || mustBeStored(kind, before, after)) {
+        this.#changes.set(key, { followed, kind, atMs: seen.round.closedAt, isReported });
+      }
+    }
+  }
+
+  /** A fault in one kind must stop neither the loop nor the other kinds. */
+  #judgeSafely(kind: WarningKind, seen: Round, known: Known): Known {
+    try {
+      return judgeRound(kind, seen, known);
+    } catch (error) {
+      const about = { err: error, monitor: seen.monitor.id, kind: kind.name };
+      this.#parts.log.error(about, 'cannot judge a round for warnings');
+      return known;
+    }
+  }
+
+  async #work(): Promise<number> {
+    this.#isIdle = this.#unloaded.size + this.#changes.size === 0;
+    if (this.#isIdle) return HOUR_MS;
+    try {
+      // Changes go first, so that an edited monitor loads what its last revision reported.
+      while (this.#changes.size > 0) await this.#write();
+      if (this.#unloaded.size > 0) await this.#load();
+      return this.#unloaded.size >= LOAD_AT_ONCE ? 0 : GATHER_MS;
+    } catch (error) {
+      this.#parts.log.warn({ err: error }, 'cannot update warnings; retrying');
+      return RETRY_MS;
+    }
+  }
+
+  async #load(): Promise<void> {
+    const all = [...this.#unloaded].slice(0, LOAD_AT_ONCE);
+    const ids = all.map(({ definition }) => definition.id);
+    const [open, memories] = await this.#parts.database.transaction(async (tx) => {
+      // Waits for a review that is resolving one of them.
+      await lock(tx, 'warnings');
+      return [await selectSeenWarnings(tx, ids), await selectMemories(tx, ids)] as const;
+    });
+    const current = all.filter((followed) => this.#isCurrent(followed));
+    const byId = new Map(current.map((followed) => [followed.definition.id, followed]));
+    for (const { monitor, kind, checkDigest, memory } of memories) {
+      const followed = byId.get(monitor);
+      if (followed?.checkDigest === checkDigest)
+        followed.kinds[kind] = { memory: memory ?? undefined };
+    }
+    for (const warning of open) {
+      const kinds = byId.get(warning.monitor)?.kinds ?? {};
+      const known = kinds[warning.kind];
+      kinds[warning.kind] = { ...known, open: [...(known?.open ?? []), problemOf(warning)] };
+    }
+    for (const followed of all) this.#unloaded.delete(followed);
+    for (const followed of current) {
+      for (const seen of followed.waiting ?? []) this.#judge(followed, seen);
+      followed.waiting = null;
+    }
+  }
+
+  #isCurrent({ definition }: Followed): boolean {
+    return this.#parts.watchList.get(definition.id)?.definition === definition;
+  }
+
+  async #write(): Promise<void> {
+    const entries = [...this.#changes].slice(0, WRITE_AT_ONCE);
+    const changes = entries.map(([, change]) => change);
+    await this.#parts.database.transaction((tx) => this.#writeChanges(tx, changes));
+    for (const [key, change] of entries) {
+      if (this.#changes.get(key) === change) this.#changes.delete(key);
+    }
+  }
+
+  async #writeChanges(tx: Queryable, changes: readonly Change[]): Promise<void> {
+    const { me, tenancy, links } = this.#parts;
+    const shards = new Set(changes.map(({ followed }) => followed.shard));
+    const epochs = new Map([...tenancy.held].filter(([shard]) => shards.has(shard)));
+    const held = await holdShards(tx, me.id, epochs);
+    const mine = changes.filter(({ followed }) => held.has(followed.shard));
+    await upsertMemories(
+      tx,
+      mine
+        .filter(({ kind }) => kind.stored !== undefined)
+        .map(({ followed: { definition, checkDigest, kinds }, kind }) => {
+          const memory = kind.stored?.(kinds[kind.name]?.memory);
+          return { monitor: definition.id, kind: kind.name, checkDigest, memory };
+        }),
+    );
+    for (const { followed, kind, atMs } of mine.filter(({ isReported }) => isReported)) {
+      const problems = followed.kinds[kind.name]?.open ?? [];
+      await reportProblems(
+        tx,
+        { kind, monitor: followed.definition, problems, atMs },
+        links.apiUrl,
+      );
+    }
+  }
+}
+
+function mustBeStored(kind: WarningKind, before: Known, after: Known): boolean {
+  if (kind.stored === undefined || after.memory === before.memory) return false;
+  return JSON.stringify(kind.stored(after.memory)) !== JSON.stringify(kind.stored(before.memory));
+}
+
+function problemOf(warning: StoredWarning): Problem {
+  const { summary, reason, advice, regions, stage, subject, isShared } = warning;
+  const problem = { summary, reason, advice: advice ?? undefined, regions, stage };
+  return isShared ? { ...problem, subject } : problem;
+}

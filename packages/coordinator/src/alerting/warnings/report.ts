@@ -1,0 +1,127 @@
+/**
+ * The life of a warning. Each step commits with its alert event, and `alerts/` does the rest:
+ * routes, reminders, silences, maintenance and dependencies.
+ *
+ *     none -- a monitor reports the problem ------> open       notified
+ *     open -- another monitor reports it ---------> open
+ *     open -- it is reported at a higher stage ---> open       notified again, no longer acknowledged
+ *     open -- it is acknowledged -----------------> open       see `acknowledge.ts`
+ *     open -- no monitor reports it any more -----> resolved   notified
+ */
+import type { AlertChange } from '@trustmonitor/alerting';
+import { cleanText, type Monitor } from '@trustmonitor/protocol';
+import { insertAlertEvents, rewordAlert } from '../messages/alerts-table.ts';
+import { warningFacts } from '../messages/facts.ts';
+import type { AlertMessage } from '../messages/message.ts';
+import { newRoundId } from '../../core/jobs/round-id.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { Problem } from './kind.ts';
+import { warningMessage } from './message.ts';
+import {
+  isStillSeen,
+  selectOpenWarning,
+  selectSeenWarnings,
+  upsertSighting,
+  upsertWarning,
+  type StoredWarning,
+} from './warnings-table.ts';
+
+export interface Report {
+  readonly kind: { readonly name: string; readonly route?: 'outage' };
+  readonly monitor: Monitor;
+  /** All problems of this kind that the monitor has now. */
+  readonly problems: readonly Problem[];
+  readonly atMs: number;
+  /** Why the others are over. */
+  readonly resolution?: string;
+  /** For anomalies, which have their own messages, and are reported only when there is news. */
+  readonly alert?: { readonly key: string; readonly message: AlertMessage };
+}
+
+interface Writing extends Report {
+  readonly apiUrl: string;
+}
+
+/** Opens, updates and resolves the monitor's warnings of one kind. Repeating a report notifies nobody. */
+export async function reportProblems(tx: Queryable, report: Report, apiUrl: string): Promise<void> {
+  const { kind, monitor, problems } = report;
+  await lock(tx, 'warnings');
+  const all = await selectSeenWarnings(tx, [monitor.id]);
+  const before = all.filter((warning) => warning.kind === kind.name);
+  const subjects = problems.map((problem) => subjectOf(problem, monitor));
+  for (const warning of before.filter(({ subject }) => !subjects.includes(subject))) {
+    await leave(tx, warning, { ...report, apiUrl });
+  }
+  for (const problem of problems) {
+    const { id } = await raise(tx, problem, { ...report, apiUrl });
+    if (!before.some((seen) => seen.id === id)) await upsertSighting(tx, id, monitor.id, true);
+  }
+}
+
+const subjectOf = ({ subject }: Problem, { id }: Monitor): string => cleanText(subject ?? id);
+
+async function raise(tx: Queryable, problem: Problem, writing: Writing): Promise<StoredWarning> {
+  const known = await selectOpenWarning(tx, writing.kind.name, subjectOf(problem, writing.monitor));
+  const words = wordsOf(problem);
+  if (known === null)
+    return step(tx, 'opened', { ...newWarning(problem, writing), ...words }, writing);
+  if (words.stage > known.stage || writing.alert !== undefined) {
+    return step(tx, 'updated', { ...known, ...words, acknowledged: null }, writing);
+  }
+  if (words.stage < known.stage) return known;
+  // Reminders and held notifications carry the current words.
+  const { summary, reason, regions } = words;
+  await upsertWarning(tx, { ...known, ...words });
+  await rewordAlert(tx, known.alertKey, { summary, reason, regions });
+  return known;
+}
+
+/** Targets supply parts of the text, and PostgreSQL refuses some characters. */
+function wordsOf({ summary, reason, advice, regions = [], stage = 0 }: Problem) {
+  return {
+    summary: cleanText(summary),
+    reason: cleanText(reason),
+    advice: advice === undefined ? null : cleanText(advice),
+    regions,
+    stage,
+  };
+}
+
+function newWarning(problem: Problem, { kind, monitor, atMs, alert }: Writing) {
+  const id = newRoundId(atMs);
+  return {
+    id,
+    kind: kind.name,
+    subject: subjectOf(problem, monitor),
+    isShared: problem.subject !== undefined,
+    alertKey: alert?.key ?? `warning/${id}`,
+    severity: kind.route === 'outage' ? 'critical' : 'warning',
+    openedAt: new Date(atMs),
+    resolvedAt: null,
+    resolution: null,
+    acknowledged: null,
+  } as const;
+}
+
+async function leave(tx: Queryable, warning: StoredWarning, writing: Writing): Promise<void> {
+  const { monitor, atMs, resolution = 'it is no longer seen' } = writing;
+  await upsertSighting(tx, warning.id, monitor.id, false);
+  if (await isStillSeen(tx, warning.id)) return;
+  const resolvedAt = new Date(Math.max(atMs, warning.openedAt.getTime()));
+  await step(tx, 'resolved', { ...warning, resolvedAt, resolution }, writing);
+}
+
+/** Stores the warning as it is after the step, with the step's alert event. */
+export async function step(
+  tx: Queryable,
+  name: AlertChange['step'],
+  warning: StoredWarning,
+  context: Pick<Writing, 'monitor' | 'atMs' | 'apiUrl' | 'alert'>,
+): Promise<StoredWarning> {
+  await upsertWarning(tx, warning);
+  const message = context.alert?.message ?? warningMessage(name, warning, context);
+  const facts = warningFacts(context.monitor, warning);
+  await insertAlertEvents(tx, [{ step: name, facts, message }]);
+  return warning;
+}

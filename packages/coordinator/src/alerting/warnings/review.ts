@@ -1,0 +1,52 @@
+/** Resolves the warnings that no round will: those of paused or deleted monitors, and of kinds turned off. */
+import { warningLimitMs } from '@trustmonitor/protocol';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { WARNING_KINDS } from './kinds/index.ts';
+import { reportProblems } from './report.ts';
+import {
+  hasSightings,
+  markReviewed,
+  selectUnreviewed,
+  type UnreviewedSighting,
+} from './warnings-table.ts';
+
+const AT_ONCE = 200;
+
+export class WarningReview extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+  protected readonly schedule = { everyMs: 5_000 };
+  protected readonly failure = 'cannot review warnings';
+
+  async run(): Promise<void> {
+    const { database } = this.parts;
+    if (!(await hasSightings(database))) return;
+    while (!this.isStopping && (await selectUnreviewed(database, 1)).length > 0) {
+      await database.transaction((tx) => this.#review(tx));
+    }
+  }
+
+  async #review(tx: Queryable): Promise<void> {
+    const { clock, apiUrl } = this.parts;
+    await lock(tx, 'warnings');
+    for (const sighting of await selectUnreviewed(tx, AT_ONCE)) {
+      const { kind: name, definition: monitor } = sighting;
+      const resolution = resolutionOf(sighting);
+      if (resolution === null) await markReviewed(tx, sighting);
+      else {
+        const report = { kind: { name }, monitor, problems: [], atMs: clock(), resolution };
+        await reportProblems(tx, report, apiUrl);
+      }
+    }
+  }
+}
+
+function resolutionOf({ kind: name, definition, isDeleted }: UnreviewedSighting): string | null {
+  const kind = WARNING_KINDS.find((one) => one.name === name);
+  // Anomalies are ended by the tasks that find them.
+  if (kind === undefined) return null;
+  if (isDeleted) return `${definition.name} was deleted`;
+  if (!definition.enabled) return `${definition.name} was paused`;
+  if (warningLimitMs(definition, kind.name) === null) return 'this kind of warning was turned off';
+  return kind.appliesTo?.(definition) === false ? `${definition.name} was changed` : null;
+}

@@ -1,0 +1,213 @@
+/** Warnings, and the monitors that see them. */
+import type { Severity } from '@trustmonitor/alerting';
+import type { Monitor, Uuid7, WarningResource } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
+
+export interface StoredWarning {
+  readonly id: Uuid7;
+  readonly kind: string;
+  readonly subject: string;
+  readonly isShared: boolean;
+  readonly alertKey: string;
+  readonly severity: Severity;
+  readonly stage: number;
+  readonly summary: string;
+  readonly reason: string;
+  readonly advice: string | null;
+  readonly regions: readonly string[];
+  readonly openedAt: Date;
+  readonly resolvedAt: Date | null;
+  readonly resolution: string | null;
+  readonly acknowledged: WarningResource['acknowledged'];
+}
+
+const COLUMNS = `
+  w.id, w.kind, w.subject, w.is_shared as "isShared", w.alert_key as "alertKey", w.severity, w.stage,
+  w.summary, w.reason, w.advice, w.regions, w.opened_at as "openedAt", w.resolved_at as "resolvedAt",
+  w.resolution, w.acknowledged`;
+
+export async function upsertWarning(tx: Queryable, warning: StoredWarning): Promise<void> {
+  const { id, kind, subject, isShared, alertKey, severity, openedAt } = warning;
+  const { stage, summary, reason, advice, regions, resolvedAt, resolution, acknowledged } = warning;
+  await tx.query(
+    `insert into warning (id, kind, subject, is_shared, alert_key, severity, opened_at,
+                          stage, summary, reason, advice, regions, resolved_at, resolution, acknowledged)
+     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+     on conflict (id) do update
+       set stage = $8, summary = $9, reason = $10, advice = $11, regions = $12,
+           resolved_at = $13, resolution = $14, acknowledged = $15`,
+    [
+      ...[id, kind, subject, isShared, alertKey, severity, openedAt],
+      ...[stage, summary, reason, advice, regions, resolvedAt, resolution, acknowledged],
+    ],
+  );
+}
+
+export async function selectOpenWarning(
+  tx: Queryable,
+  kind: string,
+  subject: string,
+): Promise<StoredWarning | null> {
+  const { rows } = await tx.query<StoredWarning>(
+    `select ${COLUMNS} from warning w where kind = $1 and subject = $2 and resolved_at is null`,
+    [kind, subject],
+  );
+  return rows[0] ?? null;
+}
+
+/** The open warnings that these monitors see, once for each monitor. */
+export async function selectSeenWarnings(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<(StoredWarning & { readonly monitor: string })[]> {
+  const { rows } = await db.query<StoredWarning & { monitor: string }>(
+    `select ${COLUMNS}, s.monitor from warning_monitor s join warning w on w.id = s.warning
+      where s.monitor = any($1::text[]) and s.is_seen`,
+    [monitors],
+  );
+  return rows;
+}
+
+export async function upsertSighting(
+  tx: Queryable,
+  warning: Uuid7,
+  monitor: string,
+  isSeen: boolean,
+): Promise<void> {
+  await tx.query(
+    `insert into warning_monitor (warning, monitor, is_seen) values ($1, $2, $3)
+     on conflict (warning, monitor) do update set is_seen = $3, revision = 0`,
+    [warning, monitor, isSeen],
+  );
+}
+
+export async function isStillSeen(tx: Queryable, warning: Uuid7): Promise<boolean> {
+  const { rowCount } = await tx.query(
+    'select from warning_monitor where warning = $1 and is_seen limit 1',
+    [warning],
+  );
+  return rowCount === 1;
+}
+
+export interface UnreviewedSighting {
+  readonly warning: Uuid7;
+  readonly kind: string;
+  readonly definition: Monitor;
+  readonly revision: number;
+  readonly isDeleted: boolean;
+}
+
+/** Sightings that are new, or whose monitors have changed since they were reviewed. */
+export async function selectUnreviewed(
+  db: Queryable,
+  limit: number,
+): Promise<UnreviewedSighting[]> {
+  const { rows } = await db.query<UnreviewedSighting>(
+    `select s.warning, w.kind, r.definition, now.revision, m.deleted_at is not null as "isDeleted"
+       from warning_monitor s
+       join warning w on w.id = s.warning
+       join monitor m on m.id = s.monitor
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision,
+            lateral (select case when m.deleted_at is null then m.revision else -1 end) now (revision)
+      where s.is_seen and s.revision <> now.revision
+      limit $1`,
+    [limit],
+  );
+  return rows;
+}
+
+export function hasSightings(db: Queryable): Promise<boolean> {
+  return hasRows(db, 'select from warning_monitor where is_seen');
+}
+
+export async function markReviewed(
+  tx: Queryable,
+  { warning, definition, revision }: UnreviewedSighting,
+): Promise<void> {
+  await tx.query('update warning_monitor set revision = $3 where warning = $1 and monitor = $2', [
+    warning,
+    definition.id,
+    revision,
+  ]);
+}
+
+export type ListedWarning = StoredWarning &
+  Pick<WarningResource, 'monitors' | 'monitorCount'> & {
+    /** Whether monitors outside `among` have had it too. */
+    readonly concernsOthers: boolean;
+  };
+
+export interface WarningFilter {
+  /** The monitors that the caller may see. Default: all. */
+  readonly among?: readonly string[] | null;
+  readonly id?: Uuid7;
+  readonly state?: WarningResource['state'];
+  readonly kind?: string;
+  readonly monitor?: string;
+  /** The last id of the previous page. */
+  readonly before?: string | null;
+}
+
+/** Newest first. */
+export async function selectWarningPage(
+  db: Queryable,
+  { id, state, kind, monitor, before, among }: WarningFilter,
+  limit: number,
+): Promise<ListedWarning[]> {
+  const { rows } = await db.query<ListedWarning>(
+    `select ${COLUMNS}, coalesce(seen.ids[1:100], '{}') as monitors,
+            coalesce(cardinality(seen.ids), 0) as "monitorCount",
+            $7::text[] is not null and exists (select from warning_monitor
+                     where warning = w.id and monitor <> all($7)) as "concernsOthers"
+       from warning w,
+            lateral (select array_agg(monitor order by monitor) as ids from warning_monitor
+                      where warning = w.id and (is_seen or w.resolved_at is not null)
+                        and ($7::text[] is null or monitor = any($7))) seen
+      where ($1::uuid is null or w.id = $1)
+        and ($7::text[] is null or (seen.ids is not null and ($4::text is null or $4 = any($7))))
+        and ($2::text is null or (w.resolved_at is null) = ($2 = 'open'))
+        and ($3::text is null or w.kind = $3)
+        and ($4::text is null or w.id in (select warning from warning_monitor
+                                           where monitor = $4 and (is_seen or w.resolved_at is not null)))
+        and ($5::uuid is null or w.id < $5)
+      order by w.id desc limit $6`,
+    [id, state, kind, monitor, before, limit, among],
+  );
+  return rows;
+}
+
+export interface WarningsSince {
+  readonly total: number;
+  /** Those that are still open come first. */
+  readonly some: readonly {
+    readonly id: Uuid7;
+    readonly summary: string;
+    readonly isOpen: boolean;
+  }[];
+}
+
+/** The warnings that were open at any time since `from`. */
+export async function selectWarningsSince(
+  db: Queryable,
+  from: Date,
+  limit: number,
+): Promise<WarningsSince> {
+  const { rows } = await db.query<WarningsSince['some'][number] & { total: number }>(
+    `select id, summary, resolved_at is null as "isOpen", (count(*) over ())::int as total
+       from warning where resolved_at is null or resolved_at > $1
+      order by 3 desc, id desc limit $2`,
+    [from, limit],
+  );
+  return { total: rows[0]?.total ?? 0, some: rows };
+}
+
+/** Deletes warnings that were resolved more than `days` ago, and what was kept of deleted monitors. */
+export async function pruneWarnings(db: Queryable, days: number): Promise<void> {
+  await db.query(
+    `with forgotten as (delete from warning_memory k using monitor m
+                         where m.id = k.monitor and m.deleted_at is not null)
+     delete from warning where resolved_at < now() - make_interval(days => $1)`,
+    [days],
+  );
+}

@@ -1,0 +1,170 @@
+/** The outbox with two couriers: exclusive claims, and ordering by key. */
+import { cleanText } from '@trustmonitor/protocol';
+import { afterAll, beforeEach, expect, test } from 'vitest';
+import { enqueue } from '../../../src/alerting/delivery/enqueue.ts';
+import {
+  claimOutbox,
+  insertOutbox,
+  markDelivered,
+  markFailed,
+  releaseClaim,
+  selectOutboxDue,
+} from '../../../src/alerting/channels/outbox-table.ts';
+import { insertIncident } from '../../../src/platform/store/incidents.ts';
+import { Sql, testStore } from '../../support/database.ts';
+import { incidentMessage, GROUP, INCIDENT, PAYLOADS } from '../../support/messages.ts';
+import { incidentRow, insertMonitor } from '../../support/rows.ts';
+
+const store = await testStore();
+const { database } = store;
+const other = await store.open();
+const sql = new Sql(store.url);
+afterAll(() => sql.close());
+
+await insertMonitor(database, 'checkout');
+const [one, two] = [incidentRow({ id: INCIDENT }), incidentRow({ resolvedAtMs: 1 })];
+await insertIncident(database, one);
+await sql.rows('update incident set resolved_at = now() where id = $1', [one.id]);
+await insertIncident(database, two);
+
+beforeEach(async () => {
+  await sql.rows('delete from outbox');
+});
+
+/** Queues a message with payload `n` and these ordering keys. */
+async function write(n: number | string, keys: readonly string[] = [], channels = ['ops']) {
+  await insertOutbox(database, { channels, incidents: [], keys, payload: { n } });
+}
+
+const claim = async (channel = 'ops') =>
+  (await claimOutbox(database, channel, 60))?.payload ?? null;
+
+/** Claims until nothing is due. */
+async function drain(db: typeof database, channel: string): Promise<string[]> {
+  const claimed: string[] = [];
+  for (;;) {
+    const row = await claimOutbox(db, channel, 60);
+    if (row === null) return claimed;
+    claimed.push(row.id);
+    await markDelivered(db, row.id);
+  }
+}
+
+test('two couriers never claim one message twice', async () => {
+  for (let n = 0; n < 60; n++) await write(n, n % 2 === 0 ? ['even'] : [String(n)]);
+  const claimed = (await Promise.all([database, other].map((db) => drain(db, 'ops')))).flat();
+  // A courier stops when the head of the queue is claimed, so drain the rest.
+  claimed.push(...(await drain(database, 'ops')));
+  expect(claimed).toHaveLength(60);
+  expect(new Set(claimed).size).toBe(60);
+});
+
+test('a message is retried with the same id after its claim expires', async () => {
+  await write(1);
+  const first = await claimOutbox(database, 'ops', 60);
+  expect(await claimOutbox(other, 'ops', 60)).toBeNull();
+  await sql.rows("update outbox set next_attempt_at = now() - interval '1 second'");
+  const again = await claimOutbox(other, 'ops', 60);
+  expect(again).toMatchObject({ id: first?.id, attempts: 2, createdAt: first?.createdAt });
+});
+
+test('a released claim does not count as an attempt', async () => {
+  await write(1);
+  const first = await claimOutbox(database, 'ops', 60);
+  await releaseClaim(database, first!.id);
+  expect(await claimOutbox(other, 'ops', 60)).toMatchObject({ id: first?.id, attempts: 1 });
+});
+
+test('a recovery waits only for its own alert', async () => {
+  await write('opened', [one.id], ['ops', 'team']);
+  await write('resolved', [one.id]);
+  await write('other', [two.id]);
+  const opened = await claimOutbox(database, 'ops', 60);
+  expect(opened?.payload).toEqual({ n: 'opened' });
+  expect(await claim()).toEqual({ n: 'other' });
+  expect(await claim()).toBeNull();
+  const due = await selectOutboxDue(database);
+  expect(due.find(({ channel }) => channel === 'ops')?.dueInMs).toBeGreaterThan(50_000);
+
+  await markFailed(database, opened!.id, { error: 'no', retryInSeconds: 0, refusedFor: null });
+  expect((await claimOutbox(database, 'ops', 60))?.id).toBe(opened?.id);
+  await markDelivered(database, opened!.id);
+  expect(await claim()).toEqual({ n: 'resolved' });
+  expect(await claim('team')).toEqual({ n: 'opened' });
+});
+
+test('a message with several keys is ordered by each of them', async () => {
+  await write('a opened', ['a']);
+  await write('both', ['b', 'a']);
+  await write('b resolved', ['b']);
+  await write('c', ['c']);
+  const first = await claimOutbox(database, 'ops', 60);
+  expect(first?.payload).toEqual({ n: 'a opened' });
+  expect(await claim()).toEqual({ n: 'c' });
+  expect(await claim()).toBeNull();
+  await markDelivered(database, first!.id);
+  expect(await claim()).toEqual({ n: 'both' });
+  expect(await claim()).toBeNull();
+});
+
+test('a failing message blocks only messages with the same key', async () => {
+  const kinds = PAYLOADS.filter(({ type }) => !type.startsWith('incident.'));
+  for (const message of kinds) await enqueue(database, ['ops'], message);
+  // Every one of them is refused.
+  const seen: string[] = [];
+  for (;;) {
+    const row = await claimOutbox(database, 'ops', 3_600);
+    if (row === null) break;
+    seen.push((row.payload as { type: string }).type);
+  }
+  expect(seen).toEqual([
+    'monitoring.unknown',
+    'monitoring.failing',
+    'monitoring.agents_flagged',
+    'slo.burning',
+    'monitor.flapping',
+    'alerts.grouped',
+    'monitoring.gap',
+    'monitor.anomalous',
+    'warning.opened',
+    'channel.test',
+  ]);
+});
+
+test('messages from the previous release get the same ordering keys', async () => {
+  const released = PAYLOADS.filter(({ type }) => !type.startsWith('warning.'));
+  const messages = [...released, incidentMessage({ type: 'incident.updated' })];
+  for (const message of messages) await enqueue(database, ['now'], message);
+  for (const message of messages) {
+    await sql.rows('insert into outbox (channel, payload) values ($1, $2)', ['before', message]);
+  }
+  const rowsOf = (channel: string) =>
+    sql.rows('select payload, keys from outbox where channel = $1 order by number', [channel]);
+  const now = await rowsOf('now');
+  expect(now).toHaveLength(messages.length);
+  // The release before wrote texts as they were given.
+  const plain: unknown = JSON.parse(JSON.stringify(await rowsOf('before')), (_, value: unknown) =>
+    typeof value === 'string' ? cleanText(value, 'lines') : value,
+  );
+  expect(plain).toEqual(now);
+  const [group] = await sql.rows<{ incidents: string[]; keys: string[] }>(
+    `select incidents, keys from outbox where channel = 'now' and incidents is not null`,
+  );
+  expect(group?.incidents).toHaveLength(GROUP.alerts.length);
+  expect(group?.keys).toEqual(group?.incidents);
+});
+
+test('a message that is given up unblocks the next', async () => {
+  await write('opened', ['a']);
+  await write('resolved', ['a']);
+  const opened = await claimOutbox(database, 'ops', 60);
+  const failure = { error: 'gone\0', retryInSeconds: null, refusedFor: ['a@example.com'] };
+  await markFailed(database, opened!.id, failure);
+  expect(await claim()).toEqual({ n: 'resolved' });
+  const [row] = await sql.rows<{ given_up_at: Date | null }>(
+    'select given_up_at, recipients, last_error from outbox where id = $1',
+    [opened!.id],
+  );
+  expect(row).toMatchObject({ recipients: failure.refusedFor, last_error: 'gone' });
+  expect(row?.given_up_at).not.toBeNull();
+});

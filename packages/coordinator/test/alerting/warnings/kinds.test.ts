@@ -1,0 +1,263 @@
+/** What each kind of warning makes of a monitor's rounds, in simulated time. */
+import {
+  DAY_MS,
+  completeMonitor,
+  type MonitorInput,
+  type ResultV2,
+  type Verdict,
+} from '@trustmonitor/protocol';
+import { initialState } from '@trustmonitor/quorum';
+import { emptyObservation } from '../../../../probes/src/observation.ts';
+import { describe, expect, test } from 'vitest';
+import { newRoundId } from '../../../src/core/jobs/round-id.ts';
+import { engineConfigOf } from '../../../src/core/jobs/scheduler.ts';
+import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
+import { WARNING_KINDS } from '../../../src/alerting/warnings/kinds/index.ts';
+import { resultBy } from '../../support/hand-agent.ts';
+
+const T0 = Date.parse('2026-01-07T12:00:00Z');
+const REGIONS = ['ap', 'eu', 'us'];
+const iso = (ms: number): string => new Date(ms).toISOString();
+type Answer = Partial<ResultV2>;
+
+/** One monitor whose regions take turns. `play` returns each change of its open problems. */
+function watch(name: string, input: Partial<MonitorInput> = {}) {
+  const kind = WARNING_KINDS.find((one) => one.name === name)!;
+  const monitor = completeMonitor({ name: 'Shop', url: 'https://shop.example/app', ...input });
+  const state = initialState(1, engineConfigOf(monitor));
+  const members = REGIONS.map((region) => ({ region, group: region }));
+  let known: Known = {};
+  let atMs = T0;
+  let turn = 0;
+  const seenOf = (answer: (region: string) => Answer, verdict: Verdict) => {
+    const region = REGIONS[turn++ % 3]!;
+    const id = newRoundId(atMs);
+    const base = resultBy({ agent: region, region }, {
+      monitor: 'shop',
+      round: id,
+      check: { digest: '' },
+    } as never);
+    const result: ResultV2 = { ...base, v: 2, warnings: [], timeoutMs: 1, ...answer(region) };
+    const votes = [{ agent: region, region, vote: result.outcome, slow: verdict === 'degraded' }];
+    const times = { openedAt: atMs, closedAt: atMs };
+    const round = { id, ...times, verdict, required: 2, members, votes, phase: 'primary' } as const;
+    return { monitor, state, round, results: [result] };
+  };
+  return {
+    restart(afterMs = 0) {
+      const stored = JSON.stringify(kind.stored?.(known.memory) ?? null);
+      known = { open: known.open ?? [], memory: JSON.parse(stored) ?? undefined };
+      atMs += afterMs;
+    },
+    play(
+      rounds: number,
+      answer: Answer | ((region: string) => Answer),
+      { verdict = 'up', everyMs = 30_000 }: { verdict?: Verdict; everyMs?: number } = {},
+    ) {
+      const changes: string[] = [];
+      const identity = () =>
+        (known.open ?? []).map((one) => `${one.subject} ${one.stage ?? 0}`).join();
+      for (let i = 0; i < rounds; i++, atMs += everyMs) {
+        const before = identity();
+        known = judgeRound(
+          kind,
+          seenOf(typeof answer === 'function' ? answer : () => answer, verdict),
+          known,
+        );
+        if (identity() !== before)
+          changes.push(known.open?.map(({ summary }) => summary).join() || 'resolved');
+      }
+      return changes;
+    },
+  };
+}
+
+describe('dnssec', () => {
+  const zone = { type: 'dnssec', host: 'shop.example', url: undefined } as unknown as MonitorInput;
+  const signed = (lifeDays: number, leftDays: number, cachedS = 0): Answer => {
+    const values = {
+      zone: ['shop.example'],
+      from: [iso(T0 + (leftDays - lifeDays) * DAY_MS)],
+      until: [iso(T0 + leftDays * DAY_MS)],
+      cached_seconds: [String(cachedS)],
+    };
+    return { findings: [{ code: 'dnssec_validity', detail: '', values }] };
+  };
+
+  test.each([
+    [365, 8, 0, false],
+    [365, 6, 0, true],
+    [30, 7, 0, false],
+    [30, 2.5, 0, true],
+    // Signed for each query, and then kept in a resolver's cache.
+    [2, 1, 0, false],
+    [1.1, 0.05, 86_000, false],
+  ])('of %s days with %s left, cached for %s s: %s', (life, left, cachedS, isWarned) => {
+    const changes = watch('dnssec', zone).play(5, signed(life, left, cachedS));
+    expect(changes).toHaveLength(Number(isWarned));
+  });
+
+  test("takes the monitor's limit, and ends when the zone is signed again", () => {
+    const watched = watch('dnssec', { ...zone, warnings: { dnssec: '10d' } });
+    expect([...watched.play(5, signed(30, 8.5)), ...watched.play(5, signed(30, 29))]).toEqual([
+      'A DNSSEC signature of shop.example expires in 8 days',
+      'resolved',
+    ]);
+  });
+});
+
+describe('certificate', () => {
+  const served = (sha256: string, leftDays: number, lifeDays?: number): Answer => {
+    const until = iso(T0 + leftDays * DAY_MS);
+    const from = [iso(T0 + (leftDays - (lifeDays ?? 0)) * DAY_MS)];
+    const values = { sha256: [sha256], name: ['shop.example'], from, until: [until] };
+    return {
+      response: { ...emptyObservation(), certificates: [{ sha256, notAfter: until }] },
+      ...(lifeDays !== undefined && { findings: [{ code: 'cert_validity', detail: '', values }] }),
+    };
+  };
+
+  test.each([
+    [365, 21.5, false],
+    [365, 20.5, true],
+    [90, 20.5, true],
+    [45, 15, false],
+    [45, 11, true],
+    [6, 2, false],
+    [6, 1.4, true],
+    // Agents before 0.3.0 report no lifetime.
+    [undefined, 15, false],
+    [undefined, 11, true],
+    [undefined, 2, false],
+  ])('of %s days with %s left: %s', (lifeDays, leftDays, isWarned) => {
+    expect(watch('certificate').play(5, served('a', leftDays, lifeDays))).toHaveLength(
+      Number(isWarned),
+    );
+  });
+
+  test('warns again as the end comes closer, and resolves after a renewal', () => {
+    const shop = watch('certificate');
+    expect(shop.play(24 * 23, served('a', 22, 90), { everyMs: 3_600_000 })).toEqual(
+      [
+        'expires in 20 days',
+        'expires in 7 days',
+        'expires in 3 days',
+        'expires on 2026-01-29 12:00 UTC',
+        'has expired',
+      ].map((when) => `The certificate of shop.example ${when}`),
+    );
+    expect(shop.play(9, served('b', 120))).toEqual(['resolved']);
+  });
+
+  test('stays open while one region sees it, during an outage, and across a restart', () => {
+    const shop = watch('certificate');
+    const mixed = (region: string) => (region === 'eu' ? served('a', 9, 90) : served('b', 80));
+    expect(shop.play(30, mixed)).toHaveLength(1);
+    expect(shop.play(30, { outcome: 'down' }, { verdict: 'down' })).toEqual([]);
+    shop.restart();
+    expect(shop.play(30, mixed)).toEqual([]);
+  });
+
+  test('is one warning when it is revoked too, until it is replaced', () => {
+    const warnings = [{ code: 'cert_revoked', detail: 'the stapled answer says revoked' }];
+    const shop = watch('certificate');
+    expect(shop.play(3, { ...served('a', 9, 90), warnings })).toEqual([
+      'The certificate of https://shop.example/app is revoked',
+    ]);
+    expect(shop.play(20, served('a', 9, 90))).toEqual([]);
+    expect(shop.play(3, served('b', 80))).toEqual(['resolved']);
+  });
+});
+
+describe('slow', () => {
+  const degraded = { verdict: 'degraded' } as const;
+
+  test('needs three minutes without a fast round', () => {
+    const shop = watch('slow', { degradedAfter: '2s' });
+    expect([
+      ...shop.play(6, {}, degraded),
+      ...shop.play(1, {}),
+      ...shop.play(6, {}, degraded),
+    ]).toEqual([]);
+    expect(shop.play(1, {}, degraded)).toEqual(['Shop is slow']);
+    expect([...shop.play(1, {}), ...shop.play(50, {}, degraded)]).toEqual([]);
+    expect(shop.play(2, {})).toEqual(['resolved']);
+  });
+
+  test('stays open once it has opened three times in an hour', () => {
+    const shop = watch('slow', { degradedAfter: '2s' });
+    const changes = Array.from({ length: 40 }, () => [
+      ...shop.play(8, {}, degraded),
+      ...shop.play(4, {}),
+    ]);
+    expect(changes.flat()).toEqual([
+      'Shop is slow',
+      'resolved',
+      'Shop is slow',
+      'resolved',
+      'Shop is slow',
+    ]);
+    expect(shop.play(50, {})).toEqual([]);
+    expect(shop.play(10, {})).toEqual(['resolved']);
+  });
+});
+
+test.each([
+  ['a minute', 60_000, 2],
+  ['a day', DAY_MS, 7],
+  ['a clock that was set back', -DAY_MS, 7],
+])('two minutes of slowness, then a restart and %s', (_name, afterMs, roundsLeft) => {
+  const shop = watch('slow', { degradedAfter: '2s' });
+  const play = (rounds: number) => shop.play(rounds, {}, { verdict: 'degraded' });
+  expect(play(4)).toEqual([]);
+  shop.restart(afterMs);
+  expect([play(roundsLeft - 1), play(1)]).toEqual([[], ['Shop is slow']]);
+  shop.restart();
+  expect([play(3), shop.play(6, {})]).toEqual([[], ['resolved']]);
+});
+
+describe('moved', () => {
+  const endsOn = (...redirects: string[]): Answer => ({
+    response: { ...emptyObservation(), redirects },
+  });
+
+  test.each([
+    [[], 'https://login.example/start', true],
+    [[], 'https://sso.shop.example/', true],
+    [[], 'https://www.shop.example/de/', false],
+    [['https://store.example/'], 'https://store.example/other', false],
+    [['https://store.example/'], 'https://shop.example/back', false],
+    [['https://store.example/'], 'https://parked.example/', true],
+    [['https://cdn1.files.example/'], 'https://cdn7.files.example/', false],
+    [['http://192.0.2.1/'], 'http://192.0.2.2/', true],
+  ])('from %s to %s: %s', (usual, now, isWarned) => {
+    const shop = watch('moved');
+    expect(shop.play(3, endsOn(...usual))).toEqual([]);
+    expect(shop.play(100, endsOn(now))).toHaveLength(Number(isWarned));
+    expect(shop.play(3, endsOn(...usual))).toEqual(isWarned ? ['resolved'] : []);
+  });
+});
+
+test('a line of `warn` ignores one bad answer, and is one warning whatever its values', () => {
+  const shop = watch('warn');
+  let ms = 600;
+  const slow = (): Answer => ({
+    warnings: [
+      { code: 'warn_failed', detail: `expected latency < 500ms, but the latency was ${ms++}ms` },
+    ],
+  });
+  expect([...shop.play(1, slow), ...shop.play(3, {})]).toEqual([]);
+  expect(shop.play(20, slow)).toEqual(['Shop has a warning: expected latency < 500ms']);
+  expect(shop.play(2, {})).toEqual(['resolved']);
+});
+
+test('a rate limit that lets some checks through is one warning', () => {
+  const shop = watch('rateLimited');
+  const failure = { class: 'rate_limited', attribution: 'network', detail: '429' } as const;
+  const changes = Array.from({ length: 20 }, () => [
+    ...shop.play(1, { outcome: 'abstain', failure }, { verdict: 'unknown' }),
+    ...shop.play(3, {}),
+  ]);
+  expect(changes.flat()).toEqual(['Shop answers checks with 429, so they measure nothing']);
+  expect(shop.play(1, {})).toEqual(['resolved']);
+});

@@ -1,0 +1,64 @@
+/** The warning for a region that alone fails, over rounds of the real engine. */
+import { initialState, step } from '@trustmonitor/quorum';
+import { expect, test } from 'vitest';
+import { engineConfigOf } from '../../../src/core/jobs/scheduler.ts';
+import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
+import { REGION } from '../../../src/alerting/warnings/kinds/region.ts';
+import { resultOf } from '../../support/rows.ts';
+import { T0, monitorOf } from '../../support/watched.ts';
+
+const monitor = monitorOf('shop', { mode: 'all' });
+const members = ['ap', 'eu', 'us'].map((region) => ({ region, group: region }));
+const failure = { class: 'connect_refused', attribution: 'target', detail: 'port 443' } as const;
+
+/** One round every 30 s, each with the region that fails in it, or `all` at different steps. Returns what is open after each. */
+function openAfter(failing: readonly string[]): Known['open'][] {
+  let state = initialState(1, engineConfigOf(monitor));
+  let known: Known = {};
+  return failing.map((failed, i) => {
+    const [at, round] = [T0 + i * 30_000, `r${i}`];
+    const results = members.map(({ region }) =>
+      resultOf({
+        region,
+        agent: region,
+        outcome: 'up',
+        failure: null,
+        ...([region, 'all'].includes(failed) && { outcome: 'down', failure }),
+      }),
+    );
+    const votes = results.map(({ agent, region, outcome }, place) => ({
+      agent,
+      region,
+      vote: outcome,
+      slow: false,
+      ...(failed === 'all' && { step: place }),
+    }));
+    const asked = step(state, { type: 'round.due', at, round, members });
+    const decided = step(asked.state, { type: 'votes', at, round, votes });
+    state = decided.state;
+    const closed = decided.effects.find((effect) => effect.type === 'round.closed');
+    known = judgeRound(REGION, { monitor, state, round: closed!.round, results }, known);
+    return known.open;
+  });
+}
+
+const times = (count: number, ...rounds: string[]): string[] =>
+  Array.from({ length: count }, () => rounds).flat();
+
+test('it opens after three minutes, says what the region sees, and resolves', () => {
+  const open = openAfter([...times(9, 'eu'), ...times(2, 'none')]);
+  expect(open.map((problems) => problems?.length ?? 0).join('')).toBe('00000001110');
+  expect(open[7]).toMatchObject([
+    { summary: 'The shop fails from eu', reason: 'eu: the connection was refused (port 443)' },
+  ]);
+});
+
+test('failures that move between regions do not open it', () => {
+  expect(openAfter(times(10, 'eu', 'eu', 'us', 'ap')).flatMap((open) => open ?? [])).toEqual([]);
+});
+
+test('it does not claim that other regions reach a page that fails at different steps', () => {
+  expect(openAfter(times(9, 'all')).at(-1)).toMatchObject([
+    { summary: 'The shop fails from every region that votes, at different steps' },
+  ]);
+});
