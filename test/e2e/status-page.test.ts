@@ -8,9 +8,12 @@ import { BUNDLE_MEDIA_TYPE, DAY_MS } from '@trustmonitor/protocol';
 import type { Browser, Page } from 'playwright-core';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { siteOf, type Site } from '../../packages/coordinator/src/status-pages/site.ts';
+import {
+  siteOf,
+  type Site,
+} from '../../packages/coordinator/src/publishing/status-pages/render/site.ts';
 import { mediaTypeOf } from '../../packages/coordinator/src/platform/runtime/media-types.ts';
-import { pageView } from '../../packages/coordinator/src/status-pages/view.ts';
+import { pageView } from '../../packages/coordinator/src/publishing/status-pages/view/view.ts';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { SITE } from '../../packages/coordinator/test/support/public-page.ts';
 import { violationsIn } from '../support/axe.ts';

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { openSecretBox } from '../../coordinator/src/platform/runtime/secret-box.ts';
-import { PageUpdates } from '../../coordinator/src/status-pages/subscribers/page-updates.ts';
+import { PageUpdates } from '../../coordinator/src/publishing/status-pages/subscribers/page-updates.ts';
 import { openDatabase } from '../../coordinator/src/platform/store/database.ts';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
 import { readMail } from '../../coordinator/test/support/read-mail.ts';

@@ -13,12 +13,12 @@ import {
 } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './alerting/self-monitoring/dead-man.ts';
-import type { GateSettings } from './gate/gate.ts';
-import { readStages } from './gate/stages-file.ts';
+import type { GateSettings } from './publishing/deploy-gate/gate.ts';
+import { readStages } from './publishing/deploy-gate/stages-file.ts';
 import { readLimits } from './server/api/limits.ts';
 import { readOidcSettings } from './sign-in/oidc/settings.ts';
 import { readConfirmedDate } from './fleet/clocks/index.ts';
-import type { RemoteWriteSettings } from './metrics/remote-write/receiver.ts';
+import type { RemoteWriteSettings } from './publishing/metrics/remote-write/receiver.ts';
 import {
   address,
   addressBlocks,

@@ -5,7 +5,7 @@ import type { TSchema } from 'typebox';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { ApiContext } from '../src/server/api/context.ts';
 import { readLimits } from '../src/server/api/limits.ts';
-import { EventFeed } from '../src/events/feed.ts';
+import { EventFeed } from '../src/publishing/events/feed.ts';
 import { eventRoutes } from '../src/events/routes.ts';
 import { validatorOf } from '../src/server/api/validate.ts';
 import { selectNewestEvent } from '../src/platform/store/events.ts';

@@ -4,7 +4,7 @@ import { changeSigned } from '../alerting/incidents/signed-change.ts';
 import { runningAfter } from '../history/maintenance/running.ts';
 import type { MonitorChangeParts } from '../monitors/change.ts';
 import type { Applying } from '../platform/resources/index.ts';
-import type { PageDirectory } from '../status-pages/directory.ts';
+import type { PageDirectory } from '../publishing/status-pages/definitions/directory.ts';
 import type { Reach } from '../platform/teams/index.ts';
 import type { Plan } from './plan.ts';
 

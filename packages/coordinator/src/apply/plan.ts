@@ -38,13 +38,13 @@ import { SLOS } from '../alerting/slo/resource.ts';
 import { lock, shareLock } from '../platform/store/advisory-locks.ts';
 import { selectChannels, selectChannelsOwned } from '../platform/store/channels.ts';
 import type { Queryable } from '../platform/store/database.ts';
-import { STATUS_PAGES } from '../status-pages/resource.ts';
+import { STATUS_PAGES } from '../publishing/status-pages/definitions/resource.ts';
 import { ROTATIONS } from '../alerting/on-call/resource.ts';
 import { PERSONAL_CHANNELS } from '../alerting/on-call/filed-channels.ts';
 import { selectSelectable } from '../platform/store/selectable-table.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
-import { publishedBy } from '../status-pages/published.ts';
-import { selectPageRules } from '../status-pages/status-pages-table.ts';
+import { publishedBy } from '../publishing/status-pages/definitions/published.ts';
+import { selectPageRules } from '../publishing/status-pages/tables/status-pages-table.ts';
 
 type By = Applying & Change & Writer;
 

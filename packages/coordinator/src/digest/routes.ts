@@ -1,11 +1,11 @@
 /** Recipients of the weekly digest. */
 import { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
-import { selectDigest } from './digest-table.ts';
+import { selectDigest } from '../publishing/digest/digest-table.ts';
 import { requireScope } from '../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { acceptSpec } from '../server/api/written.ts';
-import { setRecipients, turnDigestOff } from './recipients.ts';
+import { setRecipients, turnDigestOff } from '../publishing/digest/recipients.ts';
 
 export function digestRoutes(app: Router, { database }: ApiContext): void {
   const api = endpoints(app, 'channels');

@@ -6,9 +6,9 @@ import { endpoints } from '../server/api/endpoints.ts';
 import { limitExceeded } from '../server/api/limits.ts';
 import { asReleased } from '../server/api/released/clients.ts';
 import { OutStream, sseEvent } from '../server/api/stream.ts';
-import { EventFeed, type EventSource, type NumberedEvent } from './feed.ts';
+import { EventFeed, type EventSource, type NumberedEvent } from '../publishing/events/feed.ts';
 import { reachIn } from '../server/api/access/teams.ts';
-import { limitedFeed } from './limited-feed.ts';
+import { limitedFeed } from '../publishing/events/limited-feed.ts';
 
 const HEARTBEAT_MS = 15_000;
 /** How long a browser waits before it connects again. */

@@ -12,10 +12,14 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { askGate } from './gate.ts';
-import { FLEET_KEPT_MS, type Fleet } from './objectives.ts';
+import { askGate } from '../publishing/deploy-gate/gate.ts';
+import { FLEET_KEPT_MS, type Fleet } from '../publishing/deploy-gate/objectives.ts';
 import { PromiseCache } from '../platform/runtime/promise-cache.ts';
-import { selectDecision, selectDecisionPage, type StoredDecision } from './gate-table.ts';
+import {
+  selectDecision,
+  selectDecisionPage,
+  type StoredDecision,
+} from '../publishing/deploy-gate/gate-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../server/api/page.ts';

@@ -3,8 +3,8 @@
  * `TM_METRICS_PUBLIC=1` is for trusted networks. It keeps responding during a database outage, in
  * order to report it. A caller who is limited to teams gets only the series of their monitors and SLOs.
  */
-import { METRICS_TYPE } from './exposition.ts';
-import { kumaMetrics } from './kuma-metrics.ts';
+import { METRICS_TYPE } from '../publishing/metrics/exposition.ts';
+import { kumaMetrics } from '../publishing/metrics/kuma-metrics.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { reachIn } from '../server/api/access/teams.ts';
 

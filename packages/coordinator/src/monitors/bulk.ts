@@ -13,7 +13,7 @@ import { requireDependencies, requireUnneeded } from '../alerting/routing/depend
 import { changeSigned } from '../alerting/incidents/signed-change.ts';
 import { selectSelectable } from '../platform/store/selectable-table.ts';
 import type { SecretBox } from '../platform/runtime/secret-box.ts';
-import { newlyPublished } from '../status-pages/places.ts';
+import { newlyPublished } from '../publishing/status-pages/definitions/places.ts';
 import { shareLock } from '../platform/store/advisory-locks.ts';
 import { selectChannels } from '../platform/store/channels.ts';
 import type { Queryable } from '../platform/store/database.ts';

@@ -1,6 +1,6 @@
 /** A page with one incident, as data. */
 import { DAY_MS } from '@trustmonitor/protocol';
-import type { PageParts } from '../../src/status-pages/view.ts';
+import type { PageParts } from '../../src/publishing/status-pages/view/view.ts';
 
 export const NOW = Date.UTC(2026, 10, 21, 12);
 const TODAY = Date.UTC(2026, 10, 21);

@@ -5,14 +5,18 @@ import { PUBLIC_PAGE, secured } from '../../server/api/browser.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
-import { ReportCache } from '../document/report-cache.ts';
-import { noticePage, PAGE_POLICY, reportPage } from '../document/report-page.ts';
-import { selectionDocument } from '../document/report.ts';
-import { selectReportLink, selectReportLinks, type ReportLink } from '../uptime/links-table.ts';
-import { shareReports, withdrawReports } from '../uptime/links.ts';
-import { reportFilesOf } from '../uptime/report-file.ts';
-import { selectReport } from '../uptime/reports-table.ts';
-import { isOwnLink } from '../uptime/teams.ts';
+import { ReportCache } from '../../publishing/pdf/report-cache.ts';
+import { noticePage, PAGE_POLICY, reportPage } from '../../publishing/pdf/report-page.ts';
+import { selectionDocument } from '../../publishing/pdf/report.ts';
+import {
+  selectReportLink,
+  selectReportLinks,
+  type ReportLink,
+} from '../../publishing/reports/links-table.ts';
+import { shareReports, withdrawReports } from '../../publishing/reports/links.ts';
+import { reportFilesOf } from '../../publishing/reports/report-file.ts';
+import { selectReport } from '../../publishing/reports/reports-table.ts';
+import { isOwnLink } from '../../publishing/reports/teams.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../server/api/access/teams.ts';
 import { ReportChoice, reportingParts, selectionToSign } from './reports.ts';
 import { sendBundle, sendPdf } from './send-evidence.ts';

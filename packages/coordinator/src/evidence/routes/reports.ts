@@ -14,17 +14,17 @@ import { endpoints } from '../../server/api/endpoints.ts';
 import { Instant } from '../../server/api/page.ts';
 import { found, requireInstant } from '../../platform/runtime/input-errors.ts';
 import { mapInSlices } from '../../platform/runtime/map-in-slices.ts';
-import { reportDocument, selectionDocument } from '../document/report.ts';
+import { reportDocument, selectionDocument } from '../../publishing/pdf/report.ts';
 import { cosignBundleOf } from '../../history/evidence/sigstore/export.ts';
-import { periodOfMonth } from '../uptime/period.ts';
-import { reportFileOf, reportFilesOf } from '../uptime/report-file.ts';
+import { periodOfMonth } from '../../publishing/reports/period.ts';
+import { reportFileOf, reportFilesOf } from '../../publishing/reports/report-file.ts';
 import {
   selectionOf,
   signAll,
   summariesOf,
   type Selection,
   type SelectionParts,
-} from '../uptime/selection.ts';
+} from '../../publishing/reports/selection.ts';
 import {
   evidenceResponse,
   PDF_RESPONSE,
@@ -34,7 +34,7 @@ import {
 } from './send-evidence.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 import type { Reach } from '../../platform/teams/index.ts';
-import { requireOwnReports } from '../uptime/teams.ts';
+import { requireOwnReports } from '../../publishing/reports/teams.ts';
 
 const PERIOD = {
   month: Type.Optional(

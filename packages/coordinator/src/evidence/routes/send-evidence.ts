@@ -2,8 +2,8 @@
 import { SIGSTORE_MEDIA_TYPE, mediaTypeIn } from '@trustmonitor/evidence';
 import Type from 'typebox';
 import type { FastifyReply } from 'fastify';
-import type { EvidenceDocument } from '../document/content.ts';
-import { renderPdf } from '../document/pdf.ts';
+import type { EvidenceDocument } from '../../publishing/pdf/content.ts';
+import { renderPdf } from '../../publishing/pdf/pdf.ts';
 
 const PDF_MEDIA_TYPE = 'application/pdf';
 

@@ -1,8 +1,13 @@
 /** A monitor's SLA: its credits, and the recipients of its monthly report. */
 import { formatTimestamp, Sla, SlaResource, Slug, Strict } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { selectReportDeliveries } from '../monthly/deliveries-table.ts';
-import { removeSla, requireSla, writeSla, type EmailGuard } from '../monthly/change-sla.ts';
+import { selectReportDeliveries } from '../../publishing/sla/deliveries-table.ts';
+import {
+  removeSla,
+  requireSla,
+  writeSla,
+  type EmailGuard,
+} from '../../publishing/sla/change-sla.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { reachFor, requireScope } from '../../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';

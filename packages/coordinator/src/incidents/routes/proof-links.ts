@@ -8,7 +8,7 @@ import { bundleOf } from '../../history/evidence/evidence.ts';
 import { selectProofLink } from '../../alerting/incidents/proof-links-table.ts';
 import { placeNamed } from '../../fleet/regions/places.ts';
 import { selectRegionLocations } from '../../fleet/regions/region-locations-table.ts';
-import { aboutMonitor } from '../../status-pages/about-proof.ts';
+import { aboutMonitor } from '../../publishing/status-pages/about-proof.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

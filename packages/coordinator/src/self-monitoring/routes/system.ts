@@ -5,7 +5,7 @@ import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
 import { selectBackupStatus } from '../../platform/backups/backup-table.ts';
 import { networkGrade } from '../../fleet/regions/grade.ts';
-import { selectGauges } from '../../metrics/gauges-table.ts';
+import { selectGauges } from '../../publishing/metrics/gauges-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { shownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
 import { selectSystem } from '../../alerting/self-monitoring/system-table.ts';

@@ -5,7 +5,7 @@ import { makeUuid7 } from '@trustmonitor/protocol';
 import Fastify, { type FastifyInstance } from 'fastify';
 import type { TSchema } from 'typebox';
 import { randomBytes } from 'node:crypto';
-import { PageDirectory } from '../../status-pages/directory.ts';
+import { PageDirectory } from '../../publishing/status-pages/definitions/directory.ts';
 import { pageAtDomain } from '../../status-pages/routes/domains.ts';
 import { requireTokens } from './access/auth.ts';
 import type { ApiContext } from './context.ts';

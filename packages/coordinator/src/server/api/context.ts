@@ -13,18 +13,18 @@ import type { ApiSettings } from './settings.ts';
 import type { Cycle } from '../../core/loop/cycle.ts';
 import type { DrainKeeper } from '../../fleet/drains/poller.ts';
 import type { Credentials } from '../../core/agents/credentials.ts';
-import type { GateStats } from '../../gate/stats.ts';
+import type { GateStats } from '../../publishing/deploy-gate/stats.ts';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
 import type { Transparency } from '../../history/evidence/log/transparency.ts';
 import type { Expiries } from '../../alerting/self-monitoring/expiry/expiries.ts';
 import type { SelfCheck } from '../../alerting/self-monitoring/self-check/self-check.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import type { Metrics } from '../../metrics/metrics.ts';
+import type { Metrics } from '../../publishing/metrics/metrics.ts';
 import type { PingAddresses } from '../../fleet/heartbeats/addresses.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database } from '../../platform/store/database.ts';
-import type { PageDirectory } from '../../status-pages/directory.ts';
+import type { PageDirectory } from '../../publishing/status-pages/definitions/directory.ts';
 
 /** This coordinator's shard leases. */
 export interface Leases {

@@ -9,7 +9,7 @@ import { pruneIdempotency } from './idempotency-table.ts';
 import { pruneNotices } from '../../alerting/self-monitoring/notices/notices-table.ts';
 import { pruneSessions, pruneSignInCodes } from '../../sign-in/sessions-table.ts';
 import type { ApiContext } from './context.ts';
-import { emitLostAgents } from '../../events/agent-watch.ts';
+import { emitLostAgents } from '../../publishing/events/agent-watch.ts';
 import { pruneCredentials } from '../../platform/accounts/credentials-table.ts';
 import { onTicks } from '../../platform/runtime/tick.ts';
 

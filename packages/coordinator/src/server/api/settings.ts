@@ -1,6 +1,6 @@
 /** The settings that routes read. */
 import type { InstallerSettings } from '../../fleet/installer/line.ts';
-import type { GateSettings } from '../../gate/gate.ts';
+import type { GateSettings } from '../../publishing/deploy-gate/gate.ts';
 import type { ShownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
 import type { OidcSettings } from '../../sign-in/oidc/settings.ts';
 import type { TlsSettings } from '../tls-settings.ts';

@@ -3,9 +3,15 @@ import type { StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { hashToken } from '../../platform/runtime/token.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
-import { NO_ACCESS, passwordForm } from '../forms.ts';
-import { PASS_SECONDS, isPass, isPassword, isPrivate, passOf } from '../passwords.ts';
-import type { StoredPage } from '../status-pages-table.ts';
+import { NO_ACCESS, passwordForm } from '../../publishing/status-pages/render/forms.ts';
+import {
+  PASS_SECONDS,
+  isPass,
+  isPassword,
+  isPrivate,
+  passOf,
+} from '../../publishing/status-pages/definitions/passwords.ts';
+import type { StoredPage } from '../../publishing/status-pages/tables/status-pages-table.ts';
 import { useSession } from '../../sign-in/sessions-table.ts';
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../../sign-in/routes/cookie.ts';
@@ -15,7 +21,7 @@ import { type ApiContext, type Router } from '../../server/api/context.ts';
 import { bearerOf } from '../../server/api/access/auth.ts';
 import { findToken } from '../../sign-in/find-token.ts';
 import { reachOf } from '../../platform/teams/index.ts';
-import { owningPages } from '../teams.ts';
+import { owningPages } from '../../publishing/status-pages/definitions/teams.ts';
 
 /** Redirect only to the page's own documents. */
 const nextOf = (path: string): string =>

@@ -13,11 +13,15 @@ import Type from 'typebox';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
 import { BY_UUID, paginate } from '../../server/api/page.ts';
-import { changeDeclared, declare, removeDeclared } from '../updates/declare.ts';
-import { selectDeclaredList } from '../updates/declared-table.ts';
-import { readDeclared, showDeclared } from '../updates/show.ts';
+import {
+  changeDeclared,
+  declare,
+  removeDeclared,
+} from '../../publishing/status-pages/updates/declare.ts';
+import { selectDeclaredList } from '../../publishing/status-pages/tables/declared-table.ts';
+import { readDeclared, showDeclared } from '../../publishing/status-pages/updates/show.ts';
 import { outOfReach, reachIn } from '../../server/api/access/teams.ts';
-import { hasPage, pagesWithin } from '../teams.ts';
+import { hasPage, pagesWithin } from '../../publishing/status-pages/definitions/teams.ts';
 import { ofDeclared } from './teams.ts';
 
 const Path = Strict({ id: Uuid7 });

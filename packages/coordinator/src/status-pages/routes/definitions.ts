@@ -17,13 +17,13 @@ import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
-import { readCertificate } from '../certificates.ts';
-import { readPlaces } from '../places.ts';
-import { readComponents } from '../components.ts';
-import { filesToExport } from '../export.ts';
-import { requireStatusPage } from '../directory.ts';
-import { requireOtherHost } from '../write.ts';
-import { selectStatusPages } from '../status-pages-table.ts';
+import { readCertificate } from '../../publishing/status-pages/definitions/certificates.ts';
+import { readPlaces } from '../../publishing/status-pages/definitions/places.ts';
+import { readComponents } from '../../publishing/status-pages/view/components.ts';
+import { filesToExport } from '../../publishing/status-pages/export.ts';
+import { requireStatusPage } from '../../publishing/status-pages/definitions/directory.ts';
+import { requireOtherHost } from '../../publishing/status-pages/definitions/write.ts';
+import { selectStatusPages } from '../../publishing/status-pages/tables/status-pages-table.ts';
 import { requireScope } from '../../server/api/access/auth.ts';
 import { paginate, BY_SLUG } from '../../server/api/page.ts';
 import {
@@ -33,8 +33,8 @@ import {
 } from '../../server/api/preconditions.ts';
 import { hostnameOf } from './domains.ts';
 import { requireSameId } from '../../platform/runtime/input-errors.ts';
-import { savePage, deletePage } from '../change.ts';
-import { pagesWithin } from '../teams.ts';
+import { savePage, deletePage } from '../../publishing/status-pages/definitions/change.ts';
+import { pagesWithin } from '../../publishing/status-pages/definitions/teams.ts';
 import { ofPage } from './teams.ts';
 
 const Path = Strict({ id: Slug });

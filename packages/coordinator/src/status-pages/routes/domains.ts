@@ -1,7 +1,7 @@
 /** Custom domains: every path on such a host maps into its page, which hides console and API. */
 import type { IncomingMessage } from 'node:http';
-import { domainListIn } from '../certificates.ts';
-import { STALE_MS } from '../directory.ts';
+import { domainListIn } from '../../publishing/status-pages/definitions/certificates.ts';
+import { STALE_MS } from '../../publishing/status-pages/definitions/directory.ts';
 import { type ApiContext, type Router } from '../../server/api/context.ts';
 
 export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>

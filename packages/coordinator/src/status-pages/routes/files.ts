@@ -1,8 +1,8 @@
 /** Serves status pages to visitors at `/status/PAGE/`. */
-import { PageCache } from '../page-cache.ts';
-import { listPage } from '../list.ts';
-import { selectListedPages } from '../status-pages-table.ts';
-import { isPrivate } from '../passwords.ts';
+import { PageCache } from '../../publishing/status-pages/page-cache.ts';
+import { listPage } from '../../publishing/status-pages/render/list.ts';
+import { selectListedPages } from '../../publishing/status-pages/tables/status-pages-table.ts';
+import { isPrivate } from '../../publishing/status-pages/definitions/passwords.ts';
 import { admit } from './access.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../../server/api/browser.ts';

@@ -1,8 +1,8 @@
 /** "Get updates": visitors subscribe, confirm and unsubscribe. */
 import { Strict, TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import { readComponents } from '../components.ts';
-import { requireStatusPage } from '../directory.ts';
+import { readComponents } from '../../publishing/status-pages/view/components.ts';
+import { requireStatusPage } from '../../publishing/status-pages/definitions/directory.ts';
 import {
   CONFIRMATION_SENT,
   CONFIRMED,
@@ -11,19 +11,22 @@ import {
   UNSUBSCRIBED,
   confirmForm,
   subscribeForm,
-} from '../forms.ts';
-import { isPrivate } from '../passwords.ts';
-import { asOffered, readDestination } from '../subscribers/destination.ts';
+} from '../../publishing/status-pages/render/forms.ts';
+import { isPrivate } from '../../publishing/status-pages/definitions/passwords.ts';
+import {
+  asOffered,
+  readDestination,
+} from '../../publishing/status-pages/definitions/subscriber-kinds.ts';
 import {
   confirmSubscription,
   deleteSubscription,
   selectSubscription,
-} from '../subscribers/subscribers-table.ts';
+} from '../../publishing/status-pages/tables/subscribers-table.ts';
 import { admit, published } from './access.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
-import { askToConfirm } from '../subscribers/ask-to-confirm.ts';
+import { askToConfirm } from '../../publishing/status-pages/subscribers/ask-to-confirm.ts';
 
 /** Validation rejects text that PostgreSQL cannot take. */
 const SecretPath = Strict({ id: Type.String(), secret: Type.String() });

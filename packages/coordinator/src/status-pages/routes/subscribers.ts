@@ -1,11 +1,11 @@
 /** The subscribers of a page, for its operators. */
 import { PageOf, PageQuery, PageSubscriber, Slug, Strict, Uuid7 } from '@trustmonitor/protocol';
-import { requireStatusPage } from '../directory.ts';
-import { selectSubscriberList } from '../subscribers/subscribers-table.ts';
+import { requireStatusPage } from '../../publishing/status-pages/definitions/directory.ts';
+import { selectSubscriberList } from '../../publishing/status-pages/tables/subscribers-table.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID } from '../../server/api/page.ts';
-import { removeSubscriber } from '../subscribers/remove.ts';
+import { removeSubscriber } from '../../publishing/status-pages/subscribers/remove.ts';
 import { ofPage } from './teams.ts';
 
 export function subscriberRoutes(app: Router, { database }: ApiContext): void {

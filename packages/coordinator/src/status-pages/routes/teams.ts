@@ -1,7 +1,7 @@
 /** Keeps people who are limited to teams to the pages of those teams. */
 import { idIn, outOfReach, type TeamGuard } from '../../server/api/access/teams.ts';
-import { hasPage } from '../teams.ts';
-import { selectDeclared } from '../updates/declared-table.ts';
+import { hasPage } from '../../publishing/status-pages/definitions/teams.ts';
+import { selectDeclared } from '../../publishing/status-pages/tables/declared-table.ts';
 
 /** For a path whose `:id` is a page's. */
 export const ofPage: TeamGuard = async (request, reach, db) => {

@@ -16,12 +16,12 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
-import { renderMarkdown } from '../markdown.ts';
-import { correctUpdate, postUpdate } from '../updates/post.ts';
-import { draftPostmortem } from '../updates/postmortem.ts';
-import { selectUpdate, selectUpdates } from '../updates/updates-table.ts';
-import { hasPage } from '../teams.ts';
-import { selectDeclared } from '../updates/declared-table.ts';
+import { renderMarkdown } from '../../publishing/status-pages/render/markdown.ts';
+import { correctUpdate, postUpdate } from '../../publishing/status-pages/updates/post.ts';
+import { draftPostmortem } from '../../publishing/status-pages/postmortem.ts';
+import { selectUpdate, selectUpdates } from '../../publishing/status-pages/tables/updates-table.ts';
+import { hasPage } from '../../publishing/status-pages/definitions/teams.ts';
+import { selectDeclared } from '../../publishing/status-pages/tables/declared-table.ts';
 
 const OfIncident = Strict({ incident: Uuid7 });
 

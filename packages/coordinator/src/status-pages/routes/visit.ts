@@ -1,7 +1,7 @@
 /** Parses and serves the forms of status pages. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { formDocument, type Form } from '../forms.ts';
+import { formDocument, type Form } from '../../publishing/status-pages/render/forms.ts';
 import { hostnameOf } from './domains.ts';
 import { secured } from '../../server/api/browser.ts';
 import type { Router } from '../../server/api/context.ts';

@@ -3,7 +3,7 @@ import type { DeliveryResource, PageSubscriber } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { findFailingPages } from '../../../src/alerting/self-monitoring/notices/subscribers-table.ts';
-import { PageUpdates } from '../../../src/status-pages/subscribers/page-updates.ts';
+import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';

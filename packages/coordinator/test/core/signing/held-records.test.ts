@@ -9,7 +9,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { ReportCache } from '../../../src/evidence/document/report-cache.ts';
+import { ReportCache } from '../../../src/publishing/pdf/report-cache.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';

@@ -15,7 +15,7 @@ import { bundleOf } from '../../../src/history/evidence/evidence.ts';
 import { appendToLog } from '../../../src/core/signing/append.ts';
 import { selectRoundsWithin, selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
-import { selectLatencyDelta } from '../../../src/gate/gate-table.ts';
+import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/gate-table.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
 import { packDue } from '../../../src/history/rollups/pack.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';

@@ -14,7 +14,7 @@ import { readRows } from '../../../src/history/rollups/read.ts';
 import {
   selectRegionMinutes,
   selectVerdictMinutes,
-} from '../../../src/metrics/remote-write/rollups-table.ts';
+} from '../../../src/publishing/metrics/remote-write/rollups-table.ts';
 import {
   selectAnswerSums,
   selectBadSlices,

@@ -7,7 +7,7 @@ import { excludedTimes } from '../../../src/history/uptime/excluded-times.ts';
 import { selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
 import { uptimeOf } from '../../../src/history/uptime/history.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
-import { readVerdictDays } from '../../../src/status-pages/verdict-days.ts';
+import { readVerdictDays } from '../../../src/publishing/status-pages/view/verdict-days.ts';
 import { loadObjectives } from '../../../src/alerting/slo/objectives.ts';
 import { statusesOf } from '../../../src/alerting/slo/status.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';

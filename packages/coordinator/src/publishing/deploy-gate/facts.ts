@@ -1,0 +1,155 @@
+/** The gate's facts: a snapshot of everything known about a service. */
+import { interpolatedQuantile, boundsOf, trafficFacts } from '@trustmonitor/alerting';
+import {
+  isProbed,
+  MAX_GATE_MONITORS,
+  SERVICE_LABEL,
+  formatTimestamp,
+  TRAFFIC_STEP_MS,
+  type GateFacts,
+  type GateLatency,
+  type GateMonitor,
+  type GateTraffic,
+} from '@trustmonitor/protocol';
+import { selectHeldFleets } from '../../fleet/brake/brake-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
+import { objectivesOf, type Fleet } from './objectives.ts';
+import { tooLarge } from '../../platform/runtime/errors.ts';
+import { hasTraffic, selectTraffic } from '../../alerting/traffic/traffic-table.ts';
+import { sumTraffic, reportedUntilMs } from '../../alerting/traffic/figures.ts';
+
+/** A monitor without a verdict for this many intervals counts as unknown. */
+const STALE_INTERVALS = 3;
+const STALE_AFTER_MS = 60_000;
+
+const QUANTILE = 0.99;
+/** With fewer samples, the 99th percentile is just about the maximum. */
+const ENOUGH_SAMPLES = 10;
+/** Verdicts with successful probes, and therefore a latency. */
+const ANSWERING: readonly unknown[] = ['up', 'degraded', 'partial'];
+const WINDOWS_MS: readonly number[] = [30_000, 120_000, 600_000, 3_600_000];
+
+/** A live coordinator refreshes its hold regularly; a dead one does not. */
+const HELD_NOTED_MS = 60_000;
+
+export interface FactsParts {
+  readonly database: Queryable;
+  readonly isLogged: boolean;
+  readonly fleet: Fleet;
+}
+
+export interface GateQuestion extends Pick<GateFacts, 'service' | 'stage' | 'version'> {
+  /** Null if the caller does not require traffic, which then counts only if there is any. */
+  readonly windowMs: number | null;
+  readonly maxP99Us: number | null;
+}
+
+/** Throws `input.too_large` if the service has too many monitors. */
+export async function collectFacts(
+  question: GateQuestion,
+  nowMs: number,
+  { database, isLogged, fleet }: FactsParts,
+): Promise<GateFacts> {
+  const { service, stage, version } = question;
+  const traffic = await stageTraffic(database, question, nowMs);
+  const { logSize, monitors } = await selectGateView(
+    database,
+    SERVICE_LABEL,
+    service,
+    MAX_GATE_MONITORS + 1,
+  );
+  if (monitors.length > MAX_GATE_MONITORS) {
+    const message = `${service} has more than ${MAX_GATE_MONITORS} monitors`;
+    throw tooLarge('/service', message, 'Split it into several services.');
+  }
+  const watched = monitors.filter(({ enabled }) => enabled);
+  const held = await selectHeldFleets(database, new Date(nowMs - HELD_NOTED_MS));
+  return {
+    service,
+    stage,
+    version,
+    at: formatTimestamp(nowMs),
+    logSize: isLogged ? logSize : null,
+    monitors: watched.map(factOf),
+    disabledMonitors: monitors.filter(({ enabled }) => !enabled).map(({ monitor }) => monitor),
+    incidents: monitors.flatMap(({ monitor, incident }) => {
+      if (incident === null) return [];
+      const { id, kind, openedAt } = incident;
+      return [{ incident: id, monitor, kind, openedAt: openedAt.toISOString() }];
+    }),
+    incidentsHeld: held.length > 0,
+    latency: await latencyOf(database, watched),
+    ...(await objectivesOf(database, monitors, fleet, nowMs)),
+    ...(traffic !== null && { traffic }),
+  };
+}
+
+function factOf({ monitor, verdict, decidedMsAgo, intervalMs }: GateViewMonitor): GateMonitor {
+  return {
+    monitor,
+    verdict,
+    decidedMsAgo: decidedMsAgo === null ? null : Math.max(0, Math.round(decidedMsAgo)),
+    staleAfterMs: Math.max(STALE_AFTER_MS, STALE_INTERVALS * intervalMs),
+  };
+}
+
+/**
+ * Uses the shortest window with enough samples and at least one from each responding monitor, since
+ * the slowest may be the least frequent. The last window covers two checks of every monitor. Null if
+ * the service has only heartbeats.
+ */
+async function latencyOf(
+  db: Queryable,
+  watched: readonly GateViewMonitor[],
+): Promise<GateLatency | null> {
+  const probed = watched.filter(({ kind }) => isProbed({ type: kind }));
+  if (probed.length === 0) return null;
+  const ids = probed.map(({ monitor }) => monitor);
+  const answering = probed.filter(({ verdict }) => ANSWERING.includes(verdict));
+  const slowestMs = 2 * Math.max(...probed.map(({ intervalMs }) => intervalMs));
+  const longest = WINDOWS_MS.at(-1) ?? 0;
+  const windows = slowestMs > longest ? [...WINDOWS_MS, slowestMs] : WINDOWS_MS;
+  let latency: GateLatency | null = null;
+  for (const windowMs of windows) {
+    const { counts: delta, monitors } = await selectLatencyDelta(db, ids, windowMs);
+    const buckets = delta.map(({ bucket, count }) => ({ ...boundsOf(bucket), count }));
+    const p99Us = interpolatedQuantile(buckets, QUANTILE);
+    const samples = delta.reduce((sum, { count }) => sum + count, 0);
+    latency = {
+      p99Us: p99Us === null ? null : Math.round(p99Us),
+      samples,
+      windowMs,
+      widened: windowMs !== windows[0],
+    };
+    const isWhole = answering.every(({ monitor }) => monitors.has(monitor));
+    if (samples >= ENOUGH_SAMPLES && isWhole) break;
+  }
+  return latency;
+}
+
+const DEFAULT_WINDOW_MS = 30_000;
+/** A stage that had reports within this time and has none now counts as unknown. */
+const REMEMBERED_MS = 86_400_000;
+
+/**
+ * Compares a stage's requests with the service's other stages, over the latest complete steps. Null if
+ * no agent reads this stage's requests and they are not required.
+ */
+async function stageTraffic(
+  db: Queryable,
+  { service, stage, windowMs: asked, maxP99Us }: GateQuestion,
+  nowMs: number,
+): Promise<GateTraffic | null> {
+  const since = new Date(nowMs - REMEMBERED_MS);
+  if (asked === null && !(await hasTraffic(db, { service, stage, since }))) return null;
+  const stepMs = TRAFFIC_STEP_MS;
+  const windowMs = Math.ceil((asked ?? DEFAULT_WINDOW_MS) / stepMs) * stepMs;
+  const toMs = reportedUntilMs(nowMs);
+  const rows = await selectTraffic(db, { service, fromMs: toMs - windowMs, toMs, stepMs });
+  return trafficFacts(
+    sumTraffic(rows.filter((row) => row.stage === stage)),
+    sumTraffic(rows.filter((row) => row.stage !== stage)),
+    { windowMs, maxP99Us },
+  );
+}

@@ -1,0 +1,200 @@
+/** The gate's queries and stored decisions. */
+import {
+  type CheckType,
+  type Envelope,
+  type GateOutcome,
+  type GateStage,
+  type ServiceName,
+  type Slug,
+  type Uuid7,
+  type Verdict,
+} from '@trustmonitor/protocol';
+import type { Static } from 'typebox';
+import { allRows } from '../../platform/store/blocks/rollup-block.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { isAnswer } from '../../platform/store/latency.ts';
+
+export interface GateViewMonitor {
+  readonly monitor: Slug;
+  readonly enabled: boolean;
+  readonly intervalMs: number;
+  /** The check type. */
+  readonly kind: CheckType;
+  readonly verdict: Verdict | null;
+  /** By the database's clock. */
+  readonly decidedMsAgo: number | null;
+  readonly incident: {
+    readonly id: Uuid7;
+    readonly kind: 'down' | 'partial';
+    readonly openedAt: Date;
+  } | null;
+}
+
+export interface GateView {
+  /** Leaves of the log at that moment. */
+  readonly logSize: number;
+  /** Sorted by id, up to the limit. */
+  readonly monitors: readonly GateViewMonitor[];
+}
+
+interface ViewRow extends Omit<GateViewMonitor, 'monitor' | 'incident'> {
+  log_size: string;
+  id: string | null;
+  incident: Uuid7 | null;
+  incident_kind: 'down' | 'partial' | null;
+  opened_at: Date | null;
+}
+
+/**
+ * The monitors with this label, their open incidents, and the log's size. One statement gives one
+ * snapshot, so an incident is open here if and only if it is open in the log of that size.
+ */
+export async function selectGateView(
+  db: Queryable,
+  label: string,
+  value: string,
+  limit: number,
+): Promise<GateView> {
+  const { rows } = await db.query<ViewRow>(
+    `select l.size as log_size, m.*, i.id as incident, i.kind as incident_kind, i.opened_at
+       from (select size from log_state) l
+       left join (
+         select m.id, (r.definition ->> 'enabled')::boolean as enabled,
+                (r.definition ->> 'intervalMs')::int as "intervalMs",
+                r.definition -> 'check' ->> 'type' as kind,
+                -- A job that is not due yet must not hold back the deployment that brings it.
+                coalesce(s.verdict, (select 'up' from heartbeat h
+                                      where h.monitor = m.id and h.due_at > now())) as verdict,
+                (extract(epoch from now() - s.last_round_at) * 1000)::float8 as "decidedMsAgo"
+           from monitor m
+           join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+           left join monitor_state s on s.monitor = m.id
+          where m.deleted_at is null and r.definition -> 'labels' ->> $1 = $2
+          order by m.id limit $3) m on true
+       left join incident i on i.monitor = m.id and i.resolved_at is null
+      order by m.id`,
+    [label, value, limit],
+  );
+  return {
+    logSize: Number(rows[0]?.log_size ?? 0),
+    monitors: rows.flatMap(
+      ({ log_size: _size, id, incident, incident_kind: kind, opened_at, ...row }) => {
+        if (id === null) return [];
+        const isOpen = incident !== null && kind !== null && opened_at !== null;
+        const open = isOpen ? { id: incident, kind, openedAt: opened_at } : null;
+        return [{ ...row, monitor: id, incident: open }];
+      },
+    ),
+  };
+}
+
+export interface LatencyDelta {
+  /** Buckets ascend. */
+  readonly counts: readonly { readonly bucket: number; readonly count: number }[];
+  /** The monitors with samples. */
+  readonly monitors: ReadonlySet<string>;
+}
+
+/**
+ * The latency histogram of the answers in rounds that closed within the window. Packed hours
+ * are read from minute rollups.
+ *
+ * Rounds are stored by their opening time, and last less than an hour.
+ */
+export async function selectLatencyDelta(
+  db: Queryable,
+  monitors: readonly string[],
+  windowMs: number,
+): Promise<LatencyDelta> {
+  const { rows } = await db.query<{ monitor: string; bucket: number; count: number }>(
+    `with packed as materialized (
+       select monitor, hour from round_block
+        where monitor = any($1::text[])
+          and hour > now() - $2 * interval '1 millisecond' - interval '1 hour')
+     select r.monitor, latency_bucket(coalesce(s.total_us, s.duration_ms * 1000)) as bucket,
+            count(*)::int as count
+       from round r
+       join result s on s.round = r.id and s.monitor = r.monitor
+      where r.monitor = any($1::text[]) and r.closed_at > now() - $2 * interval '1 millisecond'
+        and r.id >= uuid7_floor(now() - $2 * interval '1 millisecond' - interval '1 hour')
+        and s.round >= uuid7_floor(now() - $2 * interval '1 millisecond' - interval '1 hour')
+        and s.final and ${isAnswer('s')}
+        and (r.monitor, date_bin('1 hour', uuid7_time(r.id), 'epoch')) not in (select * from packed)
+      group by 1, 2
+     union all
+     select m.monitor, bucket, sum(n)::int
+       from packed p, lateral ${allRows('rollup', 'minute', {
+         monitor: 'p.monitor',
+         from: "greatest(p.hour, now() - $2 * interval '1 millisecond')",
+         to: "p.hour + interval '1 hour'",
+       })} m,
+            unnest(m.buckets, m.counts) as b (bucket, n)
+      group by 1, 2
+      order by 2`,
+    [monitors, windowMs],
+  );
+  const counts = new Map<number, number>();
+  for (const { bucket, count } of rows) counts.set(bucket, (counts.get(bucket) ?? 0) + count);
+  return {
+    counts: [...counts].map(([bucket, count]) => ({ bucket, count })),
+    monitors: new Set(rows.map(({ monitor }) => monitor)),
+  };
+}
+
+export interface StoredDecision {
+  readonly id: Uuid7;
+  /** SHA-256 of the signed payload, in hex. */
+  readonly digest: string;
+  readonly service: ServiceName;
+  readonly stage: Static<typeof GateStage>;
+  readonly outcome: GateOutcome;
+  readonly decidedAt: Date;
+  readonly envelope: Envelope;
+}
+
+export async function insertDecision(tx: Queryable, decision: StoredDecision): Promise<void> {
+  const { id, digest, service, stage, outcome, decidedAt, envelope } = decision;
+  await tx.query(
+    `insert into gate_decision (id, digest, service, stage, outcome, decided_at, envelope)
+     values ($1, decode($2, 'hex'), $3, $4, $5, $6, $7)`,
+    [id, digest, service, stage, outcome, decidedAt, envelope],
+  );
+}
+
+const COLUMNS = `id, encode(digest, 'hex') as digest, service, stage, outcome,
+  decided_at as "decidedAt", envelope`;
+
+export async function selectDecision(db: Queryable, id: Uuid7): Promise<StoredDecision | null> {
+  const { rows } = await db.query<StoredDecision>(
+    `select ${COLUMNS} from gate_decision where id = $1`,
+    [id],
+  );
+  return rows[0] ?? null;
+}
+
+export interface DecisionFilter {
+  readonly service: ServiceName | null;
+  readonly outcome: GateOutcome | null;
+  /** The range [`from`, `to`) of the decision time. */
+  readonly from: Date | null;
+  readonly to: Date | null;
+  readonly before: Uuid7 | null;
+}
+
+/** One page, newest first. */
+export async function selectDecisionPage(
+  db: Queryable,
+  { service, outcome, from, to, before }: DecisionFilter,
+  limit: number,
+): Promise<StoredDecision[]> {
+  const { rows } = await db.query<StoredDecision>(
+    `select ${COLUMNS} from gate_decision
+      where ($1::text is null or service = $1) and ($2::text is null or outcome = $2)
+        and ($3::timestamptz is null or decided_at >= $3)
+        and ($4::timestamptz is null or decided_at < $4)
+        and ($5::uuid is null or id < $5)
+      order by id desc limit $6`,
+    [service, outcome, from, to, before, limit],
+  );
+  return rows;
+}

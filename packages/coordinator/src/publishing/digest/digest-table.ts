@@ -1,0 +1,99 @@
+/** Recipients of the weekly digest, and the rows that it is made of. */
+import type { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+
+interface Recipient {
+  readonly address: string;
+  readonly channel: string;
+}
+
+export async function selectDigest(db: Queryable): Promise<WeeklyDigest> {
+  const { rows } = await db.query<Recipient & { sent_at: Date | null; last_error: string | null }>(
+    'select address, channel, sent_at, last_error from digest_recipient order by address',
+  );
+  const [first] = rows;
+  return {
+    spec:
+      first === undefined
+        ? null
+        : { channel: first.channel, to: rows.map(({ address }) => address) },
+    deliveries: rows.map((row) => ({
+      to: row.address,
+      lastSentAt: row.sent_at?.toISOString() ?? null,
+      lastError: row.last_error,
+    })),
+  };
+}
+
+/** Existing recipients keep their delivery state. Null turns the digest off. */
+export async function replaceRecipients(
+  tx: Queryable,
+  spec: WeeklyDigestInput | null,
+): Promise<void> {
+  await tx.query('lock table digest_recipient in share row exclusive mode');
+  await tx.query(
+    `with gone as (delete from digest_recipient where address <> all($1::text[]))
+     insert into digest_recipient (address, channel) select distinct unnest($1::text[]), $2::text
+     on conflict (address) do update set channel = excluded.channel, retry_at = null`,
+    [spec?.to ?? [], spec?.channel ?? null],
+  );
+}
+
+/** Claims, for an hour, one recipient who has not received the week ending at `until`. */
+export async function claimRecipient(
+  db: Queryable,
+  until: Date,
+  now: Date,
+): Promise<Recipient | null> {
+  const { rows } = await db.query<Recipient>(
+    `update digest_recipient set retry_at = $2::timestamptz + interval '1 hour'
+      where address = (select address from digest_recipient
+                        where (sent_until is null or sent_until < $1) and (retry_at is null or retry_at <= $2)
+                        order by address limit 1 for update skip locked)
+     returning address, channel`,
+    [until, now],
+  );
+  return rows[0] ?? null;
+}
+
+export async function markSent(db: Queryable, address: string, until: Date): Promise<void> {
+  await db.query(
+    `update digest_recipient set sent_until = $2, sent_at = now(), retry_at = null, last_error = null
+      where address = $1`,
+    [address, until],
+  );
+}
+
+export async function markFailed(db: Queryable, address: string, error: string): Promise<void> {
+  await db.query('update digest_recipient set last_error = $2 where address = $1', [
+    address,
+    error,
+  ]);
+}
+
+export interface DigestMonitor {
+  readonly id: string;
+  readonly name: string;
+  /** The number that were open at any time in the week. */
+  readonly incidents: number;
+}
+
+/** Includes monitors that were deleted since the week began. */
+export async function selectDigestMonitors(
+  db: Queryable,
+  from: Date,
+  until: Date,
+): Promise<DigestMonitor[]> {
+  const { rows } = await db.query<DigestMonitor>(
+    `select m.id, r.definition ->> 'name' as name, coalesce(i.count, 0)::int as incidents
+       from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+       left join (select monitor, count(*) from incident
+                   where opened_at < $2 and (resolved_at is null or resolved_at > $1) group by monitor) i
+         on i.monitor = m.id
+      where m.deleted_at is null or m.deleted_at > $1
+      order by name, m.id`,
+    [from, until],
+  );
+  return rows;
+}

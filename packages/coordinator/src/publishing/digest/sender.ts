@@ -1,0 +1,35 @@
+/** Sends each recipient the digest of the last week, once; a mail that fails is retried hourly. */
+import { sendMail } from '../../alerting/channels/send-mail.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { claimRecipient, markFailed, markSent } from './digest-table.ts';
+import { digestMail } from './mail.ts';
+import { dueWeekEndMs, readWeek, type Week } from './week.ts';
+import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
+
+interface DigestParts extends TaskParts {
+  readonly secretBox: SecretBox;
+  readonly publicUrl: string;
+}
+
+export class DigestSender extends PeriodicTask<DigestParts> {
+  protected readonly schedule = { everyMs: 60_000, firstInMs: 60_000 };
+  protected readonly failure = 'cannot send the weekly digest';
+
+  async run(): Promise<void> {
+    const { database, clock, publicUrl } = this.parts;
+    const until = new Date(dueWeekEndMs(clock()));
+    let week: Week | null = null;
+    while (!this.isStopping) {
+      const recipient = await claimRecipient(database, until, new Date(clock()));
+      if (recipient === null) return;
+      const { address, channel } = recipient;
+      week ??= await readWeek(database, until.getTime());
+      const mail = { senderName: 'TrustMonitor', to: address, ...digestMail(week, publicUrl) };
+      await sendMail(this.parts, channel, mail).then(
+        () => markSent(database, address, until),
+        (error: unknown) => markFailed(database, address, errorText(error)),
+      );
+    }
+  }
+}

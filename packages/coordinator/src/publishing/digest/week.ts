@@ -1,0 +1,64 @@
+/** The figures of one week, Monday to Sunday in UTC, counted as everywhere else. */
+import { measuredOf } from '@trustmonitor/evidence';
+import { DAY_MS } from '@trustmonitor/protocol';
+import { excludedTimes } from '../../history/uptime/excluded-times.ts';
+import { selectVerdictSums, timeOf } from '../../history/uptime/slo-sums-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectWarningsSince, type WarningsSince } from '../../alerting/warnings/index.ts';
+import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
+
+export const WEEK_MS = 7 * DAY_MS;
+/** 5 January 1970. */
+const FIRST_MONDAY_MS = 4 * DAY_MS;
+const MAX_WARNINGS = 20;
+const SEND_AFTER_MS = 6 * 3_600_000;
+
+export interface Time {
+  readonly measuredMs: number;
+  readonly badMs: number;
+}
+
+export interface MonitorWeek extends DigestMonitor {
+  readonly days: readonly Time[];
+}
+
+export interface Week {
+  readonly daysMs: readonly number[];
+  /** Only monitors with measurements or incidents. */
+  readonly monitors: readonly MonitorWeek[];
+  /** Up to the time of sending, since those that are open need attention. */
+  readonly warnings: WarningsSince;
+}
+
+export const NO_TIME: Time = { measuredMs: 0, badMs: 0 };
+
+export const totalOf = (times: readonly Time[]): Time =>
+  times.reduce(
+    (a, b) => ({ measuredMs: a.measuredMs + b.measuredMs, badMs: a.badMs + b.badMs }),
+    NO_TIME,
+  );
+
+/** The end of the latest week whose digest is due. */
+export const dueWeekEndMs = (nowMs: number): number =>
+  Math.floor((nowMs - SEND_AFTER_MS - FIRST_MONDAY_MS) / WEEK_MS) * WEEK_MS + FIRST_MONDAY_MS;
+
+export async function readWeek(db: Queryable, toMs: number): Promise<Week> {
+  const fromMs = toMs - WEEK_MS;
+  const daysMs = Array.from({ length: 7 }, (_, i) => fromMs + i * DAY_MS);
+  const all = await selectDigestMonitors(db, new Date(fromMs), new Date(toMs));
+  const ids = all.map(({ id }) => id);
+  const grid = { toMs, minutesFromMs: toMs, hoursFromMs: toMs, startsMs: daysMs };
+  const excluded = await excludedTimes(db, ids, { fromMs, toMs });
+  const sums = await selectVerdictSums(db, ids, { grid, excluded });
+  const times = new Map(
+    sums.map((sum) => [`${sum.monitor} ${sum.segment}`, measuredOf(timeOf(sum))]),
+  );
+  const monitors = all
+    .map((one) => ({ ...one, days: daysMs.map((_, i) => times.get(`${one.id} ${i}`) ?? NO_TIME) }))
+    .filter(({ days, incidents }) => incidents > 0 || totalOf(days).measuredMs > 0);
+  return {
+    daysMs,
+    monitors,
+    warnings: await selectWarningsSince(db, new Date(fromMs), MAX_WARNINGS),
+  };
+}

@@ -1,0 +1,65 @@
+/**
+ * Gauges from the database, cached for a minute. If reading fails, it retries with backoff and serves
+ * the last values for five minutes.
+ */
+import type { Logger } from 'pino';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Database } from '../../platform/store/database.ts';
+
+const KEPT_MS = 60_000;
+/** Older values would be mistaken for current ones. */
+const SHOWN_MS = 300_000;
+const LONGEST_WAIT_MS = 600_000;
+
+export interface GaugesParts {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** How many monitors, and how many SLOs, get their own series. */
+  readonly limit: number;
+}
+
+export class CachedGauges<T> {
+  readonly #parts: GaugesParts;
+  readonly #subject: string;
+  readonly #load: (nowMs: number) => Promise<readonly T[]>;
+  #known: readonly T[] = [];
+  #readAtMs = -Infinity;
+  #nextAtMs = -Infinity;
+  #failures = 0;
+  #reading: Promise<void> | null = null;
+
+  constructor(parts: GaugesParts, subject: string, load: (nowMs: number) => Promise<readonly T[]>) {
+    this.#parts = parts;
+    this.#subject = subject;
+    this.#load = load;
+  }
+
+  /** The cached values, or none if they are stale. */
+  get known(): readonly T[] {
+    return this.#parts.clock() - this.#readAtMs < SHOWN_MS ? this.#known : [];
+  }
+
+  /** Refreshes the cache if due; never rejects. */
+  refresh(): Promise<void> {
+    if (this.#parts.clock() < this.#nextAtMs) return Promise.resolve();
+    this.#reading ??= this.#read().finally(() => (this.#reading = null));
+    return this.#reading;
+  }
+
+  async #read(): Promise<void> {
+    const { clock, log } = this.#parts;
+    const nowMs = clock();
+    try {
+      this.#known = await this.#load(nowMs);
+      this.#readAtMs = nowMs;
+      this.#failures = 0;
+    } catch (error) {
+      this.#failures += 1;
+      log.warn({ err: error }, `cannot read the metrics of ${this.#subject}`);
+    }
+    // Measured from completion, so a slow database gets a pause between queries.
+    const waitMs = Math.min(LONGEST_WAIT_MS, KEPT_MS * 2 ** this.#failures);
+    this.#nextAtMs = (this.#failures === 0 ? nowMs : clock()) + waitMs;
+  }
+}

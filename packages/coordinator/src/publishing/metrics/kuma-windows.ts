@@ -1,0 +1,63 @@
+/** Each monitor's uptime and mean latency over the windows that Uptime Kuma reports. */
+import { gridOf, startOf } from '@trustmonitor/alerting';
+import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
+import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import { excludedTimes } from '../../history/uptime/excluded-times.ts';
+import {
+  selectLatencySums,
+  selectVerdictSums,
+  timeOf,
+} from '../../history/uptime/slo-sums-table.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+
+export interface KumaWindow {
+  readonly monitor: string;
+  /** Kuma's label, such as `30d`. */
+  readonly window: string;
+  /** From 0 to 1; null where nothing was measured. */
+  readonly uptime: number | null;
+  /** Null without an answer. */
+  readonly meanSeconds: number | null;
+}
+
+const WINDOW_DAYS = [1, 30, 365];
+
+export async function kumaWindows(
+  db: Queryable,
+  ids: readonly string[],
+  nowMs: number,
+): Promise<KumaWindow[]> {
+  const toMs = Math.floor(nowMs / MINUTE_MS) * MINUTE_MS;
+  const spansMs = WINDOW_DAYS.map((days) => days * DAY_MS);
+  const grid = gridOf(toMs, spansMs);
+  const excluded = await excludedTimes(db, ids, { fromMs: grid.startsMs[0] ?? toMs, toMs });
+  const verdicts = await selectVerdictSums(db, ids, { grid, excluded });
+  const latencies = await selectLatencySums(db, ids, { grid, excluded });
+  return WINDOW_DAYS.flatMap((days) => {
+    const first = grid.startsMs.indexOf(startOf(grid, days * DAY_MS));
+    const measuredMs = totals(verdicts, first, (row) => measuredOf(timeOf(row)).measuredMs);
+    const badMs = totals(verdicts, first, (row) => measuredOf(timeOf(row)).badMs);
+    const answers = totals(latencies, first, (row) => row.answers);
+    const totalUs = totals(latencies, first, (row) => row.totalUs);
+    return ids.map((monitor) => ({
+      monitor,
+      window: `${days}d`,
+      uptime: uptimeOf({ measuredMs: measuredMs(monitor), badMs: badMs(monitor) }),
+      meanSeconds:
+        answers(monitor) === 0 ? null : Math.round(totalUs(monitor) / answers(monitor)) / 1e6,
+    }));
+  });
+}
+
+/** Sums the segments from `first` on, and returns a lookup by monitor. */
+function totals<T extends { readonly monitor: string; readonly segment: number }>(
+  rows: readonly T[],
+  first: number,
+  read: (row: T) => number,
+): (monitor: string) => number {
+  const sums = new Map<string, number>();
+  for (const row of rows) {
+    if (row.segment >= first) sums.set(row.monitor, (sums.get(row.monitor) ?? 0) + read(row));
+  }
+  return (monitor) => sums.get(monitor) ?? 0;
+}

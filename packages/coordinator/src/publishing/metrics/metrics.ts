@@ -1,0 +1,200 @@
+/** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
+import { uuid7Time } from '@trustmonitor/protocol';
+import { within } from '@trustmonitor/timeouts';
+import type { CycleStats } from '../../core/loop/cycle-stats.ts';
+import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
+import type { GateStats } from '../deploy-gate/stats.ts';
+import { selectGauges, type StoredGauges } from './gauges-table.ts';
+import { membersOf, type Watched, type WatchList } from '../../core/jobs/scheduler.ts';
+import { anomalyFamilies, type Followed } from './anomaly-families.ts';
+import { agentFamilies, type FleetParts } from './agent-families.ts';
+import { doraFamilies, doraGauges } from './dora-families.ts';
+import { expose, byLabel, counter, gauge, type Family } from './exposition.ts';
+import { loopFamilies } from './loop-families.ts';
+import { monitorFamilies } from './monitor-families.ts';
+import type { NewestResults } from './newest-results.ts';
+import { probeFamilies, type ShownProbe } from './probe-families.ts';
+import { exposeProcess } from './process-metrics.ts';
+import { sloFamilies, sloGauges } from './slo-families.ts';
+import { storedFamilies } from './stored-families.ts';
+import type { GaugesParts } from './cached-gauges.ts';
+import { selectSlos } from '../../alerting/slo/slos-table.ts';
+import { Reach } from '../../platform/teams/index.ts';
+
+export interface MetricsParts extends FleetParts, GaugesParts {
+  readonly stats: CycleStats;
+  readonly monitors: Pick<WatchList, 'all'>;
+  readonly newest: NewestResults;
+  /** Anomaly baselines. */
+  readonly anomalies: Followed & { readonly loading: number };
+  /** Whether incidents are held back. */
+  readonly brake: { readonly sinceMs: number | null };
+  /** This coordinator's shards. */
+  readonly leases: { readonly isFresh: boolean; readonly held: number };
+  readonly remoteWrite: { families(): Family[] };
+  readonly gateStats: GateStats;
+  /** Certificates and keys that expire. */
+  readonly expiries: { readonly known: readonly Ending[] };
+  readonly courier: { readonly givenUp: number };
+  readonly isLogged: boolean;
+}
+
+/** A scrape has ten seconds, and must return the process's own metrics even if the database hangs. */
+const DATABASE_LIMIT_MS = 2_000;
+/** A region's latest result is dropped after it misses this many turns. */
+const STALE_TURNS = 3;
+const STALE_AFTER_MS = 5 * 60_000;
+
+export class Metrics {
+  readonly #parts: MetricsParts;
+  readonly #slos: ReturnType<typeof sloGauges>;
+  readonly #dora: ReturnType<typeof doraGauges>;
+  #underWay: Promise<string> | null = null;
+
+  constructor(parts: MetricsParts) {
+    this.#parts = parts;
+    this.#slos = sloGauges(parts);
+    this.#dora = doraGauges(parts);
+  }
+
+  /** Renders the metrics. Concurrent scrapes share one response. */
+  text(reach = Reach.ALL): Promise<string> {
+    if (reach.isLimited) return this.#exposeWithin(reach);
+    this.#underWay ??= this.#expose().finally(() => (this.#underWay = null));
+    return this.#underWay;
+  }
+
+  async #exposeWithin(reach: Reach): Promise<string> {
+    const { database, anomalies } = this.#parts;
+    await within(DATABASE_LIMIT_MS, this.#slos.refresh(), () => undefined);
+    const isOwn = ({ definition }: Watched) => reach.has(definition);
+    const watched = this.#monitors();
+    const shown = watched.shown.filter(isOwn);
+    const contains = await reach.containing(database);
+    const slos = new Set([
+      ...((await reach.ids(database)) ?? []).map((id) => `monitor:${id}`),
+      ...(await selectSlos(database)).flatMap(({ definition: { id, selector } }) =>
+        contains(selector) ? [id] : [],
+      ),
+    ]);
+    const ofSlos = [...sloFamilies(this.#slos.known)].map((family) => ({
+      ...family,
+      samples: [...family.samples].filter(({ labels }) => slos.has(labels?.['slo'] ?? '')),
+    }));
+    return expose([
+      ...ofSlos,
+      ...monitorFamilies(watched.all.filter(isOwn), shown),
+      ...anomalyFamilies(shown, anomalies),
+      ...probeFamilies(shown.flatMap((one) => this.probesOf(one))),
+    ]);
+  }
+
+  async #expose(): Promise<string> {
+    const stored = await this.#stored();
+    // A slower refresh serves the next scrape.
+    const refreshed = Promise.all([this.#slos.refresh(), this.#dora.refresh()]);
+    await within(DATABASE_LIMIT_MS, refreshed, () => undefined);
+    return (await expose(this.#families(stored))) + (await exposeProcess());
+  }
+
+  *#families(stored: StoredGauges | null): Iterable<Family> {
+    const { stats, gateStats, leases, brake, isLogged } = this.#parts;
+    yield* loopFamilies(stats);
+    yield gauge(
+      'trustmonitor_baselines_loading',
+      'Monitors whose anomaly baselines are not loaded yet.',
+      this.#parts.anomalies.loading,
+    );
+    // Not labelled by service, since callers choose the names.
+    yield counter(
+      'trustmonitor_gate_decisions_total',
+      'Decisions of the gate.',
+      byLabel('outcome', gateStats.decisions),
+    );
+    yield counter(
+      'trustmonitor_gate_policy_faults_total',
+      'Gate requests without a usable response from Open Policy Agent.',
+      byLabel('fault', gateStats.faults),
+    );
+    yield* this.#parts.remoteWrite.families();
+    yield counter(
+      'trustmonitor_messages_given_up_total',
+      'Messages given up after failed deliveries.',
+      this.#parts.courier.givenUp,
+    );
+    yield gauge('trustmonitor_shards_held', 'Shards held by this coordinator.', leases.held);
+    yield gauge(
+      'trustmonitor_leases_fresh',
+      'Whether the leases of these shards are known to hold; nothing is decided while not.',
+      Number(leases.isFresh),
+    );
+    yield gauge(
+      'trustmonitor_fleet_held',
+      'Whether incidents wait for one more round, because much of the fleet changed at once.',
+      Number(brake.sinceMs !== null),
+    );
+    yield gauge(
+      'trustmonitor_database_up',
+      'Whether the database answered this scrape; what it knows is absent otherwise.',
+      Number(stored !== null),
+    );
+    if (stored !== null) yield* storedFamilies(stored, isLogged);
+    yield* sloFamilies(this.#slos.known);
+    yield* doraFamilies(this.#dora.known);
+    yield* agentFamilies(this.#parts);
+    yield gauge(
+      'trustmonitor_expiry_timestamp_seconds',
+      'When a certificate or key expires, in seconds since the epoch.',
+      this.#parts.expiries.known.map(({ name, endsAtMs }) => ({
+        labels: { name },
+        value: endsAtMs / 1_000,
+      })),
+    );
+
+    const { all, shown } = this.#monitors();
+    yield* monitorFamilies(all, shown);
+    yield* anomalyFamilies(shown, this.#parts.anomalies);
+    yield* probeFamilies(shown.flatMap((watched) => this.probesOf(watched)));
+  }
+
+  /** Only the `probe_*` series, which do not overlap between coordinators. */
+  probes(): Iterable<Family> {
+    return probeFamilies(this.#monitors().shown.flatMap((watched) => this.probesOf(watched)));
+  }
+
+  #monitors(): { readonly all: Watched[]; readonly shown: Watched[] } {
+    const { monitors, newest, limit } = this.#parts;
+    const all = [...monitors.all()].toSorted(byId);
+    const shown = all.slice(0, limit);
+    newest.retain(new Set(shown.map(({ definition }) => definition.id)));
+    return { all, shown };
+  }
+
+  /** Recent results from the regions that currently check this monitor. */
+  probesOf({ definition }: Pick<Watched, 'definition'>): ShownProbe[] {
+    const { newest, keyRings, clock } = this.#parts;
+    const regions = newest.of(definition.id);
+    if (regions === undefined) return [];
+    const members = membersOf(definition, keyRings.members);
+    const turnMs = definition.intervalMs * members.length;
+    const since = clock() - Math.max(STALE_AFTER_MS, STALE_TURNS * turnMs);
+    return members.flatMap(({ region }) => {
+      const seen = regions.get(region);
+      if (seen === undefined || uuid7Time(seen.round) < since) return [];
+      return [{ monitor: definition.id, region, kind: definition.check.type, seen }];
+    });
+  }
+
+  async #stored(): Promise<StoredGauges | null> {
+    const { database, log } = this.#parts;
+    const answer = selectGauges(database).catch((error: unknown) => {
+      log.warn({ err: error }, 'cannot read metrics from the database');
+      return null;
+    });
+    return within(DATABASE_LIMIT_MS, answer, () => null);
+  }
+}
+
+function byId(a: Watched, b: Watched): number {
+  return a.definition.id < b.definition.id ? -1 : 1;
+}

@@ -1,0 +1,35 @@
+/** Verdict metrics for this coordinator's monitors. */
+import type { Verdict } from '@trustmonitor/protocol';
+import type { Watched } from '../../core/jobs/scheduler.ts';
+import { byLabel, gauge, type Family } from './exposition.ts';
+
+/** `shown` is the part of `all` that gets per-monitor series. */
+export function monitorFamilies(all: readonly Watched[], shown: readonly Watched[]): Family[] {
+  const byVerdict = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0, pending: 0 };
+  for (const watched of all) byVerdict[verdictOf(watched)] += 1;
+  return [
+    gauge(
+      'trustmonitor_monitors',
+      'Monitors that are watched here, by verdict.',
+      byLabel('verdict', byVerdict),
+    ),
+    gauge(
+      'trustmonitor_metrics_monitors_omitted',
+      'Monitors without per-monitor series, because of the TM_METRICS_MONITORS limit.',
+      all.length - shown.length,
+    ),
+    gauge(
+      'trustmonitor_monitor_verdict_info',
+      'The confirmed verdict of each monitor, in the label.',
+      shown.map((watched) => ({
+        labels: { monitor: watched.definition.id, verdict: verdictOf(watched) },
+        value: 1,
+      })),
+    ),
+  ];
+}
+
+/** `pending` until the first verdict. */
+function verdictOf({ state }: Watched): Verdict | 'pending' {
+  return state.verdict ?? 'pending';
+}

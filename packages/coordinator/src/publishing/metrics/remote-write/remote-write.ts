@@ -1,0 +1,73 @@
+/** Remote write: each coordinator sends the probe metrics of its monitors, and one of them the rollups. */
+import type { Logger } from 'pino';
+import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { Clock } from '../../../platform/runtime/clock.ts';
+import type { Closing } from '../../../platform/runtime/closing.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import type { Family } from '../exposition.ts';
+import { Receiver, type RemoteWriteSettings } from './receiver.ts';
+import { sendRollups } from './rollups.ts';
+
+export interface RemoteWriteParts {
+  readonly database: Queryable;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export interface RemoteWrite {
+  readonly duties: readonly Duty[];
+  /** Metrics of remote write itself. */
+  families(): Family[];
+  start(probes: () => Iterable<Family>, closing: Closing): void;
+}
+
+/** Does nothing without settings. */
+export function openRemoteWrite(
+  {
+    remoteWrite,
+    network,
+  }: { readonly remoteWrite: RemoteWriteSettings | null; readonly network: string },
+  { database, clock, log }: RemoteWriteParts,
+): RemoteWrite {
+  if (remoteWrite === null) return { duties: [], families: () => [], start: () => undefined };
+  const receiver = new Receiver(remoteWrite, network, log);
+  const { intervalMs } = remoteWrite;
+  return {
+    duties: [
+      repeated((signal) => sendRollups(database, receiver, clock(), signal), intervalMs, log),
+    ],
+    families: () => [receiver.family],
+    start(probes, closing) {
+      const sending = repeated(
+        (signal) => receiver.send(probes(), clock(), signal),
+        intervalMs,
+        log,
+      );
+      sending.start();
+      closing.add(() => sending.stop());
+    },
+  };
+}
+
+function repeated(send: (signal: AbortSignal) => Promise<void>, intervalMs: number, log: Logger) {
+  let stopping = new AbortController();
+  const repeater = new Repeater(async () => {
+    // A new one each time: signals derived from a long-lived one are not collected.
+    stopping = new AbortController();
+    try {
+      await send(stopping.signal);
+    } catch (error) {
+      if (!stopping.signal.aborted)
+        log.warn({ err: error }, 'remote write to TM_REMOTE_WRITE_URL failed');
+    }
+    return intervalMs;
+  });
+  return {
+    start: () => repeater.start(intervalMs),
+    stop() {
+      stopping.abort();
+      return repeater.stop();
+    },
+  };
+}

@@ -1,0 +1,232 @@
+/**
+ * Creates a monitor's signed uptime report, once per period.
+ *
+ * The log stays locked from reading incidents and maintenance until the report is appended. So the
+ * report must list every relevant record that precedes it in the log, which an audit checks.
+ */
+import {
+  UPTIME_POLICY,
+  accountTime,
+  creditFor,
+  excludedIn,
+  figureOf,
+  layOut,
+  measuredIncident,
+  provenDown,
+  signUptime,
+  standingsOf,
+  withProvenDown,
+  type IncidentSteps,
+  type SlaTerms,
+  type Span,
+  type TrustedKeyRing,
+} from '@trustmonitor/evidence';
+import {
+  MAX_REPORTED,
+  STATEMENT_TYPE,
+  TrustMonitorError,
+  UPTIME_PREDICATE_TYPE,
+  formatTimestamp,
+  targetOf,
+  type UptimeMaintenance,
+  type UptimeStatement,
+} from '@trustmonitor/protocol';
+import { predicateOf } from '../../history/evidence/evidence.ts';
+import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/held-table.ts';
+import { requireNewestRing } from '../../core/keys/keyrings.ts';
+import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
+import { firstKeptMs } from '../../history/retention/retention.ts';
+import { termsFor } from './terms.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { lockLogTree } from '../../platform/store/log.ts';
+import { historyOfPeriod, requireReportable, type PeriodHistory } from './history.ts';
+import {
+  insertReport,
+  selectIncidentsWithin,
+  selectReport,
+  type StoredReport,
+} from './reports-table.ts';
+import { maintenanceOfPeriod } from './maintenance.ts';
+import { logSigned, signing, type SigningParts } from '../../core/signing/signing.ts';
+import type { Retention } from '../../platform/runtime/settings.ts';
+
+/** The limit of the statement's schema. */
+const MAX_SUBJECTS = 256;
+
+export interface ReportingParts extends SigningParts<TrustedKeyRing> {
+  readonly retention: Pick<Retention, 'rawDays'>;
+}
+
+export type DraftingParts = Omit<ReportingParts, 'signer'>;
+
+export interface ReportRequest {
+  readonly monitor: string;
+  readonly period: Span;
+  readonly actor: Actor;
+}
+
+/** Returns the existing report if there is one. Throws `input.too_large` for too many incidents. */
+export async function makeReport(
+  request: ReportRequest,
+  parts: ReportingParts,
+): Promise<StoredReport> {
+  // This data is final, so read it before taking the log's lock, which blocks all decisions.
+  const measured = await measure(request.monitor, request.period, parts);
+  return signing(parts, (tx, ring) => writeReport(tx, ring, request, measured, parts));
+}
+
+/** The statement that `makeReport` would sign now. */
+export async function draftReport(
+  monitor: string,
+  period: Span,
+  parts: DraftingParts,
+): Promise<UptimeStatement> {
+  const measured = await measure(monitor, period, parts);
+  const { database, keyRings } = parts;
+  return statementOf(database, keyRings.current.ring, { monitor, period }, measured, parts);
+}
+
+async function measure(monitor: string, period: Span, parts: DraftingParts): Promise<Measured> {
+  const { database, keyRings, clock, retention } = parts;
+  return {
+    ...(await readVerdicts(database, monitor, period, firstKeptMs(clock(), retention.rawDays))),
+    ...(await historyOfPeriod(database, monitor, period, keyRings.current.ring)),
+    terms: await termsFor(database, monitor, period),
+  };
+}
+
+interface Measured extends Verdicts, PeriodHistory {
+  readonly terms: SlaTerms | null;
+}
+
+async function writeReport(
+  tx: Queryable,
+  ring: TrustedKeyRing,
+  request: ReportRequest,
+  measured: Measured,
+  parts: ReportingParts,
+): Promise<StoredReport> {
+  const { monitor, period, actor } = request;
+  await lockLogTree(tx);
+  if (await hasHeldBefore(tx, monitor, period.toMs)) {
+    // A period is signed only once, and would lack these incidents permanently.
+    throw new TrustMonitorError('evidence.pending', `incidents of ${monitor} are held back`, {
+      hint: CONFIRM_HINT,
+    });
+  }
+  const earlier = await selectReport(tx, monitor, period);
+  if (earlier !== null) return earlier;
+  await requireNewestRing(tx, ring);
+  const statement = await statementOf(tx, ring, request, measured, parts);
+  const { envelope, digest } = signUptime(statement, parts.signer);
+  const report = { digest, monitor, period, envelope };
+  await insertReport(tx, report);
+  await insertAudit(tx, {
+    actor,
+    action: 'report.signed',
+    subject: monitor,
+    detail: { from: statement.predicate.from, to: statement.predicate.to },
+    after: digest,
+  });
+  if (parts.isLogged) await logSigned(tx, 'report', [report], parts.signer);
+  return report;
+}
+
+async function statementOf(
+  db: Queryable,
+  ring: TrustedKeyRing,
+  { monitor, period }: Pick<ReportRequest, 'monitor' | 'period'>,
+  measured: Measured,
+  parts: DraftingParts,
+): Promise<UptimeStatement> {
+  const incidents = await incidentsOf(db, monitor, period);
+  const steps = incidents.map((incident) => incident.steps);
+  const maintenance = await maintenanceOfPeriod(db, monitor, period, ring, steps);
+  return {
+    _type: STATEMENT_TYPE,
+    subject: subjectsOf(measured),
+    predicateType: UPTIME_PREDICATE_TYPE,
+    predicate: {
+      network: parts.network,
+      monitor,
+      recordedAt: formatTimestamp(recordingTime(incidents, parts.clock())),
+      keyring: { version: ring.version, digest: ring.digest },
+      rounds: measured.count,
+      ...accounted(period, incidents, measured, maintenance),
+    },
+  };
+}
+
+interface ReportedIncident {
+  readonly steps: IncidentSteps;
+  readonly records: readonly string[];
+}
+
+function accounted(
+  period: Span,
+  incidents: readonly ReportedIncident[],
+  { history, terms, ...verdicts }: Measured,
+  maintenance: UptimeMaintenance[],
+) {
+  const standings = incidents.map(({ steps }) => standingsOf(steps));
+  const excluded = excludedIn({ maintenance });
+  const proven = incidents.flatMap(({ steps }) => provenDown(steps, history));
+  const laidOut = verdicts.totals.flatMap((day) => layOut(day, proven, excluded));
+  const spans = withProvenDown([...verdicts.spans, ...laidOut], proven, period);
+  const time = accountTime(period, standings, spans, excluded);
+  const [from, to] = [formatTimestamp(period.fromMs), formatTimestamp(period.toMs)];
+  const report = { from, to, figure: figureOf(time), maintenance, history };
+  return {
+    ...report,
+    policy: UPTIME_POLICY,
+    time,
+    ...(terms === null ? {} : { sla: { ...terms, creditPpm: creditFor(terms, report) } }),
+    incidents: incidents.map(({ steps, records }) => ({
+      incident: steps[0].incident,
+      openedAt: steps[0].openedAt,
+      resolvedAt: (steps.at(-1) ?? steps[0]).resolvedAt,
+      ...measuredIncident(standingsOf(steps), period, spans, excluded),
+      records: [...records],
+    })),
+  };
+}
+
+export async function incidentsOf(
+  db: Queryable,
+  monitor: string,
+  period: Span,
+): Promise<ReportedIncident[]> {
+  const found = await selectIncidentsWithin(db, monitor, period, MAX_REPORTED + 1);
+  requireReportable(found, 'incidents');
+  const all = found.map(({ id, records }): ReportedIncident => {
+    const [first, ...later] = records.map(({ envelope }) => predicateOf(envelope));
+    if (first === undefined) throw new TrustMonitorError('internal', `${id} has no records`);
+    return { steps: [first, ...later], records: records.map(({ digest }) => digest) };
+  });
+  return all.filter((incident, i) => !outlasts(incident, all[i + 1]));
+}
+
+/**
+ * The records of an incident whose ending was not signed, or was discarded, can reach into the next
+ * one. Verifiers refuse a report with both, so only the rounds of the first are counted.
+ */
+function outlasts({ steps }: ReportedIncident, next: ReportedIncident | undefined): boolean {
+  if (next === undefined) return false;
+  const { resolvedAt } = steps.at(-1) ?? steps[0];
+  return resolvedAt === null || Date.parse(resolvedAt) > Date.parse(next.steps[0].openedAt);
+}
+
+/** Never earlier than the records that it lists, even if the clock was set back. */
+function recordingTime(incidents: readonly ReportedIncident[], nowMs: number): number {
+  const recorded = incidents.flatMap(({ steps }) =>
+    steps.map((step) => Date.parse(step.recordedAt)),
+  );
+  return Math.max(nowMs, ...recorded);
+}
+
+/** The checks of the period's revisions. */
+function subjectsOf({ rows }: PeriodHistory): UptimeStatement['subject'] {
+  const names = new Map(rows.map(({ check, definition }) => [check, targetOf(definition.check)]));
+  return [...names].slice(-MAX_SUBJECTS).map(([sha256, name]) => ({ name, digest: { sha256 } }));
+}

@@ -1,0 +1,44 @@
+/** One monthly report to one recipient: its figures as text, with the PDF and the signed file attached. */
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { textOf } from '../pdf/content.ts';
+import { renderPdf } from '../pdf/pdf.ts';
+import { reportDocument } from '../pdf/report.ts';
+import { reportFileOf } from '../reports/report-file.ts';
+import { selectReport } from '../reports/reports-table.ts';
+import type { ReportDelivery } from './deliveries-table.ts';
+import { sendMail } from '../../alerting/channels/send-mail.ts';
+
+interface EmailParts {
+  readonly database: Queryable;
+  readonly keyRings: KeyRings;
+  readonly secretBox: SecretBox;
+}
+
+/** Throws unless the server accepts the mail. The error message is safe to show. */
+export async function emailReport(
+  { monitor, from, to, recipient, channel: id }: ReportDelivery,
+  { database, keyRings, secretBox }: EmailParts,
+): Promise<void> {
+  const report = await selectReport(database, monitor, {
+    fromMs: from.getTime(),
+    toMs: to.getTime(),
+  });
+  if (report === null) throw new TrustMonitorError('internal', 'the report is not stored');
+  const document = reportDocument(await reportFileOf(database, report, keyRings), keyRings.root);
+  const { name, bytes } = document.evidence;
+  const attachments = [
+    { filename: `${name}.pdf`, content: await renderPdf(document) },
+    { filename: `${name}.json`, content: Buffer.from(bytes) },
+  ];
+  await sendMail({ database, secretBox }, id, {
+    senderName: 'TrustMonitor',
+    to: recipient,
+    subject: document.title,
+    text: textOf(document),
+    attachments,
+    id: report.digest,
+  });
+}

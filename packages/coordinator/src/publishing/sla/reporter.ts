@@ -1,0 +1,71 @@
+/**
+ * Signs a report for each month of each SLA, and emails it.
+ *
+ *     a month is over -> its report is signed and logged, and one email is queued for each recipient
+ *     an email is due -> sent, or retried with backoff
+ *
+ * Each step is stored before the next, and is idempotent across coordinators.
+ */
+import type { Logger } from 'pino';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { SYSTEM } from '../../platform/store/audit.ts';
+import type { ReportKey } from '../../core/keys/report-key.ts';
+import { makeReport, type ReportingParts } from '../reports/make-report.ts';
+import { claimDelivery, updateDelivery } from './deliveries-table.ts';
+import { emailReport } from './email.ts';
+import {
+  closeMonth,
+  selectRunningSlas,
+  updateSlaError,
+  type StoredSla,
+} from '../reports/sla-table.ts';
+import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
+
+/** By then the last round of a day has closed, whatever its timeout and retries. */
+const SETTLE_MS = 3_600_000;
+/** Time for witnesses and time-stamping authorities, whose signatures go into the file. */
+const SEND_AFTER_MS = 120_000;
+
+interface ReporterParts extends Omit<ReportingParts, 'signer'> {
+  readonly keyRings: KeyRings;
+  readonly reportKey: Pick<ReportKey, 'inForce'>;
+  readonly secretBox: SecretBox;
+  readonly log: Logger;
+  readonly settled: Clock;
+}
+
+export class MonthlyReporter extends PeriodicTask<ReporterParts> {
+  protected readonly schedule = { everyMs: 60_000 };
+  protected readonly failure = 'cannot check for due monthly reports';
+
+  /** A failing monitor or recipient does not block the others. */
+  async run(): Promise<void> {
+    const { database, clock, log } = this.parts;
+    for (const sla of await selectRunningSlas(database)) {
+      if (this.isStopping) return;
+      await this.#advance(sla).catch((error: unknown) => {
+        log.error({ err: error, monitor: sla.monitor }, 'cannot make a monthly report');
+        return updateSlaError(database, sla.monitor, errorText(error));
+      });
+    }
+    while (!this.isStopping) {
+      const delivery = await claimDelivery(database, clock());
+      if (delivery === null) return;
+      const error = await emailReport(delivery, this.parts).then(() => null, errorText);
+      if (error !== null) log.warn({ monitor: delivery.monitor, error }, 'cannot email a report');
+      await updateDelivery(database, delivery, error, clock());
+    }
+  }
+
+  async #advance(sla: StoredSla): Promise<void> {
+    const { database, clock, settled, reportKey } = this.parts;
+    const { monitor, next: period } = sla;
+    if (period.toMs > settled() - SETTLE_MS) return;
+    const request = { monitor, period, actor: SYSTEM };
+    await makeReport(request, { ...this.parts, signer: reportKey.inForce() });
+    await closeMonth(database, sla, clock() + SEND_AFTER_MS);
+  }
+}

@@ -1,0 +1,39 @@
+/** What a monitors file would show to more people than today. */
+import {
+  MAX_PUBLISHED_NAMED,
+  isInGroup,
+  type Published,
+  type Selectable,
+  type StatusPage,
+} from '@trustmonitor/protocol';
+import { kindsOf } from './subscriber-kinds.ts';
+
+export interface Showing {
+  readonly pages: readonly StatusPage[];
+  readonly monitors: readonly Selectable[];
+}
+
+const AUDIENCES = ['sign-in', 'password', 'public'] as const;
+const audienceOf = ({ access = 'public' }: StatusPage): number => AUDIENCES.indexOf(access);
+
+const shownOn = (page: StatusPage, monitors: readonly Selectable[]): string[] =>
+  monitors.filter((one) => page.groups.some((group) => isInGroup(one, group))).map(({ id }) => id);
+
+/** A page that is published, opened further or begins to offer evidence counts with all of its monitors. */
+export function publishedBy(before: Showing, after: Showing): Published[] {
+  return after.pages.flatMap((page): Published[] => {
+    const { id, title, access = 'public', draft = false, evidence = false } = page;
+    if (draft) return [];
+    const earlier = before.pages.find((one) => one.id === id && one.draft !== true);
+    const wasAsOpen =
+      earlier !== undefined &&
+      audienceOf(earlier) >= audienceOf(page) &&
+      (earlier.evidence === true || !evidence);
+    const known = new Set(wasAsOpen ? shownOn(earlier, before.monitors) : []);
+    const added = shownOn(page, after.monitors).filter((monitor) => !known.has(monitor));
+    if (added.length === 0) return [];
+    const monitors = added.toSorted().slice(0, MAX_PUBLISHED_NAMED);
+    const notifies = kindsOf(page).length > 0;
+    return [{ page: id, title, access, evidence, notifies, count: added.length, monitors }];
+  });
+}

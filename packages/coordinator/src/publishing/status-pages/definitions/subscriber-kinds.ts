@@ -1,0 +1,55 @@
+/** Parses a subscriber's destination from a form into its stored format. */
+import { createHmac } from 'node:crypto';
+import type { StatusPage } from '@trustmonitor/protocol';
+import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
+import { selectChannel } from '../../../platform/store/channels.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import type { Destination, SubscriberKind } from '../tables/subscribers-table.ts';
+
+const EMAIL = /^[^\s\p{C}<>@,;:"()[\]\\]{1,64}@[^\s\p{C}<>@,;:"()[\]\\]{1,189}$/u;
+const SECRET_NAME = 'status page subscriber';
+
+export function kindsOf({ updates }: StatusPage): SubscriberKind[] {
+  return [
+    ...(updates?.channel === undefined ? [] : (['email'] as const)),
+    ...(updates?.webhooks === true ? (['slack', 'webhook'] as const) : []),
+  ];
+}
+
+/** The page as its visitors may subscribe to it. It goes on naming a mail channel that is deleted, or of another type now. */
+export async function asOffered(db: Queryable, page: StatusPage): Promise<StatusPage> {
+  const { channel, ...updates } = page.updates ?? {};
+  if (channel === undefined) return page;
+  const sender = await selectChannel(db, channel);
+  return sender?.definition.type === 'email' ? page : { ...page, updates };
+}
+
+export function readDestination(
+  form: URLSearchParams,
+  page: StatusPage,
+  box: SecretBox,
+): Destination | { readonly fault: 'chooseOne' | 'badEmail' | 'badUrl' } {
+  const kind = kindsOf(page).find((one) => form.has(one));
+  if (kind === undefined) return { fault: 'chooseOne' };
+  const text = (form.get(kind) ?? '').trim();
+  if (kind === 'email') {
+    if (!EMAIL.test(text)) return { fault: 'badEmail' };
+    return { kind, address: text.toLowerCase(), sealedUrl: null };
+  }
+  const url = URL.canParse(text) ? new URL(text) : null;
+  if (url === null || !/^https?:$/.test(url.protocol) || url.username + url.password !== '') {
+    return { fault: 'badUrl' };
+  }
+  url.hash = '';
+  const digest = createHmac('sha256', box.deriveKey(SECRET_NAME))
+    .update(`${kind} ${url.href}`)
+    .digest('base64url');
+  return {
+    kind,
+    address: `${url.host.slice(0, 260)} ${digest}`,
+    sealedUrl: box.seal(page.id, SECRET_NAME, url.href),
+  };
+}
+
+export const openUrl = (sealedUrl: string, page: StatusPage, box: SecretBox): string =>
+  box.open(page.id, SECRET_NAME, sealedUrl);

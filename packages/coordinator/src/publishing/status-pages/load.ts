@@ -1,0 +1,77 @@
+/** Loads a page's data and builds its site. */
+import { readFile } from 'node:fs/promises';
+import { readProofPage, readVerifyPage } from '@trustmonitor/evidence/node';
+import { TrustMonitorError, DAY_MS, type StatusPage } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import { bundleOf } from '../../history/evidence/evidence.ts';
+import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { Database } from '../../platform/store/database.ts';
+import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
+import { selectAnnounced, selectPast } from '../../history/maintenance/occurrences-table.ts';
+import { loadIncidents, publicWindow } from './view/load-view.ts';
+import { selectResponseTimes } from './tables/response-times-table.ts';
+import type { Site } from './render/site.ts';
+import { addressOf } from './definitions/address.ts';
+import { readVerdictDays } from './view/verdict-days.ts';
+import { DAYS } from './view/day-view.ts';
+import { pageView, type PageView } from './view/view.ts';
+
+const MAX_PAST_WINDOWS = 500;
+const SCRIPT = new URL('../../../pages/status-live.js', import.meta.url);
+
+export interface LoadParts {
+  readonly database: Database;
+  readonly keyRings: KeyRings;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly settings: { readonly publicUrl: string };
+}
+
+/** `base` is the URL of the page's folder, with a trailing slash. */
+export async function loadSite(
+  page: StatusPage,
+  base: string,
+  { database, keyRings, clock, settings }: LoadParts,
+): Promise<Site> {
+  const view = {
+    ...(await loadView(database, page, clock())),
+    ...(page.updates === undefined
+      ? {}
+      : { subscribeUrl: `${addressOf(page, settings.publicUrl)}subscribe` }),
+  };
+  // Loaded on demand, with the Markdown parser.
+  const { siteOf } = await import('./render/site.ts');
+  return siteOf(view, {
+    base,
+    script: () => readFile(SCRIPT, 'utf8'),
+    verifier: async () => Buffer.from(await readVerifyPage()).toString('utf8'),
+    proofPage: async () => Buffer.from(await readProofPage()).toString('utf8'),
+    root: keyRings.root,
+    evidence: async (incident) => {
+      const bundle = await bundleOf(database, incident, keyRings);
+      if (bundle === null) throw new TrustMonitorError('not_found', 'the incident is gone');
+      return Buffer.from(bundle).toString('utf8');
+    },
+    isProven: async ({ steps }) => {
+      if (keyRings.current.ring.document.policy.witness === null) return true;
+      const digests = steps.slice(-1).map(({ digest }) => digest);
+      const [place] = (await selectCosignedPlaces(database, digests)).values();
+      return place !== undefined && place.checkpoint !== null;
+    },
+  });
+}
+
+async function loadView(database: Database, page: StatusPage, nowMs: number): Promise<PageView> {
+  const from = new Date((Math.floor(nowMs / DAY_MS) - DAYS + 1) * DAY_MS);
+  const { ids, ...shown } = await loadIncidents(database, page, from);
+  const days = await readVerdictDays(database, ids, { days: DAYS, nowMs });
+  const windows = (await selectAnnounced(database, nowMs)).map(publicWindow);
+  const span = { fromMs: from.getTime(), toMs: nowMs };
+  const past = (await selectPast(database, ids, span, MAX_PAST_WINDOWS)).map(publicWindow);
+  const times =
+    page.responseTimes === true
+      ? { responseTimes: await selectResponseTimes(database, ids, nowMs) }
+      : {};
+  return pageView(page, { ...shown, ...times, days, windows, past }, nowMs);
+}

@@ -1,0 +1,67 @@
+/**
+ * A bounded cache of rendered pages and their files. They are public, so each is rendered at most
+ * once every few seconds.
+ */
+import { createHash } from 'node:crypto';
+import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
+import { addressOf } from './definitions/address.ts';
+import { loadSite, type LoadParts } from './load.ts';
+import { servedPolicyOf } from './render/document.ts';
+import type { Site } from './render/site.ts';
+import type { StoredPage } from './tables/status-pages-table.ts';
+import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
+
+const TTL_MS = 10_000;
+const MAX_PAGES = 20;
+const MAX_FILES = 50;
+/** These pages declare their own content security policy. */
+const STANDALONE = ['verify.html', 'proof.html'];
+
+export interface RenderedFile {
+  readonly type: string;
+  readonly content: string | Buffer;
+  /** Quoted, as in HTTP. */
+  readonly etag: string;
+  /** The content security policy; null if the file declares its own or needs none. */
+  readonly policy: string | null;
+}
+
+export class PageCache {
+  readonly #parts: LoadParts;
+  readonly #pages = new PromiseCache<{ site: Site; files: PromiseCache<RenderedFile> }>(
+    MAX_PAGES,
+    TTL_MS,
+  );
+
+  constructor(parts: LoadParts) {
+    this.#parts = parts;
+  }
+
+  /** Null if the page has no such file. Another `generation` renders the page again. */
+  async file(
+    { page, version }: StoredPage,
+    path: string,
+    generation: number,
+  ): Promise<RenderedFile | null> {
+    const { clock, settings } = this.#parts;
+    const { site, files } = await this.#pages.get(
+      `${page.id} ${version} ${generation}`,
+      clock(),
+      async () => ({
+        site: await loadSite(page, addressOf(page, settings.publicUrl), this.#parts),
+        files: new PromiseCache(MAX_FILES),
+      }),
+    );
+    const make = site.get(path);
+    if (make === undefined) return null;
+    return files.get(path, 0, async () => {
+      const made = await make();
+      const content = typeof made === 'string' ? made : Buffer.from(made);
+      const digest = createHash('sha256').update(content).digest('base64url');
+      const type = mediaTypeOf(path);
+      const isPage = path.endsWith('.html') && !STANDALONE.includes(path);
+      const policy = isPage ? servedPolicyOf(page) : null;
+      return { type, content, etag: `"${digest.slice(0, 22)}"`, policy };
+    });
+  }
+}

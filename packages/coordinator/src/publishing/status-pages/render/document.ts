@@ -1,0 +1,67 @@
+/** The layout of every page. It needs no script, font or other host. */
+import type { StatusPage } from '@trustmonitor/protocol';
+import type { Words } from '../languages/index.ts';
+import { ownLogoOf } from '../definitions/logo.ts';
+import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
+import type { PageView } from '../view/view.ts';
+import { fillMarkup, timeOf } from '../view/words.ts';
+
+/** The size limit of each HTML document. */
+export const MAX_BYTES = 50_000;
+
+/** The content security policy: only the page's files and its logo. As a meta tag it applies on any host. */
+export function policyOf({ logo }: Pick<StatusPage, 'logo'>): string {
+  const isElsewhere = logo !== undefined && ownLogoOf({ logo }) === null;
+  const images = isElsewhere ? ` ${new URL(logo).origin}` : '';
+  return (
+    `default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; ` +
+    `img-src 'self'${images}; base-uri 'none'; form-action 'none'`
+  );
+}
+
+/** For the response header, which can also forbid framing. */
+export const servedPolicyOf = (page: Pick<StatusPage, 'logo'>): string =>
+  `${policyOf(page)}; frame-ancestors 'none'`;
+
+/** The start of every document, up to the shared part of its `<head>`. */
+export const preamble = (policy: string, { tag, dir }: Words): Markup => markup`<!doctype html>
+<html lang="${tag}" dir="${dir}">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="content-security-policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">`;
+
+/** `up` is the relative path from the document to the page's folder. */
+export function document(
+  { page, atMs, subscribeUrl, words }: PageView,
+  title: string,
+  up: string,
+  body: readonly Markup[],
+): string {
+  const own = ownLogoOf(page);
+  const source = own === null ? page.logo : `${up}${own.path}`;
+  const logo = source === undefined ? null : markup`<img src="${source}" alt="" height="40">`;
+  const updates =
+    subscribeUrl === undefined
+      ? null
+      : markup`<a class="button" href="${subscribeUrl}">${words.page.getUpdates}</a>`;
+  const home = page.homepage ?? `${up}index.html`;
+  return markup`${preamble(policyOf(page), words)}
+<title>${title}</title>
+<link rel="stylesheet" href="${up}style.css">
+<link rel="alternate" type="application/atom+xml" title="${page.title}" href="${up}feed.atom">
+<link rel="alternate" type="application/rss+xml" title="${page.title}" href="${up}feed.rss">
+<script src="${up}live.js" defer></script>
+</head>
+<body>
+<header><h1><a href="${home}">${logo}<span>${said(page.title)}</span></a></h1>${updates}</header>
+<main>
+${page.draft === true ? markup`<p class="draft">${words.page.draft}</p>` : null}${body}
+<p class="as-of">${fillMarkup(words.page.asOf, { time: timeOf(atMs) })}</p>
+</main>
+<footer><p>${words.page.footer} <a href="${up}history.html">${words.page.history}</a> · <a href="${up}feed.atom">Atom</a> · <a href="${up}feed.rss">RSS</a> · <a href="${up}calendar.ics">${words.page.calendar}</a> · <a href="${up}api/v2/summary.json">JSON</a></p></footer>
+</body>
+</html>
+`.text;
+}

@@ -1,0 +1,96 @@
+/** An incident's page: its timeline, and the proof of a measured one. */
+import { firstWithin, markup, said, type Markup } from '../../../platform/runtime/markup.ts';
+import { document } from './document.ts';
+import {
+  affected,
+  declaredMark,
+  editedAt,
+  incidentItem,
+  noteOf,
+  proofPath,
+  spanOf,
+  titleOf,
+} from './items.ts';
+import type { Words } from '../languages/index.ts';
+import { declaredStory, measuredStory, type Story } from '../view/stories.ts';
+import { agreementOf, type TimelineItem } from '../view/timeline.ts';
+import type { DeclaredView, IncidentView, PageView } from '../view/view.ts';
+import { fillMarkup, timeOf } from '../view/words.ts';
+
+/** Whether the evidence is available from the operator, for download, or not yet. */
+export type Proof = 'on request' | 'here' | 'to follow';
+
+/** A long incident's timeline may not fit the page. */
+const MAX_TIMELINE_BYTES = 40_000;
+const MAX_EDITS_SHOWN = 5;
+
+export function incidentPage(view: PageView, incident: IncidentView, proof: Proof): string {
+  const { words } = view;
+  const story = measuredStory(incident, words);
+  const whole = view.declared.find(({ measured }) => measured.includes(incident));
+  const title = whole && markup`<a href="${whole.id}.html">${said(whole.title)}</a>`;
+  return storyPage(view, story, {
+    about: markup`<p>${spanOf(story, view)}. ${agreementOf(incident, words)}.</p>${title === undefined ? null : markup`<p>${fillMarkup(words.incident.partOf, { title })}</p>`}`,
+    basis: markup`<section id="verify"><h2>${words.proof.verify}</h2>${howToVerify(story.id, proof, words)}</section>`,
+  });
+}
+
+export function declaredPage(view: PageView, declared: DeclaredView): string {
+  const { words } = view;
+  const { impact, edits, measured } = declared;
+  const story = declaredStory(declared, words);
+  const outages = measured.map((one) => incidentItem(measuredStory(one, words), view, '../'));
+  const list = markup`<section><h2>${words.incident.measuredOutages}</h2><ul class="incidents">${outages}</ul></section>`;
+  return storyPage(view, story, {
+    about: markup`${editsOf(edits, words)}<p><b class="s-${impact}">${words.impacts[impact]}</b> · ${spanOf(story, view)}${affected(declared, words)}</p>`,
+    basis: markup`<p><small>${declaredMark(words)} ${words.incident.notMeasured}</small></p>${outages.length === 0 ? null : list}`,
+  });
+}
+
+function storyPage(view: PageView, story: Story, parts: { about: Markup; basis: Markup }): string {
+  const { words, page } = view;
+  const { openedAtMs, resolvedAtMs } = story;
+  const timeline = story.timeline.toReversed().map((item) => entryItem(item, words));
+  const shown = firstWithin(timeline, MAX_TIMELINE_BYTES).toReversed();
+  const earlier = { count: timeline.length - shown.length, json: '../api/v2/incidents.json' };
+  const from = timeOf(openedAtMs);
+  const times =
+    resolvedAtMs === null
+      ? fillMarkup(words.incident.began, { from })
+      : fillMarkup(words.incident.beganEnded, { from, until: timeOf(resolvedAtMs) });
+  return document(view, `${story.title} - ${page.title}`, '../', [
+    markup`<h2>${titleOf(story.source, words)}</h2>`,
+    parts.about,
+    earlier.count === 0 ? markup`` : markup`<p>${fillMarkup(words.incident.earlier, earlier)}</p>`,
+    markup`<ol class="steps">${shown}</ol>`,
+    parts.basis,
+    markup`<p>${times} <a href="../index.html">${words.page.back}</a></p>`,
+  ]);
+}
+
+function entryItem(item: TimelineItem, words: Words): Markup {
+  const time = markup`<small>${timeOf(Date.parse(item.at))}</small>`;
+  return item.kind === 'note'
+    ? markup`<li>${time}${noteOf(item, words)}${editsOf(item.edits, words)}</li>`
+    : markup`<li>${time}<br><b>${item.text}</b><details><summary><small>${words.proof.proof}</small></summary><small>record ${item.id}</small></details></li>`;
+}
+
+function editsOf(edits: TimelineItem['edits'], words: Words): Markup[] {
+  return edits.slice(-MAX_EDITS_SHOWN).map((edit) => {
+    const when = markup`<small>${editedAt(edit, words)}</small>`;
+    if (edit.before === null) return markup`<p class="edit">${when}</p>`;
+    const text = markup`<del dir="auto">${edit.before}</del>`;
+    return markup`<details class="edit"><summary>${when}</summary><small>${fillMarkup(words.incident.before, { text })}</small></details>`;
+  });
+}
+
+function howToVerify(id: string, proof: Proof, { proof: words }: Words): Markup {
+  if (proof !== 'here') {
+    const sentence = proof === 'to follow' ? words.toFollow : words.onRequest;
+    return markup`<p>${fillMarkup(sentence, { id: markup`<code>${id}</code>` })}</p>`;
+  }
+  const evidence = (label: string) =>
+    markup`<a href="../evidence/${id}.json" download>${label}</a>`;
+  const links = { proof: `../${proofPath(id)}`, evidence, verifier: '../verify.html' };
+  return markup`<p>${fillMarkup(words.here, links)}</p><p>${fillMarkup(words.download, links)}</p><pre tabindex="0" dir="ltr">trustmonitor verify ${id}.json --root root.json</pre>`;
+}

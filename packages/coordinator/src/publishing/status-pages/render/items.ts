@@ -1,0 +1,111 @@
+/** List items for incidents and maintenance, shared by several pages. */
+import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
+import type { Words } from '../languages/index.ts';
+import { renderMarkdown } from './markdown.ts';
+import { isDeclared, titleSentence, type Story } from '../view/stories.ts';
+import type { TimelineItem } from '../view/timeline.ts';
+import type { DeclaredView, IncidentView, MaintenanceView, PageView, State } from '../view/view.ts';
+import { STATE_SIGNS, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
+
+const MAX_NOTE_CHARACTERS = 300;
+const MAX_NAMES = 20;
+
+/** An open incident includes its latest update. `up` leads to the page's folder. */
+export function incidentItem(story: Story, view: PageView, up = ''): Markup {
+  const { id, source, timeline, resolvedAtMs } = story;
+  const { words } = view;
+  const last = resolvedAtMs === null ? timeline.findLast(({ kind }) => kind === 'note') : undefined;
+  const note = last === undefined ? markup`<br>` : excerptOf(last, words);
+  const hasPostmortem = timeline.some(({ phase }) => phase === 'postmortem');
+  const postmortem = hasPostmortem ? markup` · ${words.phases.postmortem}` : null;
+  const verify = view.page.evidence === true ? proofPath(id) : `incidents/${id}.html#verify`;
+  const about = isDeclared(source)
+    ? markup`${affected(source, words)} · ${declaredMark(words)}`
+    : markup` · <a href="${up}${verify}">${words.proof.verify}</a>`;
+  return markup`<li>${signOf(story)} <a href="${up}incidents/${id}.html"><b>${titleOf(source, words)}</b></a>${titleEdit(source, words)}${note}<small>${spanOf(story, view)}${postmortem}${about}</small></li>`;
+}
+
+/** Marks a corrected title. The incident's own page has the earlier ones. */
+export function titleEdit(source: Story['source'], words: Words): Markup | null {
+  const edit = isDeclared(source) ? source.edits.at(-1) : undefined;
+  return edit === undefined ? null : markup` <small>(${editedAt(edit, words)})</small>`;
+}
+
+function signOf({ impact, resolvedAtMs }: Story): Markup {
+  if (impact === 'none') return markup`<span class="s-maintenance" aria-hidden="true">ⓘ</span>`;
+  const state = resolvedAtMs === null ? impact : 'operational';
+  return markup`<span class="s-${state}">${sign(state)}</span>`;
+}
+
+export const declaredMark = (words: Words): Markup =>
+  markup`<span class="declared">${words.incident.declared}</span>`;
+
+export function affected({ components }: DeclaredView, words: Words): Markup | null {
+  if (components.length === 0) return null;
+  const names = listed(components.slice(0, MAX_NAMES).map(({ name }) => name));
+  const more = components.length > MAX_NAMES ? ', …' : '';
+  return markup` · ${fillMarkup(words.incident.affects, { names })}${more}`;
+}
+
+/** One page shows the proof of any incident. */
+export const proofPath = (incident: string): string => `proof.html?incident=${incident}`;
+
+function excerptOf(item: TimelineItem, words: Words): Markup {
+  const edit = item.edits.at(-1);
+  const edited = edit && markup`<p><small>${editedAt(edit, words)}</small></p>`;
+  return markup`${noteOf({ ...item, text: shortened(item.text) }, words)}${edited ?? null}`;
+}
+
+export function noteOf({ phase, text }: TimelineItem, words: Words): Markup {
+  const label = phase === null ? null : markup`<p class="phase">${words.phases[phase]}</p>`;
+  const body =
+    text === '' ? null : markup`<div class="note" dir="auto">${renderMarkdown(text)}</div>`;
+  return markup`${label}${body}`;
+}
+
+export const editedAt = ({ at }: { readonly at: string }, words: Words): Markup =>
+  fillMarkup(words.incident.edited, { time: timeOf(Date.parse(at)) });
+
+/** An incident's start and duration. An announcement has no duration. */
+export function spanOf(story: Story, { atMs, words }: PageView): Markup {
+  const { openedAtMs, resolvedAtMs, source, impact } = story;
+  const time = timeOf(openedAtMs);
+  if (impact === 'none') return time;
+  const span = formatMinutes((resolvedAtMs ?? atMs) - openedAtMs, words);
+  const { lasted, since, downSince } = words.incident;
+  const ongoing = isDeclared(source) ? since : downSince;
+  return fillMarkup(resolvedAtMs === null ? ongoing : lasted, { time, span });
+}
+
+/** Maintenance in progress shows only its end. */
+export function maintenanceItem(one: MaintenanceView, { maintenance }: Words): Markup {
+  const { fromMs, untilMs, stage, components } = one;
+  const times = { from: timeOf(fromMs), until: timeOf(untilMs) };
+  const when = fillMarkup(
+    stage === 'in_progress' ? maintenance.nowUntil : maintenance.fromTo,
+    times,
+  );
+  const reason = said(one.reason);
+  const title = stage === 'completed' ? fillMarkup(maintenance.title, { reason }) : reason;
+  return markup`<li><span class="s-maintenance">${sign('maintenance')}</span> <b>${title}</b><br><small>${when}: ${listed(components.map(({ name }) => name))}</small></li>`;
+}
+
+export function titleOf(source: IncidentView | DeclaredView, words: Words): Markup {
+  if (isDeclared(source)) return said(source.title);
+  return fillMarkup(titleSentence(source, words), { name: said(source.component.name) });
+}
+
+const listed = (names: readonly string[]): Markup =>
+  markup`${names.map((name, i) => markup`${i === 0 ? '' : ', '}${said(name)}`)}`;
+
+export function sign(state: State): Markup {
+  return markup`<span aria-hidden="true">${STATE_SIGNS[state]}</span>`;
+}
+
+/** Cuts between words where it can, so that no link leads to half an address. */
+function shortened(text: string): string {
+  const characters = Array.from(text);
+  if (characters.length <= MAX_NOTE_CHARACTERS) return text;
+  const start = characters.slice(0, MAX_NOTE_CHARACTERS - 1).join('');
+  return `${start.replace(/[!-~]+$/, '') || start}…`;
+}

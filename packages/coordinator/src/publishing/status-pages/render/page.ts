@@ -1,0 +1,79 @@
+/** The main page: current status, 90 days of each component, and the last two weeks. */
+import { DAY_MS } from '@trustmonitor/protocol';
+import { firstWithin, markup, said, type Markup } from '../../../platform/runtime/markup.ts';
+import { GAPS } from './bars.ts';
+import { componentItem, stateOf } from './component-item.ts';
+import { MAX_BYTES, document } from './document.ts';
+import { incidentItem, maintenanceItem, sign } from './items.ts';
+import { isDeclared, storiesOf, type Story } from '../view/stories.ts';
+import { isHiddenBlip, summaryOf, type GroupView, type PageView } from '../view/view.ts';
+import { fill, headlineOf } from '../view/words.ts';
+
+const RECENT_MS = 14 * DAY_MS;
+/** The minimum for all lists together, however large the components are. */
+const MIN_LIST_BYTES = 9_000;
+/** Reserved for headings and "more" links. */
+const SECTION_BYTES = 1_000;
+
+type Lists = Readonly<
+  Record<'ongoing' | 'announcements' | 'maintenance' | 'past', readonly Markup[]>
+>;
+
+/** Lists that are too long for one page are cut; the history has all of them. */
+export function indexPage(view: PageView): string {
+  const all = listsOf(view);
+  const bare = indexWith(view, all, 0);
+  const left = MAX_BYTES - SECTION_BYTES - Buffer.byteLength(bare);
+  const lists = Object.values(all).filter(({ length }) => length > 0).length;
+  return indexWith(view, all, Math.max(left, MIN_LIST_BYTES) / Math.max(lists, 1));
+}
+
+function listsOf(view: PageView): Lists {
+  const stories = storiesOf(view);
+  const itemsWhere = (test: (story: Story) => boolean): Markup[] =>
+    stories.filter(test).map((story) => incidentItem(story, view));
+  return {
+    ongoing: itemsWhere(({ resolvedAtMs, impact }) => resolvedAtMs === null && impact !== 'none'),
+    announcements: itemsWhere(
+      ({ resolvedAtMs, impact }) => resolvedAtMs === null && impact === 'none',
+    ),
+    maintenance: view.maintenance.map((one) => maintenanceItem(one, view.words)),
+    past: itemsWhere(
+      ({ resolvedAtMs, source }) =>
+        (resolvedAtMs ?? 0) > view.atMs - RECENT_MS &&
+        (isDeclared(source) || !isHiddenBlip(view.page, source)),
+    ),
+  };
+}
+
+function indexWith(view: PageView, all: Lists, bytesPerList: number): string {
+  const { page, groups, state } = view;
+  const words = view.words.page;
+  const listOf = (kind: keyof Lists): Markup => {
+    const shown = bytesPerList === 0 ? [] : firstWithin(all[kind], bytesPerList);
+    const count = all[kind].length - shown.length;
+    const more = count === 0 ? null : markup`<p>${fill(words.more, { count })}</p>`;
+    return markup`<ul class="incidents">${shown}</ul>${more}`;
+  };
+  const section = (kind: keyof Lists): Markup[] =>
+    all[kind].length === 0
+      ? []
+      : [markup`<section><h2>${words[kind]}</h2>${listOf(kind)}</section>`];
+  return document(view, page.title, '', [
+    markup`<p class="now s-${state}" role="status">${sign(state)} ${headlineOf(view)}</p>`,
+    ...(page.description === undefined ? [] : [markup`<p dir="auto">${page.description}</p>`]),
+    ...section('ongoing'),
+    ...section('announcements'),
+    ...section('maintenance'),
+    GAPS,
+    ...groups.flatMap((group, i) => (group.components.length > 0 ? groupOf(group, i, view) : [])),
+    markup`<section><h2>${words.past}</h2>${all.past.length === 0 ? markup`<p>${words.noneRecent}</p>` : listOf('past')}<p><a href="history.html">${words.fullHistory}</a></p></section>`,
+  ]);
+}
+
+/** A folded group opens by itself when something in it is not operational. */
+function groupOf({ name, isFolded, components }: GroupView, i: number, view: PageView): Markup {
+  const summary = summaryOf(components);
+  const isOpen = !isFolded || summary.state !== 'operational';
+  return markup`<details class="group" id="group-${i + 1}"${isOpen ? markup` open` : ''}><summary><h2>${said(name)}</h2>${stateOf(summary, view.words)}</summary><ul class="components">${components.map((one) => componentItem(one, view))}</ul></details>`;
+}

@@ -1,0 +1,37 @@
+/** Notes a visitor's wish to subscribe, and sends the link that confirms it. */
+import type { StatusPage } from '@trustmonitor/protocol';
+import { newSecret } from '../../../platform/runtime/token.ts';
+import { deliver } from './deliver.ts';
+import { recordFailure } from './failure.ts';
+import { requestSubscription, type Destination } from '../tables/subscribers-table.ts';
+import { confirmationMessage } from './confirmation.ts';
+import type { Database } from '../../../platform/store/database.ts';
+import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
+import type { Logger } from 'pino';
+
+interface Parts {
+  readonly database: Database;
+  readonly secretBox: SecretBox;
+  readonly settings: { readonly publicUrl: string; readonly subscriberNetworks: readonly string[] };
+  readonly log: Logger;
+}
+
+/** The message goes out after the response, which is the same and as quick for every address. */
+export async function askToConfirm(
+  { database, secretBox, settings, log }: Parts,
+  page: StatusPage,
+  destination: Destination,
+): Promise<void> {
+  const { publicUrl, subscriberNetworks } = settings;
+  const secret = await database.transaction((tx) =>
+    requestSubscription(tx, page.id, destination, newSecret()),
+  );
+  if (secret === null) return;
+  const message = confirmationMessage(page, publicUrl, secret);
+  deliver(message, destination, page, { database, secretBox, subscriberNetworks })
+    .catch((err: unknown) => {
+      log.warn({ err, page: page.id }, 'cannot send the confirmation of a subscription');
+      return recordFailure(database, { page: page.id, secret }, err);
+    })
+    .catch((err: unknown) => log.error({ err, page: page.id }, 'cannot record a failed message'));
+}

@@ -1,0 +1,55 @@
+/** Loads what a page's subscribers may have to be notified of. */
+import { DAY_MS, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { loadIncidents } from '../view/load-view.ts';
+import { selectPublicIncidents } from '../tables/status-pages-table.ts';
+import { named, pageView } from '../view/view.ts';
+import { selectOccurrencesAround } from './maintenance-table.ts';
+import { NOTICE_MS } from './maintenance-news.ts';
+import { topicsOf, type Topic } from './news.ts';
+
+/** Flapping is replayed from so far back. */
+const MEMORY_MS = DAY_MS;
+const MAX_REMEMBERED = 2_000;
+
+interface Loaded {
+  readonly topics: readonly Topic[];
+  /** False while an incident waits for its first record, which will carry an earlier time. */
+  readonly isComplete: boolean;
+}
+
+export async function loadNews(
+  db: Queryable,
+  page: StatusPage,
+  sinceMs: number,
+  nowMs: number,
+): Promise<Loaded> {
+  const { ids, incidents: recent, ...parts } = await loadIncidents(db, page, new Date(sinceMs));
+  const troubled = [...new Set(recent.map(({ monitor }) => monitor))];
+  const since = new Date(sinceMs - MEMORY_MS);
+  const also = recent.map(({ id }) => id);
+  const incidents =
+    troubled.length === 0
+      ? []
+      : await selectPublicIncidents(db, troubled, { since, also }, MAX_REMEMBERED);
+  const view = pageView(page, { ...parts, incidents, days: [], windows: [], past: [] }, nowMs);
+  const shown = view.groups
+    .flatMap(({ components }) => components)
+    .filter((one) => one.isMonitored);
+  const names = new Map(shown.map(({ id, name }) => [id, name]));
+  const rows = await selectOccurrencesAround(db, ids, {
+    fromMs: since.getTime(),
+    toMs: nowMs + NOTICE_MS,
+  });
+  const occurrences = rows
+    .map(({ monitors, ...row }) => ({
+      ...row,
+      announcedAtMs: uuid7Time(row.id),
+      components: named(monitors, names),
+    }))
+    .filter(({ components }) => components.length > 0);
+  return {
+    topics: topicsOf(view, occurrences),
+    isComplete: recent.every(({ steps }) => steps.length > 0),
+  };
+}

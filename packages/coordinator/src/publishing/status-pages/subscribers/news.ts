@@ -1,0 +1,122 @@
+/**
+ * What subscribers are notified of, and when. Pure. Each entry has a due time, or is never sent.
+ *
+ * - An update by a person is due at once; its corrections are not sent.
+ * - An outage is due at once, unless the team's alert is held too: while its monitor is flapping, until it
+ *   has lasted, and during maintenance, until that ends. If it is over by then, neither it nor its
+ *   recovery is sent. A public update ends the wait.
+ * - Maintenance is due three days ahead, when it begins and ends, and when it is moved or cancelled.
+ */
+import { LASTS_AFTER_MS, flappingChanges } from '@trustmonitor/alerting';
+import { isDeclared, storiesOf, type Story } from '../view/stories.ts';
+import { changesOf, type TimelineItem } from '../view/timeline.ts';
+import { isHiddenBlip, type IncidentView, type PageView } from '../view/view.ts';
+import {
+  maintenanceTopics,
+  type Due,
+  type MaintenanceTopic,
+  type Occurrence,
+  type Stage,
+} from './maintenance-news.ts';
+
+export type Topic =
+  | { readonly story: Story; readonly entries: readonly Due<TimelineItem>[] }
+  | MaintenanceTopic;
+
+export type PageUpdate =
+  | { readonly story: Story; readonly entries: readonly TimelineItem[] }
+  | { readonly occurrence: Occurrence; readonly stage: Stage };
+
+/** `view` must reach back far enough to tell whether a monitor is flapping. Oldest first. */
+export function topicsOf(view: PageView, occurrences: readonly Occurrence[]): Topic[] {
+  const flapping = flappingSteps(view.incidents);
+  const stories = storiesOf(view)
+    .toReversed()
+    .flatMap((story) => {
+      const { source, timeline } = story;
+      if (isDeclared(source)) return [{ story, entries: timeline.map(atItsTime) }];
+      if (isHiddenBlip(view.page, source)) return [];
+      return [{ story, entries: damped(source, timeline, flapping, occurrences) }];
+    });
+  return [...stories, ...maintenanceTopics(occurrences)];
+}
+
+const atItsTime = (what: TimelineItem): Due<TimelineItem> => ({ what, dueMs: Date.parse(what.at) });
+
+/** The digests of the steps that happened while their monitor was flapping. */
+function flappingSteps(incidents: readonly IncidentView[]): Set<string> {
+  const byMonitor = new Map<string, { digest: string; atMs: number; isTurn: boolean }[]>();
+  for (const incident of incidents) {
+    const changes = byMonitor.get(incident.component.id) ?? [];
+    for (const { digest, at, step } of changesOf(incident)) {
+      changes.push({ digest, atMs: Date.parse(at), isTurn: step !== 'update' });
+    }
+    byMonitor.set(incident.component.id, changes);
+  }
+  const steps = [...byMonitor.values()].flatMap((changes) =>
+    flappingChanges(changes.toSorted((a, b) => a.atMs - b.atMs)),
+  );
+  return new Set(steps.map(({ digest }) => digest));
+}
+
+function damped(
+  { component }: IncidentView,
+  timeline: readonly TimelineItem[],
+  flapping: ReadonlySet<string>,
+  occurrences: readonly Occurrence[],
+): Due<TimelineItem>[] {
+  const all = timeline.map(atItsTime);
+  const records = all.filter(({ what }) => what.kind === 'record');
+  const notes = all.filter(({ what }) => what.kind === 'note');
+  const [opening] = records;
+  if (opening === undefined) return notes;
+  const heldUntil = ({ what, dueMs }: Due<TimelineItem>): number => {
+    const lastsAtMs = flapping.has(what.id) ? dueMs + LASTS_AFTER_MS : dueMs;
+    return afterMaintenance(lastsAtMs, component.id, occurrences);
+  };
+  const openMs = Math.max(opening.dueMs, Math.min(heldUntil(opening), notes[0]?.dueMs ?? Infinity));
+  const endMs = records.find(({ what }) => what.isOver)?.dueMs ?? Infinity;
+  if (openMs > opening.dueMs && endMs <= openMs) return notes;
+  const steps = records.flatMap((record, i) => {
+    if (i === 0 || record.what.isOver)
+      return [{ ...record, dueMs: Math.max(record.dueMs, openMs) }];
+    // A new verdict is sent only if it outlasts its hold.
+    const dueMs = heldUntil(record);
+    const isOutdated = (records[i + 1]?.dueMs ?? Infinity) < dueMs;
+    return isOutdated ? [] : [{ ...record, dueMs: Math.max(dueMs, openMs) }];
+  });
+  return [...steps, ...notes].toSorted((a, b) => Date.parse(a.what.at) - Date.parse(b.what.at));
+}
+
+/** The first time from `atMs` on at which the component is not in maintenance. */
+function afterMaintenance(atMs: number, id: string, occurrences: readonly Occurrence[]): number {
+  const running = occurrences.find(
+    ({ fromMs, untilMs, announcedAtMs, components }) =>
+      Math.max(fromMs, announcedAtMs) <= atMs &&
+      atMs < untilMs &&
+      components.some((one) => one.id === id),
+  );
+  return running === undefined ? atMs : afterMaintenance(running.untilMs, id, occurrences);
+}
+
+/** What is due after `sinceMs` and up to `untilMs`, for a subscriber of these components or of all. */
+export function newsFor(
+  topics: readonly Topic[],
+  chosen: readonly string[] | null,
+  sinceMs: number,
+  untilMs: number,
+): PageUpdate[] {
+  const due = <T>(all: readonly Due<T>[]): T[] =>
+    all.filter(({ dueMs }) => dueMs > sinceMs && dueMs <= untilMs).map(({ what }) => what);
+  return topics.flatMap((topic): PageUpdate[] => {
+    const { components } = 'story' in topic ? topic.story : topic.occurrence;
+    const isForAll = chosen === null || components.length === 0;
+    if (!isForAll && !components.some(({ id }) => chosen.includes(id))) return [];
+    if ('story' in topic) {
+      const entries = due(topic.entries);
+      return entries.length === 0 ? [] : [{ story: topic.story, entries }];
+    }
+    const stage = due(topic.stages).at(-1);
+    return stage === undefined ? [] : [{ occurrence: topic.occurrence, stage }];
+  });
+}

@@ -1,0 +1,139 @@
+/**
+ * Sends a status page's updates to its subscribers.
+ *
+ * Each subscriber has a cursor, which advances once the receiver accepts the messages: none is lost,
+ * but a crash may duplicate one. Events wait for `BLIP_MS`, so a shorter outage without a public
+ * update sends nothing, and a typo can be corrected first. `news.ts` decides what is sent and when.
+ */
+import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import { RecipientRefused } from '../../../alerting/channels/send-mail.ts';
+import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { Clock } from '../../../platform/runtime/clock.ts';
+import { Repeater } from '../../../platform/runtime/repeater.ts';
+import { selectStatusPage } from '../tables/status-pages-table.ts';
+import { BLIP_MS } from '../view/view.ts';
+import { confirmationMessage } from './confirmation.ts';
+import { deliver, type DeliveryParts, type Message } from './deliver.ts';
+import { kindsOf } from '../definitions/subscriber-kinds.ts';
+import { recordFailure } from './failure.ts';
+import { loadNews } from './load-news.ts';
+import { newsFor } from './news.ts';
+import {
+  markIdle,
+  markSent,
+  selectSubscribers,
+  type Subscriber,
+} from '../tables/subscribers-table.ts';
+
+const EVERY_MS = 15_000;
+/** Concurrent deliveries, so that a slow webhook does not block the others. */
+const LANES = 8;
+/** An idle cursor follows at this distance, so that a monitor joins a page without its past. */
+const MAX_IDLE_MS = 300_000;
+/** As long as the outbox retries. */
+const MAX_AGE_MS = 3 * DAY_MS;
+/** After so many failures of the mail server in a row, the rest wait: more logins could lock the account. */
+const MAX_SERVER_FAILURES = 3;
+
+/** One round of sending for one page. */
+interface Run {
+  readonly page: StatusPage;
+  readonly untilMs: number;
+  serverErrors: unknown[];
+}
+
+interface UpdatesParts extends DeliveryParts {
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** The coordinator's public URL. */
+  readonly publicUrl: string;
+  readonly settleMs?: number;
+}
+
+export class PageUpdates implements Duty {
+  readonly #parts: UpdatesParts;
+  readonly #repeater = new Repeater(() => this.#poll());
+  #isStopping = false;
+
+  constructor(parts: UpdatesParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#isStopping = false;
+    this.#repeater.start();
+  }
+
+  stop(): Promise<void> {
+    this.#isStopping = true;
+    return this.#repeater.stop();
+  }
+
+  async #poll(): Promise<number> {
+    try {
+      await this.sendDue();
+    } catch (error) {
+      this.#parts.log.error({ err: error }, 'updates of status pages cannot be sent');
+    }
+    return EVERY_MS;
+  }
+
+  async sendDue(): Promise<void> {
+    const { database } = this.#parts;
+    const all = await selectSubscribers(database);
+    for (const id of new Set(all.map(({ page }) => page))) {
+      const stored = await selectStatusPage(database, id);
+      const own = all.filter((one) => one.page === id);
+      if (stored !== null && stored.page.draft !== true) await this.#sendOf(stored.page, own);
+    }
+  }
+
+  async #sendOf(page: StatusPage, subscribers: readonly Subscriber[]): Promise<void> {
+    const { database, clock, publicUrl, settleMs = BLIP_MS } = this.#parts;
+    const untilMs = clock() - settleMs;
+    const sinceOf = ({ sentUntil }: Subscriber) =>
+      Math.max(sentUntil.getTime(), untilMs - MAX_AGE_MS);
+    const sinceMs = subscribers.reduce((least, one) => Math.min(least, sinceOf(one)), untilMs);
+    const { topics, isComplete } = await loadNews(database, page, sinceMs, clock());
+    // Loaded on demand, with the Markdown parser.
+    const { newsMessages } = await import('./texts.ts');
+    const idle: string[] = [];
+    const queue = subscribers.filter(({ kind }) => kindsOf(page).includes(kind)).values();
+    const run: Run = { page, untilMs, serverErrors: [] };
+    const lane = async (): Promise<void> => {
+      for (const subscriber of queue) {
+        if (this.#isStopping) return;
+        const { secret, isConfirmed } = subscriber;
+        const news = newsFor(topics, subscriber.components, sinceOf(subscriber), untilMs);
+        const messages = isConfirmed
+          ? newsMessages(page, news, publicUrl, subscriber)
+          : [confirmationMessage(page, publicUrl, secret)];
+        if (messages.length > 0) await this.#notify(subscriber, messages, run);
+        else if (untilMs - sinceOf(subscriber) > MAX_IDLE_MS) idle.push(secret);
+      }
+    };
+    await Promise.all(Array.from({ length: LANES }, lane));
+    if (isComplete && idle.length > 0) await markIdle(database, idle, new Date(untilMs));
+  }
+
+  async #notify(subscriber: Subscriber, messages: readonly Message[], run: Run): Promise<void> {
+    const { database, log } = this.#parts;
+    const isMail = subscriber.kind === 'email';
+    if (isMail && run.serverErrors.length >= MAX_SERVER_FAILURES) {
+      return recordFailure(database, subscriber, run.serverErrors.at(-1));
+    }
+    try {
+      for (const message of messages) await deliver(message, subscriber, run.page, this.#parts);
+    } catch (error) {
+      log.warn(
+        { err: error, page: run.page.id },
+        'a subscriber of a status page cannot be reached',
+      );
+      if (isMail && !(error instanceof RecipientRefused)) run.serverErrors.push(error);
+      return recordFailure(database, subscriber, error);
+    }
+    if (isMail) run.serverErrors = [];
+    await markSent(database, subscriber.secret, new Date(run.untilMs));
+  }
+}

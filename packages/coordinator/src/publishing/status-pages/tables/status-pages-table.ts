@@ -1,0 +1,239 @@
+/** Status pages and the data that they show. */
+import type { OwnerName, StatusPage, UpdatePhase, Uuid7, Verdict } from '@trustmonitor/protocol';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { SHOWN_VERDICT } from '../../../platform/store/monitors.ts';
+import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
+
+export interface StoredPage {
+  readonly page: StatusPage;
+  readonly passwordDigest: string | null;
+  /** Changes with every write. */
+  readonly version: string;
+}
+
+export async function selectStatusPage(db: Queryable, id: string): Promise<StoredPage | null> {
+  const { rows } = await db.query<StoredPage>(
+    `select definition as page, password_digest as "passwordDigest", updated_at::text as version
+       from status_page where id = $1`,
+    [id],
+  );
+  return rows[0] ?? null;
+}
+
+export interface OwnedPage {
+  readonly definition: StatusPage;
+  readonly passwordDigest: string | null;
+  /** The owner that applied it as code, or null. */
+  readonly owner: OwnerName | null;
+}
+
+export async function selectPagesById(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, OwnedPage>> {
+  const { rows } = await db.query<OwnedPage>(
+    `select definition, password_digest as "passwordDigest", owner
+       from status_page where id = any($1::text[])`,
+    [ids],
+  );
+  return new Map(rows.map((row) => [row.definition.id, row]));
+}
+
+/** The sorted ids of the owner's pages, except `beside`. */
+export async function selectPagesOwned(
+  db: Queryable,
+  owner: OwnerName,
+  beside: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(
+    'select id from status_page where owner = $1 and id <> all($2::text[]) order by id',
+    [owner, beside],
+  );
+  return rows.map(({ id }) => id);
+}
+
+export async function updatePageOwners(
+  tx: Queryable,
+  ids: readonly string[],
+  owner: OwnerName,
+): Promise<void> {
+  await tx.query('update status_page set owner = $2 where id = any($1::text[])', [ids, owner]);
+}
+
+/** Frees the domains of pages that are about to be written, so that two can swap theirs. */
+export async function releaseDomains(tx: Queryable, ids: readonly string[]): Promise<void> {
+  await tx.query(
+    `update status_page set definition = definition - 'domain' where id = any($1::text[])`,
+    [ids],
+  );
+}
+
+export interface PageDomain {
+  readonly domain: string;
+  readonly id: string;
+  readonly isDraft: boolean;
+}
+
+export async function selectPageDomains(db: Queryable): Promise<PageDomain[]> {
+  const { rows } = await db.query<PageDomain>(
+    `select definition ->> 'domain' as domain, id, coalesce((definition -> 'draft')::boolean, false) as "isDraft"
+       from status_page where definition ->> 'domain' is not null`,
+  );
+  return rows;
+}
+
+/** All pages without their logos, by id. */
+export async function selectPageRules(db: Queryable): Promise<StatusPage[]> {
+  const { rows } = await db.query<{ page: StatusPage }>(
+    `select definition - 'logo' as page from status_page order by id`,
+  );
+  return rows.map(({ page }) => page);
+}
+
+/** One page of the list in order of id, beginning after `after`. */
+export async function selectStatusPages(
+  db: Queryable,
+  after: string,
+  limit: number,
+  owner: OwnerName | null = null,
+  among: readonly string[] | null = null,
+): Promise<StatusPage[]> {
+  const { rows } = await db.query<{ definition: StatusPage }>(
+    `select definition from status_page
+      where id > $1 and ($3::text is null or owner = $3) and ($4::text[] is null or id = any($4))
+      order by id limit $2`,
+    [after, limit, owner, among],
+  );
+  return rows.map(({ definition }) => definition);
+}
+
+/** The pages that are listed publicly, by id. */
+export async function selectListedPages(
+  db: Queryable,
+  limit: number,
+): Promise<Pick<StatusPage, 'id' | 'title'>[]> {
+  const { rows } = await db.query<Pick<StatusPage, 'id' | 'title'>>(
+    `select id, definition ->> 'title' as title from status_page
+      where coalesce((definition -> 'listed')::boolean, true)
+        and coalesce(definition ->> 'access', 'public') = 'public'
+        and not coalesce((definition -> 'draft')::boolean, false)
+      order by id limit $1`,
+    [limit],
+  );
+  return rows;
+}
+
+export async function upsertStatusPage(
+  tx: Queryable,
+  page: StatusPage,
+  passwordDigest: string | null,
+): Promise<void> {
+  await tx.query(
+    `insert into status_page (id, definition, password_digest) values ($1, $2, $3)
+     on conflict (id) do update set definition = excluded.definition,
+       password_digest = excluded.password_digest, updated_at = now()`,
+    [page.id, page, passwordDigest],
+  );
+}
+
+export async function deleteStatusPage(tx: Queryable, id: string): Promise<void> {
+  await tx.query('delete from status_page where id = $1', [id]);
+}
+
+/** The public part of a monitor, without any field of its check. */
+export interface PublicMonitor {
+  readonly id: string;
+  readonly name: string;
+  readonly group: string | null;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Null before the first verdict. */
+  readonly verdict: Verdict | null;
+  readonly createdAt: Date;
+  /** Paused or deleted: only its past incidents are shown. */
+  readonly isRetired?: boolean;
+}
+
+/** Active monitors and those retired since the page was created, by name. */
+export async function selectPublicMonitors(db: Queryable, page: string): Promise<PublicMonitor[]> {
+  const { rows } = await db.query<PublicMonitor>(
+    `select m.id, r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
+            r.definition -> 'labels' as labels, ${SHOWN_VERDICT} as verdict,
+            m.created_at as "createdAt",
+            m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
+       from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+       left join monitor_state s on s.monitor = m.id
+      where (m.deleted_at is null and (r.definition ->> 'enabled')::boolean)
+         or coalesce(m.deleted_at, r.created_at) > (select created_at from status_page where id = $1)
+      order by r.definition ->> 'name', m.id`,
+    [page],
+  );
+  return rows;
+}
+
+/** The public part of an incident. */
+export interface PublicIncident {
+  readonly id: Uuid7;
+  readonly monitor: string;
+  readonly kind: 'down' | 'partial';
+  readonly openedAt: Date;
+  readonly resolvedAt: Date | null;
+  /** Regions that voted down, and all regions, when the incident opened. */
+  readonly regionsDown: number;
+  readonly regions: number;
+  readonly steps: readonly PublicStep[];
+  /** Public updates, oldest first. */
+  readonly notes: readonly PublicNote[];
+}
+
+export interface PublicStep {
+  readonly at: string;
+  readonly step: 'open' | 'update' | 'resolve' | 'amend';
+  /** The verdict from this step on; null if the step resolves the incident. */
+  readonly verdict: Verdict | null;
+  /** SHA-256 of the signed record, in hex. */
+  readonly digest: string;
+}
+
+export interface PublicNote {
+  readonly id: Uuid7;
+  readonly at: string;
+  readonly phase: UpdatePhase | null;
+  /** Markdown. */
+  readonly text: string;
+  /** Corrections with the text that they replaced, oldest first. */
+  readonly edits: readonly { readonly at: string; readonly before: string | null }[];
+}
+
+/** Reads the verdict from a record's signed statement. `json` accepts text that `jsonb` rejects. */
+const VERDICT_OF_RECORD = `convert_from(decode(r.envelope ->> 'payload', 'base64'), 'UTF8')::json
+                              -> 'predicate' ->> 'verdict'`;
+
+/** Incidents that are open, or were open or updated after `since`, and those in `also`; newest first. */
+export async function selectPublicIncidents(
+  db: Queryable,
+  monitors: readonly string[],
+  { since, also = [] }: { readonly since: Date; readonly also?: readonly string[] },
+  limit: number,
+): Promise<PublicIncident[]> {
+  const { rows } = await db.query<PublicIncident>(
+    `select i.id, i.monitor, i.kind, i.opened_at as "openedAt", i.resolved_at as "resolvedAt",
+            jsonb_array_length(i.summary -> 'regionsDown') as "regionsDown",
+            jsonb_array_length(i.summary -> 'regions') as regions,
+            (select coalesce(jsonb_agg(jsonb_build_object('at', to_char(r.recorded_at at time zone 'UTC', ${TIMESTAMP}),
+                                'step', r.step, 'digest', encode(r.digest, 'hex'),
+                                'verdict', case when r.step in ('open', 'update')
+                                                then ${VERDICT_OF_RECORD} end)
+                              order by r.step_number), '[]')
+               from record r where r.incident = i.id) as steps,
+            ${publicNotesWhere('n.incident = i.id')} as notes
+       from incident i
+      where i.monitor = any($1)
+        and (i.resolved_at is null or i.resolved_at >= $2 or i.id = any($4::uuid[])
+             or exists (select from incident_note n where n.incident = i.id and n.is_public and n.at >= $2)
+             or exists (select from record r where r.incident = i.id and r.recorded_at >= $2))
+      order by i.resolved_at is null desc, i.id desc limit $3`,
+    [monitors, since, limit, also],
+  );
+  return rows.toSorted((a, b) => (a.id < b.id ? 1 : -1));
+}

@@ -1,0 +1,193 @@
+/** Declares, changes and deletes an incident or an announcement on a status page. */
+import {
+  formatTimestamp,
+  type DeclaredIncidentChanges,
+  type DeclaredIncidentInput,
+  type PageComponent,
+  type StatusPage,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import { digestOfState } from '../../../platform/runtime/state-digest.ts';
+import { found, invalidInput } from '../../../platform/runtime/input-errors.ts';
+import { lockById } from '../../../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../../../platform/store/audit.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectIncident } from '../../../platform/store/incidents.ts';
+import { readComponents } from '../view/components.ts';
+import { selectPublicMonitors, selectStatusPage } from '../tables/status-pages-table.ts';
+import { selectedFor } from '../view/view.ts';
+import {
+  deleteDeclared,
+  insertDeclared,
+  lockDeclared,
+  replaceDeclared,
+  selectDeclared,
+  selectDeclaredList,
+  type DeclaredFields,
+} from '../tables/declared-table.ts';
+import { publishing, redacted, resolveByPhase, withEdit, type UpdateParts } from './post.ts';
+import { insertUpdate } from '../tables/updates-table.ts';
+
+const MAX_NAMED = 20;
+
+/** Throws `input.invalid`. */
+export function declare(
+  parts: UpdateParts,
+  input: DeclaredIncidentInput,
+  actor: Actor,
+): Promise<Uuid7> {
+  const { title, impact = 'degraded', text = '' } = input;
+  const phase = input.phase ?? (impact === 'none' ? null : 'investigating');
+  return publishing(parts, async (tx) => {
+    const page = await lockPage(tx, input.page);
+    const empty = { title, impact, edits: [], components: [], incidents: [] };
+    const fields = await changed(tx, page, empty, input);
+    const incident = await insertDeclared(tx, page.id, fields);
+    await insertUpdate(tx, { incident, isDeclared: true, by: actor.name, phase, text });
+    await resolveByPhase(tx, incident);
+    const [detail, after] = [{ page: page.id, title, impact }, digestOfState(fields)];
+    await insertAudit(tx, { actor, action: 'incident.declared', subject: incident, detail, after });
+    return incident;
+  });
+}
+
+/** Throws `not_found` and `input.invalid`. */
+export function changeDeclared(
+  parts: UpdateParts,
+  id: Uuid7,
+  changes: DeclaredIncidentChanges,
+  actor: Actor,
+): Promise<void> {
+  return publishing(parts, async (tx) => {
+    const page = await lockPage(
+      tx,
+      found(await selectDeclared(tx, id), `declared incident ${id}`).page,
+    );
+    const { title, edits, impact, components, incidents } = await requireLocked(tx, id);
+    const stored = { title, edits, impact, components, incidents };
+    const next = await changed(tx, page, stored, changes);
+    const edit = { at: formatTimestamp(parts.clock()), by: actor.name, before: title };
+    const all = next.title === title ? edits : withEdit(edits, edit, '/title');
+    const fields = { ...next, edits: changes.redact === true ? redacted(all) : all };
+    const [before, after] = [digestOfState(stored), digestOfState(fields)];
+    if (before === after) return;
+    await replaceDeclared(tx, id, fields);
+    const detail = { page: page.id, ...changes };
+    await insertAudit(tx, {
+      actor,
+      action: 'incident.declaration_changed',
+      subject: id,
+      detail,
+      before,
+      after,
+    });
+  });
+}
+
+/** Throws `not_found`. */
+export function removeDeclared(parts: UpdateParts, id: Uuid7, actor: Actor): Promise<void> {
+  return publishing(parts, async (tx) => {
+    const { page, title } = await requireLocked(tx, id);
+    await deleteDeclared(tx, id);
+    await insertAudit(tx, {
+      actor,
+      action: 'incident.declaration_deleted',
+      subject: id,
+      detail: { page, title },
+    });
+  });
+}
+
+const requireLocked = async (tx: Queryable, id: Uuid7) =>
+  found(await lockDeclared(tx, id), `declared incident ${id}`);
+
+async function lockPage(tx: Queryable, id: string): Promise<StatusPage> {
+  await lockById(tx, 'statusPage', id);
+  const stored = await selectStatusPage(tx, id);
+  if (stored !== null) return stored.page;
+  throw invalidInput(
+    '/page',
+    `there is no status page ${id}`,
+    '`trustmonitor status-pages` lists them.',
+  );
+}
+
+/** What it named before stays valid, although the page may no longer show it. */
+async function changed(
+  tx: Queryable,
+  page: StatusPage,
+  before: DeclaredFields,
+  changes: DeclaredIncidentChanges,
+): Promise<DeclaredFields> {
+  const { title = before.title, impact = before.impact } = changes;
+  const { components = before.components, incidents = before.incidents } = changes;
+  const shown = await readComponents(tx, page);
+  const ids = components.map((given, i) =>
+    before.components.includes(given) ? given : componentId(given, shown, page, `/components/${i}`),
+  );
+  await requireMergeable(tx, page, incidents, before.incidents);
+  if (impact === 'none' && incidents.length > 0) {
+    const hint = 'Choose the impact degraded, partial or down.';
+    throw invalidInput('/impact', 'an announcement cannot stand for measured outages', hint);
+  }
+  return {
+    title,
+    impact,
+    edits: before.edits,
+    components: [...new Set(ids)],
+    incidents: [...new Set(incidents)],
+  };
+}
+
+function componentId(
+  given: string,
+  shown: readonly PageComponent[],
+  page: StatusPage,
+  pointer: string,
+): string {
+  if (shown.some(({ id }) => id === given)) return given;
+  const [one, ...others] = shown.filter(({ name }) => name.toLowerCase() === given.toLowerCase());
+  if (one !== undefined && others.length === 0) return one.id;
+  const ids = (one === undefined ? shown : [one, ...others])
+    .slice(0, MAX_NAMED)
+    .map(({ id }) => id);
+  if (one !== undefined) {
+    throw invalidInput(
+      pointer,
+      `several components are named "${given}"`,
+      `Use an id: ${ids.join(', ')}.`,
+    );
+  }
+  const known = ids.length === 0 ? '' : `Use one such as ${ids.join(', ')}. `;
+  const hint = `${known}Add a component without a monitor in the page's editor, or under a group's \`components\`.`;
+  throw invalidInput(pointer, `the page ${page.id} has no component "${given}"`, hint);
+}
+
+async function requireMergeable(
+  tx: Queryable,
+  page: StatusPage,
+  incidents: readonly Uuid7[],
+  known: readonly Uuid7[],
+): Promise<void> {
+  const added = [...incidents.entries()].filter(([, id]) => !known.includes(id));
+  if (added.length === 0) return;
+  const monitors = selectedFor(page, await selectPublicMonitors(tx, page.id)).flat();
+  for (const [i, id] of added) {
+    const refuse = (what: string, hint: string) => invalidInput(`/incidents/${i}`, what, hint);
+    const incident = await selectIncident(tx, id);
+    if (incident === null)
+      throw refuse(`there is no measured incident ${id}`, '`trustmonitor incidents` lists them.');
+    if (!monitors.some((one) => one.id === incident.monitor)) {
+      throw refuse(
+        `the page ${page.id} does not show the monitor of incident ${id}`,
+        'Leave it out, or add the monitor to the page.',
+      );
+    }
+    const [other] = await selectDeclaredList(tx, { page: page.id, incidents: [id] }, null, 1);
+    if (other !== undefined)
+      throw refuse(
+        `${id} is part of "${other.title}" already`,
+        `Remove it from ${other.id} first.`,
+      );
+  }
+}

@@ -1,0 +1,17 @@
+/** The rows of a page: the monitors that it selects, and the components that no monitor covers. */
+import type { PageComponent, StatusPage } from '@trustmonitor/protocol';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectPublicMonitors } from '../tables/status-pages-table.ts';
+import { componentsOf } from './view.ts';
+
+export async function readComponents(db: Queryable, page: StatusPage): Promise<PageComponent[]> {
+  const groups = componentsOf(page, await selectPublicMonitors(db, page.id));
+  return groups.flatMap((components, i) =>
+    components.map(({ id, name, monitor }) => ({
+      id,
+      name,
+      group: page.groups[i]?.name ?? '',
+      monitored: monitor !== null,
+    })),
+  );
+}

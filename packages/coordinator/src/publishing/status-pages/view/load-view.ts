@@ -1,0 +1,25 @@
+/** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
+import { uuid7Time, type StatusPage } from '@trustmonitor/protocol';
+import type { StoredOccurrence } from '../../../history/maintenance/occurrences-table.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectPublicIncidents, selectPublicMonitors } from '../tables/status-pages-table.ts';
+import { selectPublicDeclared } from '../tables/declared-table.ts';
+import { selectedFor, type PublicWindow } from './view.ts';
+
+const MAX_INCIDENTS = 500;
+
+/** Incidents that are open, or were open or updated after `since`. `ids` are the page's monitors. */
+export async function loadIncidents(db: Queryable, page: StatusPage, since: Date) {
+  const monitors = await selectPublicMonitors(db, page.id);
+  const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
+  const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
+  const also = declared.flatMap(({ incidents }) => incidents);
+  const incidents = await selectPublicIncidents(db, ids, { since, also }, MAX_INCIDENTS);
+  return { monitors, ids, declared, incidents };
+}
+
+export function publicWindow(occurrence: StoredOccurrence): PublicWindow {
+  const { id, window, definition, startsAtMs: fromMs, endsAtMs: untilMs, monitors } = occurrence;
+  const { selector, reason } = definition;
+  return { id: window, selector, reason, monitors, fromMs, untilMs, announcedAtMs: uuid7Time(id) };
+}

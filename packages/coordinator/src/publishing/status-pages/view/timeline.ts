@@ -1,0 +1,69 @@
+/** The public timeline of an incident: its signed steps and its updates. Pure. */
+import type { UpdatePhase } from '@trustmonitor/protocol';
+import type { Words } from '../languages/index.ts';
+import type { PublicNote, PublicStep } from '../tables/status-pages-table.ts';
+import { STATES, type IncidentView } from './view.ts';
+import { fill } from './words.ts';
+
+export interface TimelineItem {
+  /** The digest of a signed record in hex, or the id of an update. */
+  readonly id: string;
+  readonly at: string;
+  /** Plain text for a signed step, Markdown for an update. */
+  readonly text: string;
+  readonly kind: 'record' | 'note';
+  readonly phase: UpdatePhase | null;
+  /** Corrections, oldest first. */
+  readonly edits: PublicNote['edits'];
+  /** Whether a measured incident was over by then. */
+  readonly isOver: boolean;
+}
+
+/** Oldest first. */
+export function timelineOf(incident: IncidentView, words: Words): TimelineItem[] {
+  const { notes, resolvedAtMs } = incident;
+  const records = changesOf(incident).map(({ at, step, verdict, digest }): TimelineItem => {
+    const state = verdict === null ? null : lowered(words.states[STATES[verdict]]);
+    const what = state === null ? words.steps[step] : `${words.steps[step]}: ${state}`;
+    const text = step === 'open' ? `${what}. ${agreementOf(incident, words)}` : what;
+    const isOver = step === 'resolve' || step === 'amend';
+    return { id: digest, at, kind: 'record', phase: null, edits: [], isOver, text };
+  });
+  const updates = notes.map((note) => ({
+    ...noteItem(note),
+    isOver: resolvedAtMs !== null && Date.parse(note.at) >= resolvedAtMs,
+  }));
+  return inOrder([...records, ...updates]);
+}
+
+/** A step that repeats the verdict records a new reason, which is not public. */
+export const changesOf = ({ steps }: Pick<IncidentView, 'steps'>): PublicStep[] =>
+  steps.filter(({ step, verdict }, at) => step !== 'update' || verdict !== steps[at - 1]?.verdict);
+
+export const noteItem = ({ id, at, text, phase, edits }: PublicNote): TimelineItem => ({
+  id,
+  at,
+  text,
+  phase,
+  edits,
+  kind: 'note',
+  isOver: false,
+});
+
+export const inOrder = (items: readonly TimelineItem[]): TimelineItem[] =>
+  items.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+
+const lowered = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
+
+/** `3 of 5 regions agreed when it began` */
+export const agreementOf = ({ regionsDown, regions }: IncidentView, words: Words): string =>
+  fill(words.incident.agreement, { down: regionsDown, all: regions });
+
+/** `Identified: the disk is full` */
+export const withPhase = ({ phase, text }: TimelineItem, words: Words): string =>
+  [phase === null ? '' : words.phases[phase], text].filter((part) => part !== '').join(': ');
+
+/** The phase of an ongoing incident after these entries. */
+export function phaseAfter(timeline: readonly Pick<TimelineItem, 'phase'>[]): UpdatePhase | null {
+  return timeline.findLast(({ phase }) => phase !== null && phase !== 'postmortem')?.phase ?? null;
+}

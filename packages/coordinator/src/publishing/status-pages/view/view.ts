@@ -1,0 +1,288 @@
+/**
+ * The view model of a status page. Pure. It holds only names, verdicts and times, so nothing from a
+ * check's definition can leak.
+ */
+import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
+import {
+  isInGroup,
+  isSelected,
+  DAY_MS,
+  type StatusPage,
+  type Verdict,
+} from '@trustmonitor/protocol';
+import { wordsOf, type Words } from '../languages/index.ts';
+import type { ResponseTimes } from '../tables/response-times-table.ts';
+import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
+import type { PublicDeclared } from '../tables/declared-table.ts';
+import type { VerdictDay } from './verdict-days.ts';
+import { daysByMonitor, daysOf, type MeasuredDays } from './day-view.ts';
+
+/** Maintenance that begins later is not announced yet. */
+const AHEAD_MS = 30 * DAY_MS;
+
+export type State = (typeof ORDER)[number];
+
+export interface Named {
+  readonly id: string;
+  readonly name: string;
+}
+
+export interface ComponentView extends Named, MeasuredDays {
+  readonly state: State;
+  /** The state is a declared incident's. Days and uptime are always measured. */
+  readonly isDeclared: boolean;
+  readonly isMonitored: boolean;
+  readonly responseTimes?: ResponseTimes | undefined;
+  readonly createdAtMs: number;
+}
+
+export interface IncidentView extends Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
+  readonly component: Named;
+  readonly openedAtMs: number;
+  readonly resolvedAtMs: number | null;
+}
+
+export interface DeclaredView extends Omit<PublicDeclared, 'components' | 'incidents'> {
+  /** Its own components, and those of its measured incidents. */
+  readonly components: readonly Named[];
+  readonly measured: readonly IncidentView[];
+}
+
+export interface GroupView {
+  readonly name: string;
+  readonly isFolded: boolean;
+  readonly components: readonly ComponentView[];
+}
+
+export interface MaintenanceView {
+  readonly id: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly reason: string;
+  readonly announcedAtMs: number;
+  readonly stage: 'scheduled' | 'in_progress' | 'completed';
+  readonly components: readonly Named[];
+}
+
+export interface PageView {
+  readonly page: StatusPage;
+  readonly atMs: number;
+  readonly words: Words;
+  /** The worst of its components and of its open declared incidents. */
+  readonly state: State;
+  /** The state is a declared incident's. */
+  readonly isDeclared: boolean;
+  readonly groups: readonly GroupView[];
+  /** Measured incidents, newest first. */
+  readonly incidents: readonly IncidentView[];
+  readonly declared: readonly DeclaredView[];
+  /** Running and scheduled maintenance, by start time. */
+  readonly maintenance: readonly MaintenanceView[];
+  /** Completed maintenance, newest first. */
+  readonly past: readonly MaintenanceView[];
+  /** The subscription URL. Absolute, since an exported page is on another host. */
+  readonly subscribeUrl?: string;
+}
+
+/** The public part of a maintenance occurrence. */
+export interface PublicWindow extends PlannedWindow {
+  readonly announcedAtMs: number;
+  /** Ids of the monitors that it was announced for. */
+  readonly monitors: readonly string[];
+}
+
+export interface PageParts {
+  readonly monitors: readonly PublicMonitor[];
+  readonly days: readonly VerdictDay[];
+  readonly incidents: readonly PublicIncident[];
+  readonly declared?: readonly PublicDeclared[];
+  readonly responseTimes?: ReadonlyMap<string, ResponseTimes>;
+  /** Running and scheduled occurrences. */
+  readonly windows: readonly PublicWindow[];
+  /** Completed occurrences, newest first. */
+  readonly past: readonly PublicWindow[];
+}
+
+/** From best to worst. */
+const ORDER = ['operational', 'maintenance', 'unknown', 'degraded', 'partial', 'down'] as const;
+
+export const STATES: Readonly<Record<Verdict, State>> = {
+  up: 'operational',
+  degraded: 'degraded',
+  partial: 'partial',
+  down: 'down',
+  unknown: 'unknown',
+};
+
+/** The monitors of a page, each in the first group that selects it. */
+export function selectedFor(
+  { groups }: Pick<StatusPage, 'groups'>,
+  monitors: readonly PublicMonitor[],
+): PublicMonitor[][] {
+  const taken = new Set<string>();
+  return groups.map((group) => {
+    const some = monitors.filter((one) => !taken.has(one.id) && isInGroup(one, group));
+    for (const { id } of some) taken.add(id);
+    return some;
+  });
+}
+
+interface Component extends Named {
+  readonly monitor: PublicMonitor | null;
+}
+
+/** The rows of each group. A shown monitor takes the place of a component with its id. */
+export function componentsOf(page: StatusPage, monitors: readonly PublicMonitor[]): Component[][] {
+  const selected = selectedFor(page, monitors.filter(isActive));
+  const taken = new Set(selected.flat().map(({ id }) => id));
+  return page.groups.map(({ components = [] }, i) => [
+    ...(selected[i] ?? []).map((monitor) => ({ ...publicName(page, monitor), monitor })),
+    ...components.filter(({ id }) => !taken.has(id)).map((one) => ({ ...one, monitor: null })),
+  ]);
+}
+
+const publicName = ({ names = {} }: StatusPage, { id, name }: Named): Named => ({
+  id,
+  name: (Object.hasOwn(names, id) ? names[id] : undefined) ?? name,
+});
+
+export function pageView(page: StatusPage, parts: PageParts, nowMs: number): PageView {
+  const rows = componentsOf(page, parts.monitors);
+  const shown = selectedFor(page, parts.monitors).flat();
+  const names = new Map(shown.map((monitor) => [monitor.id, publicName(page, monitor).name]));
+  const incidents = parts.incidents.flatMap((incident) => incidentView(incident, names));
+  const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
+  const open = (parts.declared ?? []).filter(({ resolvedAtMs }) => resolvedAtMs === null);
+  const days = daysByMonitor(parts.days);
+  const componentView = ({ id, name, monitor }: Component): ComponentView => ({
+    id,
+    name,
+    isMonitored: monitor !== null,
+    createdAtMs: monitor?.createdAt.getTime() ?? nowMs,
+    responseTimes: parts.responseTimes?.get(id),
+    ...summaryOf([
+      { state: measuredState(monitor, parts.windows, nowMs), isDeclared: false },
+      ...open.filter(({ components }) => components.includes(id)).map(declaredState),
+    ]),
+    ...daysOf(monitor === null ? [] : (days.get(id) ?? []), nowMs),
+  });
+  const groups = page.groups.map(({ name, folded = false }, i) => ({
+    name,
+    isFolded: folded,
+    components: (rows[i] ?? []).map(componentView),
+  }));
+  const impacts = open.filter(({ impact }) => impact !== 'none').map(declaredState);
+  return {
+    page,
+    atMs: nowMs,
+    words: wordsOf(page),
+    ...summaryOf([...groups.flatMap(({ components }) => components), ...impacts]),
+    groups,
+    incidents,
+    declared: (parts.declared ?? []).map((one) => declaredView(one, allNames, incidents)),
+    maintenance: comingMaintenance(parts.windows, shown.filter(isActive), page, nowMs),
+    past: pastMaintenance(parts.past, names),
+  };
+}
+
+type Summary = Pick<ComponentView, 'state' | 'isDeclared'>;
+
+/** The worst state, so that a declaration never hides what is measured. */
+export function summaryOf(all: readonly Summary[]): Summary {
+  const state = ORDER.findLast((one) => all.some((part) => part.state === one));
+  if (state === undefined) return { state: 'unknown', isDeclared: false };
+  return { state, isDeclared: all.every((part) => part.state !== state || part.isDeclared) };
+}
+
+const declaredState = ({ impact }: PublicDeclared): Summary => ({
+  state: impact === 'none' ? 'operational' : impact,
+  isDeclared: true,
+});
+
+function measuredState(
+  monitor: PublicMonitor | null,
+  windows: readonly PublicWindow[],
+  nowMs: number,
+): State {
+  if (monitor === null) return 'operational';
+  if (maintenanceOf(windows, monitor, nowMs) !== null) return 'maintenance';
+  return monitor.verdict === null ? 'unknown' : STATES[monitor.verdict];
+}
+
+function declaredView(
+  { components, incidents, ...declared }: PublicDeclared,
+  names: ReadonlyMap<string, string>,
+  shown: readonly IncidentView[],
+): DeclaredView {
+  const measured = shown.filter(({ id }) => incidents.includes(id));
+  const ids = new Set([...components, ...measured.map(({ component }) => component.id)]);
+  return { ...declared, measured, components: named([...ids], names) };
+}
+
+/** Omits what the page does not show. */
+export const named = (ids: readonly string[], names: ReadonlyMap<string, string>): Named[] =>
+  ids.flatMap((id) => {
+    const name = names.get(id);
+    return name === undefined ? [] : [{ id, name }];
+  });
+
+const isActive = ({ isRetired }: PublicMonitor): boolean => isRetired !== true;
+
+export const BLIP_MS = 120_000;
+
+/** A short outage without a public update is in the full history only. */
+export function isHiddenBlip(
+  { showBlips }: StatusPage,
+  { openedAtMs, resolvedAtMs, notes }: IncidentView,
+): boolean {
+  if (showBlips === true || resolvedAtMs === null) return false;
+  return resolvedAtMs - openedAtMs < BLIP_MS && notes.length === 0;
+}
+
+function incidentView(
+  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident,
+  names: ReadonlyMap<string, string>,
+): IncidentView[] {
+  const name = names.get(monitor);
+  if (name === undefined) return [];
+  const times = { openedAtMs: openedAt.getTime(), resolvedAtMs: resolvedAt?.getTime() ?? null };
+  return [{ ...incident, ...times, component: { id: monitor, name } }];
+}
+
+function comingMaintenance(
+  windows: readonly PublicWindow[],
+  shown: readonly PublicMonitor[],
+  page: StatusPage,
+  nowMs: number,
+): MaintenanceView[] {
+  return windows
+    .filter(({ fromMs, untilMs }) => untilMs > nowMs && fromMs < nowMs + AHEAD_MS)
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .flatMap((window) => {
+      const components = shown
+        .filter((one) => isSelected(one, window.selector))
+        .map((one) => publicName(page, one));
+      const stage = window.fromMs <= nowMs ? 'in_progress' : 'scheduled';
+      return maintenanceView(window, stage, components);
+    });
+}
+
+/** Uses the monitors that it was announced for: the selector may match others now. */
+function pastMaintenance(
+  windows: readonly PublicWindow[],
+  names: ReadonlyMap<string, string>,
+): MaintenanceView[] {
+  return windows.flatMap((window) =>
+    maintenanceView(window, 'completed', named(window.monitors, names)),
+  );
+}
+
+/** Omits maintenance of monitors that the page does not show. */
+function maintenanceView(
+  { id, fromMs, untilMs, reason, announcedAtMs }: PublicWindow,
+  stage: MaintenanceView['stage'],
+  components: readonly Named[],
+): MaintenanceView[] {
+  if (components.length === 0) return [];
+  return [{ id, fromMs, untilMs, reason, announcedAtMs, stage, components }];
+}

@@ -1,0 +1,144 @@
+/** Checks PDFs with Poppler, and with veraPDF in `npm run test:long`. */
+import { rootFingerprint, verifyBundle, verifyReport } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { OPENED, RESOLVED } from '../../../../evidence/test/fixture/attempts.ts';
+import { bundleOf, incidentFixture } from '../../../../evidence/test/fixture/incident.ts';
+import { AGENTS } from '../../../../evidence/test/fixture/network.ts';
+import { writeReport } from '../../../../evidence/test/fixture/report-attempts.ts';
+import { World } from '../../../../evidence/test/fixture/world.ts';
+import { reportFile, withHistory } from '../../../../evidence/test/fixture/uptime.ts';
+import { incidentDocument, textOf, type Row } from '../../../src/publishing/pdf/content.ts';
+import { reportDocument } from '../../../src/publishing/pdf/report.ts';
+import { renderPdf } from '../../../src/publishing/pdf/pdf.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'tm-document-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+const run = (program: string, ...args: string[]) =>
+  execFileSync(program, args, { cwd, encoding: 'utf8' });
+const lacks = (program: string): boolean => spawnSync(program, ['--help']).error !== undefined;
+
+const { net, bytes, steps } = incidentFixture();
+const incident = incidentDocument(bytes, net.root);
+const ODD = 'Zürich Київ 東 <b>&) \u202e\u0000';
+const rows = Array.from({ length: 120 }, (_, i): Row => [
+  `row ${i}`,
+  i === 50 ? 'line\n'.repeat(90) : ODD,
+]);
+const [world, vouched] = [new World(), new World()];
+const DOCUMENTS = {
+  edited: reportDocument(
+    writeReport(world, 'proven-down', (honest) => honest),
+    world.root,
+  ),
+  named: incidentDocument(vouched.incident(AGENTS, OPENED, RESOLVED), vouched.root),
+  incident,
+  report: reportDocument(reportFile(net, [bytes]), net.root),
+  long: { ...incident, title: ODD, sections: [{ heading: 'Rows', rows }] },
+};
+for (const [name, document] of Object.entries(DOCUMENTS)) {
+  writeFileSync(join(cwd, `${name}.pdf`), await renderPdf(document));
+}
+
+test.for([
+  [
+    'incident',
+    [
+      'was down for 1 min on 31 January 2026, confirmed from 2 of 3 regions',
+      'us-east (aws) expected status 200, got 503',
+    ],
+  ],
+  [
+    'report',
+    [
+      '88.6792 % of the 88.3333 % of the time that was measured',
+      'Incidents (1)',
+      rootFingerprint(net.root),
+    ],
+  ],
+  ['long', ['row 119 Zürich Київ [U+6771] <b>&) [U+202E][U+0000]']],
+] as const)('%s.pdf has its text, and the evidence byte for byte', ([name, phrases], { skip }) => {
+  skip(lacks('pdfdetach'), 'needs poppler-utils');
+  const text = run('pdftotext', '-layout', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
+  for (const phrase of phrases) expect(text).toContain(phrase);
+  run('pdfdetach', '-saveall', `${name}.pdf`);
+  const { evidence } = DOCUMENTS[name];
+  expect(readFileSync(join(cwd, `${evidence.name}.json`)).equals(evidence.bytes)).toBe(true);
+});
+
+test('the first page of a report says what changed, and what is not proven', ({ skip }) => {
+  skip(lacks('pdftotext'), 'needs poppler-utils');
+  const text = run('pdftotext', '-layout', '-l', '1', 'edited.pdf', '-').replaceAll(/\s+/g, ' ');
+  expect(text).toContain('20 times, at intervals from 10 s to 10 min');
+  expect(text).toContain('1 edit; changed in this period: the interval');
+  expect(text).toContain('revision 2: interval changed from 10 s to 10 min');
+  expect(text).toMatch(
+    /does not prove that no incident is left out.* log audit --monitor checkout/,
+  );
+});
+
+test.for([
+  ['incident', verifyBundle, net.root, 1],
+  ['named', verifyBundle, vouched.root, 2],
+  ['report', verifyReport, net.root, 1],
+  ['edited', verifyReport, world.root, 2],
+] as const)('%s.pdf begins with the grade of `verify`', ([name, verify, root, level], { skip }) => {
+  skip(lacks('pdftotext'), 'needs poppler-utils');
+  const { grade } = verify(DOCUMENTS[name].evidence.bytes, root, { verifier: nodeVerifier });
+  const text = run('pdftotext', '-layout', '-l', '1', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
+  expect(text).toContain(`Grade ${level} of 3 ${grade!.sentence}`);
+  for (const note of [...grade!.notes, grade!.raise!]) {
+    expect(text).toContain(note.replaceAll('`', ''));
+  }
+  const rows = DOCUMENTS[name].sections.flatMap((section) => section.rows);
+  expect(rows).toContainEqual([`Grade ${level} of 3`, grade!.sentence, grade!.colour]);
+});
+
+test('an incident that a pause ended is not called resolved', () => {
+  const { predicate } = steps[0]!;
+  const { recordedAt } = steps[1]!.predicate;
+  const pause = {
+    ...predicate,
+    step: 'amend' as const,
+    rounds: [],
+    votes: [],
+    recordedAt,
+    resolvedAt: recordedAt,
+    amendment: { reason: 'paused: not checked' },
+  };
+  const paused = bundleOf(net, [steps[0]!, { predicate: pause, proofs: [] }]);
+  const ofIncident = textOf(incidentDocument(paused, net.root));
+  const ofReport = textOf(reportDocument(reportFile(net, [paused]), net.root));
+  expect(ofIncident).toContain('was down for at least 1 min');
+  expect(ofReport).toMatch(/closed 31 January 2026, \S+ UTC, without being seen up again/);
+  expect(ofIncident + ofReport).not.toMatch(/resolved/i);
+  expect(textOf(DOCUMENTS.report)).toContain('; resolved 31 January 2026');
+});
+
+test('a report from before its monitor existed says so', () => {
+  const early = reportFile(net, [], (predicate) => {
+    const report = withHistory(predicate);
+    const revisions = report.history!.revisions.map((one) => ({ ...one, since: report.to }));
+    return { ...report, rounds: 0, history: { revisions, drains: [] } };
+  });
+  const text = textOf(reportDocument(early, net.root));
+  expect(text).toMatch(/^Uptime of checkout, 31 January 2026\n/);
+  expect(text).toContain('Checked: never: the monitor was created later');
+});
+
+test('all conform to PDF/A-3b', ({ skip }) => {
+  skip(
+    process.env['TM_OUTSIDE_TOOLS'] !== '1' || lacks('verapdf'),
+    'needs verapdf, in `npm run test:long`',
+  );
+  const files = Object.keys(DOCUMENTS).map((name) => `${name}.pdf`);
+  const { stdout } = spawnSync('verapdf', ['--flavour', '3b', '--format', 'text', '-v', ...files], {
+    cwd,
+    encoding: 'utf8',
+  });
+  expect(stdout.match(/^PASS /gm) ?? [], stdout).toHaveLength(files.length);
+});

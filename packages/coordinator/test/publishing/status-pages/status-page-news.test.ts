@@ -1,0 +1,175 @@
+/** What subscribers are notified of, and when. */
+import { DAY_MS } from '@trustmonitor/protocol';
+import { describe, expect, test } from 'vitest';
+import type { PublicIncident } from '../../../src/publishing/status-pages/tables/status-pages-table.ts';
+import type { Occurrence } from '../../../src/publishing/status-pages/subscribers/maintenance-news.ts';
+import { newsFor, topicsOf } from '../../../src/publishing/status-pages/subscribers/news.ts';
+import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
+import { INCIDENT, NOTHING, NOW, PAGE, monitorOf } from '../../support/public-page.ts';
+
+const ms = (minute: number) => NOW + minute * 60_000;
+const at = (minute: number) => new Date(ms(minute)).toISOString();
+
+function outage(
+  from: number,
+  until: number | null,
+  more: Partial<PublicIncident> = {},
+): PublicIncident {
+  const open = { at: at(from), step: 'open', verdict: 'down', digest: `open ${from}` } as const;
+  const end = {
+    at: at(until ?? 0),
+    step: 'resolve',
+    verdict: null,
+    digest: `end ${from}`,
+  } as const;
+  const times = {
+    openedAt: new Date(ms(from)),
+    resolvedAt: until === null ? null : new Date(ms(until)),
+  };
+  return {
+    ...INCIDENT,
+    id: `i${from}`,
+    ...times,
+    steps: until === null ? [open] : [open, end],
+    notes: [],
+    ...more,
+  };
+}
+
+/** `minute: what` of everything that falls due in ten hours. */
+function sent(
+  parts: Partial<PageParts>,
+  occurrences: Occurrence[] = [],
+  chosen: string[] | null = null,
+) {
+  const monitors = [monitorOf('api'), monitorOf('web')];
+  const topics = topicsOf(pageView(PAGE, { ...NOTHING, monitors, ...parts }, ms(600)), occurrences);
+  return Array.from({ length: 600 }, (_, minute) =>
+    newsFor(topics, chosen, ms(minute - 1), ms(minute))
+      .flatMap((news) => ('story' in news ? news.entries.map(({ id }) => id) : [news.stage]))
+      .map((what) => `${minute}: ${what}`),
+  ).flat();
+}
+
+const FLAPS = Array.from({ length: 8 }, (_, i) => outage(i * 6, i * 6 + 3));
+const FIRST_TWO = ['0: open 0', '3: end 0', '6: open 6', '9: end 6'];
+const note = (minute: number) => ({ ...INCIDENT.notes[0]!, id: 'note', at: at(minute) });
+
+describe('a flapping monitor', () => {
+  test('is not sent from its third outage on, like the team’s alerts', () => {
+    expect(sent({ incidents: FLAPS })).toEqual(FIRST_TWO);
+  });
+
+  test('is sent once an outage lasts, with its recovery', () => {
+    expect(sent({ incidents: [...FLAPS, outage(50, 70)] })).toEqual([
+      ...FIRST_TWO,
+      '55: open 50',
+      '70: end 50',
+    ]);
+  });
+
+  test('is sent at once again after it has calmed down', () => {
+    expect(sent({ incidents: [...FLAPS, outage(80, 83)] })).toEqual([
+      ...FIRST_TWO,
+      '80: open 80',
+      '83: end 80',
+    ]);
+  });
+
+  test('does not hold back an outage that the team writes about, nor another monitor', () => {
+    const incidents = [
+      ...FLAPS,
+      outage(50, 53, { notes: [note(51)] }),
+      outage(20, 23, { monitor: 'web' }),
+    ];
+    expect(sent({ incidents }).slice(4)).toEqual([
+      '20: open 20',
+      '23: end 20',
+      '51: open 50',
+      '51: note',
+      '53: end 50',
+    ]);
+  });
+});
+
+describe('maintenance', () => {
+  const window: Occurrence = {
+    id: 'w',
+    window: 'disks',
+    reason: 'New disks',
+    components: [{ id: 'api', name: 'API' }],
+    announcedAtMs: ms(1),
+    fromMs: ms(60),
+    untilMs: ms(120),
+    cancelledAtMs: null,
+  };
+
+  test('is sent when it is scheduled, begins and ends, and holds back its outages', () => {
+    expect(sent({ incidents: [outage(70, 80), outage(110, 130)] }, [window])).toEqual([
+      '1: scheduled',
+      '60: in_progress',
+      '120: open 110',
+      '120: completed',
+      '130: end 110',
+    ]);
+  });
+
+  test('is announced three days ahead', () => {
+    const later = { ...window, fromMs: ms(30) + 3 * DAY_MS, untilMs: ms(90) + 3 * DAY_MS };
+    expect(sent({}, [later])).toEqual(['30: scheduled']);
+  });
+
+  test('is cancelled only for those who were notified of it', () => {
+    const cancelled = (minute: number) => [
+      { ...window, untilMs: ms(60), cancelledAtMs: ms(minute) },
+    ];
+    expect(sent({}, cancelled(30))).toEqual(['30: cancelled']);
+    expect(sent({}, cancelled(2))).toEqual([]);
+  });
+
+  /** Announced in one minute for another, and cancelled in a third. */
+  const planned = (announced: number, from: number, cancelled?: number): Occurrence => ({
+    ...window,
+    id: `w${announced}`,
+    announcedAtMs: ms(announced),
+    fromMs: ms(from),
+    untilMs: ms(cancelled === undefined ? from + 10 : from),
+    cancelledAtMs: cancelled === undefined ? null : ms(cancelled),
+  });
+
+  test('that is moved is one change, however often it moved within the wait', () => {
+    const rest = ['90: in_progress', '100: completed'];
+    expect(sent({}, [planned(1, 60, 30), planned(30, 90)])).toEqual(['30: rescheduled', ...rest]);
+    expect(sent({}, [planned(1, 60, 30), planned(30, 70, 31), planned(31, 90)])).toEqual([
+      '31: rescheduled',
+      ...rest,
+    ]);
+    expect(sent({}, [planned(1, 60, 2), planned(2, 90)])).toEqual(['2: scheduled', ...rest]);
+    expect(sent({}, [planned(1, 60, 30), planned(30, 90, 31)])).toEqual(['31: cancelled']);
+    expect(sent({}, [planned(1, 60, 30), planned(30, 50_000)])).toEqual(['30: rescheduled']);
+  });
+
+  test('that is moved is cancelled for a component that it leaves out', () => {
+    const both = [...window.components, { id: 'web', name: 'Web' }];
+    const moved = [{ ...planned(1, 60, 30), components: both }, planned(30, 50_000)];
+    expect(sent({}, moved, ['web'])).toEqual(['30: cancelled']);
+    expect(sent({}, moved, ['api'])).toEqual(['30: rescheduled']);
+  });
+
+  test('and outages of components that a subscriber did not choose are not sent', () => {
+    const incidents = [outage(5, null), outage(7, null, { monitor: 'web' })];
+    expect(sent({ incidents }, [window], ['web'])).toEqual(['7: open 7']);
+  });
+});
+
+test('incidents merged into one are sent as that one, unless they outlast it', () => {
+  const incidents = [outage(5, 15), outage(6, 40, { monitor: 'web' })];
+  const whole = { id: 'd', title: 'Database', impact: 'down' as const, edits: [], components: [] };
+  const declared = [
+    { ...whole, incidents: ['i5', 'i6'], openedAtMs: ms(7), resolvedAtMs: null, notes: [note(7)] },
+  ];
+  expect(sent({ incidents, declared })).toEqual(['7: note']);
+  expect(sent({ incidents, declared }, [], ['web'])).toEqual(['7: note']);
+  const resolved = declared.map((one) => ({ ...one, resolvedAtMs: ms(20) }));
+  expect(sent({ incidents, declared: resolved })).toEqual(['6: open 6', '7: note', '40: end 6']);
+});

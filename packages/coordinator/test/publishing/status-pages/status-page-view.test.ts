@@ -1,0 +1,82 @@
+/** The view of a status page: its groups, states, uptime and maintenance windows. */
+import { describe, expect, test } from 'vitest';
+import { DAY_MS } from '@trustmonitor/protocol';
+import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
+import { NOW, monitorOf, dayOf, PAGE, NOTHING } from '../../support/public-page.ts';
+
+describe('a view', () => {
+  test('shows a monitor in the first group that selects it, under its public name', () => {
+    const page = {
+      ...PAGE,
+      names: { api: 'Programming interface' },
+      groups: [
+        { name: 'Interfaces', select: { monitors: ['api*'] } },
+        { name: 'Shop', select: { groups: ['Shop'] } },
+      ],
+    };
+    const monitors = [monitorOf('api'), monitorOf('web'), monitorOf('inner', 'up', 'Office')];
+    const { groups } = pageView(page, { ...NOTHING, monitors }, NOW);
+    const shown = groups.map(({ name, components }) => [name, components.map((one) => one.name)]);
+    expect(shown).toEqual([
+      ['Interfaces', ['Programming interface']],
+      ['Shop', ['The web']],
+    ]);
+  });
+
+  test('shows the worst state, and never reports unknown as operational', () => {
+    const stateOf = (...monitors: PageParts['monitors']) =>
+      pageView(PAGE, { ...NOTHING, monitors }, NOW).state;
+    expect(stateOf(monitorOf('a'), monitorOf('b', 'down'))).toBe('down');
+    expect(stateOf(monitorOf('a'), monitorOf('b', null))).toBe('unknown');
+    expect(stateOf(monitorOf('a'))).toBe('operational');
+    expect(stateOf()).toBe('unknown');
+  });
+
+  test('counts only what was measured, and leaves unknown days empty', () => {
+    const days = [
+      dayOf('api', 2, { up: 0, unknown: DAY_MS }),
+      dayOf('api', 1, { up: DAY_MS * 0.75, down: DAY_MS * 0.25 }),
+      dayOf('api', 0, { up: DAY_MS / 2 }),
+    ];
+    const [component] = pageView(PAGE, { ...NOTHING, monitors: [monitorOf('api')], days }, NOW)
+      .groups[0]!.components;
+    expect(component!.days).toHaveLength(90);
+    expect(component!.days.slice(-4).map(({ worst }) => worst)).toEqual([
+      null,
+      null,
+      'down',
+      'operational',
+    ]);
+    expect(component!.uptime).toBeCloseTo(1.25 / 1.5, 10);
+    expect(component!.measuredMs).toBe(1.5 * DAY_MS);
+  });
+
+  test('shows monitors in maintenance, and only the windows of its own monitors', () => {
+    const window = {
+      id: 'w',
+      fromMs: NOW - 1,
+      untilMs: NOW + 60_000,
+      reason: 'New disks',
+      announcedAtMs: NOW - DAY_MS,
+      monitors: [],
+    };
+    const parts = {
+      ...NOTHING,
+      monitors: [monitorOf('api', 'down'), monitorOf('web')],
+      windows: [
+        { ...window, selector: { monitors: ['api'] } },
+        { ...window, id: 'later', fromMs: NOW + 1_000, selector: { monitors: ['web'] } },
+        { ...window, id: 'other', selector: { monitors: ['elsewhere'] } },
+      ],
+    };
+    const view = pageView(PAGE, parts, NOW);
+    expect(view.groups[0]!.components.map(({ state }) => state)).toEqual([
+      'maintenance',
+      'operational',
+    ]);
+    expect(view.maintenance.map(({ id, stage, components }) => [id, stage, components])).toEqual([
+      ['w', 'in_progress', [{ id: 'api', name: 'The api' }]],
+      ['later', 'scheduled', [{ id: 'web', name: 'The web' }]],
+    ]);
+  });
+});
