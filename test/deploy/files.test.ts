@@ -99,7 +99,7 @@ test('images and checkouts exclude secrets, and no token is passed as an argumen
 
 test('containers receive every OIDC setting', () => {
   const source = readFileSync(
-    join(ROOT, 'packages/coordinator/src/sign-in/oidc/settings.ts'),
+    join(ROOT, 'packages/coordinator/src/manage/sign-in/oidc/settings.ts'),
     'utf8',
   );
   const names = [...source.matchAll(/'(TM_OIDC_[A-Z_]+)'/g)].map(([, name]) => name ?? '');

@@ -16,7 +16,7 @@ import type { DeadManSettings } from './alerting/self-monitoring/dead-man.ts';
 import type { GateSettings } from './publishing/deploy-gate/gate.ts';
 import { readStages } from './publishing/deploy-gate/stages-file.ts';
 import { readLimits } from './server/api/limits.ts';
-import { readOidcSettings } from './sign-in/oidc/settings.ts';
+import { readOidcSettings } from './manage/sign-in/oidc/settings.ts';
 import { readConfirmedDate } from './fleet/clocks/index.ts';
 import type { RemoteWriteSettings } from './publishing/metrics/remote-write/receiver.ts';
 import {

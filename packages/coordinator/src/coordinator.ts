@@ -30,7 +30,7 @@ import { takeCaptures } from './history/screenshots/index.ts';
 import { CauseKeeper } from './alerting/causes/analyser.ts';
 import { Courier } from './alerting/delivery/outbox-sender.ts';
 import { PartitionKeeper } from './history/retention/partition-manager.ts';
-import { StaleIncidentCloser } from './monitors/stale-incident-closer.ts';
+import { StaleIncidentCloser } from './manage/monitors/stale-incident-closer.ts';
 import { PingAvailability } from './fleet/heartbeats/ping-availability.ts';
 import { PushVoter, type PushVoterParts } from './fleet/heartbeats/voter.ts';
 import { Roller } from './history/rollups/roller.ts';

@@ -28,7 +28,7 @@ import { KeyRingKeeper } from './core/keys/keyring-poller.ts';
 import { loadKeyRings, type KeyRings } from './core/keys/keyrings.ts';
 import { ReportKey } from './core/keys/report-key.ts';
 import { openTransparency, type Transparency } from './history/evidence/log/transparency.ts';
-import { dismissUnlisted } from './sign-in/oidc/people.ts';
+import { dismissUnlisted } from './manage/sign-in/oidc/people.ts';
 import { PingAddresses } from './fleet/heartbeats/addresses.ts';
 import { openPushKey } from './fleet/heartbeats/key.ts';
 import { openSecretBox, type SecretBox } from './platform/runtime/secret-box.ts';

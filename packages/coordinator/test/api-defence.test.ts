@@ -2,7 +2,7 @@
 import type { BanResource } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, describe, expect, test } from 'vitest';
-import { BanList } from '../src/api-bans/ban-list.ts';
+import { BanList } from '../src/manage/bans/ban-list.ts';
 import { Guard } from '../src/server/api/defence/guard.ts';
 import { POLICY } from '../src/server/api/defence/install.ts';
 import { SharedCounts } from '../src/server/api/defence/shared-counts.ts';

@@ -1,7 +1,7 @@
 /** A monitor's baselines, by region. */
 import { facetSummariesOf, summariesOf } from '@trustmonitor/alerting';
 import { BaselineResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
-import { requireMonitor } from '../monitors/change.ts';
+import { requireMonitor } from '../manage/monitors/change.ts';
 import { anomaliesOf } from '../monitors/routes/show-monitor.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';

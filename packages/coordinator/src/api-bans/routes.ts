@@ -1,10 +1,10 @@
 /** Lists and lifts API bans. */
 import { BanResource, PageOf, PageQuery, Strict, Uuid7 } from '@trustmonitor/protocol';
-import { selectBan, selectBanPage, type StoredBan } from './bans-table.ts';
+import { selectBan, selectBanPage, type StoredBan } from '../manage/bans/bans-table.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import type { Guard } from '../server/api/defence/guard.ts';
-import { lift } from './lift.ts';
+import { lift } from '../manage/bans/lift.ts';
 import { paginate, BY_UUID } from '../server/api/page.ts';
 import { found } from '../platform/runtime/input-errors.ts';
 

@@ -15,7 +15,7 @@ import { ofMonitor, reachIn, type TeamRule } from '../server/api/access/teams.ts
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { BY_UUID, paginate } from '../server/api/page.ts';
-import { selectChanges } from './changes.ts';
+import { selectChanges } from '../manage/versions/changes.ts';
 import { callerIn } from '../server/api/access/auth.ts';
 import { reachOf } from '../platform/teams/index.ts';
 

@@ -2,17 +2,22 @@
 import { CheckEvent, CheckInput, ONE_OFF, makeUuid7 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
-import { openSecrets } from '../monitors/monitor-secrets.ts';
-import { prepareCheck } from '../monitors/monitors.ts';
+import { openSecrets } from '../manage/monitors/monitor-secrets.ts';
+import { prepareCheck } from '../manage/monitors/monitors.ts';
 import { membersOf } from '../core/jobs/scheduler.ts';
 import { reachFor } from '../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints } from '../server/api/endpoints.ts';
 import { asReleased } from '../server/api/released/clients.ts';
 import { limitExceeded, type ApiLimits } from '../server/api/limits.ts';
-import { requireMonitor } from '../monitors/change.ts';
+import { requireMonitor } from '../manage/monitors/change.ts';
 import { OutStream, sseEvent } from '../server/api/stream.ts';
-import { auditCheck, CheckRun, brokerUnreachable, type OneOffCheck } from './run.ts';
+import {
+  auditCheck,
+  CheckRun,
+  brokerUnreachable,
+  type OneOffCheck,
+} from '../manage/test-runs/run.ts';
 import { outOfReach } from '../server/api/access/teams.ts';
 import type { Queryable } from '../platform/store/database.ts';
 

@@ -16,11 +16,11 @@ import { reachIn } from '../server/api/access/teams.ts';
 import type { ApiContext, Router } from '../server/api/context.ts';
 import { endpoints, type Endpoints } from '../server/api/endpoints.ts';
 import { found } from '../platform/runtime/input-errors.ts';
-import { NOT_MAILED, mailLink, type NewLink } from '../sign-in/accounts/links.ts';
-import { selectSessions, type StoredSession } from '../sign-in/sessions-table.ts';
-import { endSession } from '../sign-in/sessions.ts';
-import { changeRoles, invite, removeUser, renewLink, type Admin } from './manage.ts';
-import { listUsers, requireManaged, showUser } from './users.ts';
+import { NOT_MAILED, mailLink, type NewLink } from '../manage/sign-in/accounts/links.ts';
+import { selectSessions, type StoredSession } from '../manage/sign-in/sessions-table.ts';
+import { endSession } from '../manage/sign-in/sessions.ts';
+import { changeRoles, invite, removeUser, renewLink, type Admin } from '../manage/people/manage.ts';
+import { listUsers, requireManaged, showUser } from '../manage/sign-in/accounts/users.ts';
 
 const Named = Type.String({
   minLength: 1,

@@ -9,8 +9,8 @@ import { problemOfError } from '../../server/api/problems.ts';
 import { OutStream } from '../../server/api/stream.ts';
 import { hostnameOf } from '../../status-pages/routes/domains.ts';
 import { readPlans, requireWithin } from './body.ts';
-import { applyPlan } from '../apply.ts';
-import { Plan, scopesToApply } from '../plan.ts';
+import { applyPlan } from '../../manage/apply/apply.ts';
+import { Plan, scopesToApply } from '../../manage/apply/plan.ts';
 import { reachIn } from '../../server/api/access/teams.ts';
 import { reachOf } from '../../platform/teams/index.ts';
 

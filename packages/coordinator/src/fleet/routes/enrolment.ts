@@ -29,7 +29,7 @@ import { newJoinToken } from '../enrolment/token.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import { selectEnrolledNkey } from '../../core/agents/enrolment-table.ts';
 import { addRegion, rootKeyState } from '../regions/add-region.ts';
-import { claimsFor, installLine } from '../installer/line.ts';
+import { claimsFor, installLine } from '../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { actorOf } from '../../server/api/defence/caller.ts';

@@ -4,9 +4,9 @@ import { createReadStream, existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { machine, type } from 'node:os';
 import { Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
-import { readRunnerFiles } from '../installer/browser.ts';
-import { authoritiesOf, pinOf, type InstallerSettings } from '../installer/line.ts';
-import { SERVICE_FILES } from '../installer/services.ts';
+import { readRunnerFiles } from '../../manage/installer/browser.ts';
+import { authoritiesOf, pinOf, type InstallerSettings } from '../../manage/installer/line.ts';
+import { SERVICE_FILES } from '../../manage/installer/services.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';
 

@@ -4,7 +4,7 @@ import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { selectImportedHistory } from '../imported/imported-table.ts';
 import { replaceImportedHistory } from '../imported/replace.ts';
-import { requireMonitor } from '../../monitors/change.ts';
+import { requireMonitor } from '../../manage/monitors/change.ts';
 import { ofMonitor } from '../../server/api/access/teams.ts';
 
 const params = Strict({ id: Slug });

@@ -26,7 +26,7 @@ import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../server/api/page.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
-import { requireMonitor } from '../../monitors/change.ts';
+import { requireMonitor } from '../../manage/monitors/change.ts';
 import { ofMonitor, ofOwner } from '../../server/api/access/teams.ts';
 
 const ListQuery = Strict({ ...PageQuery.properties, ...TimeRange('Opened') });

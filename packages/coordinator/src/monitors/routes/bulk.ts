@@ -1,7 +1,13 @@
 /** `POST /v1/bulk`: changes many monitors at once. */
 import { BulkInput, BulkResult } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { changeMonitors, misfit, previewBulk, requireMeant, selectedIds } from '../bulk.ts';
+import {
+  changeMonitors,
+  misfit,
+  previewBulk,
+  requireMeant,
+  selectedIds,
+} from '../../manage/monitors/bulk.ts';
 import { reachFor } from '../../server/api/access/auth.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';

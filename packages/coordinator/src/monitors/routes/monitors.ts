@@ -26,9 +26,9 @@ import {
   requireMonitor,
   type Editor,
   type Precondition,
-} from '../change.ts';
-import type { PreparedMonitor } from '../monitor-secrets.ts';
-import { prepareMonitor } from '../monitors.ts';
+} from '../../manage/monitors/change.ts';
+import type { PreparedMonitor } from '../../manage/monitors/monitor-secrets.ts';
+import { prepareMonitor } from '../../manage/monitors/monitors.ts';
 import { countMonitors, selectMonitorPlaces } from '../../platform/store/monitor-lists.ts';
 import {
   selectMonitor,

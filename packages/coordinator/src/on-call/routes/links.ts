@@ -9,7 +9,7 @@ import { actorOf } from '../../server/api/defence/caller.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../sign-in/routes/cookie.ts';
 import { requireSameOrigin } from '../../sign-in/routes/same-origin.ts';
-import { useSession } from '../../sign-in/sessions-table.ts';
+import { useSession } from '../../manage/sign-in/sessions-table.ts';
 import { acknowledgeLink, openLink, type AckLink } from '../../alerting/delivery/ack-link.ts';
 import { calendarAt } from '../../alerting/on-call/own-calendar.ts';
 import { ACK_POLICY, ackPage, type Asking } from './ack-page.ts';

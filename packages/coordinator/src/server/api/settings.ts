@@ -1,8 +1,8 @@
 /** The settings that routes read. */
-import type { InstallerSettings } from '../../fleet/installer/line.ts';
+import type { InstallerSettings } from '../../manage/installer/line.ts';
 import type { GateSettings } from '../../publishing/deploy-gate/gate.ts';
 import type { ShownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
-import type { OidcSettings } from '../../sign-in/oidc/settings.ts';
+import type { OidcSettings } from '../../manage/sign-in/oidc/settings.ts';
 import type { TlsSettings } from '../tls-settings.ts';
 import type { ApiLimits } from './limits.ts';
 

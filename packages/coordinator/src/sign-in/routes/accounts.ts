@@ -19,8 +19,8 @@ import {
 import type { FastifyRequest } from 'fastify';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints, type Endpoints } from '../../server/api/endpoints.ts';
-import { describeLink, join } from '../accounts/join.ts';
-import { requestReset } from '../accounts/links.ts';
+import { describeLink, join } from '../../manage/sign-in/accounts/join.ts';
+import { requestReset } from '../../manage/sign-in/accounts/links.ts';
 import {
   addPasskey,
   beginPasskey,
@@ -32,9 +32,9 @@ import {
   removePassword,
   setPassword,
   type Caller,
-} from '../accounts/own-account.ts';
-import { requestOptions } from '../accounts/passkeys.ts';
-import { signInByPasskey, signInByPassword } from '../accounts/sign-in.ts';
+} from '../../manage/sign-in/accounts/own-account.ts';
+import { requestOptions } from '../../manage/sign-in/accounts/passkeys.ts';
+import { signInByPasskey, signInByPassword } from '../../manage/sign-in/accounts/sign-in.ts';
 import { sendSession } from './show-session.ts';
 import { visitorOf } from './visitor.ts';
 

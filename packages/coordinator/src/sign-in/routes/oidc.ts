@@ -9,15 +9,20 @@ import {
   type ErrorCode,
 } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { PENDING_SECONDS, nextPath, openPending, sealPending } from '../oidc/pending.ts';
-import { OidcProvider } from '../oidc/provider.ts';
-import type { OidcSettings } from '../oidc/settings.ts';
+import {
+  PENDING_SECONDS,
+  nextPath,
+  openPending,
+  sealPending,
+} from '../../manage/sign-in/oidc/pending.ts';
+import { OidcProvider } from '../../manage/sign-in/oidc/provider.ts';
+import type { OidcSettings } from '../../manage/sign-in/oidc/settings.ts';
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { hasInvitedAccounts } from '../../platform/accounts/accounts-table.ts';
-import { findMailChannel } from '../accounts/mail-channel.ts';
+import { findMailChannel } from '../../manage/sign-in/accounts/mail-channel.ts';
 import { visitorOf } from './visitor.ts';
-import { signInPerson } from '../sessions.ts';
+import { signInPerson } from '../../manage/sign-in/sessions.ts';
 import { setSession } from './set-session.ts';
 import { isOverHttps, pendingCookie, pendingOf } from './cookie.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';

@@ -9,7 +9,7 @@ import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { isOverHttps, sessionCookie, sessionIdOf } from './cookie.ts';
 import { oidcRoutes } from './oidc.ts';
-import { signIn, endSession, makeCode } from '../sessions.ts';
+import { signIn, endSession, makeCode } from '../../manage/sign-in/sessions.ts';
 import { hashToken } from '../../platform/runtime/token.ts';
 import { callerIn } from '../../server/api/access/auth.ts';
 import { accountRoutes } from './accounts.ts';

@@ -2,7 +2,7 @@
 import type { FastifyReply } from 'fastify';
 import type { ApiContext } from '../../server/api/context.ts';
 import { deviceCookie, isOverHttps, sessionCookie } from './cookie.ts';
-import type { NewSession } from '../sessions.ts';
+import type { NewSession } from '../../manage/sign-in/sessions.ts';
 
 export function setSession(
   reply: FastifyReply,

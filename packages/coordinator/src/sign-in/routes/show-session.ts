@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify';
 import { hasAccounts } from '../../platform/accounts/accounts-table.ts';
 import { findAccount } from '../../platform/accounts/index.ts';
 import type { ApiContext } from '../../server/api/context.ts';
-import type { NewSession } from '../sessions.ts';
+import type { NewSession } from '../../manage/sign-in/sessions.ts';
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { setSession } from './set-session.ts';
 

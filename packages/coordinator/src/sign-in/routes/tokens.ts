@@ -12,7 +12,7 @@ import { selectTokenPage, type ListedToken } from '../../platform/accounts/token
 import type { ApiContext, Router } from '../../server/api/context.ts';
 import { endpoints } from '../../server/api/endpoints.ts';
 import { paginate, BY_UUID } from '../../server/api/page.ts';
-import { createToken, revoke, requireToken } from '../tokens.ts';
+import { createToken, revoke, requireToken } from '../../manage/sign-in/tokens.ts';
 import { callerIn } from '../../server/api/access/auth.ts';
 
 const Path = Strict({ id: Uuid7 });

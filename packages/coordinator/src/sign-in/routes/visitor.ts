@@ -2,7 +2,7 @@
 import type { FastifyRequest } from 'fastify';
 import type { ApiContext } from '../../server/api/context.ts';
 import { actorOf } from '../../server/api/defence/caller.ts';
-import { deviceOf, type Visitor } from '../visitor.ts';
+import { deviceOf, type Visitor } from '../../manage/sign-in/visitor.ts';
 import { requireSameOrigin } from './same-origin.ts';
 
 /** Throws `auth.forbidden` for a write from another site, so `origin` is the console's own. */

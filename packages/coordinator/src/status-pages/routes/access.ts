@@ -12,14 +12,14 @@ import {
   passOf,
 } from '../../publishing/status-pages/definitions/passwords.ts';
 import type { StoredPage } from '../../publishing/status-pages/tables/status-pages-table.ts';
-import { useSession } from '../../sign-in/sessions-table.ts';
+import { useSession } from '../../manage/sign-in/sessions-table.ts';
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../../sign-in/routes/cookie.ts';
 import { formOf, homeLinkOf, homeOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../server/api/browser.ts';
 import { type ApiContext, type Router } from '../../server/api/context.ts';
 import { bearerOf } from '../../server/api/access/auth.ts';
-import { findToken } from '../../sign-in/find-token.ts';
+import { findToken } from '../../manage/sign-in/find-token.ts';
 import { reachOf } from '../../platform/teams/index.ts';
 import { owningPages } from '../../publishing/status-pages/definitions/teams.ts';
 

@@ -12,7 +12,7 @@ import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
 import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
-import { removeMonitors, writeMonitor } from '../../../src/monitors/monitors.ts';
+import { removeMonitors, writeMonitor } from '../../../src/manage/monitors/monitors.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { insertIncident, resolveIncident } from '../../../src/platform/store/incidents.ts';

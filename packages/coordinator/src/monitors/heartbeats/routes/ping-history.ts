@@ -4,7 +4,7 @@ import Type from 'typebox';
 import { selectPings } from '../../../fleet/heartbeats/pings-table.ts';
 import type { ApiContext, Router } from '../../../server/api/context.ts';
 import { endpoints } from '../../../server/api/endpoints.ts';
-import { requireMonitor } from '../../change.ts';
+import { requireMonitor } from '../../../manage/monitors/change.ts';
 import { ofMonitor } from '../../../server/api/access/teams.ts';
 
 export function pingHistoryRoutes(app: Router, { database }: ApiContext): void {

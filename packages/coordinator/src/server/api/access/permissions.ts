@@ -8,7 +8,11 @@ import type { FastifyReply } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { selectValidGrants, type ValidGrants, type Grant } from '../../../sign-in/grants-table.ts';
+import {
+  selectValidGrants,
+  type ValidGrants,
+  type Grant,
+} from '../../../manage/sign-in/grants-table.ts';
 import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
 
 const POLL_EVERY_MS = 1_000;

@@ -9,7 +9,7 @@ import {
   type CallerFault,
 } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
-import { BanList, type BanListParts } from '../../../api-bans/ban-list.ts';
+import { BanList, type BanListParts } from '../../../manage/bans/ban-list.ts';
 import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */

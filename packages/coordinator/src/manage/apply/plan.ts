@@ -1,0 +1,199 @@
+/** A whole monitors file: validated, then previewed or applied. */
+import {
+  CHANNEL_KIND,
+  MONITOR_KIND,
+  RESOURCE_KINDS,
+  SLO_KIND,
+  STATUS_PAGE_KIND,
+  type Published,
+  type ResourceKind,
+  type Selectable,
+  type StatusPage,
+  type FieldError,
+  type MonitorChange,
+  type PlanInput,
+  type PlanResult,
+  type ResourceChange,
+  type Scope,
+  type SloChange,
+} from '@trustmonitor/protocol';
+import { CHANNELS } from '../../alerting/channels/resource.ts';
+import { ROUTING } from '../../alerting/routing/routing.ts';
+import { WINDOWS } from '../../history/maintenance/resource.ts';
+import { withStableIds } from '../../history/maintenance/stable-ids.ts';
+import type { Change } from '../../history/maintenance/windows.ts';
+import { withEarlierIds } from '../monitors/earlier-ids.ts';
+import type { Writer } from '../monitors/monitors.ts';
+import { MONITORS } from '../monitors/resource.ts';
+import {
+  Section,
+  ownerOf,
+  prunes,
+  requireNoFaults,
+  type AnyResource,
+  type Applying,
+  type Run,
+} from '../../platform/resources/index.ts';
+import { SLOS } from '../../alerting/slo/resource.ts';
+import { lock, shareLock } from '../../platform/store/advisory-locks.ts';
+import { selectChannels, selectChannelsOwned } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { STATUS_PAGES } from '../../publishing/status-pages/definitions/resource.ts';
+import { ROTATIONS } from '../../alerting/on-call/resource.ts';
+import { PERSONAL_CHANNELS } from '../../alerting/on-call/filed-channels.ts';
+import { selectSelectable } from '../../platform/store/selectable-table.ts';
+import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
+import { publishedBy } from '../../publishing/status-pages/definitions/published.ts';
+import { selectPageRules } from '../../publishing/status-pages/tables/status-pages-table.ts';
+
+type By = Applying & Change & Writer;
+
+/** In the order of their locks, in which each also follows those that it may name. */
+export const RESOURCES: readonly AnyResource<By>[] = [
+  CHANNELS,
+  PERSONAL_CHANNELS,
+  ROTATIONS,
+  ROUTING,
+  MONITORS,
+  WINDOWS,
+  SLOS,
+  STATUS_PAGES,
+];
+
+/** Called with the number of monitors done so far. */
+type Progress = (done: number) => void;
+const ignore: Progress = () => undefined;
+
+/** The scopes for what the file lists. Pruning asks for its own once it finds something. */
+export function scopesToApply(body: PlanInput): Scope[] {
+  const listed = RESOURCE_KINDS.filter(({ planKey }) => [body[planKey] ?? []].flat().length > 0);
+  return listed.map(({ scopes }) => scopes.write);
+}
+
+export class Plan {
+  #run: Run;
+  readonly #sections: readonly Section<By>[];
+
+  private constructor(run: Run) {
+    this.#run = run;
+    const present = RESOURCES.filter(({ kind }) => run.body[kind.planKey] !== undefined);
+    this.#sections = present.map((resource) => new Section(resource));
+  }
+
+  /** Throws one `input.invalid` with the errors of all sections; then for another owner's resources. */
+  static async prepare(
+    db: Queryable,
+    written: PlanInput,
+    parts: Omit<Run, 'body' | 'owner' | 'channels'>,
+    onChecked = ignore,
+  ): Promise<Plan> {
+    const named = { body: await withEarlierIds(db, written), owner: ownerOf(written) };
+    const asked = { ...named, body: await withStableIds(db, named, parts.nowMs) };
+    const run = { ...parts, ...asked, channels: await channelsAfter(db, asked) };
+    const plan = new Plan(run);
+    let faults: FieldError[] = [];
+    for (const section of plan.#sections) {
+      const progress = section.kind === MONITOR_KIND ? onChecked : ignore;
+      faults = faults.concat(await section.prepare(db, run, progress));
+    }
+    plan.#run = { ...run, reach: run.reach.withPlanned(plan.#monitorsAfter([])) };
+    // Before the faults, which may say something about what is stored.
+    for (const section of plan.#sections) await section.requireWithin(db, plan.#run);
+    requireNoFaults(faults);
+    for (const section of plan.#sections) section.requireOwn();
+    return plan;
+  }
+
+  get body(): PlanInput {
+    return this.#run.body;
+  }
+
+  /** What `apply` would answer or throw. */
+  async preview(db: Queryable): Promise<PlanResult> {
+    const changes: ResourceChange[][] = [];
+    for (const section of this.#sections) changes.push(await section.plan(db, this.#run));
+    await this.#requireUnused(db);
+    return this.#resultOf(changes.flat(), await this.#published(db));
+  }
+
+  /** Roll back after any error. */
+  async apply(tx: Queryable, by: By, onWritten: Progress): Promise<PlanResult> {
+    // Keeps the channels that the plan names from being deleted, and pruned ones from being named.
+    const { routing, rotations, personalChannels } = this.#run.body;
+    const isExclusive =
+      (routing ?? rotations ?? personalChannels) !== undefined || prunes(this.#run, CHANNEL_KIND);
+    await (isExclusive ? lock : shareLock)(tx, 'telling');
+    const run = { ...this.#run, channels: await channelsAfter(tx, this.#run) };
+    const published = await this.#published(tx);
+    const changes: ResourceChange[][] = [];
+    for (const section of this.#sections) {
+      const progress = section.kind === MONITOR_KIND ? onWritten : ignore;
+      changes.push(await section.apply(tx, run, by, progress));
+    }
+    await this.#requireUnused(tx);
+    return this.#resultOf(changes.flat(), published);
+  }
+
+  async #requireUnused(db: Queryable): Promise<void> {
+    const settled = new Map(this.#sections.map(({ kind, ids }) => [kind.name, new Set(ids)]));
+    const settles = (kind: string, id: string) => settled.get(kind)?.has(id) === true;
+    for (const section of this.#sections) await section.requireUnused(db, settles, this.#run.reach);
+  }
+
+  #sectionOf(kind: ResourceKind): Section<By> | undefined {
+    return this.#sections.find((section) => section.kind === kind);
+  }
+
+  #monitorsAfter(stored: readonly Selectable[]): readonly Selectable[] {
+    const definitionOf = (item: unknown): Selectable => (item as PreparedMonitor).definition;
+    return this.#sectionOf(MONITOR_KIND)?.after(stored, definitionOf) ?? stored;
+  }
+
+  /** Call before anything is written. */
+  async #published(db: Queryable): Promise<Published[]> {
+    const pages = await selectPageRules(db);
+    const pagesAfter =
+      this.#sectionOf(STATUS_PAGE_KIND)?.after(pages, (item) => item as StatusPage) ?? pages;
+    if (pagesAfter.length === 0) return [];
+    const monitors = await selectSelectable(db);
+    return publishedBy(
+      { pages, monitors },
+      { pages: pagesAfter, monitors: this.#monitorsAfter(monitors) },
+    );
+  }
+
+  /** Monitors and SLOs have their own lists in the answer. */
+  #resultOf(all: readonly ResourceChange[], published: Published[]): PlanResult {
+    const { owner, body } = this.#run;
+    const changes = all.filter(({ kind }) => kind === MONITOR_KIND.name).map(withoutKind);
+    const slos = all
+      .filter(({ kind }) => kind === SLO_KIND.name)
+      .map(withoutKind)
+      .map(({ previousOwner, ...slo }): SloChange =>
+        slo.action === 'create' || previousOwner === owner ? slo : { ...slo, previousOwner },
+      );
+    const resources = all.filter(({ kind }) => ![MONITOR_KIND.name, SLO_KIND.name].includes(kind));
+    return {
+      owner,
+      changes,
+      ...(body.slos === undefined ? {} : { slos }),
+      ...(resources.length === 0 ? {} : { resources }),
+      ...(published.length === 0 ? {} : { published }),
+    };
+  }
+}
+
+function withoutKind({ kind: _kind, fields, ...change }: ResourceChange): MonitorChange {
+  return fields.length === 0 ? change : { ...change, fields };
+}
+
+async function channelsAfter(
+  db: Queryable,
+  plan: Pick<Run, 'body' | 'owner'>,
+): Promise<Run['channels']> {
+  const listed = plan.body.channels ?? [];
+  const ids = listed.map(({ id }) => id);
+  const pruned = prunes(plan, CHANNEL_KIND) ? await selectChannelsOwned(db, plan.owner, ids) : [];
+  const replaced = new Set([...ids, ...pruned]);
+  return [...listed, ...(await selectChannels(db)).filter(({ id }) => !replaced.has(id))];
+}

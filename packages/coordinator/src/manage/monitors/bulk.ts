@@ -1,0 +1,236 @@
+/** Previews or atomically applies one change to many monitors. */
+import {
+  TrustMonitorError,
+  isEverything,
+  isSelected,
+  parseRecipient,
+  type BulkInput,
+  type BulkResult,
+  type Monitor,
+} from '@trustmonitor/protocol';
+import { isDeepStrictEqual } from 'node:util';
+import { requireDependencies, requireUnneeded } from '../../alerting/routing/dependencies.ts';
+import { changeSigned } from '../../alerting/incidents/signed-change.ts';
+import { selectSelectable } from '../../platform/store/selectable-table.ts';
+import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { newlyPublished } from '../../publishing/status-pages/definitions/places.ts';
+import { shareLock } from '../../platform/store/advisory-locks.ts';
+import { selectChannels } from '../../platform/store/channels.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { lockMonitors, selectMonitors, type StoredMonitor } from '../../platform/store/monitors.ts';
+import { partsOf } from '../../platform/runtime/parts.ts';
+import type { Editor, MonitorChangeParts } from './change.ts';
+import { removeMonitors, writeLocked, type Writer } from './monitors.ts';
+import { requireWritable, type Reach } from '../../platform/teams/index.ts';
+
+/** The limit of a monitor's `alerts`. */
+const MAX_ALERTS = 16;
+
+type Changes = BulkResult['monitors'];
+
+type Selection = Pick<BulkInput, 'match' | 'ids'>;
+
+/** Sorted. Throws `input.invalid` if one of `ids` does not exist or is out of reach. */
+export async function selectedIds(
+  db: Queryable,
+  { match = {}, ids }: Selection,
+  reach: Reach,
+): Promise<string[]> {
+  const all = await selectSelectable(db);
+  const selected = all
+    .filter((monitor) => reach.has(monitor) && isSelected(monitor, match))
+    .map(({ id }) => id);
+  if (ids === undefined) return selected.toSorted();
+  const known = new Set(selected);
+  const at = ids.findIndex((id) => !known.has(id));
+  if (at < 0) return [...new Set(ids)].toSorted();
+  const detail = `names ${ids[at]}, which is no monitor that you may change`;
+  throw misfit(`/ids/${at}`, detail, 'Nothing was changed. Leave it out and try again.');
+}
+
+/** The field that each action needs, and no other action takes. */
+const ARGUMENTS = [
+  ['label', 'labels', '{ "team": "pay", "old": null }'],
+  ['move', 'group', '"Shop", or null for no group'],
+  ['set-channels', 'channels', '["ops"], or null for the routing rules'],
+] as const;
+
+/** Throws `input.invalid` for an empty selector or inconsistent fields. */
+export function requireMeant(input: BulkInput): void {
+  const { match = {}, ids, action } = input;
+  if (ids !== undefined && input.match !== undefined) {
+    throw misfit('/ids', 'cannot be combined with match', 'Give one of the two.');
+  }
+  if (ids === undefined && match.monitors === undefined && isEverything(match)) {
+    throw misfit('/match', 'names no monitors', 'Use { "monitors": ["*"] } for all of them.');
+  }
+  for (const [user, field, example] of ARGUMENTS) {
+    if ((action === user) === (input[field] !== undefined)) continue;
+    const detail = action === user ? `is required by ${user}` : `is not used by ${action}`;
+    throw misfit(`/${field}`, detail, `Such as ${example}.`);
+  }
+}
+
+export function misfit(pointer: string, detail: string, hint: string): TrustMonitorError {
+  const fields = [{ pointer, detail }];
+  const message = `${pointer} ${detail}`;
+  return new TrustMonitorError('input.invalid', message, { where: pointer, fields, hint });
+}
+
+/** What the change would do, and which status pages would begin to show monitors. */
+export async function previewBulk(
+  db: Queryable,
+  input: BulkInput,
+  reach: Reach,
+): Promise<Pick<BulkResult, 'monitors' | 'published'>> {
+  const ids = await selectedIds(db, input, reach);
+  if (input.action === 'delete') {
+    await requireUnneeded(db, { written: [], removed: ids, reach });
+    return { monitors: ids.map((id) => ({ id, change: 'delete' })) };
+  }
+  await requireKnownChannels(db, input, reach);
+  const edits: { before: Monitor; after: Monitor }[] = [];
+  for (const part of partsOf(ids)) {
+    const stored = await selectMonitors(db, part);
+    requireUnowned(stored, input);
+    edits.push(
+      ...stored.map(({ definition: before }) => ({ before, after: changed(before, input) })),
+    );
+  }
+  const published = await newlyPublished(
+    db,
+    edits.filter(({ after }) => reach.has(after)),
+  );
+  return {
+    monitors: edits.map(({ before, after }) => ({
+      id: before.id,
+      change: isDeepStrictEqual(before, after) ? 'unchanged' : 'update',
+    })),
+    ...(published.length > 0 && { published }),
+  };
+}
+
+/** `confirm` is asked last before the commit: a long change may outlive its permission. */
+export async function changeMonitors(
+  parts: MonitorChangeParts,
+  input: BulkInput,
+  { actor, reach }: Editor,
+  confirm: () => Promise<void> | undefined,
+): Promise<Changes> {
+  const changes = await changeSigned(parts, actor, async (tx, by) => {
+    const made = await applyBulk(tx, input, parts.secretBox, { ...by, reach });
+    await confirm();
+    return made;
+  });
+  parts.cycle.monitorsChanged(changes.map(({ id }) => id));
+  return changes;
+}
+
+async function applyBulk(
+  tx: Queryable,
+  input: BulkInput,
+  box: SecretBox,
+  { reach, ...by }: Writer & Editor,
+): Promise<Changes> {
+  // Keeps a channel from being deleted meanwhile.
+  if (input.action === 'set-channels') await shareLock(tx, 'telling');
+  await requireKnownChannels(tx, input, reach);
+  const ids = await selectedIds(tx, input, reach);
+  if (input.action === 'move') await requireAcyclic(tx, ids, input, reach);
+  const isDeletion = input.action === 'delete';
+  if (isDeletion) await requireDependencies(tx, { written: [], removed: ids, reach });
+  if (isDeletion || input.action === 'pause') await by.closings.expect(ids);
+  const locked = await lockMonitors(tx, ids);
+  const changes: Changes = [];
+  for (const part of partsOf(ids)) {
+    const stored = (await selectMonitors(tx, part)).filter(({ definition }) =>
+      reach.has(definition),
+    );
+    if (isDeletion) {
+      await removeMonitors(tx, stored, by);
+      changes.push(...stored.map(({ definition: { id } }) => ({ id, change: 'delete' as const })));
+    } else {
+      requireUnowned(stored, input);
+      const prepared = preparedOf(stored, input);
+      for (const { definition } of prepared) await requireWritable(tx, reach, definition);
+      const written = await writeLocked(tx, prepared, { ...by, locked, box });
+      for (const [id, change] of written) {
+        changes.push({ id, change: change === 'unchanged' ? change : 'update' });
+      }
+    }
+  }
+  return changes;
+}
+
+const preparedOf = (stored: readonly StoredMonitor[], input: BulkInput) =>
+  stored.map(({ definition }) => ({ definition: changed(definition, input), secrets: {} }));
+
+/** Dependencies can select by group. */
+async function requireAcyclic(
+  tx: Queryable,
+  ids: readonly string[],
+  input: BulkInput,
+  reach: Reach,
+) {
+  const written: Monitor[] = [];
+  for (const part of partsOf(ids)) {
+    const stored = await selectMonitors(tx, part);
+    written.push(...stored.map(({ definition }) => changed(definition, input)));
+  }
+  await requireDependencies(tx, { written, removed: [], reach });
+}
+
+async function requireKnownChannels(
+  db: Queryable,
+  { channels }: BulkInput,
+  reach: Reach,
+): Promise<void> {
+  if (channels === undefined || channels === null) return;
+  const known = new Set((await selectChannels(db)).map(({ id }) => id));
+  const at = channels.findIndex((id) => !known.has(id) || !reach.hasChannel(id));
+  if (at < 0) return;
+  const hint = `Create it first: PUT /v1/channels/${channels[at]}.`;
+  throw misfit(
+    `/channels/${at}`,
+    `names ${channels[at]}, which is no channel that you may use`,
+    hint,
+  );
+}
+
+/** The owner's next apply would silently undo the change. Released actions do not ask. */
+function requireUnowned(stored: readonly StoredMonitor[], input: BulkInput): void {
+  if (input.includeOwned === true || !['move', 'set-channels'].includes(input.action)) return;
+  const held = stored.find(
+    ({ owner, definition }) =>
+      owner !== null && !isDeepStrictEqual(changed(definition, input), definition),
+  );
+  if (held === undefined) return;
+  const message = `the monitor ${held.definition.id} belongs to the owner "${held.owner}"`;
+  throw new TrustMonitorError('monitor.owned', message, {
+    hint: 'Nothing was changed. Edit its file, leave it out, or set includeOwned to change it until the next apply.',
+  });
+}
+
+function changed(definition: Monitor, input: BulkInput): Monitor {
+  const { action, labels = {}, group = null, channels = null } = input;
+  if (action === 'move') return { ...definition, group };
+  if (action === 'set-channels') {
+    return { ...definition, alerts: channels && alertsTo(channels, definition) };
+  }
+  if (action !== 'label') return { ...definition, enabled: action === 'resume' };
+  const kept = Object.entries(definition.labels).filter(([name]) => !Object.hasOwn(labels, name));
+  const given = Object.entries(labels).filter((one): one is [string, string] => one[1] !== null);
+  return { ...definition, labels: Object.fromEntries([...kept, ...given]) };
+}
+
+/** People and rotations stay. A channel that stays keeps its delay and reminders. */
+function alertsTo(channels: readonly string[], { id, alerts }: Monitor): Monitor['alerts'] {
+  const kept = (alerts ?? []).filter(
+    ({ notify }) => channels.includes(notify) || parseRecipient(notify).kind !== 'channel',
+  );
+  const added = [...new Set(channels)].filter((one) => !kept.some(({ notify }) => notify === one));
+  if (kept.length + added.length > MAX_ALERTS) {
+    throw misfit('/channels', `would give ${id} more than ${MAX_ALERTS} alerts`, 'Choose fewer.');
+  }
+  return [...kept, ...added.map((notify) => ({ notify, onResolve: true }))];
+}

@@ -1,0 +1,280 @@
+/** Validates monitors, and writes their revisions. */
+import { LIVES, closingOf, lifeOf, type Life } from '@trustmonitor/alerting';
+import { checkDigest } from '@trustmonitor/evidence';
+import {
+  parseRecipient,
+  DEFAULT_MAX_REDIRECTS,
+  MONITOR_KIND,
+  ONE_OFF,
+  TrustMonitorError,
+  isOneOff,
+  isPush,
+  requiredVotes,
+  isProbed,
+  type Member,
+  type Monitor,
+  type MonitorDefaults,
+  type MonitorInput,
+} from '@trustmonitor/protocol';
+import { validateMonitor } from '@trustmonitor/probes/validate';
+import { isDeepStrictEqual } from 'node:util';
+import type { Closings } from '../../alerting/incidents/close-incidents.ts';
+import { sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
+import { requireExpectable } from '../../fleet/heartbeats/expected.ts';
+import { expectReports } from '../../fleet/heartbeats/expect.ts';
+import { auditedFields, type View } from '../../platform/resources/index.ts';
+import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';
+import { insertAudits, type Actor, type AuditEntry } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import {
+  lockMonitors,
+  markMonitorsDeleted,
+  selectMonitors,
+  type LockedMonitor,
+  type StoredMonitor,
+} from '../../platform/store/monitors.ts';
+import { insertRevisions, type NewRevision } from '../../platform/store/revisions.ts';
+import { noteLastRounds } from '../../platform/store/rounds.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { membersOf } from '../../core/jobs/scheduler.ts';
+import { countGroups } from '../../fleet/drains/rule.ts';
+
+export type Change = 'create' | 'update' | 'unchanged';
+
+/**
+ * Fills in defaults, and validates the type, regions and quorum against the current network. Error
+ * pointers are relative to the monitor.
+ */
+export function prepareMonitor(
+  input: MonitorInput,
+  defaults: MonitorDefaults,
+  enrolled: readonly Member[],
+): PreparedMonitor {
+  const prepared = prepareCheck(input, defaults, enrolled);
+  if (isOneOff({ monitor: prepared.definition.id })) {
+    throw new TrustMonitorError('input.invalid', `/id ${ONE_OFF} is reserved`, {
+      where: '/id',
+      hint: 'One-off checks use this id. Choose another.',
+    });
+  }
+  return prepared;
+}
+
+/** Like `prepareMonitor`, but allows the reserved id of one-off checks. */
+export function prepareCheck(
+  input: MonitorInput,
+  defaults: MonitorDefaults,
+  enrolled: readonly Member[],
+): PreparedMonitor {
+  const { monitor, secrets } = validateMonitor(input, defaults);
+  requirePushKey(monitor, enrolled);
+  requireExpectable(monitor.check, Date.now());
+  requireReachableQuorum(monitor, enrolled);
+  return { definition: monitor, secrets };
+}
+
+/** A reference to a missing channel would lose alerts silently. */
+export function requireChannels(
+  { definition }: PreparedMonitor,
+  channels: readonly { readonly id: string }[],
+): void {
+  for (const [i, { notify }] of (definition.alerts ?? []).entries()) {
+    if (parseRecipient(notify).kind !== 'channel' || channels.some(({ id }) => id === notify))
+      continue;
+    throw new TrustMonitorError('input.invalid', `there is no channel ${notify}`, {
+      where: `/alerts/${i}/notify`,
+      hint: `Create it first: PUT /v1/channels/${notify}.`,
+    });
+  }
+}
+
+/** Only the coordinator sees pings, and it needs a key to vote. */
+function requirePushKey({ check }: Monitor, enrolled: readonly Member[]): void {
+  if (isProbed(check) || enrolled.some(isPush)) return;
+  throw new TrustMonitorError(
+    'input.invalid',
+    'heartbeat monitors are not enabled on this server',
+    {
+      where: '/type',
+      hint: 'Give the coordinator a vote key: TM_PUSH_KEY_FILE in docs/configuration.md.',
+    },
+  );
+}
+
+function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): void {
+  const members = membersOf(monitor, enrolled);
+  if (members.length === 0) {
+    const probing = enrolled.filter((member) => !isPush(member));
+    throw new TrustMonitorError(
+      'monitor.unknown_region',
+      `no enrolled region matches ${monitor.regions.join(', ')}`,
+      {
+        where: '/regions',
+        hint: `Enrolled regions: ${probing.map(({ region }) => region).join(', ') || 'none'}.`,
+      },
+    );
+  }
+  requiredVotes(monitor.policy.quorum, countGroups(members));
+}
+
+const IMPLIED = { maxRedirects: DEFAULT_MAX_REDIRECTS };
+
+/** Secrets are compared in their sealed form. */
+export const viewOf = ({ definition, sealedSecrets }: StoredMonitor): View<Monitor> => ({
+  definition,
+  hidden: sealedSecrets,
+  implied: IMPLIED,
+});
+
+/** The monitor once it is written. A secret that keeps its value equals the stored one. */
+export function viewAfter(
+  { definition, secrets }: PreparedMonitor,
+  stored: StoredMonitor | null,
+  box: SecretBox,
+): View<Monitor> {
+  const sealed = new Map(Object.entries(stored?.sealedSecrets ?? {}));
+  for (const [name, value] of Object.entries(secrets)) {
+    const old = sealed.get(name);
+    if (old === undefined || !isSealedValue(box, definition.id, name, old, value)) {
+      sealed.set(name, 'changed');
+    }
+  }
+  return { definition, hidden: Object.fromEntries(sealed), implied: IMPLIED };
+}
+
+/** What writing the monitor would do. */
+function changeOf(prepared: PreparedMonitor, stored: StoredMonitor | null, box: SecretBox): Change {
+  if (stored === null) return 'create';
+  return isDeepStrictEqual(viewOf(stored), viewAfter(prepared, stored, box))
+    ? 'unchanged'
+    : 'update';
+}
+
+export interface Writer {
+  readonly actor: Actor;
+  /** Closes the incidents of paused or deleted monitors. */
+  readonly closings: Closings;
+}
+
+/** Locks the monitor, and writes a revision if it changed. */
+export async function writeMonitor(
+  tx: Queryable,
+  prepared: PreparedMonitor,
+  box: SecretBox,
+  { actor, closings }: Writer,
+): Promise<Change> {
+  const { id } = prepared.definition;
+  const locked = await lockMonitors(tx, [id]);
+  const changes = await writeLocked(tx, [prepared], { locked, box, actor, closings });
+  return changes.get(id) ?? 'unchanged';
+}
+
+export interface Writing extends Writer {
+  /** The newest revisions, also of deleted monitors, by id. */
+  readonly locked: ReadonlyMap<string, Pick<LockedMonitor, 'revision'>>;
+  readonly box: SecretBox;
+}
+
+/** Writes a revision of each changed monitor. All must be locked, with unique ids. */
+export async function writeLocked(
+  tx: Queryable,
+  monitors: readonly PreparedMonitor[],
+  writing: Writing,
+): Promise<Map<string, Change>> {
+  const ids = monitors.map(({ definition }) => definition.id);
+  const rows = new Map((await selectMonitors(tx, ids)).map((row) => [row.definition.id, row]));
+  const all = monitors.map((item) => {
+    const stored = rows.get(item.definition.id) ?? null;
+    return { item, stored, change: changeOf(item, stored, writing.box) };
+  });
+  const changed = all.filter(({ change }) => change !== 'unchanged');
+  await writeRevisions(tx, changed, writing);
+  return new Map(all.map(({ item, change }) => [item.definition.id, change]));
+}
+
+interface Changed {
+  readonly item: PreparedMonitor;
+  readonly stored: StoredMonitor | null;
+}
+
+/** Writes a revision of each. All must be locked, with unique ids. */
+export async function writeRevisions(
+  tx: Queryable,
+  changed: readonly Changed[],
+  writing: Writing,
+): Promise<void> {
+  const revisions = changed.map(({ item, stored }): NewRevision => ({
+    definition: item.definition,
+    revision: nextRevision(item, writing),
+    checkDigest: checkDigest(item.definition.check),
+    sealedSecrets: sealSecrets(item, stored, writing.box),
+  }));
+  await insertRevisions(tx, revisions);
+  const updated = changed.flatMap(({ item, stored }) =>
+    stored === null ? [] : [[stored, lifeOf(item.definition)] as const],
+  );
+  const definitions = revisions.map(({ definition }) => definition);
+  const before = new Map(updated.map(([stored]) => [stored.definition.id, stored]));
+  await expectReports(tx, definitions, before);
+  await endWith(tx, updated, writing.closings);
+  const entries = changed.map((one) => entryOf(one, writing));
+  await insertAudits(tx, entries);
+}
+
+const nextRevision = ({ definition }: PreparedMonitor, { locked }: Writing): number =>
+  (locked.get(definition.id)?.revision ?? 0) + 1;
+
+function entryOf({ item, stored }: Changed, writing: Writing): AuditEntry {
+  const { definition } = item;
+  const after = viewAfter(item, stored, writing.box);
+  return {
+    actor: writing.actor,
+    action: stored === null ? 'monitor.created' : 'monitor.updated',
+    subject: definition.id,
+    detail: {
+      revision: nextRevision(item, writing),
+      // Without a version: the revision is that.
+      fields: auditedFields(MONITOR_KIND, stored && viewOf(stored), after).fields,
+    },
+    before: stored && digestOfState(stored.definition),
+    after: digestOfState(definition),
+  };
+}
+
+/** Deletes monitors that are locked, and closes their open incidents. */
+export async function removeMonitors(
+  tx: Queryable,
+  monitors: readonly StoredMonitor[],
+  { actor, closings }: Writer,
+  detail: Readonly<Record<string, unknown>> = {},
+): Promise<void> {
+  const ids = monitors.map(({ definition }) => definition.id);
+  await markMonitorsDeleted(tx, ids);
+  const deleted = monitors.map((stored) => [stored, 'deleted'] as const);
+  await endWith(tx, deleted, closings);
+  const entries = monitors.map((stored): AuditEntry => ({
+    actor,
+    action: 'monitor.deleted',
+    subject: stored.definition.id,
+    detail: { ...detail, ...auditedFields(MONITOR_KIND, viewOf(stored), null) },
+    before: digestOfState(stored.definition),
+  }));
+  await insertAudits(tx, entries);
+}
+
+/** Ends the open incidents and the measured time of paused or deleted monitors. */
+async function endWith(
+  tx: Queryable,
+  monitors: readonly (readonly [StoredMonitor, Life])[],
+  closings: Closings,
+): Promise<void> {
+  for (const [{ openIncident }, life] of monitors) {
+    const by = closingOf(life);
+    if (by !== null && openIncident !== null) await closings.add(openIncident, { by });
+  }
+  const unmeasured = monitors.filter(([, life]) => LIVES[life].time === 'not measured');
+  await noteLastRounds(
+    tx,
+    unmeasured.map(([{ definition }]) => definition.id),
+  );
+}

@@ -1,0 +1,92 @@
+/** Monitors in a monitors file. */
+import { MONITOR_KIND, type MonitorInput } from '@trustmonitor/protocol';
+import {
+  faultyDependencies,
+  requireDependencies,
+  requireUnneeded,
+  type DependencyChange,
+} from '../../alerting/routing/dependencies.ts';
+import type { Applying, Resource } from '../../platform/resources/index.ts';
+import { lockMonitors, selectMonitors, type StoredMonitor } from '../../platform/store/monitors.ts';
+import { requireKept, type PreparedMonitor } from './monitor-secrets.ts';
+import {
+  prepareMonitor,
+  removeMonitors,
+  requireChannels,
+  viewAfter,
+  viewOf,
+  writeRevisions,
+  type Writer,
+} from './monitors.ts';
+import { selectOwnedBeside, selectRevisionNumbers, updateOwners } from './ownership-table.ts';
+import { requireColleagues, unknownInSection } from '../../alerting/on-call/own-alerts.ts';
+import { rotationsAfter } from '../../alerting/on-call/resource.ts';
+import { requireWritable, type Reach } from '../../platform/teams/index.ts';
+
+export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Applying & Writer> = {
+  kind: MONITOR_KIND,
+  isNumerous: true,
+  prepare: (input, { body, members }) => prepareMonitor(input, body.defaults ?? {}, members),
+  idOf: ({ definition }) => definition.id,
+
+  select: async (db, ids) =>
+    new Map((await selectMonitors(db, ids)).map((stored) => [stored.definition.id, stored])),
+  selectOwned: selectOwnedBeside,
+
+  validate({ item, stored }, { channels }) {
+    requireChannels(item, channels);
+    requireKept(item, stored);
+  },
+  async validateAll(db, listed, run) {
+    const faults = await faultyDependencies(db, dependencyChange(listed, run.reach));
+    const alerts = listed.items.map(({ definition }) => definition.alerts);
+    const unknown = await unknownInSection(db, alerts, () => rotationsAfter(db, run));
+    return unknown.concat(
+      faults.map(({ monitor, pointer, detail }) => ({
+        pointer: `/${listed.ids.indexOf(monitor)}${pointer}`,
+        detail,
+      })),
+    );
+  },
+  requireUnused: (db, listed, _settles, reach) =>
+    requireUnneeded(db, dependencyChange(listed, reach)),
+  teams: {
+    owning: (_db, reach) => Promise.resolve(({ definition }) => reach.has(definition)),
+    async requireWithin(db, { item: { definition }, stored }, reach) {
+      await requireWritable(db, reach, definition);
+      await requireColleagues(db, reach, definition.alerts, stored?.definition.alerts);
+    },
+  },
+
+  before: viewOf,
+  after: ({ item, stored }, { box }) => viewAfter(item, stored, box),
+  guesses: ({ secrets }) => Object.keys(secrets),
+
+  async lock(tx, listed, { closings }, reach) {
+    const { items, ids, pruned } = listed;
+    await requireDependencies(tx, dependencyChange(listed, reach));
+    const paused = items.flatMap(({ definition }) => (definition.enabled ? [] : [definition.id]));
+    await closings.expect([...paused, ...pruned]);
+    await lockMonitors(tx, [...ids, ...pruned]);
+  },
+  async write(tx, changed, { box }, by) {
+    const ids = changed.map(({ item }) => item.definition.id);
+    await writeRevisions(tx, changed, { ...by, box, locked: await selectRevisionNumbers(tx, ids) });
+  },
+  remove: (tx, pruned, { owner }, by) => removeMonitors(tx, pruned, by, { prunedBy: owner }),
+  updateOwners,
+};
+
+function dependencyChange(
+  listed: {
+    readonly items: readonly PreparedMonitor[];
+    readonly pruned: readonly string[];
+  },
+  reach: Reach,
+): DependencyChange {
+  return {
+    written: listed.items.map(({ definition }) => definition),
+    removed: listed.pruned,
+    reach,
+  };
+}

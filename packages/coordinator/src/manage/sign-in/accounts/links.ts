@@ -1,0 +1,120 @@
+/** Creates and mails the one-time links with which a person chooses how to sign in. */
+import type { Uuid7 } from '@trustmonitor/protocol';
+import { within } from '@trustmonitor/timeouts';
+import { sendMailThrough } from '../../../alerting/channels/send-mail.ts';
+import { findAccount, type Account } from '../../../platform/accounts/index.ts';
+import { hashToken, newSecret } from '../../../platform/runtime/token.ts';
+import { insertAudit, type Actor } from '../../../platform/store/audit.ts';
+import type { StoredChannel } from '../../../platform/store/channels.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import type { Visitor } from '../visitor.ts';
+import { countOrRefuse } from './attempts.ts';
+import { upsertLink, type LinkPurpose } from '../../../platform/accounts/credentials-table.ts';
+import { findMailChannel } from './mail-channel.ts';
+import type { AccountParts } from './parts.ts';
+
+const LIFETIMES: Readonly<Record<LinkPurpose, readonly [hours: number, words: string]>> = {
+  invitation: [7 * 24, '7 days'],
+  recovery: [24, '24 hours'],
+  reset: [1, 'one hour'],
+};
+const MAIL_WAIT_MS = 15_000;
+
+export interface NewLink {
+  readonly account: Account;
+  readonly purpose: LinkPurpose;
+  readonly by: string;
+  readonly url: string;
+  readonly expiresAt: Date;
+}
+
+/** The secret is in the fragment, which browsers send to no server and no log. */
+export async function makeLink(
+  tx: Queryable,
+  { settings }: AccountParts,
+  { account, purpose, madeBy }: Pick<NewLink, 'account' | 'purpose'> & { readonly madeBy: Uuid7 },
+  actor: Actor,
+): Promise<NewLink> {
+  const secret = newSecret();
+  const [hours] = LIFETIMES[purpose];
+  const link = { account: account.id, purpose, madeBy, hash: hashToken(secret), hours };
+  const expiresAt = await upsertLink(tx, link);
+  const detail = { purpose };
+  await insertAudit(tx, { actor, action: 'user.link_made', subject: account.actorName, detail });
+  const url = `${settings.publicUrl}/#join=${secret}`;
+  return { account, purpose, by: actor.name, url, expiresAt };
+}
+
+export interface Mailed {
+  readonly isMailed: boolean;
+  readonly mailError: string | null;
+}
+
+export const NOT_MAILED: Mailed = { isMailed: false, mailError: null };
+
+/** A failure is returned: the link works anyway. */
+export async function mailLink(parts: AccountParts, link: NewLink): Promise<Mailed> {
+  const found = await findMailChannel(parts.database);
+  if (found.channel === null) return { isMailed: false, mailError: found.refusal };
+  return send(parts, found.channel, link);
+}
+
+async function send(parts: AccountParts, stored: StoredChannel, link: NewLink): Promise<Mailed> {
+  const channel = stored.definition.id;
+  const { email: to } = link.account;
+  if (to === null) return NOT_MAILED;
+  const mail = { senderName: 'TrustMonitor', to, ...wordsOf(link, parts.settings.network) };
+  try {
+    await within(MAIL_WAIT_MS, sendMailThrough(stored, parts.secretBox, mail), () => {
+      throw new Error(`the mail server of ${channel} has not answered yet`);
+    });
+    return { isMailed: true, mailError: null };
+  } catch (error) {
+    parts.log.warn({ err: error, channel }, 'a sign-in link was not mailed');
+    return { isMailed: false, mailError: (error as Error).message };
+  }
+}
+
+function wordsOf({ purpose, by, url }: NewLink, network: string) {
+  const place = `TrustMonitor (${network})`;
+  const lead = {
+    invitation: `${by} has invited you to ${place}.`,
+    recovery: `${by} has created a reset link for your account at ${place}.`,
+    reset: `Somebody asked to reset your sign-in at ${place}. If it was not you, ignore this mail.`,
+  }[purpose];
+  return {
+    subject: purpose === 'invitation' ? `Join ${place}` : `Reset your sign-in at ${place}`,
+    text: `${lead}\n\nOpen this link to create a passkey or a password:\n\n${url}\n\nIt works once, for ${LIFETIMES[purpose][1]}.\n`,
+  };
+}
+
+/** Returns before it looks for the account, so that nothing reveals whether there is one. */
+export async function requestReset(
+  parts: AccountParts,
+  email: string,
+  visitor: Visitor,
+): Promise<void> {
+  await countOrRefuse(parts.database, { kind: 'reset', email, client: visitor.client });
+  mailReset(parts, email, visitor.actorNamed('anonymous')).catch((error: unknown) =>
+    parts.log.warn({ err: error }, 'a reset link was not created'),
+  );
+}
+
+async function mailReset(parts: AccountParts, email: string, actor: Actor): Promise<void> {
+  const { database } = parts;
+  const account = await findAccount(database, email);
+  // An invitation that has expired is renewed only by an admin.
+  if (account?.kind !== 'account' || account.lastSeenAt === null) return;
+  const found = await findMailChannel(database);
+  if (found.channel === null) {
+    if (found.refusal === null) return;
+    const [subject, detail] = [account.actorName, { why: found.refusal }];
+    parts.log.warn(detail, 'a reset link was not mailed');
+    return insertAudit(database, { actor, action: 'user.link_withheld', subject, detail });
+  }
+  const { channel, approvedBy: madeBy } = found;
+  const link = await database.transaction((tx) =>
+    makeLink(tx, parts, { account, purpose: 'reset', madeBy }, actor),
+  );
+  await send(parts, channel, link);
+}

@@ -1,0 +1,89 @@
+/**
+ * Signed-in users. Each has a token whose secret is never issued: it expires with their latest
+ * session, can be revoked like any other, and names them in the audit log.
+ */
+import { TrustMonitorError, cleanText } from '@trustmonitor/protocol';
+import { hashToken, newSecret } from '../../../platform/runtime/token.ts';
+import { lockById } from '../../../platform/store/advisory-locks.ts';
+import { SYSTEM, insertAudit } from '../../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../../platform/store/database.ts';
+import {
+  renewPersonToken,
+  selectPersonToken,
+  selectActivePeople,
+  upsertPerson,
+} from '../people-table.ts';
+import {
+  insertToken,
+  revokeToken,
+  type StoredToken,
+} from '../../../platform/accounts/tokens-table.ts';
+import { entriesOf, scopesOf, verifiedEmail } from './admission.ts';
+import type { Person } from './provider.ts';
+import type { OidcSettings } from './settings.ts';
+import { findAccount, upsertProviderAccount } from '../../../platform/accounts/accounts-table.ts';
+import { deleteLinks } from '../../../platform/accounts/credentials-table.ts';
+
+/** The name for the audit log. An unverified email address is never used. */
+export function nameOf({ subject, claims }: Person): string {
+  return `oidc:${cleanText(verifiedEmail(claims) ?? subject)}`;
+}
+
+/** Admits a user by the lists, or else by an invitation. Throws `oidc.unlisted` for all others. */
+export async function admit(
+  tx: Queryable,
+  person: Person,
+  { admission, groupsClaim, sessionHours, name: provider }: OidcSettings,
+): Promise<Pick<StoredToken, 'id' | 'name'>> {
+  const entries = entriesOf(person.claims, groupsClaim, admission);
+  const [name, scopes] = [nameOf(person), scopesOf(entries, admission)];
+  const email = verifiedEmail(person.claims);
+  if (scopes.length === 0) {
+    const invited = email === null ? null : await findAccount(tx, email);
+    if (invited?.kind === 'account' && invited.email === email) {
+      await deleteLinks(tx, invited.id);
+      return { id: invited.token, name: invited.actorName };
+    }
+    throw new TrustMonitorError('oidc.unlisted', `${name} is not allowed to sign in`, {
+      hint: `${provider} authenticated you, but neither your verified address nor a group of yours has access here.`,
+    });
+  }
+  const { issuer, subject } = person;
+  await lockById(tx, 'person', `${issuer} ${subject}`);
+  const id =
+    (await selectPersonToken(tx, issuer, subject)) ?? (await makeToken(tx, { name, scopes }));
+  await renewPersonToken(tx, { id, name, scopes }, sessionHours);
+  await upsertPerson(tx, { issuer, subject, entries, token: id });
+  const { name: claimed } = person.claims;
+  const shown = typeof claimed === 'string' && claimed !== '' ? claimed : (email ?? subject);
+  await upsertProviderAccount(tx, { email, name: cleanText(shown).slice(0, 100), token: id });
+  return { id, name };
+}
+
+async function makeToken(
+  tx: Queryable,
+  token: Pick<StoredToken, 'name' | 'scopes'>,
+): Promise<StoredToken['id']> {
+  const hash = hashToken(newSecret());
+  const id = await insertToken(tx, { ...token, hash, createdBy: 'oidc' });
+  if (id === null) throw new Error('two random tokens are the same');
+  return id;
+}
+
+/** Revokes the tokens of users whose access the settings have removed or changed. Runs at each start. */
+export async function dismissUnlisted(
+  database: Database,
+  settings: OidcSettings | null,
+): Promise<void> {
+  const people = await selectActivePeople(database);
+  for (const { issuer, entries, scopes, token, name } of people) {
+    const isOurs = settings !== null && new URL(settings.issuer).href === new URL(issuer).href;
+    const now = isOurs ? scopesOf(entries, settings.admission) : [];
+    if (now.length > 0 && now.join() === scopes.join()) continue;
+    await database.transaction(async (tx) => {
+      if (!(await revokeToken(tx, token))) return;
+      const detail = { name, why: 'the settings let them do something else' };
+      await insertAudit(tx, { actor: SYSTEM, action: 'token.revoked', subject: token, detail });
+    });
+  }
+}
