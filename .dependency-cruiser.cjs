@@ -148,7 +148,7 @@ module.exports = {
         path: '^packages/coordinator/src/(?!server/)[^/]+/',
         pathNot: '/routes(/|\\.ts$)',
       },
-      to: { path: '^packages/coordinator/src/server/(?!errors\\.ts$)' },
+      to: { path: '^packages/coordinator/src/api/(?!errors\\.ts$)' },
     },
     {
       name: 'rooms-loop-without-channels',

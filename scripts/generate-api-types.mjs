@@ -5,12 +5,12 @@ import { dirname, join } from 'node:path';
 import Fastify from 'fastify';
 import openapiTS, { astToString } from 'openapi-typescript';
 import { readConfig } from '../packages/coordinator/dist/config.js';
-import { addRoutes } from '../packages/coordinator/dist/server/api/app.js';
+import { addRoutes } from '../packages/coordinator/dist/api/app.js';
 import {
   describeRoutes,
   documentOf,
-} from '../packages/coordinator/dist/server/api/openapi/document.js';
-import { installProblems } from '../packages/coordinator/dist/server/api/problems.js';
+} from '../packages/coordinator/dist/api/http/openapi/document.js';
+import { installProblems } from '../packages/coordinator/dist/api/http/problems.js';
 import { ROOT } from './steps.mjs';
 
 const TYPES = join(ROOT, 'packages/client/src/openapi.ts');

@@ -97,7 +97,7 @@ export const WAITING = [
 
 /** In full, these fill the machine and have limits on time, or judge by latencies. */
 export const ALONE = [
-  'packages/coordinator/test/api-limits.test.ts',
+  'packages/coordinator/test/api/http/api-limits.test.ts',
   'test/causes/staged.test.ts',
   'test/faults/disks.test.ts',
   'test/faults/targets.test.ts',

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyRequest } from 'fastify';
 import { expect, test } from 'vitest';
-import { asReleased } from '../../packages/coordinator/src/server/api/released/clients.ts';
+import { asReleased } from '../../packages/coordinator/src/api/http/released/clients.ts';
 
 const file = join(import.meta.dirname, 'data/0.1.0/answers.json');
 const answers = Object.entries(JSON.parse(await readFile(file, 'utf8')) as Record<string, object>);

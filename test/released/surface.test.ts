@@ -5,7 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { ApiShapes } from '../../packages/coordinator/src/server/api/released/shapes.ts';
+import type { ApiShapes } from '../../packages/coordinator/src/api/http/released/shapes.ts';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { VERSIONS } from './program.ts';
 import { apiShapesOf, missingFromApi, namesIn, type OpenApi } from './surface.ts';

@@ -8,7 +8,7 @@ import type {
   Reference,
   RouteShapes,
   Shape,
-} from '../../packages/coordinator/src/server/api/released/shapes.ts';
+} from '../../packages/coordinator/src/api/http/released/shapes.ts';
 
 interface Schema {
   readonly $ref?: string;

@@ -1,7 +1,7 @@
 /** The models of the overview and monitor pages: filters, routes and formatting. */
 import type { CheckEvent, MonitorUptime } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { CONSOLE_PATHS } from '../../coordinator/src/server/console/routes.ts';
+import { CONSOLE_PATHS } from '../../coordinator/src/api/routes/console/routes.ts';
 import { NOT_STARTED, advance } from '../src/model/check-run.ts';
 import { groupsOf, matcherOf, readFilters, type ShownState } from '../src/model/filters.ts';
 import { headlineOf } from '../src/overview/headline.ts';

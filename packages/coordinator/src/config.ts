@@ -1,7 +1,7 @@
 /** The coordinator's settings, with their variables and defaults. */
 import { readBorrowedSettings, type BorrowedSettings } from './fleet/second-opinions/settings.ts';
 import { readBootstrapUrl } from './alerting/domain-expiry/settings.ts';
-import type { TrustSettings } from './server/tls-settings.ts';
+import type { TrustSettings } from './api/http/tls-settings.ts';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
@@ -15,7 +15,7 @@ import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './alerting/self-monitoring/dead-man.ts';
 import type { GateSettings } from './publishing/deploy-gate/gate.ts';
 import { readStages } from './publishing/deploy-gate/stages-file.ts';
-import { readLimits } from './server/api/limits.ts';
+import { readLimits } from './api/http/limits.ts';
 import { readOidcSettings } from './manage/sign-in/oidc/settings.ts';
 import { readConfirmedDate } from './fleet/clocks/index.ts';
 import type { RemoteWriteSettings } from './publishing/metrics/remote-write/receiver.ts';
@@ -39,7 +39,7 @@ import {
 import { SETTINGS, type DefaultedName, type Retention } from './platform/runtime/settings.ts';
 import { invalid } from './platform/runtime/setting-problem.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerting/messages/links.ts';
-import type { ApiSettings } from './server/api/settings.ts';
+import type { ApiSettings } from './api/http/settings.ts';
 
 export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly databaseUrl: string;

@@ -6,7 +6,7 @@ import { pino } from 'pino';
 import { readConfig } from './config.ts';
 import { startCoordinator } from './coordinator.ts';
 import { tuneHeap } from './platform/runtime/heap.ts';
-import { readTrustSettings } from './server/tls-settings.ts';
+import { readTrustSettings } from './api/http/tls-settings.ts';
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;

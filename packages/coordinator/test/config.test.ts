@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readTrustSettings } from '../src/server/tls-settings.ts';
+import { readTrustSettings } from '../src/api/http/tls-settings.ts';
 import { readConfig } from '../src/config.ts';
 
 const GOOD = {

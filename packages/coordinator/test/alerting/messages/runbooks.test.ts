@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import Fastify from 'fastify';
-import { runbookRoutes } from '../../../src/alerts/routes/runbooks.ts';
+import { runbookRoutes } from '../../../src/api/routes/alerts/runbooks.ts';
 import type { Message } from '../../../src/alerting/messages/announce.ts';
 import { storiesOf, storyOf } from '../../../src/alerting/messages/story.ts';
 import { RUNBOOK_BY_TYPE, RUNBOOK_NAMES } from '../../../src/alerting/messages/runbooks.ts';

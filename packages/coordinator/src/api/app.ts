@@ -1,0 +1,87 @@
+/** The HTTP API: shared hooks, error handling, and one plug-in per resource. */
+import swagger from '@fastify/swagger';
+import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
+import { makeUuid7 } from '@trustmonitor/protocol';
+import Fastify, { type FastifyInstance } from 'fastify';
+import type { TSchema } from 'typebox';
+import { randomBytes } from 'node:crypto';
+import { PageDirectory } from '../publishing/status-pages/definitions/directory.ts';
+import { pageAtDomain } from './routes/status-pages/domains.ts';
+import { requireTokens } from './http/access/auth.ts';
+import type { ApiContext } from './http/context.ts';
+import { allowOrigins } from './http/cors.ts';
+import { Guard } from './http/defence/guard.ts';
+import { POLICY, countRequests, guardAddresses, guardTokens } from './http/defence/install.ts';
+import { startHousekeeping } from './http/housekeeping.ts';
+import { installIdempotency } from './http/idempotency.ts';
+import { SWAGGER, describeRoutes } from './http/openapi/document.ts';
+import { handleClientError, handleFrameworkError, installProblems } from './http/problems.ts';
+import { PublicAddress } from './http/public-address.ts';
+import { supportReleasedCli } from './http/released/clients.ts';
+import { ROUTES } from './routes/index.ts';
+import { routeUpgrades } from './http/upgrades.ts';
+import { validatorOf } from './http/validate.ts';
+
+export type Api = FastifyInstance;
+
+export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<Api> {
+  const context = { ...parts, directory: new PageDirectory(parts.database, parts.clock) };
+  const { apiLimits, trustedProxies, corsOrigins } = context.settings;
+  const address = new PublicAddress(context.settings.publicUrl);
+  const app = Fastify({
+    rewriteUrl: address.routedUrl,
+    bodyLimit: apiLimits['body-bytes'],
+    // Even an empty list would make Fastify parse the forwarding headers.
+    trustProxy: trustedProxies.length > 0 && [...trustedProxies],
+    genReqId: () => makeUuid7(context.clock(), randomBytes(10)),
+    forceCloseConnections: true,
+    frameworkErrors: handleFrameworkError,
+    clientErrorHandler: handleClientError,
+  }).withTypeProvider<TypeBoxTypeProvider>();
+  app.setValidatorCompiler(({ schema, httpPart }) => validatorOf(schema as TSchema, httpPart));
+  // Response schemas are documentation only: the handler's value is sent unchanged.
+  app.setSerializerCompiler(() => (value) => JSON.stringify(value));
+  // JSON Merge Patch (RFC 7396).
+  app.addContentTypeParser(
+    'application/merge-patch+json',
+    { parseAs: 'string' },
+    app.getDefaultJsonParser('error', 'error'),
+  );
+  installProblems(app, context.log, apiLimits);
+  // Many clients set a content type even without a body.
+  app.addHook('onRequest', ({ headers }, _reply, done) => {
+    const isEmpty =
+      headers['transfer-encoding'] === undefined && !Number(headers['content-length']);
+    if (isEmpty) delete headers['content-type'];
+    done();
+  });
+  const guard = new Guard({ ...context, policy: POLICY });
+  await countRequests(app, context);
+  guardAddresses(app, guard, apiLimits);
+  await allowOrigins(app, corsOrigins);
+  requireTokens(app, context);
+  guardTokens(app, guard, apiLimits);
+  installIdempotency(app, context);
+  address.install(app, (request) => pageAtDomain(request, context) !== undefined);
+  routeUpgrades(app);
+  describeRoutes(app);
+  supportReleasedCli(app);
+  startHousekeeping(app, context);
+  await guard.refresh();
+  await addRoutes(app, context, guard);
+  return app;
+}
+
+export async function addRoutes(app: Api, context: ApiContext, guard: Guard): Promise<void> {
+  await app.register(swagger, SWAGGER);
+  for (const routes of ROUTES) {
+    const plugin = (scoped: Api, _options: unknown, done: () => void): void => {
+      routes(scoped, context, guard);
+      done();
+    };
+    // Fastify searches all loaded modules for a plugin that has no name.
+    await app.register(
+      Object.assign(plugin, { [Symbol.for('fastify.display-name')]: routes.name }),
+    );
+  }
+}

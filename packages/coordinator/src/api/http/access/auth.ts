@@ -1,0 +1,186 @@
+/** Authentication and authorisation, by bearer token or session. */
+import { TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { readOrCreate } from '../../../platform/runtime/private-file.ts';
+import type { Actor } from '../../../platform/store/audit.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { useSession } from '../../../manage/sign-in/sessions-table.ts';
+import { insertToken, type StoredToken } from '../../../platform/accounts/tokens-table.ts';
+import type { ApiContext } from '../context.ts';
+import { actorOf } from '../defence/caller.ts';
+import { isOverHttps, sessionIdOf } from '../cookie.ts';
+import { requireSameOrigin } from '../same-origin.ts';
+import { TokenCache } from '../../../manage/sign-in/token-cache.ts';
+import { Permissions, type Permission } from './permissions.ts';
+import { hashToken, isWellFormed, newToken } from '../../../platform/runtime/token.ts';
+import { findToken } from '../../../manage/sign-in/find-token.ts';
+import { Reach, reachOf } from '../../../platform/teams/index.ts';
+import { guardTeams, limitTo } from './teams.ts';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** The caller, as named in the audit log. */
+    actor: Actor;
+    /** The token that authorised the request; null on public routes. */
+    token: StoredToken | null;
+    /** When the caller's session expires; null for a bearer token. */
+    sessionEndsAt: Date | null;
+    /** Ends with the token or the session; null on public routes. */
+    permission: Permission | null;
+  }
+  interface FastifyContextConfig {
+    scope?: RouteScope;
+    /** Whether its body carries a secret that could be guessed. */
+    isSignIn?: boolean;
+    /** Whether it accepts cached tokens during a database outage. */
+    outlivesDatabase?: boolean;
+    /** Whether the token may also be the password of Basic authentication. */
+    takesPassword?: boolean;
+  }
+}
+
+/** The required scope. `token` accepts any valid token, and `public` needs none. */
+export type RouteScope = Scope | 'token' | 'public';
+
+/** Deny by default: a route without a scope needs `read` to be read and `admin` to be changed. */
+export function scopeOf(method: string, scope: RouteScope | undefined): RouteScope {
+  return scope ?? (method === 'GET' || method === 'HEAD' ? 'read' : 'admin');
+}
+
+export function requireTokens(app: FastifyInstance, context: ApiContext): void {
+  const cache = new TokenCache(context.database, context.clock);
+  app.decorateRequest('actor');
+  app.decorateRequest('token', null);
+  app.decorateRequest('sessionEndsAt', null);
+  app.decorateRequest('permission', null);
+  const permissions = new Permissions(context.database, context.log);
+  app.addHook('onClose', () => permissions.stop());
+  app.addHook('onRequest', async (request, reply) => {
+    if (request.is404) return;
+    const { config } = request.routeOptions;
+    const scope = scopeOf(request.method, config.scope);
+    if (scope === 'public') return;
+    const bearer =
+      bearerOf(request) ?? (config.takesPassword === true ? passwordOf(request) : null);
+    const { token, session } = await (bearer === null
+      ? identifySession(request, context)
+      : identifyBearer(bearer, context.database, config.outlivesDatabase === true ? cache : null));
+    const reach = scope === 'token' ? widestReach(token) : requireReach(token, scope);
+    limitTo(request, reach, scope);
+    const scopes = scope === 'token' || reach.isLimited ? [] : [scope];
+    request.token = token;
+    request.sessionEndsAt = session?.endsAt ?? null;
+    request.actor = { ...actorOf(request, token.name), token: token.id };
+    const grant = {
+      token: token.id,
+      session: session?.hash ?? null,
+      scopes,
+      teamRoles: token.teamRoles,
+    };
+    request.permission = permissions.hold(grant, reply);
+  });
+  guardTeams(app, context.database);
+}
+
+/** Throws `auth.forbidden` if the token has the scope nowhere. */
+function requireReach(token: StoredToken | null, scope: Scope): Reach {
+  const reach = token && reachOf(token, scope);
+  if (reach === null) throw lacking(token, scope);
+  return reach;
+}
+
+const widestReach = ({ scopes, teamRoles }: StoredToken): Reach =>
+  scopes.length > 0 ? Reach.ALL : new Reach(teamRoles.map(({ team }) => team));
+
+interface Caller {
+  readonly token: StoredToken;
+  /** Null for a bearer token. */
+  readonly session: { readonly hash: string; readonly endsAt: Date } | null;
+}
+
+/** Throws `auth.refused`. */
+async function identifyBearer(
+  bearer: string,
+  db: Queryable,
+  cache: TokenCache | null,
+): Promise<Caller> {
+  const token = await findToken(db, bearer, cache);
+  if (token === null) throw new TrustMonitorError('auth.refused', 'the token is not valid');
+  return { token, session: null };
+}
+
+/** Throws `auth.missing|refused|forbidden`. */
+async function identifySession(
+  request: FastifyRequest,
+  { database, settings }: ApiContext,
+): Promise<Caller> {
+  const id = sessionIdOf(request, isOverHttps(request, settings.publicUrl));
+  if (id === null) {
+    throw new TrustMonitorError('auth.missing', 'this needs a token', {
+      hint: 'Send "Authorization: Bearer TOKEN". A local stack has one in .trustmonitor/admin.token.',
+    });
+  }
+  requireSameOrigin(request);
+  const hash = hashToken(id);
+  const session = await useSession(database, hash);
+  if (session === null) throw new TrustMonitorError('auth.refused', 'the session has ended');
+  return { token: session.token, session: { hash, endsAt: session.expiresAt } };
+}
+
+/** Requires a further scope, for everything, for as long as the request runs. Throws `auth.forbidden`. */
+export function requireScope(
+  { token, permission }: Pick<FastifyRequest, 'token' | 'permission'>,
+  scope: Scope,
+): void {
+  if (token === null || !covers(token.scopes, scope)) throw lacking(token, scope);
+  permission?.grant.scopes.push(scope);
+}
+
+/** Like `requireScope`, but a role in a team is enough: the route applies the result. */
+export function reachFor(
+  { token, permission }: Pick<FastifyRequest, 'token' | 'permission'>,
+  scope: Scope,
+): Reach {
+  const reach = requireReach(token, scope);
+  if (!reach.isLimited) permission?.grant.scopes.push(scope);
+  return reach;
+}
+
+/** For a route that is not public. */
+export function callerIn({ token }: Pick<FastifyRequest, 'token'>): StoredToken {
+  if (token === null) throw new TrustMonitorError('internal', 'a route without a caller');
+  return token;
+}
+
+function lacking(token: StoredToken | null, scope: Scope): TrustMonitorError {
+  if (token !== null && token.account !== null) {
+    return new TrustMonitorError('auth.forbidden', `your role lacks "${scope}"`, {
+      hint: 'Ask an admin for a role that allows this.',
+    });
+  }
+  const who = token === null ? 'the caller' : `the token ${token.name}`;
+  return new TrustMonitorError('auth.forbidden', `${who} lacks "${scope}"`, {
+    hint: `Use a token with the scope ${scope}: POST /v1/tokens creates one.`,
+  });
+}
+
+export function bearerOf({ headers }: FastifyRequest): string | null {
+  return /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? null;
+}
+
+function passwordOf({ headers }: FastifyRequest): string | null {
+  const encoded = /^Basic +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? '';
+  return /^[^:]*:(.+)$/.exec(Buffer.from(encoded, 'base64').toString())?.[1] ?? null;
+}
+
+/** Creates the admin token at the first start, and ensures that it is in the database. */
+export async function ensureAdminToken(db: Queryable, file: string): Promise<void> {
+  const token = await readOrCreate(file, newToken);
+  if (!isWellFormed(token)) {
+    throw new TrustMonitorError('config.invalid', `${file} does not hold a token`, {
+      where: file,
+      hint: 'Remove the file: the next start creates a new token.',
+    });
+  }
+  await insertToken(db, { name: 'admin', hash: hashToken(token), scopes: ['admin'] });
+}

@@ -1,0 +1,39 @@
+/** The settings that routes read. */
+import type { InstallerSettings } from '../../manage/installer/line.ts';
+import type { GateSettings } from '../../publishing/deploy-gate/gate.ts';
+import type { ShownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
+import type { OidcSettings } from '../../manage/sign-in/oidc/settings.ts';
+import type { TlsSettings } from './tls-settings.ts';
+import type { ApiLimits } from './limits.ts';
+
+export interface ApiSettings extends InstallerSettings, ShownSettings {
+  readonly network: string;
+  readonly natsUrl: string;
+  readonly tls?: TlsSettings | null;
+  /** A copy of the root key, which signs new regions while the file exists. */
+  readonly rootKeyFile?: string | null;
+  /** RFC 3161 authorities that time-stamp the log. */
+  readonly timestampUrls: readonly string[];
+  /** Private networks that webhooks of status page subscribers may be in. */
+  readonly subscriberNetworks: readonly string[];
+  readonly metrics: MetricsSettings;
+  /** API limits, named as in docs/api.md. */
+  readonly apiLimits: ApiLimits;
+  /** Addresses and CIDR blocks of proxies whose `X-Forwarded-For` is trusted. */
+  readonly trustedProxies: readonly string[];
+  /** Origins that may call the API with a token. */
+  readonly corsOrigins: readonly string[];
+  /** URL of a trace, with `{traceId}` in it; null: no links to traces. */
+  readonly traceUrlTemplate: string | null;
+  /** Deployment stages, and the policy that decides about them. */
+  readonly gate: GateSettings;
+  /** Single sign-on for the console; null if users sign in with tokens only. */
+  readonly oidc: OidcSettings | null;
+}
+
+export interface MetricsSettings {
+  /** Whether `/metrics` answers without a token. */
+  readonly isPublic: boolean;
+  /** How many monitors get per-monitor series. */
+  readonly monitors: number;
+}

@@ -1,0 +1,72 @@
+/** Test notifications, and the delivery history of a channel. */
+import {
+  ChannelInput,
+  ChannelTest,
+  DeliveryResource,
+  PageOf,
+  PageQuery,
+  Slug,
+  Strict,
+} from '@trustmonitor/protocol';
+import {
+  selectDeliveryPage,
+  type StoredDelivery,
+} from '../../../alerting/channels/deliveries-table.ts';
+import { requireChannel } from '../../../alerting/channels/change-channel.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { paginate } from '../../http/page.ts';
+import { sendTest, testSettings } from '../../../alerting/channels/test-channel.ts';
+
+const Path = Strict({ id: Slug });
+const BY_NUMBER = { key: 'number', pattern: /^[1-9]\d{0,15}$/ } as const;
+
+export function deliveryRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'channels');
+  const { database } = context;
+
+  api.post('/v1/channels/:id/test', {
+    scope: 'channels:write',
+    summary: 'Send a test notification and return the outcome',
+    params: Path,
+    response: { 200: DeliveryResource },
+    handler: async ({ params, actor }) =>
+      showDelivery(await sendTest(context, await requireChannel(database, params.id), actor)),
+  });
+
+  api.post('/v1/channel-tests', {
+    scope: 'channels:write',
+    summary: 'Send a test notification with settings that are not saved',
+    body: ChannelInput,
+    response: { 200: ChannelTest },
+    handler: ({ body, actor }) => testSettings(context, body, actor),
+  });
+
+  api.get('/v1/channels/:id/deliveries', {
+    scope: 'channels:read',
+    summary: 'List the deliveries of a channel, newest first',
+    params: Path,
+    querystring: PageQuery,
+    response: { 200: PageOf(DeliveryResource) },
+    handler: async ({ params, query }) => {
+      await requireChannel(database, params.id);
+      const page = await paginate(query, BY_NUMBER, (before, limit) =>
+        selectDeliveryPage(database, params.id, before, limit),
+      );
+      return { ...page, data: page.data.map(showDelivery) };
+    },
+  });
+}
+
+export function showDelivery({
+  number: _number,
+  endedAt,
+  ...row
+}: StoredDelivery): DeliveryResource {
+  return {
+    ...row,
+    createdAt: row.createdAt.toISOString(),
+    endedAt: endedAt?.toISOString() ?? null,
+    nextAttemptAt: endedAt === null ? row.nextAttemptAt.toISOString() : null,
+  };
+}

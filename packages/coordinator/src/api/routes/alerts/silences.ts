@@ -1,0 +1,105 @@
+/** Routes for silences. */
+import {
+  PageOf,
+  PageQuery,
+  SilenceInput,
+  SilenceResource,
+  Strict,
+  Uuid7,
+} from '@trustmonitor/protocol';
+import Type from 'typebox';
+import { silenceWarnings } from '../../../alerting/routing/silence-warnings.ts';
+import { selectSelectable } from '../../../platform/store/selectable-table.ts';
+import {
+  selectSilence,
+  selectSilencePage,
+  type StoredSilence,
+} from '../../../alerting/routing/silences-table.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { keeping, paginate, BY_UUID } from '../../http/page.ts';
+import { createSilence, stopSilence, requireSilence } from '../../../alerting/routing/silences.ts';
+import { ofSelector, reachIn } from '../../http/access/teams.ts';
+
+const Path = Strict({ id: Uuid7 });
+const ListQuery = Strict({
+  ...PageQuery.properties,
+  state: Type.Optional(
+    Type.Enum(['open', 'ended'], { description: '`open`: those that are not over.' }),
+  ),
+});
+
+const ofSilence = ofSelector('silence', async (db, id) => (await selectSilence(db, id))?.match);
+
+export function silenceRoutes(app: Router, { database, clock }: ApiContext): void {
+  const api = endpoints(app, 'silences');
+  api.get('/v1/silences', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary: 'List silences, newest first, including ended ones',
+    querystring: ListQuery,
+    response: { 200: PageOf(SilenceResource) },
+    handler: async (request) => {
+      const { state = null } = request.query;
+      const contains = await reachIn(request).containing(database);
+      const select = keeping(
+        (before, limit) => selectSilencePage(database, { state, before }, limit),
+        ({ id }) => id,
+        (rows) => rows.filter(({ match }) => contains(match)),
+      );
+      const page = await paginate(request.query, BY_UUID, select);
+      return { ...page, data: page.data.map((row) => showSilence(row, clock())) };
+    },
+  });
+
+  api.get('/v1/silences/:id', {
+    scope: 'incidents:read',
+    teams: ofSilence,
+    summary: 'Show a silence',
+    params: Path,
+    response: { 200: SilenceResource },
+    handler: async ({ params }) => showSilence(await requireSilence(database, params.id), clock()),
+  });
+
+  api.post('/v1/silences', {
+    scope: 'incidents:write',
+    teams: 'filtered',
+    summary: 'Silence matching monitors; if none matches, a warning suggests similar ones',
+    body: SilenceInput,
+    response: { 201: SilenceResource },
+    handler: async (request, reply) => {
+      const [{ body, actor }, reach] = [request, reachIn(request)];
+      await reach.requireContains(database, body.match, '/match');
+      const written = await createSilence({ database, clock }, body, actor);
+      reply.status(201).header('location', `/v1/silences/${written.id}`);
+      const monitors = (await selectSelectable(database)).filter((one) => reach.has(one));
+      const warnings = silenceWarnings(body.match, body.all ?? false, monitors);
+      return { ...showSilence(written, clock()), ...(warnings.length > 0 && { warnings }) };
+    },
+  });
+
+  api.delete('/v1/silences/:id', {
+    scope: 'incidents:write',
+    teams: ofSilence,
+    summary: 'End a silence; alerts that are still open are sent then',
+    params: Path,
+    handler: ({ params: { id }, actor }) => stopSilence(database, id, actor),
+  });
+}
+
+function showSilence(silence: StoredSilence, nowMs: number): SilenceResource {
+  const { id, match, startsAt, endsAt, reason, createdAt, createdBy, endedAt, endedBy } = silence;
+  const isOver = endedAt !== null || endsAt.getTime() <= nowMs;
+  return {
+    id,
+    match,
+    reason,
+    createdBy,
+    endedBy,
+    state: isOver ? 'ended' : startsAt.getTime() > nowMs ? 'pending' : 'active',
+    from: startsAt.toISOString(),
+    until: endsAt.toISOString(),
+    createdAt: createdAt.toISOString(),
+    endedAt: endedAt?.toISOString() ?? null,
+  };
+}

@@ -1,0 +1,75 @@
+/**
+ * Parses a plan sent as NDJSON: first the plan without its monitors, then one monitor per line.
+ * Parsing many megabytes of JSON at once would delay this process's rounds.
+ */
+import { RESOURCE_KINDS, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
+import type { IncomingMessage } from 'node:http';
+import { limitExceeded, type ApiLimits, type LimitName } from '../../http/limits.ts';
+import type { Router } from '../../http/context.ts';
+
+export function readPlans(app: Router, limits: ApiLimits): void {
+  app.addContentTypeParser(
+    'application/x-ndjson',
+    (_request: FastifyRequest, payload: IncomingMessage) => planOf(payload, limits),
+  );
+}
+
+async function planOf(payload: AsyncIterable<Buffer>, limits: ApiLimits): Promise<unknown> {
+  let plan: object | null = null;
+  const monitors: unknown[] = [];
+  for await (const { text, number } of linesOf(payload, limits)) {
+    const value = parsed(text, number);
+    if (plan === null) plan = value;
+    else monitors.push(value);
+    requireCount('monitors', monitors.length, limits);
+  }
+  return { ...plan, monitors };
+}
+
+async function* linesOf(payload: AsyncIterable<Buffer>, limits: ApiLimits) {
+  const decoder = new TextDecoder();
+  let [bytes, number, rest] = [0, 0, ''];
+  for await (const chunk of payload) {
+    bytes += chunk.length;
+    if (bytes > limits['apply-bytes'])
+      throw limitExceeded('apply-bytes', limits, 'input.too_large');
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
+    rest = lines.pop() ?? '';
+    for (const text of lines) {
+      number += 1;
+      if (text.trim() !== '') yield { text, number };
+    }
+  }
+  if (rest.trim() !== '') yield { text: rest, number: number + 1 };
+}
+
+function parsed(text: string, number: number): object {
+  try {
+    // `__proto__` would become a prototype, as in any other body (secure-json-parse).
+    const value: unknown = JSON.parse(text, (key, member: unknown) => {
+      if (key === '__proto__') throw new SyntaxError('has a key __proto__');
+      return member;
+    });
+    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
+  } catch (cause) {
+    throw new TrustMonitorError('input.malformed', `line ${number} is not JSON: ${String(cause)}`, {
+      cause,
+    });
+  }
+  throw new TrustMonitorError('input.malformed', `line ${number} is not a JSON object`);
+}
+
+/** The limit of a list is named after it: `apply-status-pages`. */
+function requireCount(list: string, count: number, limits: ApiLimits): void {
+  const limit = `apply-${list.replace(/[A-Z]/g, '-$&').toLowerCase()}` as LimitName;
+  if (count > limits[limit]) throw limitExceeded(limit, limits, 'input.too_large', `/${list}`);
+}
+
+/** Throws `input.too_large` and names the limit. */
+export function requireWithin(plan: Partial<PlanInput>, limits: ApiLimits): void {
+  for (const { planKey } of RESOURCE_KINDS) {
+    const section = plan[planKey];
+    if (Array.isArray(section)) requireCount(planKey, section.length, limits);
+  }
+}

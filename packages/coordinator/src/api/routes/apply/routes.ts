@@ -1,0 +1,148 @@
+/** Monitors as code over HTTP: a whole file is planned or applied. */
+import { ApplyEvent, PlanInput, PlanResult, type Scope } from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
+import { partsOf } from '../../../platform/runtime/parts.ts';
+import { callerIn, requireScope } from '../../http/access/auth.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { problemOfError } from '../../http/problems.ts';
+import { OutStream } from '../../http/stream.ts';
+import { hostnameOf } from '../status-pages/domains.ts';
+import { readPlans, requireWithin } from './body.ts';
+import { applyPlan } from '../../../manage/apply/apply.ts';
+import { Plan, scopesToApply } from '../../../manage/apply/plan.ts';
+import { reachIn } from '../../http/access/teams.ts';
+import { reachOf } from '../../../platform/teams/index.ts';
+
+const NDJSON = 'application/x-ndjson';
+const AS_LINES =
+  'Send large plans as application/x-ndjson: first the plan without `monitors`, then one ' +
+  'monitor per line.';
+
+export function planRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'monitors as code');
+  const { database, settings } = context;
+  const bodyLimit = settings.apiLimits['apply-bytes'];
+  readPlans(app, settings.apiLimits);
+
+  api.post('/v1/plan', {
+    scope: 'monitors:read',
+    teams: 'filtered',
+    summary: 'Preview the changes that an apply would make',
+    description:
+      'For a token that may not write a resource, one with a secret value is always ' +
+      `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
+    body: PlanInput,
+    response: { 200: PlanResult },
+    bodyLimit,
+    handler: async (request) => (await prepare(request, context)).preview(database),
+  });
+
+  api.post('/v1/apply', {
+    scope: 'monitors:write',
+    teams: 'filtered',
+    summary: 'Apply a monitors file atomically',
+    description:
+      `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
+      '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',
+    body: PlanInput,
+    response: {
+      200: {
+        description: 'The changes; or, as NDJSON, the progress',
+        content: {
+          'application/json': { schema: PlanResult },
+          [NDJSON]: { schema: ApplyEvent },
+        },
+      },
+    },
+    bodyLimit,
+    handler: async (request, reply) => {
+      if (request.headers.accept?.includes(NDJSON) !== true) {
+        return applyRequest(request, context, () => undefined);
+      }
+      const stream = new OutStream();
+      void streamProgress(stream, (emit) => applyRequest(request, context, emit), context);
+      return stream.send(reply, NDJSON);
+    },
+  });
+}
+
+type ApplyStep = Extract<ApplyEvent, { type: 'apply.progress' }>['step'];
+
+/** Streams the progress of an apply as NDJSON. */
+async function streamProgress(
+  stream: OutStream,
+  apply: (emit: (step: ApplyStep, done: number) => void) => Promise<PlanResult>,
+  { log }: ApiContext,
+): Promise<void> {
+  const send = (event: ApplyEvent): boolean => stream.write(`${JSON.stringify(event)}\n`);
+  try {
+    const result = await apply((step, done) => send({ type: 'apply.progress', step, done }));
+    for (const changes of partsOf(result.changes)) {
+      send({ type: 'apply.changes', changes });
+      await stream.caughtUp();
+    }
+    const { changes: _sent, ...rest } = result;
+    send({ type: 'apply.done', ...rest });
+  } catch (error) {
+    send({ type: 'apply.failed', problem: problemOfError(error, log) });
+  }
+  stream.end();
+}
+
+type PlanRequest = Pick<FastifyRequest, 'actor' | 'token' | 'permission' | 'headers'> & {
+  body: PlanInput;
+};
+
+/** Whether the caller has the scope wherever the route's own scope reaches. */
+function holdsThroughout(request: PlanRequest, scope: Scope): boolean {
+  return reachOf(callerIn(request), scope)?.covers(reachIn(request)) === true;
+}
+
+/** A role in a team never stands in for `admin`, which custom domains need. */
+function requireToApply(request: PlanRequest, scope: Scope): void {
+  const isTeams =
+    reachIn(request).isLimited && scope !== 'admin' && holdsThroughout(request, scope);
+  if (!isTeams) requireScope(request, scope);
+}
+
+function prepare(
+  request: PlanRequest,
+  { database, secretBox, keyRings, settings, clock }: ApiContext,
+  onChecked?: (done: number) => void,
+): Promise<Plan> {
+  requireWithin(request.body, settings.apiLimits);
+  return Plan.prepare(
+    database,
+    request.body,
+    {
+      box: secretBox,
+      members: keyRings.members,
+      nowMs: clock(),
+      hostnames: [hostnameOf(request), new URL(settings.publicUrl).hostname],
+      reach: reachIn(request),
+      may: (scope) => holdsThroughout(request, scope),
+    },
+    onChecked,
+  );
+}
+
+/** `onProgress`: how many monitors were checked or written so far. */
+async function applyRequest(
+  request: PlanRequest,
+  context: ApiContext,
+  onProgress: (step: ApplyStep, done: number) => void,
+): Promise<PlanResult> {
+  for (const scope of scopesToApply(request.body)) requireToApply(request, scope);
+  const plan = await prepare(request, context, (done) => onProgress('checked', done));
+  return applyPlan(context, plan, {
+    actor: request.actor,
+    reach: reachIn(request),
+    requireScope: (scope) => requireToApply(request, scope),
+    onWritten: (done) => {
+      request.permission?.throwIfEnded();
+      onProgress('written', done);
+    },
+    confirm: () => request.permission?.confirm(),
+  });
+}

@@ -1,0 +1,96 @@
+/** The web console at `/`. Its files are public; the API protects the data. */
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { FastifyReply } from 'fastify';
+import { ConsoleSite, type SiteFile } from './site.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
+import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
+import type { Router } from '../../http/context.ts';
+
+/** The build output of `packages/console`. It is served if present, and never imported. */
+const BUILT = new URL('../../../../../console/dist/', import.meta.url);
+
+/** The routes of the single-page app (`packages/console/src/routes.ts`). */
+export const CONSOLE_PATHS = [
+  '/',
+  '/monitors/*',
+  '/incidents',
+  '/incidents/*',
+  '/warnings',
+  '/warnings/*',
+  '/check',
+  '/regions',
+  '/deployments',
+  '/slos',
+  '/slos/*',
+  '/reports',
+  '/notifications',
+  '/maintenance',
+  '/transparency',
+  '/settings',
+  '/diagnostics',
+  '/audit',
+  '/on-call',
+  '/people',
+  '/account',
+  '/status-pages',
+  '/status-pages/*',
+  '/import',
+  '/wall',
+] as const;
+
+/** Maps pages that notifications link to now to the resources that release 0.1.0 linked to. */
+const LINKED: Readonly<Record<string, string>> = { '/': '/v1/notices', '/regions': '/v1/agents' };
+
+const POLICY =
+  "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; manifest-src 'self'; " +
+  "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+
+export function consoleRoutes(app: Router): void {
+  const site = new ConsoleSite(BUILT);
+  const sendPage = async (reply: FastifyReply, name: string): Promise<FastifyReply> => {
+    const file = await site.page(name, reply.request.basePath);
+    if (file !== null) return send(reply, file, 'no-cache');
+    throw new TrustMonitorError('not_found', 'the console has not been built', {
+      hint: 'Build it with `npm run build`. The API is described at /docs.',
+    });
+  };
+
+  for (const path of CONSOLE_PATHS) {
+    app.get(path, PUBLIC_PAGE, async ({ headers, url }, reply) => {
+      // A program that follows a notification's link with a token wants the API resource.
+      const resource = path.endsWith('/*') ? `/v1${url}` : LINKED[path];
+      // Proxies in front of the console may send their own credentials.
+      if (resource !== undefined && /^bearer +tm_/i.test(headers.authorization ?? '')) {
+        return reply.redirect(resource, 307);
+      }
+      // The console shows anomalies on the monitor's page.
+      const monitor = /^(\/monitors\/[\w-]+)\/baseline(?:$|\?)/.exec(url)?.[1];
+      if (monitor !== undefined) return reply.redirect(monitor, 307);
+      return sendPage(reply, 'index.html');
+    });
+  }
+
+  for (const name of ['push-worker.js', 'event-worker.js', 'manifest.webmanifest']) {
+    app.get(`/${name}`, PUBLIC_PAGE, (_request, reply) => sendPage(reply, name));
+  }
+
+  app.get<{ Params: { name: string } }>('/assets/:name', PUBLIC_PAGE, async ({ params }, reply) => {
+    const hint = 'The console may have been upgraded: reload the page.';
+    const asset = found(await site.asset(params.name), 'such part of the console', hint);
+    return send(reply, asset, 'public, max-age=31536000, immutable');
+  });
+}
+
+function send(reply: FastifyReply, file: SiteFile, cacheControl: string): FastifyReply {
+  const { type, bytes, gzipped, etag } = file;
+  const { headers } = reply.request;
+  secured(reply, POLICY)
+    .header('cache-control', cacheControl)
+    .header('cross-origin-opener-policy', 'same-origin')
+    .header('vary', 'accept-encoding')
+    .header('etag', etag);
+  if (headers['if-none-match'] === etag) return reply.status(304).send();
+  reply.type(type);
+  if (!/\bgzip\b/.test(headers['accept-encoding'] ?? '')) return reply.send(bytes);
+  return reply.header('content-encoding', 'gzip').send(gzipped);
+}

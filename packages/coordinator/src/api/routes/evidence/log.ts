@@ -1,0 +1,141 @@
+/** Serves the transparency log in the layout of https://c2sp.org/tlog-tiles. */
+import { TILE_WIDTH, formatEntries, parseTilePath } from '@trustmonitor/evidence';
+import {
+  CheckpointResource,
+  Envelope,
+  LogGapResource,
+  PageOf,
+  PageQuery,
+  Sha256Hex,
+  Strict,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
+import type { Queryable } from '../../../platform/store/database.ts';
+import {
+  selectCheckpointPage,
+  selectNewestCheckpoint,
+} from '../../../platform/store/checkpoints.ts';
+import {
+  selectLogEntries,
+  selectLogIndexes,
+  selectLoggedEnvelope,
+  selectTiles,
+  tileKey,
+} from '../../../platform/store/log.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { paginate } from '../../http/page.ts';
+import { noLog } from '../../../history/evidence/evidence.ts';
+import { findGap } from '../../../history/evidence/gap/find-gap.ts';
+import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';
+import { showCheckpoint } from './show-checkpoint.ts';
+
+const HASH_BYTES = 32;
+const BY_SIZE = { key: 'size', pattern: /^\d{1,15}$/ } as const;
+
+export function logRoutes(app: Router, context: ApiContext): void {
+  const { database } = context;
+  gapRoute(app, context);
+  const api = endpoints(app, 'log');
+
+  api.get('/log/checkpoint', {
+    scope: 'public',
+    summary: 'Get the newest cosigned checkpoint, as a signed note',
+    handler: async (_request, reply) => {
+      const newest = await selectNewestCheckpoint(database, { cosigned: true });
+      const note = newest?.cosigned ?? null;
+      if (note === null) {
+        throw new TrustMonitorError('not_found', 'no checkpoint has been cosigned yet');
+      }
+      return reply
+        .type('text/plain; charset=utf-8')
+        .header('cache-control', 'no-store')
+        .send(Buffer.from(note));
+    },
+  });
+
+  api.get('/v1/log/checkpoints', {
+    scope: 'public',
+    summary: 'List retained checkpoints with their cosignatures, newest first',
+    querystring: PageQuery,
+    response: { 200: PageOf(CheckpointResource) },
+    handler: ({ query }) =>
+      paginate(query, BY_SIZE, async (last, limit) => {
+        const before = last === null ? null : Number(last);
+        return (await selectCheckpointPage(database, before, limit)).map(showCheckpoint);
+      }),
+  });
+
+  api.get('/log/tile/*', {
+    scope: 'public',
+    summary: 'Get a tile: <level>/<n> or entries/<n>, with .p/<width> for a partial one',
+    // No schema for the path: typebox makes a regular expression of its name, which is `*`.
+    handler: async ({ params }, reply) => {
+      const path = (params as { readonly '*': string })['*'];
+      const bytes = await tileBytes(database, `tile/${path}`);
+      if (bytes === null) throw new TrustMonitorError('not_found', 'the log has no such tile');
+      // A tile never changes: a partial one has its width in its name.
+      reply.header('cache-control', 'public, max-age=31536000, immutable');
+      return reply.type('application/octet-stream').send(Buffer.from(bytes));
+    },
+  });
+
+  api.get('/log/payload/:digest', {
+    scope: 'read',
+    summary: 'Get a logged document by the SHA-256 of its payload',
+    params: Strict({ digest: Sha256Hex }),
+    response: { 200: Envelope },
+    handler: async ({ params }) => {
+      const envelope =
+        (await selectLoggedEnvelope(database, params.digest)) ??
+        (await selectRecoveredRecord(database, params.digest));
+      if (envelope !== null) return envelope;
+      throw await missing(database, params.digest);
+    },
+  });
+}
+
+function gapRoute(app: Router, context: ApiContext): void {
+  endpoints(app, 'log').post('/v1/log/gap', {
+    scope: 'keys:write',
+    operationId: 'findLogGap',
+    summary: 'Ask the witnesses what a restored log lacks',
+    description:
+      'Stores the incident records that they give back, and returns the gap for the root to sign.',
+    response: { 200: LogGapResource },
+    handler: () => {
+      if (context.transparency === null) throw noLog();
+      return findGap(context, context.transparency);
+    },
+  });
+}
+
+/** A document that is logged but no longer stored is an expired batch. */
+async function missing(db: Queryable, digest: string): Promise<TrustMonitorError> {
+  const isLogged = (await selectLogIndexes(db, [digest])).size > 0;
+  if (!isLogged) return new TrustMonitorError('not_found', 'no such document is logged');
+  return new TrustMonitorError('gone', 'the batch has expired', {
+    hint: 'Its leaf stays in the log. TM_RETENTION_RAW_DAYS says how long batches are kept.',
+  });
+}
+
+/** Exactly the requested width of a tile; null if the log is not that long yet. */
+async function tileBytes(db: Queryable, path: string): Promise<Uint8Array | null> {
+  const { level, index, width } = requireTilePath(path);
+  if (level === 'entries') {
+    const entries = await selectLogEntries(db, index * TILE_WIDTH, width);
+    return entries.length === width ? formatEntries(entries.map(({ body }) => body)) : null;
+  }
+  const tiles = await selectTiles(db, [{ level, index, width }]);
+  const hashes = tiles.get(tileKey(level, index));
+  if (hashes === undefined || hashes.length < width * HASH_BYTES) return null;
+  return hashes.subarray(0, width * HASH_BYTES);
+}
+
+function requireTilePath(path: string): ReturnType<typeof parseTilePath> {
+  try {
+    return parseTilePath(path);
+  } catch (cause) {
+    throw new TrustMonitorError('not_found', 'the path is not a tile path', { cause });
+  }
+}

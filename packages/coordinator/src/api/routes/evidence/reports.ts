@@ -1,0 +1,151 @@
+/** Signed reports of the uptime of a monitor or a group. */
+import type { Span } from '@trustmonitor/evidence';
+import {
+  formatTimestamp,
+  REPORT_MEDIA_TYPES,
+  ReportList,
+  Slug,
+  Strict,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
+import Type, { type Static } from 'typebox';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { Instant } from '../../http/page.ts';
+import { found, requireInstant } from '../../../platform/runtime/input-errors.ts';
+import { mapInSlices } from '../../../platform/runtime/map-in-slices.ts';
+import { reportDocument, selectionDocument } from '../../../publishing/pdf/report.ts';
+import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
+import { periodOfMonth } from '../../../publishing/reports/period.ts';
+import { reportFileOf, reportFilesOf } from '../../../publishing/reports/report-file.ts';
+import {
+  selectionOf,
+  signAll,
+  summariesOf,
+  type Selection,
+  type SelectionParts,
+} from '../../../publishing/reports/selection.ts';
+import {
+  evidenceResponse,
+  PDF_RESPONSE,
+  sendBundle,
+  sendPdf,
+  sendSigstore,
+} from './send-evidence.ts';
+import { reachIn } from '../../http/access/teams.ts';
+import type { Reach } from '../../../platform/teams/index.ts';
+import { requireOwnReports } from '../../../publishing/reports/teams.ts';
+
+const PERIOD = {
+  month: Type.Optional(
+    Type.String({
+      pattern: '^2\\d{3}-(?:0[1-9]|1[0-2])$',
+      patternErrorMessage: 'must be a month, such as 2026-01',
+      description: 'Instead of `from` and `to`: a month (UTC), or as much of it as has passed.',
+    }),
+  ),
+  from: Type.Optional(Instant('Start of the period.')),
+  to: Type.Optional(Instant('End of the period, exclusive. It must be in the past.')),
+};
+
+/** A monitor or a group, and a period. */
+export const ReportChoice = Strict({
+  monitor: Type.Optional(Slug),
+  group: Type.Optional(Type.String({ minLength: 1, maxLength: 200 })),
+  ...PERIOD,
+});
+
+function requestedPeriod({ month, from, to }: Static<typeof ReportChoice>, nowMs: number): Span {
+  if (month !== undefined && from === undefined && to === undefined)
+    return periodOfMonth(month, nowMs);
+  if (month === undefined && from !== undefined && to !== undefined) {
+    return {
+      fromMs: requireInstant(from, '/from').getTime(),
+      toMs: requireInstant(to, '/to').getTime(),
+    };
+  }
+  throw new TrustMonitorError('input.invalid', 'name either a month, or both from and to', {
+    where: month === undefined ? (from === undefined ? '/from' : '/to') : '/month',
+    hint: 'Such as month=2026-01.',
+  });
+}
+
+/** The reports to sign or hand out. Throws `auth.forbidden` if they would name another team's monitors. */
+export async function selectionToSign(
+  { database, clock }: ApiContext,
+  choice: Static<typeof ReportChoice>,
+  reach: Reach,
+): Promise<Selection> {
+  const selection = await selectionOf(database, choice, requestedPeriod(choice, clock()), reach);
+  await requireOwnReports(database, reach, selection);
+  return selection;
+}
+
+export function reportingParts(context: ApiContext): SelectionParts {
+  const { network, retention } = context.settings;
+  return { ...context, network, retention, isLogged: context.transparency !== null };
+}
+
+export function reportRoutes(app: Router, context: ApiContext): void {
+  const { database, keyRings, clock } = context;
+  const parts = reportingParts(context);
+  const api = endpoints(app, 'reports');
+
+  api.get('/v1/monitors/:id/report', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary:
+      'Get the uptime report of a period, which `trustmonitor verify` checks offline. It is ' +
+      'signed and logged on the first request, and never changes',
+    params: Strict({ id: Slug }),
+    querystring: Strict({ ...PERIOD, format: Type.Optional(Type.Enum(['json', 'pdf', 'cosign'])) }),
+    response: { 200: evidenceResponse('The report file', REPORT_MEDIA_TYPES.toReversed()) },
+    handler: async (request, reply) => {
+      const {
+        params: { id: monitor },
+        query,
+        actor,
+      } = request;
+      const selection = await selectionToSign(context, { ...query, monitor }, reachIn(request));
+      const [signed = null] = await signAll(selection, actor, parts);
+      const report = found(signed, `monitor ${monitor}`);
+      if (query.format === 'cosign') {
+        return sendSigstore(reply, await cosignBundleOf(report, context));
+      }
+      const bytes = await reportFileOf(database, report, keyRings);
+      if (query.format === 'pdf') return sendPdf(reply, reportDocument(bytes, keyRings.root));
+      return sendBundle(reply, bytes, `uptime-${monitor}`);
+    },
+  });
+
+  api.get('/v1/reports', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary: 'Preview the uptime reports of a monitor or a group, without signing them',
+    querystring: ReportChoice,
+    response: { 200: ReportList },
+    handler: async (request) => {
+      const period = requestedPeriod(request.query, clock());
+      const selection = await selectionOf(database, request.query, period, reachIn(request));
+      const { fromMs, toMs } = selection.period;
+      const data = await summariesOf(selection, parts);
+      return { from: formatTimestamp(fromMs), to: formatTimestamp(toMs), data };
+    },
+  });
+
+  api.get('/v1/reports/pdf', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary:
+      'Get one PDF for a monitor or a group, with the signed report of each monitor attached',
+    querystring: ReportChoice,
+    response: { 200: PDF_RESPONSE },
+    handler: async (request, reply) => {
+      const { query, actor } = request;
+      const selection = await selectionToSign(context, query, reachIn(request));
+      const files = await reportFilesOf(database, await signAll(selection, actor, parts), keyRings);
+      const documents = await mapInSlices(files, (bytes) => reportDocument(bytes, keyRings.root));
+      return sendPdf(reply, selectionDocument(selection.group, documents));
+    },
+  });
+}

@@ -1,0 +1,36 @@
+/** Evidence downloads. Signed bytes are sent unchanged, and their schema is the verifier's. */
+import { SIGSTORE_MEDIA_TYPE, mediaTypeIn } from '@trustmonitor/evidence';
+import Type from 'typebox';
+import type { FastifyReply } from 'fastify';
+import type { EvidenceDocument } from '../../../publishing/pdf/content.ts';
+import { renderPdf } from '../../../publishing/pdf/pdf.ts';
+
+const PDF_MEDIA_TYPE = 'application/pdf';
+
+export const PDF_RESPONSE = {
+  description: 'PDF/A-3b',
+  content: { [PDF_MEDIA_TYPE]: { schema: Type.Unknown() } },
+};
+
+export function evidenceResponse(description: string, mediaTypes: readonly string[]) {
+  const types = [...mediaTypes, SIGSTORE_MEDIA_TYPE, PDF_MEDIA_TYPE];
+  const content = Object.fromEntries(types.map((type) => [type, { schema: Type.Unknown() }]));
+  return { description, content };
+}
+
+const attachment = (reply: FastifyReply, name: string) =>
+  reply.header('content-disposition', `attachment; filename="${name}"`);
+
+export const sendBundle = (reply: FastifyReply, bytes: Uint8Array, name: string) =>
+  attachment(reply.type(mediaTypeIn(bytes)), `${name}.json`).send(Buffer.from(bytes));
+
+export const sendSigstore = (reply: FastifyReply, bundle: string | Uint8Array) =>
+  reply.type(SIGSTORE_MEDIA_TYPE).send(Buffer.from(bundle));
+
+export async function sendPdf(reply: FastifyReply, document: EvidenceDocument) {
+  const pdf = await renderPdf(document);
+  return attachment(
+    reply.type(PDF_MEDIA_TYPE),
+    `${(document.several ?? document.evidence).name}.pdf`,
+  ).send(pdf);
+}

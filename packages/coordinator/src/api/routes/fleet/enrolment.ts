@@ -1,0 +1,198 @@
+/** Enrols and revokes agents, renews their broker credentials, and publishes key rings. */
+import type { IncomingHttpHeaders } from 'node:http';
+import { verifyWithNkey } from '@trustmonitor/bus';
+import { decodeBase64, encodeUtf8, withoutPin } from '@trustmonitor/evidence';
+import {
+  CredentialRequest,
+  CredentialResource,
+  GATEWAY,
+  JoinRequest,
+  JoinTokenInput,
+  JoinTokenResource,
+  JoinedResource,
+  KeyRingInput,
+  KeyRingResource,
+  MAX_JOIN_TOKEN_SECONDS,
+  RegionInput,
+  RootKeyState,
+  Slug,
+  Strict,
+  TrustMonitorError,
+  credentialRequestText,
+  isGatewayUrl,
+  parseTimestamp,
+} from '@trustmonitor/protocol';
+import Type from 'typebox';
+import { isBadRequest, type Enrolled } from '../../../fleet/enrolment/enrolment.ts';
+import { storeInvitation } from '../../../fleet/enrolment/invite.ts';
+import { newJoinToken } from '../../../fleet/enrolment/token.ts';
+import type { Actor } from '../../../platform/store/audit.ts';
+import { selectEnrolledNkey } from '../../../core/agents/enrolment-table.ts';
+import { addRegion, rootKeyState } from '../../../fleet/regions/add-region.ts';
+import { claimsFor, installLine } from '../../../manage/installer/line.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { actorOf } from '../../http/defence/caller.ts';
+
+const Path = Strict({ agent: Slug });
+/** The clock skew allowed in a renewal request. */
+const MAX_SKEW_MS = 120_000;
+
+export function enrolmentRoutes(app: Router, context: ApiContext): void {
+  const { enrolment } = context;
+  const api = endpoints(app, 'agents');
+
+  api.post('/v1/agents/join-tokens', {
+    scope: 'agents:write',
+    operationId: 'createJoinToken',
+    summary: 'Create a token for one agent to join a region',
+    description:
+      'The token can be used once, within an hour at most, and is shown only in this response.',
+    body: JoinTokenInput,
+    response: { 201: JoinTokenResource },
+    handler: async ({ body, actor }, reply) =>
+      reply.status(201).send(await invite(body, actor, context)),
+  });
+
+  api.post('/v1/agents/join', {
+    scope: 'public',
+    operationId: 'joinAsAgent',
+    summary: 'Join as an agent, with a join token',
+    body: JoinRequest,
+    response: { 201: JoinedResource },
+    handler: async (request, reply) => {
+      requireWayToBroker(request.headers, context);
+      const actor = actorOf(request, 'join token');
+      const enrolled = await enrolment.join(request.body, actor).catch(blameCaller);
+      return reply.status(201).send(await describe(enrolled, context));
+    },
+  });
+
+  api.post('/v1/agents/:agent/credential', {
+    scope: 'public',
+    operationId: 'renewAgentCredential',
+    summary: 'Renew the credential of an agent that was offline for too long',
+    description: 'Signed by the NKey that the agent joined with.',
+    params: Path,
+    body: CredentialRequest,
+    response: { 200: CredentialResource },
+    handler: async ({ params, body }) => ({ credential: await renew(params.agent, body, context) }),
+  });
+
+  api.post('/v1/agents/:agent/revoke', {
+    scope: 'agents:write',
+    summary: 'Revoke an agent; its results are rejected from now on',
+    params: Path,
+    response: { 200: KeyRingResource },
+    handler: async ({ params, actor }) => ({
+      version: await enrolment.revoke(params.agent, actor),
+    }),
+  });
+
+  endpoints(app, 'keys').post('/v1/keyrings', {
+    scope: 'keys:write',
+    summary: 'Publish signed versions of the key ring',
+    body: KeyRingInput,
+    response: { 200: KeyRingResource },
+    handler: async ({ body, actor }) => ({
+      version: await enrolment.publish(body.envelopes, actor).catch(blameCaller),
+    }),
+  });
+
+  joinRegionRoutes(app, context);
+}
+
+function joinRegionRoutes(app: Router, context: ApiContext): void {
+  const { enrolment } = context;
+  const api = endpoints(app, 'agents');
+
+  api.post('/v1/regions', {
+    scope: 'keys:write',
+    operationId: 'addRegion',
+    summary: 'Add a region that agents can join',
+    description: 'Signed by the root, so its key must be on the server.',
+    body: RegionInput,
+    response: { 201: KeyRingResource },
+    handler: async ({ body, actor }, reply) =>
+      reply.status(201).send({ version: await addRegion(body, actor, context) }),
+  });
+
+  api.get('/v1/join-regions', {
+    scope: 'agents:read',
+    summary: 'List the regions that agents can join, including empty ones',
+    response: { 200: Strict({ regions: Type.Array(Slug), rootKey: RootKeyState }) },
+    handler: () => ({ regions: [...enrolment.regions], rootKey: rootKeyState(context) }),
+  });
+}
+
+async function invite(
+  { region, agent, ttlSeconds = MAX_JOIN_TOKEN_SECONDS }: JoinTokenInput,
+  actor: Actor,
+  { enrolment, database, settings }: ApiContext,
+): Promise<JoinTokenResource> {
+  enrolment.requireRegion(region);
+  const token = newJoinToken(await claimsFor(settings, region));
+  const grant = { region, agent: agent ?? null };
+  const until = await storeInvitation(database, { ...grant, token, ttlSeconds }, actor);
+  const expiresAt = until.toISOString();
+  const command = `trustmonitor agent join --url ${settings.publicUrl}`;
+  const install = await installLine(settings, token);
+  return { token, ...grant, expiresAt, command, install };
+}
+
+/** Before the token is spent: a released agent would join, and then never connect. */
+function requireWayToBroker(headers: IncomingHttpHeaders, { settings }: ApiContext): void {
+  if (!isGatewayUrl(settings.natsAdvertise) || GATEWAY.abilityHeader in headers) return;
+  const address = `${new URL(settings.publicUrl).hostname}:4222`;
+  throw new TrustMonitorError(
+    'join.refused',
+    'this server’s broker is reached over WebSocket, which this release of the agent cannot do',
+    {
+      hint: `Run the install line of "trustmonitor agents invite". Or keep this release: add TM_NATS_ADVERTISE=tls://${address} to the server's server.env and run "trustmonitor server restart", or start "trustmonitor up" with TM_NATS_ADVERTISE=nats://${address}. The token was not used.`,
+    },
+  );
+}
+
+async function describe(
+  { agent, region, group, nkey, logVkey }: Enrolled,
+  { credentials, keyRings, settings }: ApiContext,
+): Promise<JoinedResource> {
+  return {
+    network: settings.network,
+    agent,
+    region,
+    group,
+    natsUrl: settings.natsAdvertise,
+    apiUrl: settings.publicUrl,
+    logVkey,
+    credential: (await credentials?.issue(agent, region, nkey)) ?? null,
+    // Released agents refuse fields that they do not know.
+    root: withoutPin(keyRings.root),
+  };
+}
+
+/** Throws the same `auth.refused` for every failure, so that it reveals nothing. */
+async function renew(
+  agent: string,
+  { nkey, at, signature }: CredentialRequest,
+  { database, credentials, keyRings, settings, clock }: ApiContext,
+): Promise<string> {
+  const message = encodeUtf8(credentialRequestText(settings.network, agent, at));
+  const isFresh = Math.abs(clock() - parseTimestamp(at)) <= MAX_SKEW_MS;
+  const isSigned = verifyWithNkey(nkey, message, decodeBase64(signature));
+  const region = keyRings.ring.regionOf(agent);
+  const isKnown = isFresh && isSigned && (await selectEnrolledNkey(database, agent)) === nkey;
+  if (!isKnown || region === null || credentials === null) {
+    throw new TrustMonitorError('auth.refused', `no credential for ${agent}`, {
+      hint: 'The agent must be enrolled and not revoked, with a clock accurate to two minutes.',
+    });
+  }
+  return credentials.issue(agent, region, nkey);
+}
+
+/** A bad signature is a client error here, since it came with the request. */
+function blameCaller(error: unknown): never {
+  if (!isBadRequest(error)) throw error;
+  const { message } = error as Error;
+  throw new TrustMonitorError('input.invalid', message, { where: '/envelope', cause: error });
+}

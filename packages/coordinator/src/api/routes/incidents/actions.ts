@@ -1,0 +1,75 @@
+/** Actions on an incident: acknowledge, add a note, resolve manually. */
+import {
+  IncidentAckInput,
+  IncidentResolveInput,
+  IncidentNoteInput,
+  IncidentNoteResource,
+  IncidentResource,
+  Strict,
+  Uuid7,
+} from '@trustmonitor/protocol';
+import { selectAcks, type IncidentNote } from '../../../platform/store/incident-notes-table.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { acknowledge, addNote } from '../../../alerting/incidents/notes.ts';
+import { resolveByHand } from '../../../alerting/incidents/resolve.ts';
+import { showIncident } from './show.ts';
+import { ofIncident, redactorFor } from './limits.ts';
+import { reachIn } from '../../http/access/teams.ts';
+
+const Path = Strict({ id: Uuid7 });
+
+export function incidentActionRoutes(app: Router, context: ApiContext): void {
+  const { database, settings } = context;
+  const api = endpoints(app, 'incidents');
+
+  api.post('/v1/incidents/:id/ack', {
+    scope: 'incidents:write',
+    teams: ofIncident,
+    summary:
+      'Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be ' +
+      'acknowledged again',
+    params: Path,
+    body: IncidentAckInput,
+    response: { 200: IncidentNoteResource },
+    handler: async ({ params, body, actor }) =>
+      showNote(
+        await acknowledge(database, settings.publicUrl, params.id, body.note ?? null, actor),
+      ),
+  });
+
+  api.post('/v1/incidents/:id/notes', {
+    scope: 'incidents:write',
+    teams: ofIncident,
+    summary: 'Add an internal note or a public update to an incident',
+    params: Path,
+    body: IncidentNoteInput,
+    response: { 201: IncidentNoteResource },
+    handler: async ({ params: { id: incident }, body, actor }, reply) => {
+      const { note, public: isPublic = false } = body;
+      const added = await addNote(database, { incident, note, isPublic, actor });
+      return reply.status(201).send(showNote(added));
+    },
+  });
+
+  api.post('/v1/incidents/:id/resolve', {
+    scope: 'incidents:write',
+    teams: ofIncident,
+    summary:
+      'Resolve an incident manually; the reason becomes part of the signed record. A monitor ' +
+      'that still fails opens another',
+    params: Path,
+    body: IncidentResolveInput,
+    response: { 200: IncidentResource },
+    handler: async (request) => {
+      const { id } = request.params;
+      const closed = await resolveByHand(context, id, request.body.reason, request.actor);
+      const redact = await redactorFor(database, reachIn(request));
+      return showIncident(redact(closed), (await selectAcks(database, [id])).get(id));
+    },
+  });
+}
+
+function showNote({ id, kind, actor, at, note, isPublic }: IncidentNote): IncidentNoteResource {
+  return { id, kind, actor, at: at.toISOString(), note, public: isPublic };
+}

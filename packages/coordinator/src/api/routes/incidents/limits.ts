@@ -1,0 +1,52 @@
+/** Limits incidents to a team, and leaves out what they say about the monitors of others. */
+import type { IncidentAlert, TimelineEntry } from '@trustmonitor/protocol';
+import { UNNAMED } from '../../../alerting/causes/around.ts';
+import { ofOwner } from '../../http/access/teams.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
+import type { Reach } from '../../../platform/teams/index.ts';
+
+export const ofIncident = ofOwner(
+  'incident',
+  async (db, id) => (await selectIncident(db, id))?.monitor,
+);
+
+/** An explanation from before the team existed may name another team's monitor. */
+export async function redactorFor(db: Queryable, reach: Reach) {
+  const own = await reach.monitors(db);
+  const names = new Set<unknown>([UNNAMED, ...(own ?? []).map(({ name }) => name)]);
+  return (incident: StoredIncident): StoredIncident => {
+    const { explanation } = incident.summary;
+    if (own === null || explanation === undefined) return incident;
+    const findings = explanation.findings.filter(
+      ({ code, values }) => code !== 'neighbour' || names.has(values['name']),
+    );
+    if (findings.length === explanation.findings.length) return incident;
+    const redacted = { ...explanation, findings, cause: null };
+    return { ...incident, summary: { ...incident.summary, explanation: redacted } };
+  };
+}
+
+/** Stands for a channel that is not one of the team's. */
+const OTHER_CHANNEL = 'another-channel';
+
+/** A hold by a dependency names that monitor. */
+export async function redactAlerts(db: Queryable, reach: Reach, alerts: readonly IncidentAlert[]) {
+  const named = alerts.flatMap(({ held }) => (held?.kind === 'inhibition' ? (held.by ?? []) : []));
+  const own = await reach.among(db, named);
+  return alerts.map(({ held, channel, ...alert }): IncidentAlert => {
+    const isOthers = held?.kind === 'inhibition' && held.by !== null && !own.has(held.by);
+    return {
+      ...alert,
+      channel: reach.hasChannel(channel) ? channel : OTHER_CHANNEL,
+      held: isOthers ? { ...held, by: null, why: `it depends on ${UNNAMED}` } : held,
+    };
+  });
+}
+
+export const redactTimeline = (reach: Reach, timeline: readonly TimelineEntry[]): TimelineEntry[] =>
+  timeline.map((entry) =>
+    entry.type !== 'notified' || reach.hasChannel(entry.channel)
+      ? entry
+      : { ...entry, channel: OTHER_CHANNEL, lastError: null },
+  );

@@ -1,0 +1,151 @@
+/** Converts a stored incident, with its notes and notifications, to its API resource. */
+import type { Track } from '@trustmonitor/alerting';
+import {
+  formatTimestamp,
+  type IncidentAlert,
+  type IncidentDetail,
+  type IncidentResource,
+  type ProofLinkResource,
+  type TimelineEntry,
+  type Uuid7,
+  type Warning,
+} from '@trustmonitor/protocol';
+import {
+  selectDeliveriesOf,
+  type StoredDelivery,
+} from '../../../alerting/channels/deliveries-table.ts';
+import {
+  selectIncidentNotes,
+  type IncidentNote,
+} from '../../../platform/store/incident-notes-table.ts';
+import type { StoredIncident } from '../../../platform/store/incidents.ts';
+import { selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
+import { selectCosignedPlaces, type CosignedPlace } from '../../../platform/store/checkpoints.ts';
+import { selectWarnings, type StoredWarnings } from '../../../platform/store/results.ts';
+import { selectProofLink, type ProofLink } from '../../../alerting/incidents/proof-links-table.ts';
+import { showPlace } from '../evidence/show-checkpoint.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectAlert } from '../../../alerting/messages/alerts-table.ts';
+import { roundsOf } from '../../../history/evidence/evidence.ts';
+import { selectMonitor } from '../../../platform/store/monitors.ts';
+import { usersSentence } from '../../../alerting/messages/insight.ts';
+import { usersFindings } from '../../../alerting/traffic/users.ts';
+
+export function showIncident(
+  incident: StoredIncident,
+  ack: IncidentNote | undefined,
+): IncidentResource {
+  const { summary, resolvedAtMs } = incident;
+  return {
+    id: incident.id,
+    monitor: incident.monitor,
+    monitorName: summary.monitorName,
+    target: summary.target,
+    state: resolvedAtMs === null ? 'open' : 'resolved',
+    verdict: incident.verdict,
+    kind: incident.kind,
+    openedAt: formatTimestamp(incident.openedAtMs),
+    resolvedAt: resolvedAtMs === null ? null : formatTimestamp(resolvedAtMs),
+    regionsDown: [...summary.regionsDown],
+    regions: [...summary.regions],
+    reason: summary.reason,
+    cause: summary.explanation?.cause ?? null,
+    ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),
+    acknowledged:
+      ack === undefined ? null : { by: ack.actor, at: ack.at.toISOString(), note: ack.note },
+  };
+}
+
+/** More than any incident has, unless a channel fails for days. */
+const MAX_DELIVERIES_SHOWN = 500;
+
+export async function loadIncidentDetail(
+  db: Queryable,
+  incident: StoredIncident,
+  publicUrl: string,
+): Promise<IncidentDetail> {
+  const { id, openedAtMs, resolvedAtMs } = incident;
+  const records = await selectRecords(db, id);
+  const digests = records.map(({ digest }) => digest);
+  const places = await selectCosignedPlaces(db, digests);
+  const notes = await selectIncidentNotes(db, [id]);
+  const ack = notes.find(({ kind }) => kind === 'ack');
+  const deliveries = await selectDeliveriesOf(db, id, MAX_DELIVERIES_SHOWN);
+  const alert = await selectAlert(db, id);
+  const warnings = await selectWarnings(db, roundsOf(records));
+  const proofLink = await selectProofLink(db, id);
+  // The impact on users follows the monitor's current definition.
+  const monitor = await selectMonitor(db, incident.monitor);
+  const users =
+    monitor && usersSentence(await usersFindings(db, monitor.definition, openedAtMs, resolvedAtMs));
+  const timeline = [
+    ...records.map(recordEntry),
+    ...notes.map(noteEntry),
+    ...deliveries.map(deliveryEntry),
+  ];
+  return {
+    ...showIncident(incident, ack),
+    records: records.map((record) => showRecord(record, places.get(record.digest))),
+    timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
+    alerts: alert?.tracks.map(showTrack) ?? [],
+    findings: [...(incident.summary.explanation?.findings ?? [])],
+    warnings: uniqueWarnings(warnings),
+    proofLink: proofLink === null ? null : showProofLink(incident.id, proofLink, publicUrl),
+    users,
+  };
+}
+
+export function showProofLink(
+  incident: Uuid7,
+  { by, at }: ProofLink,
+  publicUrl: string,
+): ProofLinkResource {
+  return { url: `${publicUrl.replace(/\/$/, '')}/proof/${incident}`, by, at: at.toISOString() };
+}
+
+/** Deduplicated: a warning usually repeats in every round. */
+function uniqueWarnings(stored: readonly StoredWarnings[]): (Warning & { region: string })[] {
+  const found = new Map<string, Warning & { region: string }>();
+  for (const { region, warnings } of stored) {
+    for (const { code, detail } of warnings) {
+      found.set(JSON.stringify([region, code, detail]), { region, code, detail });
+    }
+  }
+  return [...found.values()];
+}
+
+export function showTrack({ channel, firstToldAtMs, toldAtMs, held }: Track): IncidentAlert {
+  const at = (ms: number | null) => (ms === null ? null : formatTimestamp(ms));
+  return {
+    channel,
+    firstToldAt: at(firstToldAtMs),
+    lastToldAt: at(toldAtMs),
+    held:
+      held === null
+        ? null
+        : { kind: held.kind, why: held.why, by: held.by, until: at(held.untilMs) },
+  };
+}
+
+function showRecord(
+  { digest, step, recordedAtMs, envelope }: StoredRecord,
+  place: CosignedPlace | undefined,
+) {
+  const log = place === undefined ? null : showPlace(place);
+  return { digest, step, recordedAt: formatTimestamp(recordedAtMs), envelope, log };
+}
+
+function recordEntry({ digest, step, recordedAtMs }: StoredRecord): TimelineEntry {
+  return { at: formatTimestamp(recordedAtMs), type: 'recorded', step, digest };
+}
+
+function noteEntry({ kind, actor, at, note, isPublic }: IncidentNote): TimelineEntry {
+  const type = kind === 'ack' ? 'acknowledged' : 'noted';
+  return { at: at.toISOString(), type, actor, note, public: isPublic };
+}
+
+function deliveryEntry(delivery: StoredDelivery): TimelineEntry {
+  const { channel, type: message, state, attempts, lastError } = delivery;
+  const at = delivery.endedAt ?? delivery.createdAt;
+  return { at: at.toISOString(), type: 'notified', channel, message, state, attempts, lastError };
+}

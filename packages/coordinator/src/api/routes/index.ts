@@ -1,0 +1,132 @@
+/** Every resource of the API. A new one is a `routes.ts` in its feature and a line below. */
+import type { ApiContext, Router } from '../http/context.ts';
+import type { Guard } from '../http/defence/guard.ts';
+import { domainRoutes } from './domain-expiry.ts';
+import { warningRoutes } from './warnings.ts';
+import { auditRoutes } from './audit.ts';
+import { banRoutes } from './api-bans.ts';
+import { baselineRoutes } from './anomalies.ts';
+import { borrowedRoutes } from './second-opinions.ts';
+import { bulkRoutes } from './monitors/bulk.ts';
+import { captureRoutes } from './screenshots.ts';
+import { channelRoutes } from './alerts/channels.ts';
+import { checkRoutes } from './test-runs.ts';
+import { consoleRoutes } from './console/routes.ts';
+import { deliveryRoutes } from './alerts/deliveries.ts';
+import { deploymentRoutes } from './deployments.ts';
+import { digestRoutes } from './digest.ts';
+import { brokerGatewayRoutes } from './fleet/broker-gateway.ts';
+import { enrolmentRoutes } from './fleet/enrolment.ts';
+import { eventRoutes } from './events.ts';
+import { gateRoutes } from './deploy-gate.ts';
+import { healthRoutes } from './self-monitoring/health.ts';
+import { historyRoutes } from './history/history.ts';
+import { incidentActionRoutes } from './incidents/actions.ts';
+import { incidentRoutes } from './incidents/incidents.ts';
+import { installRoutes } from './fleet/install.ts';
+import { keyRoutes } from './evidence/keys.ts';
+import { logRoutes } from './evidence/log.ts';
+import { maintenanceRoutes } from './maintenance/routes.ts';
+import { metricsRoutes } from './metrics.ts';
+import { monitorLogRoutes } from './evidence/monitor-log.ts';
+import { monitorRoutes } from './monitors/monitors.ts';
+import { networkRoutes } from './fleet/network.ts';
+import { noticeRoutes } from './self-monitoring/notices.ts';
+import { pageRoutes } from '../http/reference-pages.ts';
+import { pingHistoryRoutes } from './monitors/heartbeats/ping-history.ts';
+import { pingRoutes } from './monitors/heartbeats/pings.ts';
+import { planRoutes } from './apply/routes.ts';
+import { proofLinkRoutes } from './incidents/proof-links.ts';
+import { reportLinkRoutes } from './evidence/report-links.ts';
+import { reportRoutes } from './evidence/reports.ts';
+import { revisionRoutes } from './monitors/revisions.ts';
+import { roundRoutes } from './history/rounds.ts';
+import { routingRoutes } from './alerts/routing.ts';
+import { runbookRoutes } from './alerts/runbooks.ts';
+import { sessionRoutes } from './sign-in/routes.ts';
+import { silenceRoutes } from './alerts/silences.ts';
+import { slaRoutes } from './evidence/sla.ts';
+import { sloRoutes } from './slo.ts';
+import { statusPageRoutes } from './status-pages/routes.ts';
+import { statusRoutes } from './self-monitoring/status.ts';
+import { systemRoutes } from './self-monitoring/system.ts';
+import { tokenRoutes } from './sign-in/tokens.ts';
+import { trafficBanRoutes } from './traffic/bans.ts';
+import { trafficRoutes } from './traffic/traffic.ts';
+import { importedHistoryRoutes } from './history/imported.ts';
+import { uptimeRoutes } from './history/uptime.ts';
+import { teamRoutes } from './teams.ts';
+import { userRoutes } from './people.ts';
+import { changeRoutes } from './versions.ts';
+import { onCallRoutes } from './on-call/on-call.ts';
+import { ownOnCallRoutes } from './on-call/own.ts';
+import { filedChannelRoutes, rotationRoutes } from './on-call/rotations.ts';
+import { signedLinkRoutes } from './on-call/links.ts';
+
+/** Adds the routes of one resource. */
+type Routes = (app: Router, context: ApiContext, guard: Guard) => void;
+
+export const ROUTES: readonly Routes[] = [
+  healthRoutes,
+  metricsRoutes,
+  keyRoutes,
+  runbookRoutes,
+  logRoutes,
+  monitorLogRoutes,
+  monitorRoutes,
+  revisionRoutes,
+  changeRoutes,
+  bulkRoutes,
+  planRoutes,
+  roundRoutes,
+  historyRoutes,
+  importedHistoryRoutes,
+  uptimeRoutes,
+  trafficRoutes,
+  trafficBanRoutes,
+  baselineRoutes,
+  reportRoutes,
+  reportLinkRoutes,
+  slaRoutes,
+  incidentRoutes,
+  incidentActionRoutes,
+  captureRoutes,
+  warningRoutes,
+  domainRoutes,
+  proofLinkRoutes,
+  maintenanceRoutes,
+  channelRoutes,
+  deliveryRoutes,
+  digestRoutes,
+  deploymentRoutes,
+  gateRoutes,
+  routingRoutes,
+  onCallRoutes,
+  ownOnCallRoutes,
+  rotationRoutes,
+  filedChannelRoutes,
+  signedLinkRoutes,
+  silenceRoutes,
+  networkRoutes,
+  borrowedRoutes,
+  noticeRoutes,
+  enrolmentRoutes,
+  brokerGatewayRoutes,
+  installRoutes,
+  pingHistoryRoutes,
+  pingRoutes,
+  tokenRoutes,
+  sessionRoutes,
+  userRoutes,
+  teamRoutes,
+  auditRoutes,
+  banRoutes,
+  checkRoutes,
+  eventRoutes,
+  sloRoutes,
+  statusRoutes,
+  statusPageRoutes,
+  systemRoutes,
+  pageRoutes,
+  consoleRoutes,
+];

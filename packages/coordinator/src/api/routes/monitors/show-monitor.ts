@@ -1,0 +1,128 @@
+/** Converts stored monitors to API resources. */
+import type { PlannedWindow } from '@trustmonitor/alerting';
+import {
+  checkKindOf,
+  isProbed,
+  anomalyModeOf,
+  writtenMonitor,
+  type AnomalyResource,
+  type CheckDefinition,
+  type MonitorSpec,
+  type MonitorResource,
+  type MonitorRevisionResource,
+} from '@trustmonitor/protocol';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { showUnconfirmed } from '../../../alerting/messages/second-opinion.ts';
+import { runningWindows, shownMaintenance } from '../../../history/maintenance/running.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import type { StoredMonitor } from '../../../platform/store/monitors.ts';
+import type { StoredRevision } from '../../../platform/store/revisions.ts';
+import { membersOf } from '../../../core/jobs/scheduler.ts';
+import type { ApiContext } from '../../http/context.ts';
+import { holds } from '../../../platform/teams/index.ts';
+
+/** A revision never changes, and finding its shortest form takes a fraction of a millisecond. */
+const MAX_SPECS = 20_000;
+const specsOf = new WeakMap<Queryable, Map<string, MonitorSpec>>();
+
+/** The monitor's shortest input form. */
+function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Queryable) {
+  const specs = specsOf.get(db) ?? new Map<string, MonitorSpec>();
+  specsOf.set(db, specs);
+  const key = `${definition.id}/${revision}`;
+  const known = specs.get(key);
+  if (known !== undefined) return known;
+  const spec = writtenMonitor(definition);
+  specs.set(key, spec);
+  const [oldest] = specs.keys();
+  if (specs.size > MAX_SPECS && oldest !== undefined) specs.delete(oldest);
+  return spec;
+}
+
+export const etagOf = ({ revision }: Pick<StoredMonitor, 'revision'>): string => `"${revision}"`;
+
+/** Also sets the `ETag`. */
+export async function sendMonitor(
+  reply: FastifyReply,
+  stored: StoredMonitor,
+  context: ApiContext,
+): Promise<MonitorResource> {
+  const running = await runningWindows(context.database, context.clock());
+  reply.header('etag', etagOf(stored));
+  return showMonitor(stored, context, reply.request, running);
+}
+
+export function showMonitor(
+  stored: StoredMonitor,
+  { keyRings, pings, clock, database, roster, borrowed }: ApiContext,
+  { token }: Pick<FastifyRequest, 'token'>,
+  running: readonly PlannedWindow[],
+): MonitorResource {
+  const { definition } = stored;
+  const members = membersOf(definition, keyRings.members);
+  const unaware = roster.unaware(definition.check);
+  const lacking = new Set([...roster.unable(definition.check), ...unaware]);
+  const able = members.filter(({ region }) => !lacking.has(region));
+  const inside = able.filter(({ region }) => !stored.state?.outside?.regions.includes(region));
+  const groups = new Set(inside.map(({ group }) => group));
+  const isOld = members.some(({ region }) => unaware.has(region));
+  const lacks = () => roster.whyNoBrowser(members.map(({ region }) => region));
+  const unable =
+    able.length === 0 && members.length > 0
+      ? { unable: whyUnable(definition.check, isOld, lacks()) }
+      : {};
+  const overruled = stored.state?.overruled;
+  const showsPing = !isProbed(definition.check) && holds(token, 'monitors:write', definition);
+  return {
+    ...definition,
+    spec: specOf(stored, database),
+    revision: stored.revision,
+    checkDigest: stored.checkDigest,
+    verdict: stored.verdict,
+    shown: shownState(stored),
+    openAnomalies: anomaliesOf(stored),
+    unconfirmed: groups.size < 2 && borrowed.borrowedFor(definition) === undefined,
+    ...(overruled && { secondOpinion: showUnconfirmed(overruled.second) }),
+    ...unable,
+    pingUrl: showsPing ? pings.urlOf(definition.id) : null,
+    openIncident: stored.openIncident,
+    flapping: stored.flappingSince === null ? null : { since: stored.flappingSince.toISOString() },
+    inMaintenance: shownMaintenance(running, definition, clock()),
+    lastRoundAt: stored.lastRoundAt?.toISOString() ?? null,
+    createdAt: stored.createdAt.toISOString(),
+    updatedAt: stored.updatedAt.toISOString(),
+    owner: stored.owner,
+  };
+}
+
+function whyUnable(check: CheckDefinition, isOld: boolean, noBrowser: readonly string[]): string {
+  if (isOld) return `The agents do not know checks of type ${check.type} yet: update them.`;
+  const lack = checkKindOf(check).program?.describeLack(check, noBrowser);
+  return lack ?? `No region can run checks of type ${check.type}.`;
+}
+
+/** A monitor that is paused, or has detection off, has no ongoing anomalies. */
+export function anomaliesOf({ definition, openAnomalies }: StoredMonitor): AnomalyResource[] {
+  if (!definition.enabled) return [];
+  const shown = openAnomalies.filter(({ kind }) => anomalyModeOf(definition, kind) !== 'off');
+  return shown.map(({ since, regions, ...one }) => ({
+    ...one,
+    since: new Date(since).toISOString(),
+    regions: [...regions],
+  }));
+}
+
+/** A worse state takes precedence over an anomaly. */
+function shownState(stored: StoredMonitor): MonitorResource['shown'] {
+  const { verdict } = stored;
+  if (stored.isWaiting) return { state: null, reason: 'verdict' };
+  return verdict === 'up' && anomaliesOf(stored).length > 0
+    ? { state: 'degraded', reason: 'anomaly' }
+    : { state: verdict, reason: 'verdict' };
+}
+
+export function showRevision(stored: StoredRevision, db: Queryable): MonitorRevisionResource {
+  const { revision, definition, checkDigest, createdAt } = stored;
+  const spec = specOf(stored, db);
+  return { revision, checkDigest, createdAt: createdAt.toISOString(), definition, spec };
+}

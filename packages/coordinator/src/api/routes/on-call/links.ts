@@ -1,0 +1,105 @@
+/** What signed links open without a sign-in: acknowledging, and a person's calendar. No GET changes anything. */
+import { Strict, TrustMonitorError } from '@trustmonitor/protocol';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import Type from 'typebox';
+import { hashToken } from '../../../platform/runtime/token.ts';
+import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { actorOf } from '../../http/defence/caller.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
+import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../http/cookie.ts';
+import { requireSameOrigin } from '../../http/same-origin.ts';
+import { useSession } from '../../../manage/sign-in/sessions-table.ts';
+import { acknowledgeLink, openLink, type AckLink } from '../../../alerting/delivery/ack-link.ts';
+import { calendarAt } from '../../../alerting/on-call/own-calendar.ts';
+import { ACK_POLICY, ackPage, type Asking } from './ack-page.ts';
+
+const options = {
+  ...PUBLIC_PAGE,
+  schema: { hide: true, params: Strict({ secret: Type.String() }) },
+};
+type Posted = {
+  Params: { secret: string };
+  Querystring: { from?: string };
+  Body: string | undefined;
+};
+
+export function signedLinkRoutes(app: Router, context: ApiContext): void {
+  const { database, secretBox, clock } = context;
+
+  app.get('/calendars/:secret/on-call.ics', options, async ({ params }, reply) => {
+    const calendar = await calendarAt(database, secretBox, params.secret, clock());
+    const text = found(calendar, 'calendar at this address');
+    return reply
+      .type('text/calendar; charset=utf-8')
+      .header('cache-control', 'no-store')
+      .send(text);
+  });
+
+  app.get('/ack/:secret', options, async (request, reply) => {
+    const link = await openLink(context, request.params.secret);
+    const isKnown = link !== null && (await isTheirs(request, link, context));
+    return show(reply, link, isKnown ? 'nothing' : 'number', context);
+  });
+
+  app.post('/ack/:secret/session', options, async (request, reply) => {
+    requireSameOrigin(request);
+    const link = found(await openLink(context, request.params.secret), 'such link');
+    if (!(await isTheirs(request, link, context))) {
+      throw new TrustMonitorError('auth.missing', 'this browser is not known as the recipient’s');
+    }
+    await acknowledgeLink(context, link, actorOf(request, link.person.token.name));
+    return remember(reply, link, context).status(204).send();
+  });
+
+  // The buttons of push notifications send bodies of any type.
+  void app.register((scope, _options, done) => {
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser(
+      '*',
+      { parseAs: 'string', bodyLimit: 1_024 },
+      (_request, body, parsed) => parsed(null, body),
+    );
+    scope.post<Posted>('/ack/:secret', options, (request, reply) => take(request, reply, context));
+    done();
+  });
+}
+
+/** Takes the page's form, or the POST of a notification's button. */
+async function take(request: FastifyRequest<Posted>, reply: FastifyReply, context: ApiContext) {
+  const link = await openLink(context, request.params.secret);
+  if (link === null) return show(reply, null, 'nothing', context);
+  const typed = new URLSearchParams(request.body).get('number');
+  const isPerson = typed?.trim() === link.number || (await isTheirs(request, link, context));
+  const isButton = link.takesPost && request.query.from === undefined;
+  if (!isPerson && !isButton) {
+    return show(reply.status(422), link, typed === null ? 'number' : 'number again', context);
+  }
+  await acknowledgeLink(context, link, actorOf(request, link.person.token.name));
+  if (isPerson) remember(reply, link, context);
+  return show(reply, await openLink(context, request.params.secret), 'nothing', context);
+}
+
+/** Whether the recipient has signed in or acknowledged in this browser. */
+async function isTheirs(
+  request: Pick<FastifyRequest, 'headers' | 'protocol' | 'host'>,
+  { person }: AckLink,
+  { database, secretBox, settings }: ApiContext,
+): Promise<boolean> {
+  const isSecure = isOverHttps(request, settings.publicUrl);
+  if (isDeviceOf(request, secretBox, person.id, isSecure)) return true;
+  const id = sessionIdOf(request, isSecure);
+  return id !== null && (await useSession(database, hashToken(id)))?.token.account === person.id;
+}
+
+function remember(reply: FastifyReply, { person }: AckLink, { secretBox, settings }: ApiContext) {
+  const isSecure = isOverHttps(reply.request, settings.publicUrl);
+  return reply.header('set-cookie', deviceCookie(secretBox, person.id, isSecure));
+}
+
+function show(reply: FastifyReply, link: AckLink | null, asking: Asking, { settings }: ApiContext) {
+  return secured(link === null ? reply.status(404) : reply, ACK_POLICY)
+    .type('text/html; charset=utf-8')
+    .header('cache-control', 'no-store')
+    .send(ackPage(link, settings.publicUrl, asking));
+}

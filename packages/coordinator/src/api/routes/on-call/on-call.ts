@@ -1,0 +1,145 @@
+/** Who is on call, and overrides. Somebody limited to a team sees the rotations that they are in. */
+import { nextShift, type Shift, type Span } from '@trustmonitor/alerting';
+import {
+  OnCallResource,
+  OverrideInput,
+  OverrideResource,
+  PageOf,
+  Slug,
+  Strict,
+  Uuid7,
+  formatTimestamp,
+  type ShiftResource,
+} from '@trustmonitor/protocol';
+import { selectFailingChannels } from '../../../alerting/channels/outbox-table.ts';
+import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { usersOfRotation } from '../../../alerting/on-call/rotations.ts';
+import {
+  findPerson,
+  loadPeople,
+  whyUnreachable,
+  type Person,
+} from '../../../alerting/on-call/people.ts';
+import { selectRotations, type StoredRotation } from '../../../alerting/on-call/rotations-table.ts';
+import { addOverride, removeOverride } from '../../../alerting/on-call/rotations.ts';
+import {
+  AHEAD_MS,
+  membersOf,
+  nameOf,
+  shiftsOf,
+  warningOf,
+} from '../../../alerting/on-call/schedule.ts';
+
+/** They swap only among its members, and learn nothing of who else has an account. */
+const ofOwnRotation: TeamGuard = async (request, _reach, db) => {
+  const [rotation] = await selectRotations(db, [idIn(request)]);
+  const members = rotation === undefined ? [] : membersOf(rotation, await loadPeople(db));
+  if (!members.some(({ id }) => id === request.token?.account)) {
+    throw outOfReach('rotation', idIn(request));
+  }
+  const { person } = (request.body ?? {}) as { person?: unknown };
+  if (typeof person === 'string' && findPerson(members, person) === null) {
+    throw outOfReach('member', person.slice(0, 254));
+  }
+};
+
+export function onCallRoutes(app: Router, context: ApiContext): void {
+  const { database, clock } = context;
+  const api = endpoints(app, 'on-call');
+
+  api.get('/v1/on-call', {
+    scope: 'channels:read',
+    teams: 'filtered',
+    summary: 'Show who is on call in each rotation, now and next',
+    response: { 200: PageOf(OnCallResource) },
+    handler: async (request) => {
+      const { isLimited } = reachIn(request);
+      const people = await loadPeople(database);
+      const rotations = await selectRotations(database);
+      const failing = await selectFailingChannels(database);
+      const routed: string[] = [];
+      for (const {
+        definition: { id },
+      } of rotations) {
+        if ((await usersOfRotation(database, id)).length > 0) routed.push(id);
+      }
+      const data = rotations
+        .filter(
+          (one) =>
+            !isLimited || membersOf(one, people).some(({ id }) => id === request.token?.account),
+        )
+        .map((one) => ({
+          ...show(one, people, failing, clock()),
+          routed: routed.includes(one.definition.id),
+        }));
+      return { data, nextCursor: null };
+    },
+  });
+
+  api.post('/v1/rotations/:id/overrides', {
+    scope: 'incidents:write',
+    teams: ofOwnRotation,
+    summary: 'Put somebody on call for a time; the newest override wins',
+    params: Strict({ id: Slug }),
+    body: OverrideInput,
+    response: { 201: OverrideResource },
+    handler: async ({ params, body, actor }, reply) =>
+      reply.status(201).send(showOverride(await addOverride(context, params.id, body, actor))),
+  });
+
+  api.delete('/v1/rotations/:id/overrides/:override', {
+    scope: 'incidents:write',
+    teams: ofOwnRotation,
+    summary: 'Remove an override',
+    params: Strict({ id: Slug, override: Uuid7 }),
+    handler: ({ params, actor }) => removeOverride(context, params.id, params.override, actor),
+  });
+}
+
+const timesOf = ({ fromMs, untilMs }: Omit<Span, 'person'>) => ({
+  from: formatTimestamp(fromMs),
+  until: formatTimestamp(untilMs),
+});
+
+const showOverride = (one: Span & { id: Uuid7 }): OverrideResource => ({
+  id: one.id,
+  person: one.person,
+  ...timesOf(one),
+});
+
+function show(
+  rotation: StoredRotation,
+  people: readonly Person[],
+  failing: readonly string[],
+  nowMs: number,
+) {
+  const showShift = (shift: Shift): ShiftResource => ({
+    ...timesOf(shift),
+    override: shift.isOverride,
+    people: shift.people.map((who) => {
+      const person = findPerson(people, who);
+      return {
+        name: person?.name ?? who,
+        email: person?.email ?? null,
+        problem: whyUnreachable(person, failing),
+      };
+    }),
+  });
+  const shifts = shiftsOf(rotation, nowMs, nowMs + AHEAD_MS);
+  const next = nextShift(shifts);
+  const now = shifts[0] as Shift;
+  // Their own turn may follow their override.
+  const relief = shifts.find((shift) => shift.people.join() !== now.people.join());
+  return {
+    id: rotation.definition.id,
+    name: nameOf(rotation),
+    timezone: rotation.definition.timezone,
+    now: showShift({ ...now, untilMs: relief?.fromMs ?? now.untilMs }),
+    next: next && showShift(next),
+    shifts: shifts.map(showShift),
+    overrides: rotation.overrides.filter(({ untilMs }) => untilMs > nowMs).map(showOverride),
+    warning: warningOf(rotation, people, nowMs, failing),
+  };
+}

@@ -1,0 +1,127 @@
+/** The caller's own channels and calendar. */
+import {
+  DeliveryResource,
+  OwnOnCall,
+  PersonalChannelInput,
+  PersonalOrderInput,
+  Slug,
+  Strict,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
+import { selectFailingChannels } from '../../../alerting/channels/outbox-table.ts';
+import { showDelivery } from '../alerts/deliveries.ts';
+import { sendTest } from '../../../alerting/channels/test-channel.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
+import { calendarUrl } from '../../../alerting/on-call/own-calendar.ts';
+import {
+  addOwnChannel,
+  orderOwnChannels,
+  removeOwnChannel,
+  renewOwnCalendar,
+  requirePerson,
+  type Self,
+} from '../../../alerting/on-call/own-channels.ts';
+import type { Person } from '../../../alerting/on-call/people.ts';
+
+const Path = Strict({ id: Slug });
+const ANYBODY = { scope: 'token', teams: 'shared' } as const;
+/** A viewer does not spend the team's SMS. */
+const RESPONDER = { scope: 'incidents:write', teams: 'shared' } as const;
+
+function selfIn(
+  context: ApiContext,
+  { token, actor }: Pick<FastifyRequest, 'token' | 'actor'>,
+): Self {
+  const account = token?.account ?? null;
+  if (account !== null) return { ...context, account, actor };
+  throw new TrustMonitorError('auth.forbidden', 'a token has no personal channels or calendar', {
+    hint: 'Sign in to the console with your account, and open On call.',
+  });
+}
+
+const NO_SENDER = 'The team has no channel to send this through.';
+const FAILING = 'Its last message did not arrive. Send a test to see why.';
+
+async function show(
+  { database, secretBox, settings }: ApiContext,
+  person: Person,
+): Promise<OwnOnCall> {
+  const failing = await selectFailingChannels(database);
+  return {
+    channels: person.channels
+      .filter(({ isDefault, stored }) => !isDefault || stored !== null)
+      .map(({ id, label, afterMs, isDefault, stored }) => ({
+        id,
+        label,
+        afterMs,
+        default: isDefault,
+        problem: stored === null ? NO_SENDER : failing.includes(id) ? FAILING : null,
+      })),
+    calendarUrl: calendarUrl(secretBox, settings.publicUrl, person),
+  };
+}
+
+export function ownOnCallRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'on-call');
+  const response = { 200: OwnOnCall };
+
+  api.get('/v1/on-call/me', {
+    ...ANYBODY,
+    summary: 'Show your personal channels, and the address of your calendar',
+    response,
+    handler: async (request) =>
+      show(context, await requirePerson(context.database, selfIn(context, request).account)),
+  });
+
+  api.post('/v1/on-call/me/calendar', {
+    ...ANYBODY,
+    summary: 'Replace the address of your calendar',
+    response,
+    handler: async (request) => show(context, await renewOwnCalendar(selfIn(context, request))),
+  });
+
+  api.post('/v1/on-call/me/channels', {
+    ...RESPONDER,
+    summary: 'Add a personal channel',
+    body: PersonalChannelInput,
+    response,
+    handler: async (request) =>
+      show(context, await addOwnChannel(selfIn(context, request), request.body)),
+  });
+
+  api.put('/v1/on-call/me/order', {
+    ...RESPONDER,
+    summary: 'Set when each of your personal channels is notified',
+    body: PersonalOrderInput,
+    response,
+    handler: async (request) =>
+      show(context, await orderOwnChannels(selfIn(context, request), request.body)),
+  });
+
+  api.delete('/v1/on-call/me/channels/:id', {
+    ...ANYBODY,
+    summary: 'Remove a personal channel, and end the links that it carried',
+    params: Path,
+    handler: (request) => removeOwnChannel(selfIn(context, request), request.params.id),
+  });
+
+  api.post('/v1/on-call/me/channels/:id/test', {
+    ...RESPONDER,
+    summary: 'Send a test notification to a personal channel, and return the outcome',
+    params: Path,
+    response: { 200: DeliveryResource },
+    handler: async (request) => {
+      const { id } = request.params;
+      const { channels } = await requirePerson(context.database, selfIn(context, request).account);
+      const { stored } = found(
+        channels.find((one) => one.id === id),
+        `channel ${id} of yours`,
+      );
+      if (stored === null) throw new TrustMonitorError('not_found', NO_SENDER);
+      return showDelivery(await sendTest(context, stored, request.actor));
+    },
+  });
+}

@@ -1,0 +1,79 @@
+/** Liveness (`/healthz`) and readiness (`/readyz`). */
+import { HealthResource, Strict, isPush } from '@trustmonitor/protocol';
+import Type from 'typebox';
+import { within } from '@trustmonitor/timeouts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { errorText } from '../../../platform/runtime/errors.ts';
+
+export function healthRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'health');
+  api.get('/healthz', {
+    scope: 'public',
+    summary: 'Check liveness',
+    response: { 200: Strict({ status: Type.Literal('ok') }) },
+    handler: () => ({ status: 'ok' as const }),
+  });
+  api.get('/readyz', {
+    scope: 'public',
+    summary: 'Check readiness',
+    description:
+      'Fails while an outage would not be notified. With `scope=api` it fails only if requests ' +
+      'cannot be served: use that in load balancers, so that agents can still join.',
+    querystring: Type.Object({ scope: Type.Optional(Type.Enum(['all', 'api'])) }),
+    response: { 200: HealthResource, 503: HealthResource },
+    handler: async ({ query }, reply) => {
+      const health = await healthOf(context, query.scope);
+      return reply.status(health.status === 'ok' ? 200 : 503).send(health);
+    },
+  });
+}
+
+export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
+  const { bus, selfCheck } = context;
+  const checks: Check[] = [
+    await databaseCheck(context),
+    leaseCheck(context),
+    { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
+    keyRingCheck(context, scope),
+  ];
+  if (scope === 'all' && selfCheck !== null) checks.push({ name: 'watching', ...selfCheck.health });
+  return { status: checks.every(({ ok }) => ok) ? 'ok' : 'failing', checks };
+}
+
+type Scope = 'all' | 'api';
+type Check = HealthResource['checks'][number];
+
+/** A slower database counts as unavailable. */
+const DATABASE_LIMIT_MS = 2_000;
+
+async function databaseCheck({ database, cycle }: ApiContext): Promise<Check> {
+  const answer = database.query('select 1').then(() => null, errorText);
+  const late = () => `no answer in ${DATABASE_LIMIT_MS} ms`;
+  const error = await within(DATABASE_LIMIT_MS, answer, late);
+  const away = error ?? (cycle.databaseAway ? 'decisions cannot be written' : null);
+  return { name: 'database', ok: away === null, detail: away ?? 'reachable' };
+}
+
+/** A coordinator without shards is still ready: it is a standby. */
+function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Check {
+  const detail = isFresh
+    ? `decides about ${held} of ${shardCount} shards`
+    : 'its leases could not be renewed; it decides about nothing';
+  return { name: 'lease', ok: isFresh, detail };
+}
+
+/** An expired key ring does not end readiness: alerts work, and the renewal comes through the API. */
+function keyRingCheck(
+  { keyRings: { members, ring }, clock, settled }: ApiContext,
+  scope: Scope,
+): Check {
+  const regions = members.filter((member) => !isPush(member)).length;
+  const isExpired = Math.min(clock(), settled()) >= Date.parse(ring.document.expires);
+  const expiry = isExpired ? `; version ${ring.version} expired at ${ring.document.expires}` : '';
+  return {
+    name: 'keyring',
+    ok: regions > 0 || scope === 'api',
+    detail: `${regions} regions enrolled${expiry}`,
+  };
+}

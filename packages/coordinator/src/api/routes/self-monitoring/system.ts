@@ -1,0 +1,130 @@
+/** System status, for `trustmonitor doctor` and operators. */
+import { logsRules } from '@trustmonitor/evidence';
+import { ServerSetting, Strict, SystemResource, formatTimestamp } from '@trustmonitor/protocol';
+import Type from 'typebox';
+import { within } from '@trustmonitor/timeouts';
+import { selectBackupStatus } from '../../../platform/backups/backup-table.ts';
+import { networkGrade } from '../../../fleet/regions/grade.ts';
+import { selectGauges } from '../../../publishing/metrics/gauges-table.ts';
+import { selectNewestCheckpoint } from '../../../platform/store/checkpoints.ts';
+import { shownSettings } from '../../../alerting/self-monitoring/shown-settings.ts';
+import { selectSystem } from '../../../alerting/self-monitoring/system-table.ts';
+import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { healthOf } from './health.ts';
+
+/** A slower component counts as unavailable. */
+const ANSWER_LIMIT_MS = 2_000;
+
+export function systemRoutes(app: Router, context: ApiContext): void {
+  const startedAt = formatTimestamp(context.clock());
+  endpoints(app, 'health').get('/v1/system', {
+    scope: 'read',
+    summary: 'Show system status: broker, database, key ring, log, outbox',
+    response: { 200: SystemResource },
+    handler: () => systemOf(context, startedAt),
+  });
+  endpoints(app, 'health').get('/v1/system/settings', {
+    scope: 'read',
+    summary: 'Show the main settings that this coordinator runs with, without secrets',
+    response: { 200: Strict({ settings: Type.Array(ServerSetting) }) },
+    handler: () => ({ settings: shownSettings(context.settings) }),
+  });
+}
+
+async function systemOf(context: ApiContext, startedAt: string): Promise<SystemResource> {
+  const { bus, cycle, keyRings, clock } = context;
+  const { version, ring } = keyRings.ring;
+  const [health, rttMs, stored] = await Promise.all([
+    healthOf(context),
+    bus.connected ? inTime(timed(() => bus.flush())) : null,
+    inTime(storedOf(context)),
+  ]);
+  const { kid, endsAt, missing } = context.reportKey.state();
+  const { level, sentence, raise, notes } = networkGrade(context);
+  return {
+    network: ring.network,
+    at: formatTimestamp(clock()),
+    coordinator: {
+      version: COORDINATOR_VERSION,
+      node: process.versions.node,
+      startedAt,
+      lagMs: Math.round(cycle.lagMs),
+    },
+    health,
+    lastResort: {
+      hasDeadManSwitch: context.settings.deadMan !== null,
+      agents: context.lastResort.agents,
+    },
+    evidence: { level, sentence, raise, notes: [...notes] },
+    broker: {
+      connected: bus.connected,
+      rttMs,
+      ...(bus.serverVersion && { version: bus.serverVersion }),
+    },
+    keyring: {
+      version,
+      expiresAt: ring.expires,
+      root: { threshold: ring.root.threshold, keys: ring.root.keys.length },
+      delegationExpiresAt: ring.delegation?.expires ?? null,
+      logsRules: logsRules(context.keyRings.ring),
+      reportKey: { kid, endsAt, missing: [...missing] },
+    },
+    endings: context.expiries.known.map(({ name, endsAtMs }) => ({
+      name,
+      endsAt: formatTimestamp(endsAtMs),
+    })),
+    stored,
+  };
+}
+
+type Stored = NonNullable<SystemResource['stored']>;
+
+async function storedOf({ database, transparency, clock }: ApiContext): Promise<Stored> {
+  const { version, bytes, nowMs, replicas, givenUp } = await selectSystem(database);
+  const skewMs = nowMs - Math.round(clock());
+  const gauges = await selectGauges(database);
+  const newest = await selectNewestCheckpoint(database, { cosigned: true });
+  const { checkpoint, logSize, outboxWaiting, outboxOldestSeconds } = gauges;
+  const backup = await selectBackupStatus(database);
+  return {
+    ...(backup !== null && { backup }),
+    database: { version, bytes, skewMs },
+    coordinators: replicas.length,
+    replicas,
+    outbox: { waiting: outboxWaiting, oldestSeconds: Math.max(0, outboxOldestSeconds), givenUp },
+    log:
+      transparency === null
+        ? null
+        : {
+            size: logSize,
+            witnesses: transparency.identity.policy.witnesses.length,
+            checkpoint: checkpoint && {
+              size: checkpoint.size,
+              ageSeconds: Math.max(0, checkpoint.ageSeconds),
+              cosignatures: cosignaturesOf(newest?.cosigned ?? ''),
+            },
+          },
+  };
+}
+
+/** The signatures of a note (c2sp.org/signed-note), without the log's own. */
+function cosignaturesOf(note: string): number {
+  const signatures = note.split('\n').filter((line) => line.startsWith('\u2014 '));
+  return Math.max(0, signatures.length - 1);
+}
+
+async function timed(work: () => Promise<void>): Promise<number> {
+  const began = performance.now();
+  await work();
+  return Math.round(performance.now() - began);
+}
+
+/** Null on failure or timeout. */
+const inTime = <T>(answer: Promise<T>): Promise<T | null> =>
+  within(
+    ANSWER_LIMIT_MS,
+    answer.catch(() => null),
+    () => null,
+  );

@@ -1,0 +1,166 @@
+/** Status page definitions. `files.ts` serves their content. */
+import {
+  DomainCertificate,
+  OwnerName,
+  PageComponent,
+  PageOf,
+  PageQuery,
+  PlacesQuery,
+  PublicPlace,
+  Slug,
+  StatusPage,
+  StatusPageFiles,
+  Strict,
+} from '@trustmonitor/protocol';
+import Type from 'typebox';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints, type Endpoints } from '../../http/endpoints.ts';
+import { digestOfState } from '../../../platform/runtime/state-digest.ts';
+import { reachIn } from '../../http/access/teams.ts';
+import { readCertificate } from '../../../publishing/status-pages/definitions/certificates.ts';
+import { readPlaces } from '../../../publishing/status-pages/definitions/places.ts';
+import { readComponents } from '../../../publishing/status-pages/view/components.ts';
+import { filesToExport } from '../../../publishing/status-pages/export.ts';
+import { requireStatusPage } from '../../../publishing/status-pages/definitions/directory.ts';
+import { requireOtherHost } from '../../../publishing/status-pages/definitions/write.ts';
+import { selectStatusPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
+import { requireScope } from '../../http/access/auth.ts';
+import { paginate, BY_SLUG } from '../../http/page.ts';
+import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
+import { hostnameOf } from './domains.ts';
+import { requireSameId } from '../../../platform/runtime/input-errors.ts';
+import { savePage, deletePage } from '../../../publishing/status-pages/definitions/change.ts';
+import { pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
+import { ofPage } from './teams.ts';
+
+const Path = Strict({ id: Slug });
+
+export function definitionRoutes(app: Router, context: ApiContext): void {
+  const { database } = context;
+  const api = endpoints(app, 'status pages');
+
+  api.get('/v1/status-pages', {
+    scope: 'pages:read',
+    teams: 'filtered',
+    summary: 'List status pages, by id',
+    querystring: Strict({ ...PageQuery.properties, owner: Type.Optional(OwnerName) }),
+    response: { 200: PageOf(StatusPage) },
+    handler: async (request) => {
+      const { query } = request;
+      const among = await pagesWithin(database, reachIn(request));
+      return paginate(query, BY_SLUG, (after, limit) =>
+        selectStatusPages(database, after ?? '', limit, query.owner, among),
+      );
+    },
+  });
+
+  api.get('/v1/status-pages/:id', {
+    scope: 'pages:read',
+    teams: ofPage,
+    summary: 'Show the definition of a status page',
+    params: Path,
+    response: { 200: StatusPage },
+    handler: async ({ params }, reply) => {
+      const { page } = await requireStatusPage(database, params.id);
+      reply.header('etag', etagOf(page));
+      return page;
+    },
+  });
+
+  api.get('/v1/status-pages/:id/files', {
+    scope: 'pages:read',
+    teams: ofPage,
+    summary: 'Export a status page as files for another host',
+    params: Path,
+    querystring: Strict({ base: StatusPageFiles.properties.base }),
+    response: { 200: StatusPageFiles },
+    handler: async ({ params, query }) =>
+      filesToExport((await requireStatusPage(database, params.id)).page, query.base, context),
+  });
+
+  contentRoutes(api, context);
+  writeRoutes(api, context);
+}
+
+function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext): void {
+  api.get('/v1/status-pages/:id/components', {
+    scope: 'pages:read',
+    teams: ofPage,
+    summary: 'List the components that a status page shows now',
+    params: Path,
+    response: { 200: Strict({ components: Type.Array(PageComponent) }) },
+    handler: async ({ params }) => ({
+      components: await readComponents(
+        database,
+        (await requireStatusPage(database, params.id)).page,
+      ),
+    }),
+  });
+
+  api.get('/v1/status-pages/:id/certificate', {
+    scope: 'pages:read',
+    teams: ofPage,
+    summary: 'Show the certificate of the custom domain of a status page',
+    params: Path,
+    response: { 200: DomainCertificate },
+    handler: async ({ params }) => {
+      const { page } = await requireStatusPage(database, params.id);
+      return readCertificate(page, settings.tls?.domainsFolder, clock());
+    },
+  });
+
+  api.post('/v1/public-places', {
+    // Anyone who edits monitors must be able to tell, also without access to pages.
+    scope: 'monitors:read',
+    teams: 'filtered',
+    summary:
+      'List the status pages that show a monitor, or would once it is saved; changes nothing',
+    body: PlacesQuery,
+    response: { 200: Strict({ places: Type.Array(PublicPlace) }) },
+    handler: async (request) => ({
+      places: reachIn(request).has(request.body) ? await readPlaces(database, request.body) : [],
+    }),
+  });
+}
+
+function writeRoutes(api: Endpoints, context: ApiContext): void {
+  api.put('/v1/status-pages/:id', {
+    scope: 'pages:write',
+    teams: 'filtered',
+    summary: 'Create or replace a status page',
+    params: Path,
+    headers: PreconditionHeaders,
+    body: StatusPage,
+    response: { 200: StatusPage },
+    handler: async (request, reply) => {
+      const { body, actor, headers } = request;
+      const { id } = request.params;
+      requireSameId(body.id, id);
+      const page = await savePage(context, body, { actor, reach: reachIn(request) }, (stored) => {
+        requireUnchanged(headers, stored && etagOf(stored), id);
+        if (body.domain !== undefined && body.domain !== stored?.domain) {
+          // A custom domain hides the console and the API on that host.
+          requireScope(request, 'admin');
+          requireOtherHost(body.domain, [
+            hostnameOf(request),
+            new URL(context.settings.publicUrl).hostname,
+          ]);
+        }
+      });
+      reply.header('etag', etagOf(page));
+      return page;
+    },
+  });
+
+  api.delete('/v1/status-pages/:id', {
+    scope: 'pages:write',
+    teams: ofPage,
+    summary: 'Delete a status page',
+    params: Path,
+    headers: PreconditionHeaders,
+    handler: ({ params: { id }, actor, headers }) =>
+      deletePage(context, id, actor, (stored) => requireUnchanged(headers, etagOf(stored), id)),
+  });
+}
+
+const etagOf = (page: StatusPage): string => etagOfDigest(digestOfState(page));

@@ -1,0 +1,44 @@
+/** Custom domains: every path on such a host maps into its page, which hides console and API. */
+import type { IncomingMessage } from 'node:http';
+import { domainListIn } from '../../../publishing/status-pages/definitions/certificates.ts';
+import { STALE_MS } from '../../../publishing/status-pages/definitions/directory.ts';
+import { type ApiContext, type Router } from '../../http/context.ts';
+
+export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
+  (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
+
+/** The id of the page whose domain the request came to. */
+export function pageAtDomain(
+  request: IncomingMessage,
+  { directory, settings }: Pick<ApiContext, 'directory' | 'settings'>,
+): string | undefined {
+  const hostname = hostnameOf(request);
+  const id = directory.idAt(hostname);
+  return id === undefined || hostname === new URL(settings.publicUrl).hostname ? undefined : id;
+}
+
+export function serveDomains(app: Router, context: ApiContext): void {
+  const { directory, settings, log } = context;
+  // Fastify's hooks run after routing, which is too late.
+  app.server.prependListener('request', (request: IncomingMessage) => {
+    const id = pageAtDomain(request, context);
+    if (id !== undefined) request.url = `/status/${id}/${request.url?.slice(1) ?? ''}`;
+  });
+  if (settings.tls?.domainsFolder !== undefined) {
+    const list = domainListIn(settings.tls.domainsFolder);
+    directory.onDomains = (domains) =>
+      list(domains).catch((err: unknown) =>
+        log.warn({ err }, 'cannot list the domains that need a certificate'),
+      );
+  }
+  let timer: NodeJS.Timeout | undefined;
+  app.addHook('onReady', async () => {
+    await directory.refresh();
+    timer = setInterval(() => {
+      directory
+        .refresh()
+        .catch((err: unknown) => log.debug({ err }, 'cannot read the domains of status pages'));
+    }, STALE_MS).unref();
+  });
+  app.addHook('onClose', () => clearInterval(timer));
+}

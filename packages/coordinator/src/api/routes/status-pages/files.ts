@@ -1,0 +1,62 @@
+/** Serves status pages to visitors at `/status/PAGE/`. */
+import { PageCache } from '../../../publishing/status-pages/page-cache.ts';
+import { listPage } from '../../../publishing/status-pages/render/list.ts';
+import { selectListedPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
+import { isPrivate } from '../../../publishing/status-pages/definitions/passwords.ts';
+import { admit } from './access.ts';
+import { notFound } from '../../../platform/runtime/input-errors.ts';
+import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
+import { type ApiContext, type Router } from '../../http/context.ts';
+
+/** The most pages that `/status` lists. */
+const MAX_LISTED = 200;
+
+const PUBLIC = {
+  'cache-control': 'public, max-age=15, stale-if-error=86400',
+  'access-control-allow-origin': '*',
+};
+const PRIVATE = { 'cache-control': 'private, no-store', 'x-robots-tag': 'noindex' };
+
+export function fileRoutes(app: Router, context: ApiContext): void {
+  const { database, directory } = context;
+  const pages = new PageCache(context);
+
+  app.get('/status', PUBLIC_PAGE, async ({ basePath }, reply) => {
+    const listed = await selectListedPages(database, MAX_LISTED);
+    const [first] = listed;
+    if (first === undefined) throw noPage('Create one with PUT /v1/status-pages/ID.');
+    if (listed.length === 1) return reply.redirect(`/status/${first.id}/`);
+    const { text, policy } = listPage(listed, basePath);
+    return secured(reply, policy).headers(PUBLIC).type('text/html; charset=utf-8').send(text);
+  });
+
+  app.get<{ Params: { id: string } }>('/status/:id', PUBLIC_PAGE, ({ params }, reply) =>
+    reply.redirect(`/status/${encodeURIComponent(params.id)}/`),
+  );
+
+  app.get<{ Params: { id: string; '*': string } }>(
+    '/status/:id/*',
+    PUBLIC_PAGE,
+    async (request, reply) => {
+      const { id, '*': path } = request.params;
+      const stored = await directory.get(id);
+      const isDraft = stored.page.draft === true;
+      // The password form needs the style sheet, which holds only colours.
+      const isOpen = path === 'style.css' && !isDraft;
+      if (!isOpen && !(await admit(reply, stored, path, context))) return reply;
+      const file = await pages.file(
+        stored,
+        path === '' ? 'index.html' : path,
+        directory.generation,
+      );
+      if (file === null) throw noPage('Start at the main URL of the page.');
+      const { type, content, etag, policy } = file;
+      secured(reply, policy).header('etag', etag);
+      reply.headers(isPrivate(stored.page) || isDraft ? PRIVATE : PUBLIC);
+      if (request.headers['if-none-match'] === etag) return reply.status(304).send();
+      return reply.type(type).send(content);
+    },
+  );
+}
+
+const noPage = (hint: string) => notFound('such status page', hint);

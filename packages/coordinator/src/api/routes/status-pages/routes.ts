@@ -1,0 +1,27 @@
+/** Status pages: the operators' API and the visitors' routes. */
+import type { ApiContext, Router } from '../../http/context.ts';
+import { unlockRoutes } from './access.ts';
+import { declaredRoutes } from './declared.ts';
+import { definitionRoutes } from './definitions.ts';
+import { serveDomains } from './domains.ts';
+import { fileRoutes } from './files.ts';
+import { subscribeRoutes } from './subscribe.ts';
+import { subscriberRoutes } from './subscribers.ts';
+import { updateRoutes } from './updates.ts';
+import { readForms } from './visit.ts';
+
+export function statusPageRoutes(app: Router, context: ApiContext): void {
+  definitionRoutes(app, context);
+  subscriberRoutes(app, context);
+  declaredRoutes(app, context);
+  updateRoutes(app, context);
+  serveDomains(app, context);
+  // A separate Fastify scope, since the API accepts no HTML forms.
+  void app.register((visited, _options, done) => {
+    readForms(visited);
+    fileRoutes(visited, context);
+    unlockRoutes(visited, context);
+    subscribeRoutes(visited, context);
+    done();
+  });
+}

@@ -1,0 +1,37 @@
+/** The subscribers of a page, for its operators. */
+import { PageOf, PageQuery, PageSubscriber, Slug, Strict, Uuid7 } from '@trustmonitor/protocol';
+import { requireStatusPage } from '../../../publishing/status-pages/definitions/directory.ts';
+import { selectSubscriberList } from '../../../publishing/status-pages/tables/subscribers-table.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { paginate, BY_UUID } from '../../http/page.ts';
+import { removeSubscriber } from '../../../publishing/status-pages/subscribers/remove.ts';
+import { ofPage } from './teams.ts';
+
+export function subscriberRoutes(app: Router, { database }: ApiContext): void {
+  const api = endpoints(app, 'status pages');
+  api.get('/v1/status-pages/:id/subscribers', {
+    // Even for listing, since every visitor of a private page has `pages:read`.
+    scope: 'pages:write',
+    teams: ofPage,
+    summary: 'List the subscribers of a status page',
+    params: Strict({ id: Slug }),
+    querystring: PageQuery,
+    response: { 200: PageOf(PageSubscriber) },
+    handler: async ({ params, query }) => {
+      await requireStatusPage(database, params.id);
+      return paginate(query, BY_UUID, (after, limit) =>
+        selectSubscriberList(database, params.id, after, limit),
+      );
+    },
+  });
+
+  api.delete('/v1/status-pages/:id/subscribers/:subscriber', {
+    scope: 'pages:write',
+    teams: ofPage,
+    summary: 'Remove a subscriber',
+    params: Strict({ id: Slug, subscriber: Uuid7 }),
+    handler: ({ params: { id, subscriber }, actor }) =>
+      removeSubscriber(database, id, subscriber, actor),
+  });
+}

@@ -1,0 +1,124 @@
+/** Routes for warnings. */
+import {
+  IncidentAckInput,
+  PageOf,
+  PageQuery,
+  Slug,
+  Strict,
+  Uuid7,
+  WarningDetail,
+  WarningResource,
+} from '@trustmonitor/protocol';
+import Type from 'typebox';
+import { selectAlert } from '../../alerting/messages/alerts-table.ts';
+import type { ApiContext, Router } from '../http/context.ts';
+import { endpoints } from '../http/endpoints.ts';
+import { BY_UUID, paginate } from '../http/page.ts';
+import { showTrack } from './incidents/show.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
+import { acknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
+import {
+  selectWarningPage,
+  type ListedWarning,
+  type WarningFilter,
+} from '../../alerting/warnings/warnings-table.ts';
+import { idIn, outOfReach, reachIn, type TeamGuard } from '../http/access/teams.ts';
+import type { Reach } from '../../platform/teams/index.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { redactAlerts } from './incidents/limits.ts';
+import { withChannelNames } from '../../alerting/on-call/people.ts';
+
+const Path = Strict({ id: Uuid7 });
+const ListQuery = Strict({
+  ...PageQuery.properties,
+  state: Type.Optional(WarningResource.properties.state),
+  kind: Type.Optional(Type.String({ pattern: '^[A-Za-z]{1,32}$', examples: ['certificate'] })),
+  monitor: Type.Optional(Slug),
+});
+
+/** The words of a warning that other teams share may name their monitors and hosts. */
+async function selectWithin(db: Queryable, filter: WarningFilter, limit: number, reach: Reach) {
+  const among = await reach.ids(db);
+  const rows = await selectWarningPage(db, { ...filter, among }, limit);
+  return rows.map((row): ListedWarning => {
+    if (!row.concernsOthers) return row;
+    const summary = `A ${row.kind} warning that monitors of other teams share`;
+    const reason = 'Somebody with a role for all of its monitors can see the details.';
+    const resolution = row.resolution && 'It is over.';
+    return { ...row, summary, reason, resolution, advice: null, acknowledged: null };
+  });
+}
+
+/** Acknowledging stops the reminders of everybody who shares it. */
+const ofWholeWarning: TeamGuard = async (request, reach, db) => {
+  const [warning] = await selectWithin(db, { id: idIn(request) }, 1, reach);
+  if (warning?.concernsOthers !== false) throw outOfReach('warning', idIn(request));
+};
+
+export function warningRoutes(app: Router, { database, clock, settings }: ApiContext): void {
+  const api = endpoints(app, 'warnings');
+  api.get('/v1/warnings', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary: 'List warnings, newest first',
+    querystring: ListQuery,
+    response: { 200: PageOf(WarningResource) },
+    handler: (request) =>
+      paginate(request.query, BY_UUID, async (before, limit) => {
+        const filter = { ...request.query, before };
+        return (await selectWithin(database, filter, limit, reachIn(request))).map(showWarning);
+      }),
+  });
+
+  api.get('/v1/warnings/:id', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary: 'Show a warning, and who was notified',
+    params: Path,
+    response: { 200: WarningDetail },
+    handler: async (request) => {
+      const { id } = request.params;
+      const [stored = null] = await selectWithin(database, { id }, 1, reachIn(request));
+      const warning = found(stored, `warning ${id}`);
+      const alert = warning.concernsOthers ? null : await selectAlert(database, warning.alertKey);
+      const alerts = alert?.tracks.map(showTrack) ?? [];
+      const visible = await redactAlerts(database, reachIn(request), alerts);
+      return { ...showWarning(warning), alerts: await withChannelNames(database, visible) };
+    },
+  });
+
+  api.post('/v1/warnings/:id/ack', {
+    scope: 'incidents:write',
+    teams: ofWholeWarning,
+    summary: 'Acknowledge a warning, which stops its reminders until it gets worse',
+    params: Path,
+    body: IncidentAckInput,
+    response: { 200: WarningResource },
+    handler: async ({ params: { id }, body: { note = null }, actor }) => {
+      const acknowledgement = { id, note, actor, atMs: clock() };
+      const warning = await acknowledgeWarning(database, acknowledgement, settings.publicUrl);
+      return showWarning(found(warning, `warning ${id}`));
+    },
+  });
+}
+
+function showWarning(warning: ListedWarning): WarningResource {
+  const { id, kind, severity, summary, reason, advice, monitors, monitorCount } = warning;
+  const { regions, openedAt, resolvedAt, resolution, acknowledged } = warning;
+  return {
+    id,
+    kind,
+    severity,
+    state: resolvedAt === null ? 'open' : 'resolved',
+    summary,
+    reason,
+    advice,
+    monitors,
+    monitorCount,
+    regions: [...regions],
+    openedAt: openedAt.toISOString(),
+    resolvedAt: resolvedAt?.toISOString() ?? null,
+    resolution,
+    acknowledged,
+  };
+}

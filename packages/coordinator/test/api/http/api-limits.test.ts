@@ -1,0 +1,199 @@
+/** Every limit of the API, at, below and above it; and the table of them in docs/api.md. */
+import type { ApplyEvent, PlanResult } from '@trustmonitor/protocol';
+import { ONE_OFF } from '@trustmonitor/protocol';
+import { readFile } from 'node:fs/promises';
+import { closedPort } from '@trustmonitor/testkit/targets';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import {
+  DEFAULT_LIMITS,
+  LIMITS,
+  readLimits,
+  type LimitName,
+} from '../../../src/api/http/limits.ts';
+import { quick, type Answer, type ApiClient } from '../../support/api-client.ts';
+import { Listener } from '../../support/listener.ts';
+import { testNetwork } from '../../support/network.ts';
+import { until } from '../../support/until.ts';
+
+const CLOSED_PORT = await closedPort();
+
+const SMALL =
+  'body-bytes=2000,apply-bytes=3000,apply-monitors=3,apply-channels=2,apply-slos=2,' +
+  'apply-maintenance=2,apply-status-pages=2,apply-rotations=2,apply-personal-channels=2,' +
+  'event-streams=2,checks=3,checks-per-token=2,check-seconds=2,requests=60';
+
+const network = await testNetwork();
+// Each caller in the rate limit tests has a separate address.
+await network.start({ apiLimits: readLimits(SMALL), trustedProxies: ['127.0.0.0/8'] });
+const limited = network.api;
+await network.start();
+const { api, sql } = network;
+beforeEach(() => network.showLogsOnFailure());
+
+const token = async () => {
+  const body = { name: 'limited', scopes: ['admin'] };
+  return limited.as((await api.call<{ token: string }>('POST', '/v1/tokens', { body })).body.token);
+};
+const paused = (i: number) => ({ ...quick(`m${i}`), enabled: false, url: 'https://a.example/' });
+const channel = (i: number) => ({
+  id: `c${i}`,
+  type: 'webhook',
+  url: `http://127.0.0.1:${CLOSED_PORT}/`,
+});
+const slo = (i: number) => ({ id: `s${i}`, name: `S${i}`, selector: {}, target: 99 });
+const time = { from: '2999-01-01T00:00:00Z', until: '2999-01-01T01:00:00Z', reason: 'r' };
+const window = (i: number) => ({ id: `w${i}`, selector: {}, ...time });
+const many = <T>(count: number, of: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => of(i));
+
+type Use = (count: number) => Promise<Answer<unknown> | number>;
+const plan = (body: object) =>
+  limited.call<unknown>('POST', '/v1/plan', { body: { monitors: [], ...body } });
+const raw = (path: string, bytes: number) =>
+  limited.call<unknown>('POST', path, { raw: `{"x":"${'x'.repeat(bytes - 8)}"}` });
+
+/** Uses `count` units of each limit, and returns the last response. */
+const USES: Readonly<Record<LimitName, Use>> = {
+  'body-bytes': (bytes) => raw('/v1/monitors', bytes),
+  'apply-bytes': (bytes) => raw('/v1/apply', bytes),
+  'apply-monitors': (count) => plan({ monitors: many(count, paused) }),
+  'apply-channels': (count) => plan({ channels: many(count, channel) }),
+  'apply-slos': (count) => plan({ slos: many(count, slo) }),
+  'apply-maintenance': (count) => plan({ maintenance: many(count, window) }),
+  'apply-status-pages': (count) =>
+    plan({
+      statusPages: many(count, (i) => ({
+        id: `p${i}`,
+        title: 'Shop',
+        groups: [{ name: 'All', select: {} }],
+      })),
+    }),
+  'apply-rotations': (count) =>
+    plan({
+      rotations: many(count, (i) => ({ id: `r${i}`, timezone: 'UTC', ical: channel(i).url })),
+    }),
+  'apply-personal-channels': async (count) => {
+    const person = 'ada@example.com';
+    await api.call('POST', '/v1/users', { body: { email: person, roles: [{ role: 'viewer' }] } });
+    const own = (i: number) => ({ id: `c${i}`, person, by: 'channel', channel: channel(i) });
+    return plan({ personalChannels: many(count, own) });
+  },
+  'event-streams': async (count) => {
+    const headers = { authorization: `Bearer ${await network.token()}` };
+    const open = many(count - 1, () => Listener.open(`${limited.url}/v1/events`, headers));
+    const listeners = await Promise.all(open);
+    onTestFinished(() => listeners.forEach((listener) => listener.close()));
+    const response = await fetch(`${limited.url}/v1/events`, { headers });
+    const text = response.ok ? '' : await response.text();
+    await response.body?.cancel().catch(() => undefined);
+    listeners.forEach((listener) => listener.close());
+    return { status: response.status, text } as Answer<unknown>;
+  },
+  checks: async (count) => {
+    const callers = await Promise.all(many(count, token));
+    return checkTogether(callers, 'checks');
+  },
+  'checks-per-token': async (count) => {
+    const caller = await token();
+    return checkTogether(Array<ApiClient>(count).fill(caller), 'checks-per-token');
+  },
+  'check-seconds': (seconds) => check(limited, `${seconds}s`),
+  requests: async (count) => {
+    // Counts reset when a new window starts, so repeat until all requests fall into one.
+    for (let attempt = 1; ; attempt += 1) {
+      const caller = await token();
+      const headers = { 'x-forwarded-for': `2001:db8:${count}:${attempt}::1` };
+      const startedIn = rateWindow();
+      const last = await lastOf(many(count, () => caller.call('GET', '/v1/session', { headers })));
+      if (rateWindow() === startedIn) return last;
+    }
+  },
+};
+
+const check = (caller: ApiClient, timeout = '300ms') =>
+  caller.call<unknown>('POST', '/v1/checks', { body: { url: 'https://once.example/', timeout } });
+
+const rateWindow = () => Math.floor(Date.now() / 10_000);
+
+/** A check keeps its slot while it waits to be audited, so none ends before the excess one starts. */
+async function checkTogether(callers: readonly ApiClient[], limit: LimitName) {
+  const release = await sql.hold('lock table audit in share mode');
+  const checks = callers.map((caller) => check(caller));
+  if (callers.length > readLimits(SMALL)[limit]) await Promise.race(checks);
+  await release();
+  return lastOf(checks);
+}
+
+/** The rejected response, or else the last one. */
+async function lastOf(asked: readonly Promise<Answer<unknown>>[]): Promise<Answer<unknown>> {
+  const answers = await Promise.all(asked);
+  return answers.find(({ status }) => status === 429) ?? answers.at(-1)!;
+}
+
+test.each(Object.keys(LIMITS) as LimitName[])('%s', async (name) => {
+  network.vote(ONE_OFF, name === 'check-seconds' ? { ap: 'up', eu: 'up', us: 'up' } : {});
+  const most = readLimits(SMALL)[name];
+  const named = new RegExp(`limit ${name}\\).*TM_API_LIMITS=${name}=`);
+  for (const count of [most - 1, most]) {
+    const { text } = (await USES[name](count)) as Answer<unknown>;
+    expect([name, count, text.slice(0, 300)]).toEqual([
+      name,
+      count,
+      expect.not.stringMatching(named),
+    ]);
+  }
+  const { status, text } = (await USES[name](most + 1)) as Answer<unknown>;
+  expect([status, text]).toEqual([expect.toBeOneOf([413, 422, 429]), expect.stringMatching(named)]);
+});
+
+test('the docs have the same table', async () => {
+  const docs = await readFile(new URL('../../../../../docs/api.md', import.meta.url), 'utf8');
+  const rows = [...docs.matchAll(/^\| `([a-z-]+)` +\| +([\d,]+) +\| (.*?) +\|$/gm)];
+  const table = rows.map(([, name, value, of]) => [name, Number(value?.replaceAll(',', '')), of]);
+  expect(table).toEqual(Object.entries(LIMITS).map(([name, { value, of }]) => [name, value, of]));
+  expect(() => readLimits('nonsense=1')).toThrow('TM_API_LIMITS has "nonsense=1"');
+  expect(readLimits('checks=7')).toEqual({ ...DEFAULT_LIMITS, checks: 7 });
+});
+
+test('many monitors are applied as NDJSON, atomically and with progress', async () => {
+  // More than there are locks by id; TM_TEST_MONITORS=50000 is what the docs promise.
+  const count = Number(process.env['TM_TEST_MONITORS'] ?? 2_000);
+  const apply = (lines: readonly unknown[]) =>
+    api.call('POST', '/v1/apply', {
+      raw: lines.map((line) => JSON.stringify(line)).join('\n'),
+      headers: { 'content-type': 'application/x-ndjson', accept: 'application/x-ndjson' },
+    });
+  const events = ({ text }: Answer<unknown>) =>
+    text
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as ApplyEvent);
+  const monitors = many(count, (i) => ({ ...paused(i), id: `many-${i}` }));
+  const head = { owner: 'many' };
+
+  const broken = events(await apply([head, ...monitors, { name: 'Broken', url: 'nonsense' }]));
+  expect(broken.at(-1)).toMatchObject({
+    type: 'apply.failed',
+    problem: { code: 'input.invalid', errors: [{ pointer: `/monitors/${count}/url` }] },
+  });
+  expect(await sql.count('monitor', "id like 'many-%'")).toBe(0);
+
+  const done = events(await apply([head, ...monitors]));
+  expect(done.at(-1)).toEqual({ type: 'apply.done', owner: 'many' });
+  const steps = done.filter((event) => event.type === 'apply.progress');
+  expect(steps.at(-1)).toEqual({ type: 'apply.progress', step: 'written', done: count });
+  const changes = done.flatMap((event) => (event.type === 'apply.changes' ? event.changes : []));
+  expect(changes).toHaveLength(count);
+  expect(await sql.count('monitor', "id like 'many-%' and owner = 'many'")).toBe(count);
+  expect(await sql.count('audit', "subject = 'many-7'")).toBe(2);
+
+  const again = await api.call<PlanResult>('POST', '/v1/apply', { body: { ...head, monitors } });
+  expect(new Set(again.body.changes.map(({ action }) => action))).toEqual(new Set(['unchanged']));
+  const pruned = { ...head, prune: true, monitors: [] };
+  expect((await api.call('POST', '/v1/apply', { body: pruned })).status).toBe(200);
+  expect(await sql.count('monitor', "id like 'many-%' and deleted_at is null")).toBe(0);
+  await until(
+    'the coordinator to be ready',
+    async () => (await api.call('GET', '/readyz')).status === 200,
+  );
+});
