@@ -20,9 +20,10 @@ export const PROGRAM = join(ROOT, 'dist/program');
 
 const ENTRIES = {
   'packages/cli/dist/main': 'packages/cli/dist/main.js',
-  'packages/cli/dist/demo-target/main': 'packages/cli/dist/demo-target/main.js',
-  'packages/cli/dist/stack/chores/main': 'packages/cli/dist/stack/chores/main.js',
-  'packages/cli/dist/verifier/verifier': 'packages/cli/dist/verify/verifier.js',
+  'packages/cli/dist/supervisor/demo-target/main':
+    'packages/cli/dist/supervisor/demo-target/main.js',
+  'packages/cli/dist/supervisor/chores/main': 'packages/cli/dist/supervisor/chores/main.js',
+  'packages/cli/dist/verifier/verifier': 'packages/cli/dist/commands/evidence/verify/verifier.js',
   'packages/coordinator/dist/main': 'packages/coordinator/dist/main.js',
 };
 /** A single file plus its version, because agents run on small machines. */

@@ -9,11 +9,11 @@ import { licences } from './licences.mjs';
 import { ROOT } from './steps.mjs';
 
 const CLI = join(ROOT, 'packages/cli');
-const ENTRY = join(CLI, 'dist/verify/verifier.js');
+const ENTRY = join(CLI, 'dist/commands/evidence/verify/verifier.js');
 const OUTPUT = join(CLI, 'dist/verifier');
 const BUNDLE = 'verifier.js';
 
-/** Mirrors the CLI's freshness check on the bundle (packages/cli/src/verify/built.ts). */
+/** Mirrors the CLI's freshness check on the bundle (packages/cli/src/commands/evidence/verify/built.ts). */
 const SOURCES = [
   'packages/cli/dist/.tsbuildinfo',
   'packages/evidence/dist/.tsbuildinfo',

@@ -41,7 +41,7 @@ export const samePlaces = {
 export function inSamePlace(path, source) {
   // The bundled verifier has its page beside it.
   const place = relative(ROOT, path).replace(
-    '/dist/verify/verifier.js',
+    '/dist/commands/evidence/verify/verifier.js',
     '/dist/verifier/verifier.js',
   );
   return source

@@ -16,7 +16,7 @@ import {
 } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { PLATFORMS } from '../../packages/cli/src/commands/function/platforms.ts';
+import { PLATFORMS } from '../../packages/cli/src/commands/agents/function/platforms.ts';
 import { Globalping } from '../../packages/coordinator/src/fleet/second-opinions/globalping.ts';
 import type { Question } from '../../packages/coordinator/src/fleet/second-opinions/place.ts';
 import { newRoundId } from '../../packages/coordinator/src/core/jobs/round-id.ts';

@@ -1,6 +1,6 @@
 /** The chart's discoverer, and its rights. */
 import { beforeEach, expect, test } from 'vitest';
-import { KINDS } from '../../packages/cli/src/discover/kubernetes/kinds.ts';
+import { KINDS } from '../../packages/cli/src/discovery/kubernetes/kinds.ts';
 import { containersOf, helm, ofKind, render } from './support/chart.ts';
 
 beforeEach(({ skip }) => {

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { because, LONG_ONLY, testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { DATABASE } from '../../packages/cli/test/kuma-samples.ts';
+import { DATABASE } from '../../packages/cli/test/support/kuma-samples.ts';
 import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';

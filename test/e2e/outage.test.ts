@@ -2,10 +2,10 @@
 import { readFile, stat } from 'node:fs/promises';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { WELL } from '../../packages/cli/src/demo-target/modes.ts';
-import { DEMO_LOGIN } from '../../packages/cli/src/demo-target/orders.ts';
-import { openShop } from '../../packages/cli/src/demo-target/shop.ts';
-import { demoMonitors } from '../../packages/cli/src/stack/demo.ts';
+import { WELL } from '../../packages/cli/src/supervisor/demo-target/modes.ts';
+import { DEMO_LOGIN } from '../../packages/cli/src/supervisor/demo-target/orders.ts';
+import { openShop } from '../../packages/cli/src/supervisor/demo-target/shop.ts';
+import { demoMonitors } from '../../packages/cli/src/supervisor/stack/demo.ts';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { sharedNetwork } from '../support/shared.ts';

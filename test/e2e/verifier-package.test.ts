@@ -86,7 +86,7 @@ test('verifies a valid bundle with the same output as the full CLI', async () =>
 });
 
 test('the full CLI delegates `verify` to this package', async () => {
-  const built = JSON.stringify(join(ROOT, 'packages/cli/dist/verify/built.js'));
+  const built = JSON.stringify(join(ROOT, 'packages/cli/dist/commands/evidence/verify/built.js'));
   const script = `const { builtVerifier } = await import(${built}); console.log(await builtVerifier() !== null);`;
   expect(await succeed(process.execPath, ['--input-type=module', '-e', script], ROOT)).toBe(
     'true\n',

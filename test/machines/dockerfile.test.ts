@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { quoted } from '../../packages/cli/src/server/env-file.ts';
+import { quoted } from '../../packages/cli/src/platform/data-folder/env-file.ts';
 import { debianImage, ISOLATED, whyNoMachines } from './support/image.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');

@@ -4,6 +4,8 @@
  * takes longer than `verify` does, so it runs from a bundle if one is built.
  */
 const verifier =
-  process.argv[2] === 'verify' ? await (await import('./verify/built.ts')).builtVerifier() : null;
+  process.argv[2] === 'verify'
+    ? await (await import('./commands/evidence/verify/built.ts')).builtVerifier()
+    : null;
 if (verifier === null) await (await import('./start.ts')).start();
 else await verifier.runAsCommand();

@@ -1,8 +1,8 @@
 /** Runs the command that the process's arguments name. */
 import { existsSync, readFileSync } from 'node:fs';
 import { programOf } from './commands/index.ts';
-import { runProcess } from './run.ts';
-import { installedData } from './server/places.ts';
+import { runProcess } from './platform/run.ts';
+import { installedData } from './platform/data-folder/installed-server.ts';
 
 export async function start(): Promise<void> {
   // `up` starts a separate stack and never uses a server's data.

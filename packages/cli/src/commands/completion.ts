@@ -1,6 +1,6 @@
 /** `trustmonitor completion bash|zsh|fish` */
 import { Argument, Command } from 'commander';
-import type { Context } from '../context.ts';
+import type { Context } from '../platform/context.ts';
 
 const SCRIPTS = { bash, zsh, fish };
 type Shell = keyof typeof SCRIPTS;

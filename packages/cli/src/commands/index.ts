@@ -1,7 +1,7 @@
 /** All commands, in the order of `--help`. */
 import { Command } from 'commander';
-import type { Context } from '../context.ts';
-import { COMMAND_SETTINGS } from '../setting-list.ts';
+import type { Context } from '../platform/context.ts';
+import { COMMAND_SETTINGS } from '../platform/setting-list.ts';
 
 /** Modules load lazily: only the one for the command being run. */
 type Registered = readonly [usage: string, description: string, load: () => Promise<CommandModule>];
@@ -17,101 +17,165 @@ interface CommandModule {
  */
 export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Run:': [
-    ['up [options]', 'run everything on this machine', () => import('./up.ts')],
+    ['up [options]', 'run everything on this machine', () => import('./server/up.ts')],
     [
       'coordinator',
       'run a coordinator; its settings are TM_* variables (docs/configuration.md)',
-      () => import('./coordinator.ts'),
+      () => import('./server/coordinator.ts'),
     ],
     [
       'agent [options]',
       'run an agent that has joined, or one set up by TM_* variables',
-      () => import('./agent.ts'),
+      () => import('./agents/agent.ts'),
     ],
-    ['server', 'install and run a server', () => import('./server.ts')],
+    ['server', 'install and run a server', () => import('./server/server.ts')],
     [
       'upgrade [options]',
       'upgrade the installed server to this version',
-      () => import('./upgrade.ts'),
+      () => import('./server/upgrade.ts'),
     ],
-    ['uninstall [options]', 'remove the installed server', () => import('./uninstall.ts')],
-    ['console [options]', 'print a sign-in link for the console', () => import('./console.ts')],
-    ['status [options]', 'show status', () => import('./status.ts')],
+    ['uninstall [options]', 'remove the installed server', () => import('./server/uninstall.ts')],
+    [
+      'console [options]',
+      'print a sign-in link for the console',
+      () => import('./server/console.ts'),
+    ],
+    ['status [options]', 'show status', () => import('./server/status.ts')],
     [
       'doctor [options]',
       'find problems in every part of the network',
-      () => import('./doctor/doctor.ts'),
+      () => import('./server/doctor/doctor.ts'),
     ],
-    ['demo', 'break and restore the demo target', () => import('./demo.ts')],
+    ['demo', 'break and restore the demo target', () => import('./server/demo.ts')],
   ],
   'Monitors as code:': [
     [
       'validate [options] <path>',
       'check a monitors file without a server',
-      () => import('./validate.ts'),
+      () => import('./monitors/validate.ts'),
     ],
-    ['schema', 'print the JSON Schema of a monitors file', () => import('./schema.ts')],
-    ['plan [options] <path>', 'show what `apply` would change', () => import('./apply/apply.ts')],
-    ['apply [options] <path>', 'apply monitors: all or nothing', () => import('./apply/apply.ts')],
+    ['schema', 'print the JSON Schema of a monitors file', () => import('./monitors/schema.ts')],
+    [
+      'plan [options] <path>',
+      'show what `apply` would change',
+      () => import('./monitors/apply.ts'),
+    ],
+    [
+      'apply [options] <path>',
+      'apply monitors: all or nothing',
+      () => import('./monitors/apply.ts'),
+    ],
     [
       'export [options] [id...]',
       'print all monitors as a monitors file',
-      () => import('./export.ts'),
+      () => import('./monitors/export.ts'),
     ],
-    ['import', 'convert the configuration of another tool', () => import('./import.ts')],
-    ['discover', 'keep monitors in step with Docker or Kubernetes', () => import('./discover.ts')],
+    [
+      'import',
+      'convert the configuration of another tool',
+      () => import('./monitors/import/import.ts'),
+    ],
+    [
+      'discover',
+      'keep monitors in step with Docker or Kubernetes',
+      () => import('./monitors/discover.ts'),
+    ],
   ],
   'Look:': [
     [
       'check [options] [url]',
       'run a check once from several regions',
-      () => import('./check/check.ts'),
+      () => import('./monitors/check/check.ts'),
     ],
     [
       'watch [options] [monitors...]',
       'follow checks and incidents live',
-      () => import('./watch/watch.ts'),
+      () => import('./monitors/watch/watch.ts'),
     ],
-    ['monitors [options]', 'list the monitors', () => import('./monitors.ts')],
-    ['rounds [options] <monitor>', 'show how the regions voted', () => import('./rounds.ts')],
-    ['incidents [options]', 'list incidents, newest first', () => import('./incidents.ts')],
-    ['warnings', 'list and acknowledge warnings', () => import('./warnings.ts')],
-    ['slos', 'list SLOs and error budgets', () => import('./slos.ts')],
-    ['agents [options]', 'manage agents: list, invite, drain, revoke', () => import('./agents.ts')],
-    ['regions [options]', 'list regions; drain them for maintenance', () => import('./regions.ts')],
+    ['monitors [options]', 'list the monitors', () => import('./monitors/monitors.ts')],
+    [
+      'rounds [options] <monitor>',
+      'show how the regions voted',
+      () => import('./monitors/rounds.ts'),
+    ],
+    ['incidents [options]', 'list incidents, newest first', () => import('./alerts/incidents.ts')],
+    ['warnings', 'list and acknowledge warnings', () => import('./alerts/warnings.ts')],
+    ['slos', 'list SLOs and error budgets', () => import('./alerts/slos.ts')],
+    [
+      'agents [options]',
+      'manage agents: list, invite, drain, revoke',
+      () => import('./agents/agents.ts'),
+    ],
+    [
+      'regions [options]',
+      'list regions; drain them for maintenance',
+      () => import('./agents/regions.ts'),
+    ],
     [
       'globalping [options]',
       'get a second opinion from Globalping',
-      () => import('./globalping.ts'),
+      () => import('./agents/globalping.ts'),
     ],
-    ['channels', 'manage notification channels', () => import('./channels.ts')],
+    ['channels', 'manage notification channels', () => import('./alerts/channels.ts')],
     ['status-pages', 'manage public status pages', () => import('./status-pages/status-pages.ts')],
-    ['mcp [options]', 'serve the Model Context Protocol to an assistant', () => import('./mcp.ts')],
-    ['silences', 'manage silences', () => import('./silences.ts')],
-    ['bans', 'list and lift bans of flooding clients', () => import('./bans/bans.ts')],
-    ['maintenance', 'manage maintenance windows', () => import('./maintenance.ts')],
+    [
+      'mcp [options]',
+      'serve the Model Context Protocol to an assistant',
+      () => import('./mcp/mcp.ts'),
+    ],
+    ['silences', 'manage silences', () => import('./alerts/silences.ts')],
+    ['bans', 'list and lift bans of flooding clients', () => import('./agents/bans/bans.ts')],
+    ['maintenance', 'manage maintenance windows', () => import('./alerts/maintenance.ts')],
   ],
   'People:': [
-    ['users', 'invite people, and manage their roles and sessions', () => import('./users.ts')],
-    ['teams', 'manage teams, which limit roles to some monitors', () => import('./teams.ts')],
-    ['on-call', 'show who is on call, and override it', () => import('./on-call.ts')],
-    ['history', 'show who changed what, and restore a version', () => import('./history.ts')],
+    [
+      'users',
+      'invite people, and manage their roles and sessions',
+      () => import('./people/users.ts'),
+    ],
+    [
+      'teams',
+      'manage teams, which limit roles to some monitors',
+      () => import('./people/teams.ts'),
+    ],
+    ['on-call', 'show who is on call, and override it', () => import('./alerts/on-call.ts')],
+    [
+      'history',
+      'show who changed what, and restore a version',
+      () => import('./people/history.ts'),
+    ],
   ],
   'Deploy:': [
-    ['deployments', 'record and list deployments', () => import('./deployments.ts')],
-    ['gate [options]', 'check whether a deployment may proceed', () => import('./gate/gate.ts')],
-    ['dora [options]', 'show the DORA metrics of a service', () => import('./dora.ts')],
+    ['deployments', 'record and list deployments', () => import('./deployments/deployments.ts')],
+    [
+      'gate [options]',
+      'check whether a deployment may proceed',
+      () => import('./deployments/gate/gate.ts'),
+    ],
+    ['dora [options]', 'show the DORA metrics of a service', () => import('./deployments/dora.ts')],
   ],
   'Prove:': [
-    ['evidence [options] <id>', 'download the proof of an incident', () => import('./evidence.ts')],
-    ['report [options]', 'download a signed uptime report', () => import('./report.ts')],
-    ['sla', 'manage monthly reports and SLA credits', () => import('./sla.ts')],
-    ['verify [options] [file]', 'verify a proof offline', () => import('./verify.ts')],
-    ['log', 'audit and compare the transparency log', () => import('./log/log.ts')],
-    ['audit [options]', 'export gate decisions as Markdown', () => import('./audit/audit.ts')],
-    ['witness', 'watch the logs of other networks', () => import('./witness.ts')],
-    ['release', 'sign and verify downloads', () => import('./release.ts')],
-    ['keys', 'manage the key ring', () => import('./keys/keys.ts')],
+    [
+      'evidence [options] <id>',
+      'download the proof of an incident',
+      () => import('./evidence/evidence.ts'),
+    ],
+    ['report [options]', 'download a signed uptime report', () => import('./evidence/report.ts')],
+    ['sla', 'manage monthly reports and SLA credits', () => import('./evidence/sla.ts')],
+    [
+      'verify [options] [file]',
+      'verify a proof offline',
+      () => import('./evidence/verify/verify.ts'),
+    ],
+    ['log', 'audit and compare the transparency log', () => import('./evidence/log/log.ts')],
+    [
+      'audit [options]',
+      'export gate decisions as Markdown',
+      () => import('./deployments/audit/audit.ts'),
+    ],
+    ['witness', 'watch the logs of other networks', () => import('./evidence/witness.ts')],
+    ['release', 'sign and verify downloads', () => import('./server/release.ts')],
+    ['keys', 'manage the key ring', () => import('./evidence/keys/keys.ts')],
   ],
   'Help:': [
     ['completion <shell>', 'print a shell completion script', () => import('./completion.ts')],

@@ -13,11 +13,16 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { readFile } from 'node:fs/promises';
-import { connectApi, type ApiClient } from '../../api/client.ts';
-import type { Context } from '../../context.ts';
-import { withApiData, type ApiDataOptions } from '../../input/options.ts';
-import { instant } from '../../output/words.ts';
-import { INCIDENT_ARGUMENT, isUuid, noIncident, resolveIncident } from '../incident-id.ts';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { instant } from '../../platform/output/words.ts';
+import {
+  INCIDENT_ARGUMENT,
+  isUuid,
+  noIncident,
+  resolveIncident,
+} from '../../platform/input/incident-id.ts';
 
 interface Options extends ApiDataOptions {
   readonly page: string;

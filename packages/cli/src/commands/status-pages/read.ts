@@ -8,8 +8,8 @@ import {
 } from '@trustmonitor/protocol';
 import { parseDocument } from 'yaml';
 import { readFile } from 'node:fs/promises';
-import { logoUrlOf } from '../../monitors-file/logo-files.ts';
-import { coerceTypes } from '../../monitors-file/types-wanted.ts';
+import { logoUrlOf } from '../../platform/monitors-file/logo-files.ts';
+import { coerceTypes } from '../../platform/monitors-file/types-wanted.ts';
 
 const parser = inputParserOf(StatusPage);
 

@@ -2,10 +2,10 @@
 import { route } from '@trustmonitor/client';
 import { StatusPage, StatusPageFiles, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../api/client.ts';
-import type { Context } from '../../context.ts';
-import { withApiData, type ApiDataOptions } from '../../input/options.ts';
-import type { Column } from '../../output/table.ts';
+import { connectApi } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { Column } from '../../platform/output/table.ts';
 import { readStatusPage } from './read.ts';
 import { writeFiles } from './write-files.ts';
 

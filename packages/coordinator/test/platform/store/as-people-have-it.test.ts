@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { asLibpqReads } from '../../../../cli/src/server/database-url.ts';
+import { asLibpqReads } from '../../../../cli/src/supervisor/server/database-url.ts';
 import { driverUrl } from '../../../src/platform/store/connection.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';

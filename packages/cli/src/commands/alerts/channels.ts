@@ -1,0 +1,117 @@
+/** `trustmonitor channels [list|test|approve|deliveries]` */
+import { route } from '@trustmonitor/client';
+import {
+  Channel,
+  DeliveryResource,
+  SessionResource,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { EXIT } from '../../platform/exit.ts';
+import { isConfirmed } from '../../platform/input/confirm.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { Column } from '../../platform/output/table.ts';
+import { instant } from '../../platform/output/words.ts';
+
+export function command(context: Context): Command {
+  return new Command('channels')
+    .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(testCommand(context))
+    .addCommand(approveCommand(context))
+    .addCommand(deliveriesCommand(context));
+}
+
+function listCommand(context: Context): Command {
+  return withApiData(new Command('list'))
+    .description('list channels')
+    .action(async (options: ApiDataOptions) => {
+      const api = await connectApi(options, context.settings);
+      const channels = await api.list('/v1/channels', Channel);
+      if (options.json === true) context.terminal.json(channels);
+      else context.terminal.table(channels, CHANNEL_COLUMNS);
+    });
+}
+
+function testCommand(context: Context): Command {
+  return withApiData(new Command('test'))
+    .description('send a test message')
+    .argument('<id>', 'the channel')
+    .action(async (id: string, options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const delivery = await api.post(route('/v1/channels/{id}/test', { id }), DeliveryResource);
+      if (options.json === true) terminal.json(delivery);
+      else if (delivery.state === 'pending')
+        terminal.print(
+          `${id} has queued the test message. For the outcome, run: ${settings.commandName} channels deliveries ${id}`,
+        );
+      else if (delivery.lastError === null) terminal.print(`${id} accepted the test message.`);
+      else terminal.print(`${id} did not accept the test message: ${delivery.lastError}`);
+      if (delivery.lastError !== null) context.exitCode = EXIT.failed;
+    });
+}
+
+function approveCommand({ settings, terminal }: Context): Command {
+  return withApiData(new Command('approve'))
+    .description('let an email channel carry invitations and reset links')
+    .argument('<id>', 'the channel')
+    .action(async (id: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, settings);
+      const { scopes } = await api.get('/v1/session', SessionResource);
+      if (!scopes.includes('admin')) {
+        throw new TrustMonitorError('auth.forbidden', 'only an admin can approve a channel', {
+          hint: 'Use a token with the scope admin.',
+        });
+      }
+      const path = route('/v1/channels/{id}', { id });
+      const channel = await api.get(path, Channel);
+      if (channel.type !== 'email') {
+        throw new TrustMonitorError('input.invalid', `${id} is not an email channel`, {
+          hint: `To see the types, run: ${settings.commandName} channels`,
+        });
+      }
+      // The settings that are shown are those that are written back.
+      terminal.say(JSON.stringify(channel, null, 2));
+      const question = `Whoever reads mail at ${channel.host} can take over accounts. Approve ${id}?`;
+      if (!(await isConfirmed(terminal, question))) {
+        throw new TrustMonitorError('input.invalid', 'nothing was approved');
+      }
+      const approved = await api.put(path, Channel, channel);
+      if (options.json === true) terminal.json(approved);
+      else terminal.print(`Approved ${id} for sign-in mail.`);
+    });
+}
+
+function deliveriesCommand(context: Context): Command {
+  return withApiData(new Command('deliveries'))
+    .description('show the delivery log of a channel, newest first')
+    .argument('<id>', 'the channel')
+    .option('--limit <count>', 'maximum number', positiveInteger, 20)
+    .action(async (id: string, options: ApiDataOptions & { readonly limit: number }) => {
+      const api = await connectApi(options, context.settings);
+      const path = route('/v1/channels/{id}/deliveries', { id });
+      const deliveries = await api.list(path, DeliveryResource, { limit: options.limit });
+      if (options.json === true) context.terminal.json(deliveries);
+      else context.terminal.table(deliveries, DELIVERY_COLUMNS);
+    });
+}
+
+const CHANNEL_COLUMNS: Column<Channel>[] = [
+  { title: 'CHANNEL', cell: ({ id }) => id },
+  { title: 'TYPE', cell: ({ type }) => type },
+];
+
+const COLOURS = { delivered: 'green', pending: 'yellow', given_up: 'red' } as const;
+
+const DELIVERY_COLUMNS: Column<DeliveryResource>[] = [
+  { title: 'WRITTEN', cell: ({ createdAt }) => instant(createdAt) },
+  { title: 'MESSAGE', cell: ({ type }) => type },
+  {
+    title: 'STATE',
+    cell: ({ state }) => ({ text: state.replace('_', ' '), colour: COLOURS[state] }),
+  },
+  { title: 'TRIES', cell: ({ attempts }) => String(attempts), align: 'right' },
+  { title: 'LAST ERROR', cell: ({ lastError }) => lastError ?? '' },
+];

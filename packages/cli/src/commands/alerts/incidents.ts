@@ -1,0 +1,260 @@
+/** `trustmonitor incidents [show|ack|note|share|resolve]` */
+import { route } from '@trustmonitor/client';
+import {
+  IncidentNoteResource,
+  IncidentResource,
+  ProofLinkResource,
+  type IncidentAlert,
+  type IncidentDetail,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { Fact } from '../../platform/output/table.ts';
+import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
+import { instant, lasted, regions, warningText } from '../../platform/output/words.ts';
+import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
+import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
+
+interface ListOptions extends ApiDataOptions {
+  readonly open?: boolean;
+  readonly limit: number;
+}
+
+export function command(context: Context): Command {
+  const incidents = withApiData(new Command('incidents'))
+    .option('--open', 'show only open incidents')
+    .option('-n, --limit <count>', 'how many', positiveInteger, 50)
+    .action(async (options: ListOptions) => {
+      const api = await connectApi(options, context.settings);
+      const state = options.open === true ? 'open' : undefined;
+      const all = await api.incidents({ state, limit: options.limit });
+      const { terminal } = context;
+      if (options.json === true) terminal.json(all);
+      else if (all.length > 0) printIncidents(all, context);
+      else terminal.say(options.open === true ? 'No incident is open.' : 'No incidents so far.');
+      if (options.json === true) return;
+      const shown = all.flatMap((incident) => incident.regions);
+      await mentionSharedMachines(api, terminal, shown);
+      await mentionDeclared(api, context);
+    })
+    .addCommand(showCommand(context))
+    .addCommand(ackCommand(context))
+    .addCommand(noteCommand(context))
+    .addCommand(shareCommand(context))
+    .addCommand(resolveCommand(context));
+  for (const one of publicCommands(context)) incidents.addCommand(one);
+  return incidents;
+}
+
+interface IncidentOptions extends ApiDataOptions {
+  readonly note?: string;
+  readonly public?: boolean;
+  readonly stop?: boolean;
+  readonly reason?: string;
+}
+
+/** A subcommand whose first argument is an incident. */
+function incidentCommand(
+  name: string,
+  { settings }: Context,
+  run: (api: ApiClient, id: string, options: IncidentOptions, text?: string) => Promise<void>,
+): Command {
+  const command = withApiData(new Command(name));
+  return command.argument('<id>', INCIDENT_ARGUMENT).action(async (id: string) => {
+    // The parent has options of the same names, and consumes them.
+    const options = command.optsWithGlobals<IncidentOptions>();
+    const api = await connectApi(options, settings);
+    await run(api, await resolveIncident(api, id), options, command.args[1]);
+  });
+}
+
+function showCommand(context: Context): Command {
+  return incidentCommand('show', context, async (api, id, { json }) => {
+    const incident = await api.incident(id);
+    if (json === true) context.terminal.json(incident);
+    else printIncident(incident, context);
+    if (json !== true) await mentionSharedMachines(api, context.terminal, incident.regions);
+  }).description('show one incident and its signed records');
+}
+
+function ackCommand(context: Context): Command {
+  return incidentCommand('ack', context, async (api, id, { json, note }) => {
+    const ack = await api.post(route('/v1/incidents/{id}/ack', { id }), IncidentNoteResource, {
+      note,
+    });
+    if (json === true) context.terminal.json(ack);
+    else context.terminal.say(`Incident ${id} is acknowledged by ${ack.actor}.`);
+  })
+    .description('acknowledge an incident')
+    .option('--note <text>', 'a note for your team');
+}
+
+function noteCommand(context: Context): Command {
+  return incidentCommand('note', context, async (api, id, options, note = '') => {
+    const body = { note, public: options.public === true };
+    const added = await api.post(
+      route('/v1/incidents/{id}/notes', { id }),
+      IncidentNoteResource,
+      body,
+    );
+    const where = added.public ? 'and on its public status pages' : 'for those signed in';
+    if (options.json === true) context.terminal.json(added);
+    else context.terminal.say(`The note is in the timeline of ${id}, ${where}.`);
+  })
+    .description('add a note to an incident, for colleagues or for the public')
+    .argument('<text>', 'the note')
+    .option('--public', 'show it on the status pages of the monitor; see also `incidents update`');
+}
+
+function shareCommand(context: Context): Command {
+  return incidentCommand('share', context, async (api, id, { json, stop }) => {
+    const path = route('/v1/incidents/{id}/proof-link', { id });
+    if (stop === true) {
+      await api.delete(path);
+      context.terminal.say(`The proof of ${id} is no longer shared.`);
+      return;
+    }
+    const link = await api.put(path, ProofLinkResource, undefined);
+    if (json === true) context.terminal.json(link);
+    else context.terminal.print(link.url);
+  })
+    .description('share the proof of an incident as a link')
+    .option('--stop', 'stop sharing it and disable the link')
+    .addHelpText(
+      'after',
+      `
+Anyone with the link sees the target, the regions and their votes. The page
+verifies the evidence in the visitor's browser.`,
+    );
+}
+
+function resolveCommand(context: Context): Command {
+  return incidentCommand('resolve', context, async (api, id, { json, reason = '' }) => {
+    const resolved = await api.post(route('/v1/incidents/{id}/resolve', { id }), IncidentResource, {
+      reason,
+    });
+    if (json === true) context.terminal.json(resolved);
+    else context.terminal.say(`Incident ${id} of ${resolved.monitor} is resolved.`);
+  })
+    .description('resolve an incident manually, with a signed reason')
+    .requiredOption('--reason <text>', 'reason; part of the public, signed record')
+    .addHelpText(
+      'after',
+      `
+Incidents are resolved by the regions' votes. Resolve manually only those that no vote
+will end: the monitor was disabled or deleted. A monitor that is still watched
+and still fails opens another incident as soon as that is confirmed.
+
+Example:
+  $ trustmonitor incidents resolve latest --reason "service retired on 1 May"`,
+    );
+}
+
+function printIncidents(incidents: readonly IncidentResource[], { terminal }: Context): void {
+  const nowMs = Date.now();
+  terminal.table(incidents, [
+    { title: 'INCIDENT', cell: ({ id }) => id },
+    { title: 'MONITOR', cell: ({ monitor }) => monitor },
+    {
+      title: 'STATE',
+      cell: ({ state, kind }) =>
+        state === 'open'
+          ? { text: `open: ${kind}`, colour: kind === 'down' ? 'red' : 'yellow' }
+          : { text: `resolved: was ${kind}`, colour: 'green' },
+    },
+    { title: 'OPENED', cell: ({ openedAt }) => instant(openedAt) },
+    {
+      title: 'LASTED',
+      cell: ({ openedAt, resolvedAt }) => lasted(openedAt, resolvedAt, nowMs),
+      align: 'right',
+    },
+    {
+      title: 'SEEN BY',
+      cell: ({ regionsDown, regions }) => `${regionsDown.length} of ${regions.length}`,
+    },
+    { title: 'REASON', cell: ({ reason }) => reason },
+  ]);
+}
+
+function printIncident(incident: IncidentDetail, context: Context): void {
+  const { terminal, settings } = context;
+  const { id, kind, regionsDown, openedAt, resolvedAt } = incident;
+  const isOpen = incident.state === 'open';
+  const span = lasted(openedAt, resolvedAt, Date.now());
+  const facts: Fact[] = [
+    { name: 'Incident', text: id },
+    { name: 'Monitor', text: `${incident.monitorName} (${incident.monitor})` },
+    { name: 'Target', text: incident.target },
+    { name: 'State', text: isOpen ? 'open' : 'resolved', colour: isOpen ? 'red' : 'green' },
+    { name: 'Verdict', text: `${kind}: ${incident.reason}` },
+    ...((incident.cause ?? null) === null ? [] : [{ name: 'Cause', text: incident.cause ?? '' }]),
+    ...((incident.users ?? null) === null ? [] : [{ name: 'Users', text: incident.users ?? '' }]),
+    {
+      name: 'Seen by',
+      text: `${regionsDown.length} of ${regions(incident.regions.length)}: ${regionsDown.join(', ')}`,
+    },
+    ...secondOpinionFacts(incident),
+    { name: 'Opened', text: instant(openedAt) },
+    {
+      name: 'Resolved',
+      text: isOpen ? `not yet, for ${span}` : `${instant(resolvedAt)}, ${span} later`,
+    },
+  ];
+  terminal.facts(facts);
+  terminal.print('');
+  terminal.table(incident.records, [
+    { title: 'SIGNED RECORD', cell: ({ step }) => step },
+    { title: 'AT', cell: ({ recordedAt }) => instant(recordedAt) },
+    { title: 'SHA-256', cell: ({ digest }) => digest },
+  ]);
+  printAlerts(incident.alerts, context);
+  const { warnings = [], findings = [] } = incident;
+  if (findings.length > 0) {
+    const lines = findings.map(({ region, code, detail }) => ({
+      name: region ?? code,
+      text: detail,
+    }));
+    terminal.print('\nAdditional findings:');
+    terminal.facts(lines);
+  }
+  if (warnings.length > 0) {
+    const lines = warnings.map((one) => ({ name: one.region, text: warningText(one) }));
+    terminal.print('');
+    terminal.facts(lines);
+  }
+  terminal.say(`\nDownload the proof with: ${settings.commandName} evidence ${id} > bundle.json`);
+}
+
+/** Who was notified, and what holds the others back. */
+export function printAlerts(alerts: readonly IncidentAlert[], { terminal }: Context): void {
+  if (alerts.length === 0) return;
+  terminal.print('');
+  terminal.table(alerts, [
+    { title: 'CHANNEL', cell: ({ channel, channelName }) => channelName ?? channel },
+    {
+      title: 'FIRST',
+      cell: ({ firstToldAt }) => (firstToldAt === null ? 'not notified' : instant(firstToldAt)),
+    },
+    { title: 'LAST', cell: ({ lastToldAt }) => (lastToldAt === null ? '' : instant(lastToldAt)) },
+    { title: 'HELD BY', cell: ({ held }) => (held === null ? '' : heldWords(held)) },
+  ]);
+}
+
+/** `silence until 2026-01-31 12:00:00Z: we are moving` */
+function heldWords({ kind, why, until }: NonNullable<IncidentAlert['held']>): string {
+  const end = until === null ? '' : ` until ${instant(until)}`;
+  return `${kind.replace('_', ' ')}${end}: ${why}`;
+}
+
+function secondOpinionFacts({ secondOpinion }: IncidentDetail): Fact[] {
+  if (secondOpinion === undefined) return [];
+  return [
+    { name: 'Second opinion', text: secondOpinion.summary },
+    ...secondOpinion.relayed.map(({ group, vote, measurement }) => ({
+      name: 'Relayed',
+      text: `${vote} from ${group}, unsigned, measurement ${measurement}`,
+    })),
+  ];
+}

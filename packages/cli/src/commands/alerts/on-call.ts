@@ -1,0 +1,155 @@
+/** `trustmonitor on-call [now|schedule|override|cancel]` */
+import { route } from '@trustmonitor/client';
+import {
+  OnCallResource,
+  OverrideResource,
+  PageOf,
+  TrustMonitorError,
+  formatTimestamp,
+  parseDuration,
+  type ShiftResource,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { timeOf } from '../../platform/input/times.ts';
+import { printable } from '../../platform/output/printable.ts';
+import type { Column } from '../../platform/output/table.ts';
+import { instant } from '../../platform/output/words.ts';
+
+interface OverrideOptions extends ApiDataOptions {
+  readonly from?: string;
+  readonly for: string;
+}
+
+export function command(context: Context): Command {
+  return new Command('on-call')
+    .addCommand(nowCommand(context), { isDefault: true })
+    .addCommand(scheduleCommand(context))
+    .addCommand(overrideCommand(context))
+    .addCommand(cancelCommand(context));
+}
+
+async function readRotations(options: ApiDataOptions, { settings }: Context) {
+  const api = await connectApi(options, settings);
+  return (await api.get('/v1/on-call', PageOf(OnCallResource))).data;
+}
+
+function nowCommand(context: Context): Command {
+  const { terminal } = context;
+  return withApiData(new Command('now'))
+    .description('show who is on call now and next')
+    .action(async (options: ApiDataOptions) => {
+      const all = await readRotations(options, context);
+      if (options.json === true) {
+        terminal.json(all);
+        return;
+      }
+      if (all.length === 0) {
+        terminal.say('There are no rotations. Add one in the console.');
+        return;
+      }
+      terminal.table(all, ROTATIONS);
+      for (const { id, warning, routed } of all) {
+        if (warning !== null) terminal.say(`Warning: ${printable(warning)}.`);
+        if (!routed) terminal.say(`No routing rule names rotation:${id}, so it gets no alerts.`);
+      }
+    });
+}
+
+function scheduleCommand(context: Context): Command {
+  const { terminal } = context;
+  return withApiData(new Command('schedule'))
+    .description("list a rotation's shifts and overrides of the next five weeks")
+    .argument('<rotation>', 'its id')
+    .action(async (id: string, options: ApiDataOptions) => {
+      const rotation = (await readRotations(options, context)).find((one) => one.id === id);
+      if (rotation === undefined) {
+        const hint = '`trustmonitor on-call` lists existing ones.';
+        throw new TrustMonitorError('not_found', `there is no rotation ${id}`, { hint });
+      }
+      if (options.json === true) {
+        terminal.json(rotation);
+        return;
+      }
+      terminal.table(rotation.shifts, SHIFTS);
+      if (rotation.overrides.length === 0) return;
+      terminal.print('');
+      terminal.table(rotation.overrides, OVERRIDES);
+    });
+}
+
+function overrideCommand({ settings, terminal }: Context): Command {
+  return withApiData(new Command('override'))
+    .description('put somebody on call for a time')
+    .argument('<rotation>', 'its id')
+    .argument('<email>', 'the person')
+    .requiredOption('--for <duration>', 'for how long (12h, 3d)')
+    .option('--from <time>', 'when it begins, such as 2027-03-01T09:00+01:00 (default: now)')
+    .addHelpText(
+      'after',
+      '\nExample:\n  $ trustmonitor on-call override primary ben@example.com --for 12h',
+    )
+    .action(async (id: string, person: string, options: OverrideOptions) => {
+      const from =
+        options.from === undefined ? formatTimestamp(Date.now()) : timeOf(options.from, '--from');
+      const body = {
+        person,
+        from,
+        until: formatTimestamp(Date.parse(from) + parseDuration(options.for, '--for')),
+      };
+      const api = await connectApi(options, settings);
+      const made = await api.post(
+        route('/v1/rotations/{id}/overrides', { id }),
+        OverrideResource,
+        body,
+      );
+      if (options.json === true) {
+        terminal.json(made);
+        return;
+      }
+      terminal.print(
+        `${made.person} is on call in ${id} from ${instant(made.from)} until ${instant(made.until)}.`,
+      );
+      terminal.say(`To undo it: trustmonitor on-call cancel ${id} ${made.id}`);
+    });
+}
+
+function cancelCommand({ settings, terminal }: Context): Command {
+  return withApiData(new Command('cancel'))
+    .description('remove an override')
+    .argument('<rotation>', 'its id')
+    .argument('<override>', 'as `on-call schedule` lists it')
+    .action(async (id: string, override: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, settings);
+      await api.delete(route('/v1/rotations/{id}/overrides/{override}', { id, override }));
+      if (options.json !== true) terminal.print(`Removed override ${override}.`);
+    });
+}
+
+function who(shift: ShiftResource | null): string {
+  const names = shift?.people.map(({ name }) => name).join(', ') ?? '';
+  return names === '' ? 'nobody' : `${names}${shift?.override === true ? ' (override)' : ''}`;
+}
+
+const ROTATIONS: Column<OnCallResource>[] = [
+  { title: 'ROTATION', cell: ({ id }) => id },
+  { title: 'NOW', cell: ({ now }) => who(now) },
+  { title: 'UNTIL', cell: ({ now }) => (now.people.length === 0 ? '' : instant(now.until)) },
+  {
+    title: 'NEXT',
+    cell: ({ next }) => (next === null ? '' : `${who(next)} from ${instant(next.from)}`),
+  },
+];
+
+const TIMES: Column<{ from: string; until: string }>[] = [
+  { title: 'FROM', cell: ({ from }) => instant(from) },
+  { title: 'UNTIL', cell: ({ until }) => instant(until) },
+];
+const SHIFTS: Column<ShiftResource>[] = [...TIMES, { title: 'ON CALL', cell: who }];
+const OVERRIDES: Column<OverrideResource>[] = [
+  ...TIMES,
+  { title: 'PERSON', cell: ({ person }) => person },
+  { title: 'OVERRIDE', cell: ({ id }) => id },
+];

@@ -1,0 +1,157 @@
+/** `trustmonitor slos [list|show]` */
+import { route } from '@trustmonitor/client';
+import {
+  formatDuration,
+  formatSpan,
+  SloDetail,
+  SloResource,
+  type SliStatus,
+  type SloIncident,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { Cell, Column, Fact } from '../../platform/output/table.ts';
+import { instant, percent, plural } from '../../platform/output/words.ts';
+
+const HELP = `
+Examples:
+  trustmonitor slos                              # every objective, and what is left of its budget
+  trustmonitor slos list --monitor checkout      # those that one monitor is part of
+  trustmonitor slos show monitor:checkout        # a monitor's own, and what spent its budget
+`;
+
+export function command(context: Context): Command {
+  return new Command('slos')
+    .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(showCommand(context))
+    .addHelpText('after', HELP);
+}
+
+function listCommand(context: Context): Command {
+  return withApiData(new Command('list'))
+    .description('list SLOs with their remaining error budgets')
+    .option('--monitor <id>', 'only those that cover this monitor')
+    .action(async (options: ApiDataOptions & { readonly monitor?: string }) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const slos = await api.list('/v1/slos', SloResource, { monitor: options.monitor });
+      if (options.json === true) terminal.json(slos);
+      else if (slos.length === 0) terminal.say('No SLOs yet.');
+      else printSlos(slos, context);
+    });
+}
+
+function showCommand(context: Context): Command {
+  return withApiData(new Command('show'))
+    .description('show an SLO and the incidents that used its budget')
+    .argument('<id>', "the objective; of a monitor's own, monitor:ID")
+    .action(async (id: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, context.settings);
+      const slo = await api.get(route('/v1/slos/{id}', { id }), SloDetail);
+      if (options.json === true) context.terminal.json(slo);
+      else printSlo(slo, context);
+    });
+}
+
+function printSlos(slos: readonly SloResource[], { terminal }: Context): void {
+  const rows = slos.flatMap((slo) => slo.indicators.map((status) => ({ slo, status })));
+  terminal.table(rows, [
+    { title: 'OBJECTIVE', cell: ({ slo }) => slo.id },
+    { title: 'SLI', cell: ({ status }) => status.sli },
+    { title: 'TARGET', cell: ({ status }) => `${status.target} %`, align: 'right' },
+    { title: 'WINDOW', cell: ({ slo }) => formatDuration(slo.level.windowMs), align: 'right' },
+    { title: 'MEASURED', cell: ({ status }) => percent(status.ratio), align: 'right' },
+    { title: 'OVER', cell: ({ status }) => formatSpan(status.measuredMs), align: 'right' },
+    { title: 'BUDGET', cell: ({ status }) => formatSpan(status.budget.totalMs), align: 'right' },
+    { title: 'LEFT', cell: ({ status }) => leftCell(status), align: 'right' },
+    { title: 'ALERT', cell: ({ status }) => alertCell(status) },
+  ]);
+}
+
+/** An overspent budget is negative. */
+const budgetLeft = (ms: number): string => (ms < 0 ? '-' : '') + formatSpan(Math.abs(ms));
+
+function leftCell({ budget }: SliStatus): Cell {
+  const { leftMs, leftRatio } = budget;
+  const text = `${budgetLeft(leftMs)} (${percent(leftRatio, 0)})`;
+  return { text, colour: leftRatio <= 0 ? 'red' : leftRatio < 0.25 ? 'yellow' : 'green' };
+}
+
+function alertCell({ alert }: SliStatus): Cell {
+  if (alert.pair === null) return { text: 'quiet', colour: 'dim' };
+  return {
+    text: `burns at ${alert.pair}`,
+    colour: alert.severity === 'critical' ? 'red' : 'yellow',
+  };
+}
+
+function printSlo(slo: SloDetail, { terminal }: Context): void {
+  terminal.facts([
+    { name: 'Objective', text: `${slo.name} (${slo.id})` },
+    { name: 'About', text: slo.monitor ?? plural(slo.monitors, 'monitor') },
+    { name: 'Window', text: formatDuration(slo.level.windowMs) },
+    ...(slo.owner === null ? [] : [{ name: 'Owner', text: slo.owner }]),
+  ]);
+  for (const status of slo.indicators) {
+    terminal.print('');
+    terminal.facts(statusFacts(status, slo));
+    terminal.print('');
+    terminal.table(status.burn, BURN_COLUMNS);
+  }
+  const { incidents, besideMs } = slo.spending;
+  const columns: Column<SloIncident>[] = [
+    { title: 'SPENT BY INCIDENT', cell: ({ incident }) => incident },
+    { title: 'MONITOR', cell: ({ monitor }) => monitor },
+    { title: 'FROM', cell: ({ from }) => instant(from) },
+    { title: 'SPENT', cell: ({ spentMs }) => formatSpan(spentMs), align: 'right' },
+    { title: 'OF BUDGET', cell: ({ spentRatio }) => percent(spentRatio, 1), align: 'right' },
+    { title: 'REASON', cell: ({ reason }) => reason },
+  ];
+  if (incidents.length > 0) {
+    terminal.print('');
+    terminal.table(incidents, columns);
+  }
+  if (besideMs > 0) terminal.print(`\nIn no incident: ${formatSpan(besideMs)}, never confirmed.`);
+}
+
+function statusFacts(status: SliStatus, { level }: SloDetail): Fact[] {
+  const { budget, measuredMs, unknownMs, sli, target, answers, requests } = status;
+  const within =
+    sli === 'latency' && level.latency !== null
+      ? ` of answers within ${formatDuration(level.latency.thresholdMs)}`
+      : requests === undefined
+        ? ' of the time'
+        : ' of requests';
+  const failed =
+    requests === undefined ? '' : `, ${requests.bad} of ${requests.all} requests failed`;
+  const slow = answers === null ? failed : `, ${answers.slow} of ${answers.all} answers slow`;
+  return [
+    { name: 'Target', text: `${target} %${within}` },
+    { name: 'Measured', text: `${percent(status.ratio)} since ${instant(status.from)}${slow}` },
+    {
+      name: 'Measured over',
+      text: `${formatSpan(measuredMs)}; ${formatSpan(unknownMs)} unknown, not counted`,
+    },
+    {
+      name: 'Budget',
+      text: `${budgetLeft(budget.leftMs)} left of ${formatSpan(budget.totalMs)}, ${formatSpan(budget.spentMs)} spent`,
+      colour: leftCell(status).colour,
+    },
+    { name: 'Alert', ...alertCell(status) },
+  ];
+}
+
+const burnRate = (rate: number | null, windowMs: number): string =>
+  `${rate === null ? '-' : `${rate.toFixed(1)}x`} in ${formatDuration(windowMs)}`;
+
+const BURN_COLUMNS: Column<SliStatus['burn'][number]>[] = [
+  { title: 'BURNS ABOVE', cell: ({ pair }) => pair },
+  { title: 'LONG', cell: ({ longMs, longRate }) => burnRate(longRate, longMs) },
+  { title: 'SHORT', cell: ({ shortMs, shortRate }) => burnRate(shortRate, shortMs) },
+  {
+    title: '',
+    cell: ({ firing }) => (firing ? { text: 'firing', colour: 'red' } : ''),
+  },
+];

@@ -1,0 +1,153 @@
+/** `trustmonitor warnings [list|show|ack|domains]` */
+import { route } from '@trustmonitor/client';
+import {
+  describeRegistration,
+  DomainResource,
+  TrustMonitorError,
+  WarningDetail,
+  WarningResource,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { Column, Fact } from '../../platform/output/table.ts';
+import { instant } from '../../platform/output/words.ts';
+import { printAlerts } from './incidents.ts';
+
+interface ListOptions extends ApiDataOptions {
+  readonly all?: boolean;
+  readonly monitor?: string;
+  readonly kind?: string;
+  readonly limit: number;
+}
+
+export function command(context: Context): Command {
+  return new Command('warnings')
+    .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(showCommand(context))
+    .addCommand(ackCommand(context))
+    .addCommand(domainsCommand(context));
+}
+
+function listCommand({ terminal, settings }: Context): Command {
+  return withApiData(new Command('list'))
+    .description('list open warnings, newest first')
+    .option('--all', 'include resolved ones')
+    .option('--monitor <id>', 'only those of this monitor')
+    .option('--kind <kind>', 'only those of this kind, such as certificate')
+    .option('-n, --limit <count>', 'how many', positiveInteger, 200)
+    .action(async (options: ListOptions) => {
+      const { all = false, monitor, kind, limit } = options;
+      const api = await connectApi(options, settings);
+      const query = { state: all ? undefined : 'open', monitor, kind, limit } as const;
+      const warnings = await api.list('/v1/warnings', WarningResource, query);
+      if (options.json === true) terminal.json(warnings);
+      else if (warnings.length > 0) terminal.table(warnings, COLUMNS);
+      else terminal.say(all ? 'No warnings so far.' : 'No warning is open.');
+    });
+}
+
+function showCommand(context: Context): Command {
+  return withApiData(new Command('show'))
+    .description('show a warning, what to do about it, and who was notified')
+    .argument('<id>', 'id of the warning, or "latest"')
+    .action(async (id: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, context.settings);
+      const warning = await api.get(
+        route('/v1/warnings/{id}', { id: await idOf(api, id) }),
+        WarningDetail,
+      );
+      if (options.json === true) context.terminal.json(warning);
+      else {
+        context.terminal.facts(factsOf(warning));
+        printAlerts(warning.alerts, context);
+      }
+    });
+}
+
+function ackCommand({ terminal, settings }: Context): Command {
+  return withApiData(new Command('ack'))
+    .description('acknowledge a warning; its reminders stop until it gets worse')
+    .argument('<id>', 'id of the warning, or "latest"')
+    .option('--note <text>', 'a note for your team')
+    .action(async (id: string, options: ApiDataOptions & { readonly note?: string }) => {
+      const api = await connectApi(options, settings);
+      const body = { note: options.note };
+      const warning = await api.post(
+        route('/v1/warnings/{id}/ack', { id: await idOf(api, id) }),
+        WarningResource,
+        body,
+      );
+      if (options.json === true) terminal.json(warning);
+      else if (warning.acknowledged === null) terminal.say(`Warning ${warning.id} is resolved.`);
+      else terminal.say(`Warning ${warning.id} is acknowledged by ${warning.acknowledged.by}.`);
+    });
+}
+
+function domainsCommand({ terminal, settings }: Context): Command {
+  return withApiData(new Command('domains'))
+    .description('list monitored domains, and when their registrations end')
+    .action(async (options: ApiDataOptions) => {
+      const api = await connectApi(options, settings);
+      const domains = await api.list('/v1/domains', DomainResource, {});
+      if (options.json === true) terminal.json(domains);
+      else if (domains.length > 0) terminal.table(domains, DOMAIN_COLUMNS);
+      else terminal.say('No domain is watched.');
+    });
+}
+
+async function idOf(api: ApiClient, id: string): Promise<string> {
+  if (id !== 'latest') return id;
+  const [newest] = await api.list('/v1/warnings', WarningResource, { limit: 1 });
+  if (newest === undefined) throw new TrustMonitorError('not_found', 'there is no warning yet');
+  return newest.id;
+}
+
+function stateOf({ state, acknowledged }: WarningResource) {
+  if (state === 'resolved') return { text: state, colour: 'green' } as const;
+  return { text: acknowledged === null ? state : 'acknowledged', colour: 'yellow' } as const;
+}
+
+function monitorsOf({ monitors, monitorCount }: WarningResource, limit: number): string {
+  const more = monitorCount - limit;
+  return monitors.slice(0, limit).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+const COLUMNS: Column<WarningResource>[] = [
+  { title: 'WARNING', cell: ({ id }) => id },
+  { title: 'KIND', cell: ({ kind }) => kind },
+  { title: 'STATE', cell: stateOf },
+  { title: 'MONITORS', cell: (warning) => monitorsOf(warning, 2) },
+  { title: 'OPENED', cell: ({ openedAt }) => instant(openedAt) },
+  { title: 'SUMMARY', cell: ({ summary }) => summary },
+];
+
+const DOMAIN_COLUMNS: Column<DomainResource>[] = [
+  { title: 'DOMAIN', cell: ({ domain }) => domain },
+  {
+    title: 'CHECKED',
+    cell: ({ checkedAt }) => (checkedAt === null ? 'never' : instant(checkedAt)),
+  },
+  { title: 'REGISTRATION', cell: describeRegistration },
+];
+
+function factsOf(warning: WarningResource): Fact[] {
+  const { acknowledged: ack, resolvedAt, resolution } = warning;
+  const facts: Fact[] = [
+    { name: 'Warning', text: `${warning.id} (${warning.kind})` },
+    { name: 'State', ...stateOf(warning) },
+    { name: 'Summary', text: warning.summary },
+    { name: 'Reason', text: warning.reason },
+    { name: 'What to do', text: warning.advice ?? '' },
+    { name: 'Monitors', text: monitorsOf(warning, 100) },
+    { name: 'Regions', text: warning.regions.join(', ') },
+    { name: 'Opened', text: instant(warning.openedAt) },
+    {
+      name: 'Acknowledged',
+      text: ack ? `${instant(ack.at)} by ${ack.by} ${ack.note ?? ''}`.trim() : '',
+    },
+    { name: 'Resolved', text: resolvedAt ? `${instant(resolvedAt)}: ${resolution ?? ''}` : '' },
+  ];
+  return facts.filter(({ text }) => text !== '');
+}

@@ -1,0 +1,62 @@
+/** `trustmonitor evidence ID` */
+import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { Command, Option } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { ApiOptions } from '../../platform/api/locate.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApi } from '../../platform/input/options.ts';
+import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';
+import { until } from '../../platform/until.ts';
+import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
+
+const FORMATS = ['bundle', 'pdf', 'cosign', 'sigstore', 'tlog-proof'] as const;
+
+interface Options extends ApiOptions {
+  readonly output?: string;
+  readonly format: (typeof FORMATS)[number];
+}
+
+export function command(context: Context): Command {
+  return withApi(new Command('evidence'))
+    .argument('<id>', INCIDENT_ARGUMENT)
+    .addOption(
+      new Option(
+        '--format <format>',
+        'the bundle, a PDF with it attached, or the newest record for other tools',
+      )
+        .choices(FORMATS)
+        .default('bundle'),
+    )
+    .option('-o, --output <file>', 'write to a file ("-" is stdout, a terminal too)')
+    .action(async (id: string, options: Options) => {
+      refuseTerminal(options.output, `${context.settings.commandName} evidence ${id}`, context);
+      const api = await connectApi(options, context.settings);
+      const incident = await resolveIncident(api, id);
+      await writeOutput(
+        options.output,
+        await whenWitnessed(() => api.evidence(incident, options.format), context),
+        context,
+      );
+    });
+}
+
+/** Witnesses cosign within a second or two, so wait for them instead of failing. */
+const WITNESS_LIMIT_MS = 15_000;
+
+export async function whenWitnessed<T extends object>(
+  fetchEvidence: () => Promise<T>,
+  { terminal }: Context,
+): Promise<T> {
+  let isAnnounced = false;
+  const attempt = async (): Promise<T | null> => {
+    try {
+      return await fetchEvidence();
+    } catch (error) {
+      if (!isTrustMonitorError(error, 'evidence.pending')) throw error;
+      if (!isAnnounced) terminal.say('Waiting for the witnesses to cosign it...');
+      isAnnounced = true;
+      return null;
+    }
+  };
+  return (await until(attempt, { withinMs: WITNESS_LIMIT_MS })) ?? fetchEvidence();
+}

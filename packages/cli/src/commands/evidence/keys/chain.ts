@@ -1,0 +1,88 @@
+/** Opens the key ring through the running coordinator, or else from its file. */
+import type { TrustedKeyRing } from '@trustmonitor/evidence';
+import {
+  isTrustMonitorError,
+  KeyRingResource,
+  parserOf,
+  RootFile,
+  TrustMonitorError,
+  type Envelope,
+} from '@trustmonitor/protocol';
+import { connectApi } from '../../../platform/api/client.ts';
+import { localPaths, type ApiOptions } from '../../../platform/api/locate.ts';
+import { trustedRing } from '../../../platform/log/trust.ts';
+import type { Settings } from '../../../platform/settings.ts';
+import { readIfExists, writeAtomically } from '../../../platform/data-folder/files.ts';
+import { readEnvelopes } from '../../../supervisor/stack/key-ring-file.ts';
+import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+
+const rootParser = parserOf(RootFile, 'keyring.invalid');
+
+export interface Chain {
+  readonly paths: StackPaths;
+  /** The pinned root, always read locally: an API cannot vouch for itself. */
+  readonly root: RootFile;
+  readonly ring: TrustedKeyRing;
+  /** All versions as they were signed, oldest first. */
+  readonly envelopes: readonly Envelope[];
+  /** Whether it comes from a running coordinator, and not from a file that may be outdated. */
+  readonly isServed: boolean;
+  /** Verifies and activates the next versions. */
+  publish(envelopes: readonly Envelope[]): Promise<void>;
+}
+
+/** Throws `keyring.invalid`, or `config.invalid` when this machine has no root file. */
+export async function openChain(options: ApiOptions, settings: Settings): Promise<Chain> {
+  const paths = localPaths(options, settings);
+  const root = await readRoot(paths);
+  const api = await connectApi(options, settings).catch((error: unknown) => {
+    if (isTrustMonitorError(error, 'stack.not_running')) return null;
+    throw error;
+  });
+  if (api === null) return onDisk(paths, root);
+  const served = await api.keyRings();
+  return {
+    paths,
+    root,
+    ring: trustedRing(served, root),
+    envelopes: served,
+    isServed: true,
+    publish: async (envelopes) => {
+      await api.post('/v1/keyrings', KeyRingResource, { envelopes });
+    },
+  };
+}
+
+export function describePublished({ isServed, paths }: Chain, version: number): string {
+  if (isServed) return `Key ring version ${version} is active (the running coordinator).`;
+  return (
+    `Key ring version ${version} is saved in ${paths.keyringFile}, but no coordinator was asked.\n` +
+    'Warning: it counts only if coordinators start from this file. If they run already, do not copy ' +
+    'files to them: repeat the command with --url and --token-file.'
+  );
+}
+
+async function readRoot(paths: StackPaths): Promise<RootFile> {
+  const text = await readIfExists(paths.rootFile);
+  if (text !== null) return rootParser.parseJson(text, paths.rootFile);
+  throw new TrustMonitorError('config.invalid', `there is no root file ${paths.rootFile}`, {
+    where: '--data (TM_DATA_DIR)',
+    hint: 'name the folder that holds the network’s root.json and keys, or make them: keys init',
+  });
+}
+
+async function onDisk(paths: StackPaths, root: RootFile): Promise<Chain> {
+  const known = await readEnvelopes(paths);
+  return {
+    paths,
+    root,
+    ring: trustedRing(known, root),
+    envelopes: known,
+    isServed: false,
+    publish: async (envelopes) => {
+      const all = [...known, ...envelopes];
+      trustedRing(all, root);
+      await writeAtomically(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
+    },
+  };
+}

@@ -1,0 +1,132 @@
+/** Builds, signs and publishes a key ring change that needs the root. */
+import { continuityAfter, signKeyRing, vouchedRing, type Signer } from '@trustmonitor/evidence';
+import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
+import {
+  DAY_MS,
+  TrustMonitorError,
+  parseTimestamp,
+  type LogGap,
+  type KeyRing,
+  type RingCover,
+  type RootKey,
+} from '@trustmonitor/protocol';
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Context } from '../../../platform/context.ts';
+import { validityAfter } from '../../../supervisor/stack/key-ring.ts';
+import { describePublished, openChain, type Chain } from './chain.ts';
+import { writeRequest } from './request.ts';
+import { changesInWords } from './review.ts';
+import { readPassphrase, type ChangeOptions } from './options.ts';
+
+/** How long a draft or a request may travel before it is published. */
+const DRAFT_DAYS = 7;
+
+export interface Change {
+  /** The new ring. `changeRing` sets its version, predecessor and times. */
+  readonly ring: KeyRing;
+  /** Roots that sign in addition to those of the previous version. */
+  readonly newRoots?: readonly Signer[];
+  /** A gap of the log that this version declares. */
+  readonly gap?: LogGap;
+  /** Covers besides those of a late renewal. */
+  readonly covers?: readonly RingCover[];
+}
+
+/** Returns the new ring. With `--draft` or `--request`, writes it to a file instead of publishing it. */
+export async function changeRing(
+  options: ChangeOptions,
+  { settings, terminal }: Context,
+  change: (chain: Chain, issuedAt: string) => Change | Promise<Change>,
+): Promise<KeyRing> {
+  const chain = await openChain(options, settings);
+  // First, so that nothing is said or written without the key.
+  const signers =
+    options.request === undefined
+      ? await rootSigners(options, chain, chain.ring.document.root.keys)
+      : [];
+  const file = options.request ?? options.draft;
+  const { issuedAt, expires } = validityAfter(chain.ring, Date.now());
+  const { ring: changed, newRoots = [], gap, covers = [] } = await change(chain, issuedAt);
+  const ring = changed.succession === 'witnessed' ? vouchedRing(changed) : changed;
+  const publishByMs =
+    file === undefined ? undefined : parseTimestamp(issuedAt) + DRAFT_DAYS * DAY_MS;
+  const continuity = continuityAfter(chain.ring, issuedAt, publishByMs);
+  const next: KeyRing = {
+    ...ring,
+    version: chain.ring.version + 1,
+    prev: chain.ring.digest,
+    issuedAt,
+    expires,
+    ...(ring.delegation && { delegation: { ...ring.delegation, expires } }),
+    ...continuity,
+    ...(covers.length > 0 && { covers: [...(continuity.covers ?? []), ...covers] }),
+    ...(gap && { gaps: [...(ring.gaps ?? []), gap] }),
+  };
+  if (options.request !== undefined) {
+    await writeRequest(options.request, chain, next, newRoots);
+    terminal.say(`Wrote ${options.request}. Where the root key is, run:`);
+    terminal.say(
+      `  ${settings.commandName} keys sign ${options.request} --root-key root.key --output answer.json`,
+    );
+    terminal.say(`Then, here and within ${DRAFT_DAYS} days:`);
+    terminal.say(`  ${settings.commandName} keys publish answer.json`);
+    return next;
+  }
+  for (const line of changesInWords(chain.ring, next)) terminal.say(line);
+  const envelope = signKeyRing(next, [...signers, ...newRoots] as [Signer, ...Signer[]]);
+  if (options.draft !== undefined) {
+    await writeFile(options.draft, `${JSON.stringify(envelope, null, 2)}\n`);
+    terminal.say(`Wrote ${options.draft}: version ${next.version}, signed by ${signers.length}.`);
+    terminal.say(
+      `Other roots add theirs with "${settings.commandName} keys sign", then publish it.`,
+    );
+    return next;
+  }
+  await chain.publish([envelope]);
+  terminal.say(describePublished(chain, next.version));
+  return next;
+}
+
+/** The roots whose keys are on this machine. Throws `key.missing`, `key.invalid`. */
+export async function rootSigners(
+  {
+    rootKey,
+    passphraseFile,
+    signers: held,
+  }: Pick<ChangeOptions, 'rootKey' | 'passphraseFile' | 'signers'>,
+  { paths }: Pick<Chain, 'paths'>,
+  roots: readonly RootKey[],
+): Promise<[Signer, ...Signer[]]> {
+  if (held !== undefined) return held;
+  const files = rootKey ?? [paths.rootKeyFile];
+  const signers: Signer[] = [];
+  for (const file of files.map((name) => resolve(name))) {
+    if (!existsSync(file)) throw noRootKey(file, rootKey !== undefined);
+    const passphrase = isEncrypted(file)
+      ? await readPassphrase(passphraseFile, `Passphrase of ${file}: `)
+      : undefined;
+    const signer = loadSigner(file, passphrase);
+    if (!roots.some(({ kid }) => kid === signer.kid)) {
+      throw new TrustMonitorError(
+        'key.invalid',
+        `${file} is not a current root key of this network`,
+        {
+          where: file,
+          hint: `its roots are ${roots.map(({ kid }) => kid).join(', ')}`,
+        },
+      );
+    }
+    signers.push(signer);
+  }
+  return signers as [Signer, ...Signer[]];
+}
+
+function noRootKey(file: string, wasNamed: boolean): TrustMonitorError {
+  const what = wasNamed ? `there is no file ${file}` : 'the root key is not on this machine';
+  return new TrustMonitorError('key.missing', `${what}, so nothing was signed`, {
+    where: '--root-key',
+    hint: 'name your offline copy with --root-key FILE, or add --request FILE to sign on another machine',
+  });
+}

@@ -1,0 +1,80 @@
+/** `trustmonitor keys region add|remove`: manages the regions that agents can join. */
+import { jwkOf } from '@trustmonitor/evidence';
+import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
+import { TrustMonitorError, type Delegation, type KeyRing } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import type { Context } from '../../../platform/context.ts';
+import { MAX_AGENTS_PER_REGION } from '../../../supervisor/stack/key-ring.ts';
+import { changeRing } from './change.ts';
+import { withRoot, type ChangeOptions } from './options.ts';
+
+interface AddOptions extends ChangeOptions {
+  readonly group: string;
+  readonly operator?: string;
+}
+
+export function regionCommand(context: Context): Command {
+  return new Command('region')
+    .description('regions that agents can join')
+    .addCommand(addCommand(context))
+    .addCommand(removeCommand(context));
+}
+
+function addCommand(context: Context): Command {
+  return withRoot(new Command('add'))
+    .description('let agents join a region')
+    .argument('<region>', 'its name')
+    .requiredOption('--group <name>', 'its voting group: provider or network. One group, one vote')
+    .option('--operator <name>', 'who runs agents there')
+    .action(async (region: string, options: AddOptions) => {
+      const { group, operator = null } = options;
+      await addRegion({ region, group, operator }, options, context);
+      context.terminal.say(
+        `Agents may join ${region}: ${context.settings.commandName} agents invite --region ${region}`,
+      );
+    });
+}
+
+function removeCommand(context: Context): Command {
+  return withRoot(new Command('remove'))
+    .description('stop agents from joining a region; existing ones stay')
+    .argument('<region>', 'its name')
+    .action((region: string, options: ChangeOptions) => removeRegion(region, options, context));
+}
+
+type Region = Delegation['regions'][number];
+
+/** Throws `config.invalid` if the region already exists. */
+export function addRegion(
+  region: Region,
+  options: ChangeOptions,
+  context: Context,
+): Promise<KeyRing> {
+  return changeRing(options, context, ({ paths, ring: { ring } }) => {
+    const delegation: Delegation = ring.delegation ?? {
+      key: jwkOf(loadOrCreateSigner(paths.enrolmentKeyFile).publicKey),
+      regions: [],
+      maxAgentsPerRegion: MAX_AGENTS_PER_REGION,
+      expires: ring.expires,
+    };
+    if (delegation.regions.some((known) => known.region === region.region)) {
+      throw new TrustMonitorError('config.invalid', `agents may join ${region.region} already`, {
+        hint: 'its group and operator are not changed in place: votes refer to them',
+      });
+    }
+    const regions = [...delegation.regions, region];
+    return { ring: { ...ring, delegation: { ...delegation, regions } } };
+  });
+}
+
+/** Throws `not_found`. */
+async function removeRegion(name: string, options: ChangeOptions, context: Context): Promise<void> {
+  await changeRing(options, context, ({ ring: { ring } }) => {
+    const { delegation } = ring;
+    const regions = delegation?.regions.filter(({ region }) => region !== name) ?? [];
+    if (delegation === undefined || regions.length === delegation.regions.length) {
+      throw new TrustMonitorError('not_found', `agents cannot join ${name} anyway`);
+    }
+    return { ring: { ...ring, delegation: { ...delegation, regions } } };
+  });
+}

@@ -1,0 +1,136 @@
+/** The chains that run through the log: key rings, and records by incident. */
+import { shortfallOf, type IncidentSteps } from '@trustmonitor/evidence';
+import type { IncidentPredicate, UptimePredicate } from '@trustmonitor/protocol';
+import { plural } from '../../../../platform/output/words.ts';
+import type { Findings } from './report.ts';
+
+type Step = IncidentPredicate['step'];
+
+/** The steps allowed in each state. */
+const AFTER: Readonly<Record<'nothing' | 'open' | 'resolved', readonly Step[]>> = {
+  nothing: ['open'],
+  open: ['update', 'resolve', 'amend'],
+  resolved: ['amend'],
+};
+
+interface IncidentHead {
+  readonly monitor: string;
+  readonly openedAt: string;
+  /** Null while it is open. */
+  readonly resolvedAt: string | null;
+  /** The digest of its newest record. */
+  readonly digest: string;
+  /** Without their votes, to save memory. */
+  readonly steps: IncidentSteps;
+}
+
+/** Checks each incident's records in log order, and that reports include them. */
+export class IncidentChains {
+  readonly #findings: Findings;
+  readonly #heads = new Map<string, IncidentHead>();
+  #count = 0;
+  #reports = 0;
+  #policy: UptimePredicate['policy'] | null = null;
+
+  constructor(findings: Findings) {
+    this.#findings = findings;
+  }
+
+  add(index: number, digest: string, predicate: IncidentPredicate): void {
+    const { incident, step, previous, monitor, openedAt, resolvedAt } = predicate;
+    this.#count += 1;
+    const head = this.#heads.get(incident);
+    const before = head === undefined ? 'nothing' : head.resolvedAt !== null ? 'resolved' : 'open';
+    if (previous !== (head?.digest ?? null)) {
+      this.#fault(
+        index,
+        previous === null
+          ? `a second beginning of incident ${incident}`
+          : `the ${step} record of incident ${incident} follows one that is not before it in the log`,
+      );
+    } else if (!AFTER[before].includes(step)) {
+      this.#fault(index, `the ${step} record of incident ${incident} comes after ${before}`);
+    }
+    const kept = { ...predicate, votes: [], members: [] };
+    const steps: IncidentSteps = head === undefined ? [kept] : [...head.steps, kept];
+    this.#heads.set(incident, { monitor, openedAt, resolvedAt, digest, steps });
+  }
+
+  /**
+   * A report must list the newest record of every earlier logged incident of its monitor and
+   * period: the coordinator appends nothing between reading and reporting.
+   */
+  addReport(index: number, report: UptimePredicate): void {
+    const { monitor, from, to, incidents } = report;
+    this.#reports += 1;
+    const newest = new Map(incidents.map((named) => [named.incident, named.records.at(-1)]));
+    for (const [incident, head] of this.#heads) {
+      const isWithin = head.openedAt < to && (head.resolvedAt === null || head.resolvedAt > from);
+      if (head.monitor !== monitor || !isWithin || newest.get(incident) === head.digest) continue;
+      this.#findings.fault(
+        'report.complete',
+        newest.has(incident)
+          ? `leaf ${index}: the report names incident ${incident} without its newest record`
+          : `leaf ${index}: the report leaves out incident ${incident} of ${monitor}`,
+      );
+    }
+    this.#checkDowntime(index, report);
+  }
+
+  #checkDowntime(index: number, report: UptimePredicate): void {
+    const logged = report.incidents.flatMap(({ incident }) => {
+      const head = this.#heads.get(incident);
+      return head === undefined ? [] : [head.steps];
+    });
+    // A network that has counted proven downtime once cannot go back to an older policy.
+    if (report.policy.downtime === 'proven-down') this.#policy = report.policy;
+    const { fault } = shortfallOf({ ...report, policy: this.#policy ?? report.policy }, logged);
+    if (fault === null) return;
+    this.#findings.fault('report.complete', `leaf ${index}: the report ${fault}`);
+  }
+
+  finish(): void {
+    const detail = `${this.#count} records of ${this.#heads.size} incidents`;
+    this.#findings.done('incident.chain', detail);
+    const reports = plural(this.#reports, 'report');
+    this.#findings.done('report.complete', `${reports}, each with all incidents logged before it`);
+  }
+
+  #fault(index: number, detail: string): void {
+    this.#findings.fault('incident.chain', `leaf ${index}: ${detail}`);
+  }
+}
+
+/** Checks that each verified key ring version is logged once, in order. */
+export class LoggedRings {
+  readonly #findings: Findings;
+  /** Digests of the versions, from 1 on. */
+  readonly #digests: readonly string[];
+  #logged = 0;
+
+  constructor(findings: Findings, digests: readonly string[]) {
+    this.#findings = findings;
+    this.#digests = digests;
+  }
+
+  add(index: number, digest: string): void {
+    const version = this.#digests.indexOf(digest) + 1;
+    if (version === 0) {
+      this.#fault(`leaf ${index}: a key ring that the network does not publish`);
+    } else if (version !== this.#logged + 1) {
+      this.#fault(`leaf ${index}: version ${version} where ${this.#logged + 1} is next`);
+    }
+    this.#logged = Math.max(this.#logged, version);
+  }
+
+  finish(): void {
+    if (this.#logged < this.#digests.length) {
+      this.#fault(`version ${this.#logged + 1} is published and not logged`);
+    }
+    this.#findings.done('keyring.logged', `versions 1 to ${this.#digests.length}`);
+  }
+
+  #fault(detail: string): void {
+    this.#findings.fault('keyring.logged', detail);
+  }
+}

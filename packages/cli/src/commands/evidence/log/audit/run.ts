@@ -1,0 +1,187 @@
+/**
+ * An independent audit of a whole log: everything that the newest cosigned checkpoint commits to
+ * is downloaded and recomputed. Only the pinned root is trusted.
+ *
+ *     key rings -- verified? --> checkpoint -- parsed? --> leaves, one bundle at a time
+ *        | no                       | no                     | one is not served
+ *        +--------------------------+------------------------+--> the checks so far
+ *
+ * A failed check does not stop the remaining ones: the report lists every fault.
+ */
+import {
+  cosignatureTime,
+  formatNote,
+  keyIdOf,
+  meetsQuorum,
+  parseCheckpoint,
+  parseNote,
+  requireLogSignature,
+  witnessedByMs,
+  type Checkpoint,
+  type SignedNote,
+  type TrustedKeyRing,
+} from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import type { RootFile } from '@trustmonitor/protocol';
+import type { LogClient } from '../../../../platform/api/log-client.ts';
+import { lostIncidents } from '../../../../platform/log/lost.ts';
+import { logKeyOf, trustedRing } from '../../../../platform/log/trust.ts';
+import { Documents } from './documents.ts';
+import { parseLeaf, splitBundle } from './leaf.ts';
+import { OneMonitor } from './one-monitor.ts';
+import { Findings, type AuditReport } from './report.ts';
+import { refused } from './signed.ts';
+import { computeTree, firstDifference, leafHash, tilePath, type ComputedTile } from './tree.ts';
+
+type Noted = Checkpoint & { readonly note: SignedNote };
+
+/** Throws transport errors, and `not_found` until the log has a cosigned checkpoint. */
+export async function auditLog(
+  client: LogClient,
+  root: RootFile,
+  progress: (leaves: number, size: number) => void,
+  monitor?: string,
+): Promise<AuditReport> {
+  const findings = new Findings();
+  const head = await auditHead(client, root, findings);
+  if (head === null) return { passed: false, origin: null, size: null, checks: findings.list() };
+  const { ring, checkpoint } = head;
+  // Fetched after the checkpoint, so that it is at least as recent.
+  const one =
+    monitor === undefined
+      ? null
+      : new OneMonitor(monitor, await client.monitorLog(monitor), ring, findings);
+  const documents = one ?? new Documents(client, ring, findings);
+  await auditTree(checkpoint, client, documents, findings, progress);
+  const checks = findings.list();
+  const { origin, size, note } = checkpoint;
+  const gaps = await Promise.all(
+    (ring.document.gaps ?? []).map(async (gap) => ({
+      ...gap,
+      incidents: one === null ? await lostIncidents(client, gap.records) : [],
+    })),
+  );
+  const passed = checks.every(({ ok }) => ok);
+  const report = { passed, origin, size, checks, ...(gaps.length > 0 && { gaps }) };
+  if (one === null || !report.passed) return report;
+  const asOf = new Date(witnessedByMs(formatNote(note), ring, ring, nodeVerifier) ?? 0);
+  return { ...report, monitor: { asOf: asOf.toISOString(), incidents: one.incidents } };
+}
+
+async function auditHead(
+  client: LogClient,
+  root: RootFile,
+  findings: Findings,
+): Promise<{ readonly ring: TrustedKeyRing; readonly checkpoint: Noted } | null> {
+  const envelopes = await client.keyRings();
+  const ring = findings.attempt('keyring.chain', () => trustedRing(envelopes, root));
+  if (ring === null) return null;
+  findings.done('keyring.chain', `${ring.network}: version ${ring.version} from the pinned root`);
+
+  const text = await client.checkpoint();
+  const checkpoint = findings.attempt('log.signature', () => openCheckpoint(text));
+  if (checkpoint === null) return null;
+  checkSignature(checkpoint, ring, findings);
+  checkWitnesses(checkpoint, ring, findings);
+  return { ring, checkpoint };
+}
+
+function openCheckpoint(text: string): Noted {
+  const note = parseNote(text);
+  return { ...parseCheckpoint(note.text), note };
+}
+
+function checkSignature({ note, origin, size }: Noted, ring: TrustedKeyRing, findings: Findings) {
+  findings.attempt('log.signature', () => {
+    const key = logKeyOf(ring, origin);
+    if (key === null) throw refused(`the key rings name no log ${origin}`);
+    requireLogSignature(note, key, nodeVerifier);
+  });
+  findings.done('log.signature', `${origin} signed the tree of ${size} leaves`);
+}
+
+/** Ignores witnesses that were revoked before this size. */
+function checkWitnesses({ note, size }: Noted, ring: TrustedKeyRing, findings: Findings): void {
+  const cosigned = findings.attempt('witness.policy', () => {
+    const { policy } = ring;
+    if (policy === null) throw refused('the newest key ring names no log');
+    const names = policy.witnesses.flatMap(({ name, key }) => {
+      const revokedAt = ring.find(keyIdOf(key.publicKey))?.revokedAtLogSize ?? null;
+      const counts = revokedAt === null || size <= revokedAt;
+      return counts && cosignatureTime(note, key, nodeVerifier) !== null ? [name] : [];
+    });
+    if (meetsQuorum(policy, new Set(names))) return names;
+    throw refused(
+      `cosigned by ${names.join(', ') || 'no witness'}: not what ` +
+        `"quorum ${policy.quorum?.name ?? 'none'}" asks for`,
+    );
+  });
+  findings.done('witness.policy', `cosigned by ${cosigned?.join(', ') ?? ''}`);
+}
+
+/** A bundle of leaves is missing, so the tree cannot be computed. */
+class NotServed extends Error {}
+
+/** Streams all leaves once, from left to right. */
+async function auditTree(
+  { size, root }: Checkpoint,
+  client: LogClient,
+  documents: Documents | OneMonitor,
+  findings: Findings,
+  progress: (leaves: number, size: number) => void,
+): Promise<void> {
+  let tiles = 0;
+
+  async function readLeaves(start: number, count: number): Promise<Uint8Array[]> {
+    const path = tilePath('entries', start / 256, count);
+    const bundle = await client.tile(path);
+    if (bundle === null) throw new NotServed(`${path} is not served: leaves are missing`);
+    const bodies = findings.attempt('log.entries', () => splitBundle(bundle), `${path}: `);
+    if (bodies?.length !== count) {
+      throw new NotServed(`${path} has ${bodies?.length ?? 'no'} leaves, not ${count}`);
+    }
+    const leaves = bodies.flatMap((body, i) => {
+      const index = start + i;
+      const where = `leaf ${index}: `;
+      return findings.attempt('log.leaves', () => parseLeaf(index, body), where) ?? [];
+    });
+    await documents.take(leaves);
+    progress(start + count, size);
+    return bodies.map(leafHash);
+  }
+
+  async function compareTile({ path, hashes }: ComputedTile): Promise<void> {
+    tiles += 1;
+    const stored = await client.tile(path);
+    if (stored === null) {
+      findings.fault('log.tiles', `${path} is not served`);
+      return;
+    }
+    const at = firstDifference(stored, hashes);
+    if (at !== null) {
+      findings.fault('log.tiles', `hash ${at} of ${path} is not what the leaves make`);
+    }
+  }
+
+  let computed: Uint8Array;
+  try {
+    computed = await computeTree(size, { leaves: readLeaves, tile: compareTile });
+  } catch (error) {
+    if (!(error instanceof NotServed)) throw error;
+    findings.fault('log.entries', error.message);
+    return;
+  }
+  if (firstDifference(root, computed) !== null) {
+    findings.fault(
+      'log.root',
+      `the checkpoint says ${base64(root)}, its leaves ${base64(computed)}`,
+    );
+  }
+  findings.done('log.entries', `${size} leaves`);
+  findings.done('log.root', base64(root));
+  findings.done('log.tiles', `${tiles} tiles`);
+  findings.done('log.leaves', `${size} entries of signed documents`);
+  documents.finish();
+}
+
+const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');

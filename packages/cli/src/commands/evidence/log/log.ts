@@ -1,0 +1,48 @@
+/** `trustmonitor log audit|compare|continue` */
+import { Command } from 'commander';
+import { locateApi } from '../../../platform/api/locate.ts';
+import { transportTo } from '../../../platform/api/transport.ts';
+import type { Context } from '../../../platform/context.ts';
+import { EXIT } from '../../../platform/exit.ts';
+import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
+import { LogClient } from '../../../platform/api/log-client.ts';
+import { pinnedRoot } from '../../../platform/log/trust.ts';
+import { renderAudit } from './audit/report.ts';
+import { auditLog } from './audit/run.ts';
+import { logCompareCommand } from './compare.ts';
+import { continueCommand } from './continue.ts';
+
+export function command(context: Context): Command {
+  return new Command('log')
+    .addCommand(auditCommand(context))
+    .addCommand(logCompareCommand(context))
+    .addCommand(continueCommand(context));
+}
+
+interface AuditOptions extends ApiDataOptions {
+  readonly root?: string;
+  readonly monitor?: string;
+}
+
+function auditCommand(context: Context): Command {
+  return withApiData(new Command('audit'))
+    .description('download and verify the whole log')
+    .option('--root <file>', 'root file of the network, from a source that you trust')
+    .option('--monitor <id>', 'list all incidents of one monitor; needs only evidence:ID:read')
+    .addHelpText(
+      'after',
+      '\nThe documents behind the leaves need a token that may read.\n' +
+        'Exit codes: 0 passed, 1 a check failed, 2 usage or malformed input.\n',
+    )
+    .action(async (options: AuditOptions) => {
+      const { terminal, settings } = context;
+      const root = await pinnedRoot(options, settings);
+      const client = new LogClient(transportTo(await locateApi(options, settings)));
+      const progress = (leaves: number, size: number) =>
+        terminal.progress(`${leaves} of ${size} leaves`);
+      const report = await auditLog(client, root, progress, options.monitor);
+      if (options.json === true) terminal.json(report);
+      else terminal.print(renderAudit(report, terminal.paint));
+      if (!report.passed) context.exitCode = EXIT.failed;
+    });
+}

@@ -1,0 +1,78 @@
+/** `trustmonitor report --monitor M --month M`, or with `--from` and `--to` */
+import { route } from '@trustmonitor/client';
+import { ReportList, TrustMonitorError } from '@trustmonitor/protocol';
+import { Command, Option } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { ApiOptions } from '../../platform/api/locate.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApi } from '../../platform/input/options.ts';
+import { timeOf } from '../../platform/input/times.ts';
+import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';
+import { whenWitnessed } from './evidence.ts';
+
+interface Options extends ApiOptions {
+  readonly monitor: string;
+  readonly month?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly format: 'json' | 'pdf' | 'cosign';
+  readonly out?: string;
+}
+
+export function command(context: Context): Command {
+  return withApi(new Command('report'))
+    .requiredOption('--monitor <id>', 'id of the monitor')
+    .addOption(new Option('--month <month>', 'a month (2026-01, UTC)').conflicts(['from', 'to']))
+    .option('--from <time>', 'a day (2026-01-31, UTC) or a time (2026-01-31T12:00:00Z)')
+    .option('--to <time>', 'the same; the period ends before it')
+    .addOption(
+      new Option(
+        '--format <format>',
+        'the signed file, a PDF with it attached, or a Sigstore bundle',
+      )
+        .choices(['json', 'pdf', 'cosign'])
+        .default('json'),
+    )
+    .option('-o, --out <file>', 'write to a file ("-" is stdout, a terminal too)')
+    .addHelpText(
+      'after',
+      '\nThe file is checked offline by `verify`, like the proof of an incident.\n',
+    )
+    .action(async (options: Options) => {
+      const { monitor, month, from, to, out } = options;
+      const asked = periodOf(options);
+      const when = month === undefined ? `--from ${from} --to ${to}` : `--month ${month}`;
+      refuseTerminal(
+        out,
+        `${context.settings.commandName} report --monitor ${monitor} ${when}`,
+        context,
+      );
+      const api = await connectApi(options, context.settings);
+      // A running month grows, and each retry would sign another report.
+      const period =
+        'month' in asked
+          ? await whenWitnessed(
+              () => api.get(route('/v1/reports', { monitor, ...asked }), ReportList),
+              context,
+            )
+          : asked;
+      const query = {
+        from: period.from,
+        to: period.to,
+        format: options.format === 'json' ? undefined : options.format,
+      };
+      const fetchReport = () =>
+        api.bytes(route('/v1/monitors/{id}/report', { id: monitor, ...query }));
+      await writeOutput(out, await whenWitnessed(fetchReport, context), context);
+    });
+}
+
+function periodOf({ month, from, to }: Options): { month: string } | { from: string; to: string } {
+  if (month !== undefined) return { month };
+  if (from !== undefined && to !== undefined)
+    return { from: timeOf(from, '--from'), to: timeOf(to, '--to') };
+  throw new TrustMonitorError('config.invalid', 'a report needs --month, or both --from and --to', {
+    where: from === undefined ? '--from' : '--to',
+    hint: 'such as --month 2026-01',
+  });
+}

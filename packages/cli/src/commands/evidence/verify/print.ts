@@ -1,0 +1,186 @@
+/** Renders a verification as text or JSON. */
+import {
+  corrected,
+  headlineFacts,
+  historyOf,
+  NOT_PROVEN,
+  sourceOfAsOf,
+  TAKEN_ON_TRUST,
+  uptimeInWords,
+  type AsOf,
+  type UptimeVerification,
+  type VerificationReport,
+} from '@trustmonitor/evidence';
+import {
+  DAY_MS,
+  formatDuration,
+  type IncidentPredicate,
+  type IncidentStatement,
+  type UptimeStatement,
+} from '@trustmonitor/protocol';
+import { gradeLines } from '../../../platform/output/grade.ts';
+import type { Paint } from '../../../platform/output/paint.ts';
+import { printable } from '../../../platform/output/printable.ts';
+import { checkLines, type Fact } from '../../../platform/output/table.ts';
+import { agreement, COLOUR_OF_VERDICT, instant, plural } from '../../../platform/output/words.ts';
+
+export interface Presented {
+  readonly report: VerificationReport<object>;
+  /** Null for an uptime report, or if verification failed. */
+  readonly incident: string | null;
+  /** One line per check, the limits of the proof, then the result. */
+  readonly checks: (paint: Paint) => string;
+  /** A summary of the verified statement. */
+  readonly facts: readonly Fact[];
+  readonly json: object;
+}
+
+export function presentBundle(report: VerificationReport, nowMs: number): Presented {
+  const { statement, findings = [] } = report;
+  const open = {
+    ...(findings.length === 0
+      ? {}
+      : { 'Found beside the votes; it decided nothing:': [...new Set(findings.map(findingLine))] }),
+    'This does not prove:': NOT_PROVEN,
+  };
+  const { incident = '', monitor = '', step = '' } = statement?.predicate ?? {};
+  return {
+    report,
+    incident: statement?.predicate.incident ?? null,
+    checks: (paint) =>
+      renderChecks(report, open, `incident ${incident} of ${monitor} (${step})`, paint),
+    facts: statement === null ? [] : [...factsOf(statement), ...asOfFacts(report.asOf, nowMs)],
+    json: asJson(report, findings.length === 0 ? {} : { findings }),
+  };
+}
+
+const findingLine = ({ region, detail }: { readonly region: string; readonly detail: string }) =>
+  `${region}: ${printable(detail)}`;
+
+export function presentReport(report: UptimeVerification, nowMs: number): Presented {
+  const { statement, uncountedMs } = report;
+  const open = { 'This takes on trust:': TAKEN_ON_TRUST, 'This does not prove:': NOT_PROVEN };
+  const { monitor = '' } = statement?.predicate ?? {};
+  const uptime =
+    statement === null ? '' : uptimeInWords(corrected(statement.predicate, uncountedMs));
+  return {
+    report,
+    incident: null,
+    checks: (paint) => renderChecks(report, open, `uptime of ${monitor}: ${uptime}`, paint),
+    facts:
+      statement === null
+        ? []
+        : [...uptimeFacts(statement, uncountedMs), ...asOfFacts(report.asOf, nowMs)],
+    json: asJson(report, { takenOnTrust: report.passed ? TAKEN_ON_TRUST : [], uncountedMs }),
+  };
+}
+
+function renderChecks(
+  report: VerificationReport<object>,
+  openEnds: Readonly<Record<string, readonly string[]>>,
+  what: string,
+  paint: Paint,
+): string {
+  const checks = checkLines(report.checks, paint);
+  const open = Object.entries(openEnds).flatMap(([title, points]) =>
+    [title, ...points.map((point) => `  - ${point}`), ''].map((line) =>
+      line === '' ? line : paint('dim', line),
+    ),
+  );
+  return [
+    ...checks,
+    '',
+    ...(report.passed ? open : []),
+    ...gradeLines(report.grade, paint),
+    lastLine(report, what, paint),
+  ].join('\n');
+}
+
+function lastLine(
+  { checks, passed }: VerificationReport<object>,
+  what: string,
+  paint: Paint,
+): string {
+  if (passed) return `${paint('green', 'PASSED:')} ${what}, ${checks.length} checks`;
+  const failed = checks.find(({ ok }) => !ok);
+  return `${paint('red', 'FAILED:')} ${failed?.code ?? 'bundle.format'}: ${printable(failed?.detail ?? '')}`;
+}
+
+function factsOf({ subject, predicate }: IncidentStatement): Fact[] {
+  const { incident, monitor, step, verdict, network, openedAt, resolvedAt } = predicate;
+  const { amendment } = predicate;
+  return [
+    { name: 'Incident', text: incident },
+    { name: 'Network', text: network },
+    { name: 'Monitor', text: monitor },
+    { name: 'Target', text: subject.map(({ name }) => name).join(', ') },
+    { name: 'Step', text: step },
+    ...(amendment === undefined ? [] : [{ name: 'By hand', text: printable(amendment.reason) }]),
+    { name: 'Verdict', text: verdict, colour: COLOUR_OF_VERDICT[verdict] },
+    ...(amendment === undefined ? [votesOf(predicate)] : []),
+    ...(predicate.relayed ?? []).map(({ vote, group, relay, measurement }) => ({
+      name: 'Relayed',
+      text: printable(`${vote} from ${group}, unsigned, measurement ${measurement} of ${relay}`),
+    })),
+    { name: 'Quorum', text: predicate.policy.quorum },
+    { name: 'Opened', text: instant(openedAt) },
+    { name: 'Resolved', text: resolvedAt === null ? 'not by then' : instant(resolvedAt) },
+  ];
+}
+
+function asOfFacts(asOf: AsOf | null, nowMs: number): Fact[] {
+  if (asOf === null) return [];
+  const days = Math.floor(Math.max(0, nowMs - Date.parse(asOf.at)) / DAY_MS);
+  const age = days === 0 ? 'today' : `${plural(days, 'day')} old`;
+  const text = `${instant(asOf.at)} (${age}), ${sourceOfAsOf(asOf)}; --url asks for later records`;
+  return [{ name: 'As of', text }];
+}
+
+/** The votes of the deciding round. */
+function votesOf({ rounds, votes, members }: IncidentPredicate): Fact {
+  const last = rounds.at(-1)?.round;
+  const cast = votes.filter(({ round }) => round === last).map(({ vote }) => vote);
+  return { name: 'Votes', text: agreement(cast, members.length) };
+}
+
+function asJson(report: VerificationReport<object>, more: object): object {
+  const { passed, malformed, checks, bundleDigest, asOf } = report;
+  return {
+    passed,
+    malformed,
+    bundleDigest,
+    checks,
+    notProven: passed ? NOT_PROVEN : [],
+    ...more,
+    ...(report.grade === null ? {} : { grade: report.grade }),
+    ...(asOf === null ? {} : { asOf: asOf.at, asOfCheckpoint: asOf.checkpoint }),
+  };
+}
+
+function uptimeFacts({ subject, predicate }: UptimeStatement, uncountedMs: number): Fact[] {
+  const { network, monitor, from, to, time, figure, incidents } = corrected(predicate, uncountedMs);
+  return [
+    { name: 'Monitor', text: monitor },
+    { name: 'Network', text: network },
+    { name: 'Target', text: [...new Set(subject.map(({ name }) => name))].join(', ') },
+    { name: 'From', text: instant(from) },
+    { name: 'To', text: instant(to) },
+    ...headlineFacts(predicate, uncountedMs).map(([name, text]) => ({
+      name,
+      text: text.replace('\n', ' '),
+    })),
+    { name: 'Down', text: `${lasting(figure.downMs)}, ${plural(incidents.length, 'incident')}` },
+    { name: 'Partial', text: lasting(time.partialMs) },
+    { name: 'Degraded', text: lasting(time.degradedMs) },
+    { name: 'Unconfirmed', text: lasting(time.unconfirmedDownMs) },
+    { name: 'Unknown', text: `${lasting(time.unknownMs)}, not counted` },
+    { name: 'Not measured', text: `${lasting(time.unmeasuredMs)}, not counted` },
+    { name: 'Maintenance', text: `${lasting(time.maintenanceMs ?? 0)}, not counted` },
+    ...historyOf(predicate).map(({ at, words }) => ({
+      name: 'History',
+      text: `${instant(at)}  ${printable(words)}`,
+    })),
+  ];
+}
+
+const lasting = (ms: number): string => (ms === 0 ? 'none' : formatDuration(ms));

@@ -1,0 +1,96 @@
+/** `trustmonitor plan PATH` and `trustmonitor apply PATH` */
+import { DEFAULT_OWNER, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { LoadedMonitors } from '../../platform/monitors-file/load.ts';
+import { printable } from '../../platform/output/printable.ts';
+import { instant } from '../../platform/output/words.ts';
+import {
+  renderChanges,
+  summarise,
+  withMovedOwners,
+} from '../../platform/monitors-file/print-plan.ts';
+import { loadOrReport, sendOrReport } from '../../platform/monitors-file/send.ts';
+
+const PLAN_HELP = `
+Examples:
+  trustmonitor plan monitors.yaml
+  trustmonitor plan monitors/ --prune              # also what pruning would delete
+  trustmonitor plan monitors.yaml --json | jq '.changes[] | select(.action != "unchanged")'
+
+Nothing is written. Errors are the same as for \`apply\`.
+`;
+
+const APPLY_HELP = `
+Examples:
+  trustmonitor apply monitors.yaml
+  trustmonitor apply monitors/ --prune             # delete monitors that were removed
+  trustmonitor apply monitors.yaml --owner acme/shop
+  trustmonitor apply monitors.yaml --take-over     # take them over from another owner
+
+Everything but the routing records the owner that applied it: "owner: NAME" in the file, or --owner.
+Pruning deletes only what belongs to this owner. What was created through the API, or applied by
+others, is left alone.
+`;
+
+interface PlanOptions extends ApiDataOptions {
+  readonly owner?: string;
+  readonly prune?: boolean;
+  readonly pruneChannels?: boolean;
+  readonly takeOver?: boolean;
+}
+
+/** `plan` and `apply` differ only in the request and the summary. */
+export function command(context: Context, name: string): Command {
+  const method = name === 'apply' ? 'apply' : 'plan';
+  return withApiData(new Command(method))
+    .argument('<path>', 'file, or folder of *.yaml files')
+    .option('--owner <name>', 'owner of the monitors (`owner` in the file)', ownerName)
+    .option('--prune', 'delete what this owner applied and the file omits, except channels')
+    .option('--prune-channels', "delete this owner's channels that the file omits")
+    .option('--take-over', 'also write what another owner has applied')
+    .addHelpText('after', method === 'apply' ? APPLY_HELP : PLAN_HELP)
+    .action(async (path: string, options: PlanOptions) => {
+      const { terminal, settings } = context;
+      const loaded = await loadOrReport(path, context);
+      const plan = planOf(loaded, options);
+      const api = await connectApi(options, settings);
+      const result = await sendOrReport(api, method, plan, loaded, context);
+      if (options.json === true) terminal.json(result);
+      else {
+        const shown = withMovedOwners(result, plan);
+        terminal.print(renderChanges(shown, terminal.paint));
+        if (method === 'apply') terminal.say(`\nApplied: ${summarise(shown, true)}.`);
+        else terminal.say(`\nPlan: ${summarise(shown, false)}. Nothing was changed.`);
+      }
+      for (const { window, until, reason } of result.inMaintenance ?? []) {
+        terminal.say(
+          printable(`Maintenance ${window} holds alerts until ${instant(until)}: ${reason}`),
+        );
+        terminal.say(`  To end it now: ${settings.commandName} maintenance end ${window}`);
+      }
+    });
+}
+
+/** The request body. Throws `config.invalid` for `--prune` without an owner. */
+function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
+  const owner = options.owner ?? body.owner;
+  if ((options.prune === true || options.pruneChannels === true) && owner === undefined) {
+    const flag = options.prune === true ? '--prune' : '--prune-channels';
+    throw new TrustMonitorError('config.invalid', `${flag} requires an owner`, {
+      where: flag,
+      hint:
+        'write "owner: NAME" in the file, or give --owner; what was applied without a name ' +
+        `has --owner ${DEFAULT_OWNER}`,
+    });
+  }
+  return {
+    ...body,
+    ...(owner === undefined ? {} : { owner }),
+    ...(options.prune === true ? { prune: true } : {}),
+    ...(options.pruneChannels === true ? { pruneChannels: true } : {}),
+    ...(options.takeOver === true ? { takeOver: true } : {}),
+  };
+}

@@ -1,0 +1,127 @@
+/** `trustmonitor check URL` */
+import {
+  CHECK_KINDS,
+  MONITOR_FIELDS,
+  TrustMonitorError,
+  type CheckInput,
+  type Verdict,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
+import type { Context } from '../../../platform/context.ts';
+import { EXIT, type ExitCode } from '../../../platform/exit.ts';
+import { collect, withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
+import { mentionSharedMachines } from '../../../platform/output/shared-machines.ts';
+import { CheckPrinter } from './print.ts';
+import {
+  checkFrom,
+  regionFiltersFrom,
+  requireRegions,
+  targetFrom,
+  type RegionFilter,
+} from './target.ts';
+
+interface Options extends ApiDataOptions {
+  readonly file?: string;
+  readonly from: readonly string[];
+  readonly assert: readonly string[];
+  readonly timing?: boolean;
+  readonly timeout?: string;
+  readonly quorum?: string;
+}
+
+/** A pipeline must not continue if regions disagree or too few responded. */
+const EXIT_OF_VERDICT: Readonly<Record<Verdict, ExitCode>> = {
+  up: EXIT.ok,
+  degraded: EXIT.ok,
+  down: EXIT.failed,
+  partial: EXIT.indeterminate,
+  unknown: EXIT.indeterminate,
+};
+
+const HELP = `
+Examples:
+  trustmonitor check https://shop.example/                    from every region
+  trustmonitor check https://shop.example/ --from eu,us --timing
+  trustmonitor check https://shop.example/health --timeout 5s \\
+      --assert 'status == 200' --assert 'json($.ok) == true' && ./deploy.sh
+  trustmonitor check tcp://db.example:5432 --quorum all
+  trustmonitor check --file monitors.yaml checkout            one monitor of a file, as it is written
+
+Targets: ${CHECK_KINDS.flatMap(({ schemes }) => schemes).join(', ')}; a bare name is https.
+--from takes regions, patterns ('eu-*'), or the beginning of a name (eu means eu-*).
+With --json each step is one line of JSON as it happens.
+
+Exit codes: 0 up   1 down   6 the regions differ, or too few answered (see also \`help\`)
+`;
+
+export function command(context: Context): Command {
+  return withApiData(new Command('check'))
+    .argument('[url]', 'what to check; with --file the id of a monitor')
+    .option('-f, --file <path>', 'check a monitor of a monitors file, without storing it')
+    .option('--from <regions>', 'regions to check from, separated by commas', collect, [])
+    .option('--timing', 'show how long each phase took')
+    .option(
+      '--timeout <duration>',
+      `how long each region may take (${MONITOR_FIELDS.timeout.default})`,
+    )
+    .option(
+      '--assert <assertion>',
+      'assertion to evaluate (docs/assertions.md); repeatable',
+      collect,
+      [],
+    )
+    .option('--quorum <rule>', 'how many must agree: majority, all, any, 2, 2/3, 60%')
+    .addHelpText('after', HELP)
+    .action(async (url: string | undefined, options: Options) => {
+      const target = await targetOf(url, options, context);
+      const filters = regionFiltersFrom(options.from);
+      const body: CheckInput = {
+        ...target,
+        ...(filters.length === 0 ? {} : { regions: filters.flatMap(({ patterns }) => patterns) }),
+        ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
+        ...(options.assert.length === 0 ? {} : { assertions: [...options.assert] }),
+        ...(options.quorum === undefined ? {} : { quorum: options.quorum }),
+      };
+      const api = await connectApi(options, context.settings);
+      context.exitCode = await follow(api, body, filters, options, context);
+    });
+}
+
+async function targetOf(
+  url: string | undefined,
+  { file }: Options,
+  context: Context,
+): Promise<CheckInput> {
+  if (file !== undefined) return checkFrom(file, url, context);
+  if (url !== undefined) return targetFrom(url);
+  throw new TrustMonitorError('input.malformed', 'no target was given', {
+    hint: 'write a URL, or --file with a monitors file',
+  });
+}
+
+async function follow(
+  api: ApiClient,
+  body: CheckInput,
+  filters: readonly RegionFilter[],
+  { json, timing }: Options,
+  { terminal }: Context,
+): Promise<ExitCode> {
+  const printer = new CheckPrinter(terminal.paint, timing === true);
+  let shown: readonly string[] = [];
+  for await (const event of api.check(body)) {
+    if (event.type === 'check.started') {
+      requireRegions(filters, event.members);
+      shown = event.members.map(({ region }) => region);
+    }
+    const line = json === true ? JSON.stringify(event) : printer.render(event);
+    if (json !== true && event.type === 'check.started') terminal.say(line);
+    else terminal.print(line);
+    if (event.type !== 'check.verdict') continue;
+    if (json !== true) await mentionSharedMachines(api, terminal, shown);
+    return EXIT_OF_VERDICT[event.verdict];
+  }
+  throw new TrustMonitorError('api.unreachable', 'the check was interrupted before its verdict', {
+    hint: 'the coordinator may have stopped: check `trustmonitor status`',
+  });
+}

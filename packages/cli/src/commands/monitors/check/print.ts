@@ -1,0 +1,126 @@
+/** Renders the events of a one-off check. */
+import { warningsOf, type CheckEvent, type Phases, type Result } from '@trustmonitor/protocol';
+import type { Paint } from '../../../platform/output/paint.ts';
+import { printable } from '../../../platform/output/printable.ts';
+import {
+  COLOUR_OF_VERDICT,
+  COLOUR_OF_VOTE,
+  milliseconds,
+  warningText,
+} from '../../../platform/output/words.ts';
+
+type Started = Extract<CheckEvent, { type: 'check.started' }>;
+type Reported = Extract<CheckEvent, { type: 'check.result' }>;
+type Verdict = Extract<CheckEvent, { type: 'check.verdict' }>;
+
+export class CheckPrinter {
+  readonly #paint: Paint;
+  readonly #hasTiming: boolean;
+  #width = 0;
+  /** The final result of each region. */
+  readonly #reported: Reported[] = [];
+
+  constructor(paint: Paint, hasTiming: boolean) {
+    this.#paint = paint;
+    this.#hasTiming = hasTiming;
+  }
+
+  render(event: CheckEvent): string {
+    if (event.type === 'check.started') return this.#started(event);
+    if (event.type === 'check.result') return this.#result(event);
+    if (event.type === 'check.verdict') return this.#verdict(event);
+    return `${event.region.padEnd(this.#width)}  ${this.#paint('dim', 'silent')}   no answer in time: no vote`;
+  }
+
+  #started({ target, members, required }: Started): string {
+    this.#width = Math.max(...members.map(({ region }) => region.length));
+    const names = members.map(({ region }) => region).join(', ');
+    return printable(`${target} from ${names}; ${required} must agree`);
+  }
+
+  /** `eu-west  up  200  134.2ms`, followed by warnings and, on request, phase timings. */
+  #result(event: Reported): string {
+    const { region, vote, result } = event;
+    if (vote !== null) this.#reported.push(event);
+    const word = vote ?? 'retry';
+    const colour = vote === null ? 'yellow' : COLOUR_OF_VOTE[vote];
+    const seen = `${milliseconds(result.phases.totalUs).padStart(9)}  ${describeResult(result)}`;
+    const line = `${region.padEnd(this.#width)}  ${this.#paint(colour, word.padEnd(7))}  ${printable(seen)}`;
+    const phases = this.#hasTiming ? waterfall(result.phases, this.#paint) : [];
+    const warnings = warningsOf(result).map(
+      (warning) => `  ${this.#paint('yellow', printable(warningText(warning)))}`,
+    );
+    return [line.trimEnd(), ...this.#steps(result), ...warnings, ...phases].join('\n');
+  }
+
+  /** `  sign in   up       200    12.3ms`: requests of a journey, or addresses. */
+  #steps(result: Result): string[] {
+    const steps = result.v === 1 ? [] : (result.steps ?? []);
+    const width = Math.max(0, ...steps.map(({ name }) => name.length));
+    return steps.map(({ name, outcome, status, phases }) => {
+      const word = this.#paint(COLOUR_OF_VOTE[outcome], outcome.padEnd(7));
+      const seen = `${String(status ?? '').padEnd(3)} ${milliseconds(phases.totalUs).padStart(9)}`;
+      return `  ${printable(name).padEnd(width)}  ${word}  ${seen}`;
+    });
+  }
+
+  #verdict({ verdict, required, up, down, abstained }: Verdict): string {
+    const counts = [`${up.length} up`, `${down.length} down`, `${abstained.length} without a vote`];
+    const summary = counts.filter((text) => !text.startsWith('0 ')).join(', ');
+    const isScattered = verdict === 'partial' && up.length === 0 && down.length >= required;
+    const rule = `${required} must agree${isScattered ? ' on the step that fails' : ''}`;
+    const line = `${this.#paint(COLOUR_OF_VERDICT[verdict], verdict)}: ${summary}; ${rule}`;
+    return [...this.#notes(verdict, abstained), line].join('\n');
+  }
+
+  /** Why regions that reported have no vote. */
+  #notes(verdict: Verdict['verdict'], abstained: readonly string[]): string[] {
+    const without = this.#reported.filter(({ region }) => abstained.includes(region));
+    const outside = without.flatMap(({ region, vote }) => (vote === 'down' ? [region] : []));
+    const isForbidden = without.some(({ result }) => result.failure?.class === 'blocked_target');
+    return [
+      ...(outside.length > 0
+        ? [`Not counted, as outside the target's private network: ${outside.join(', ')}`]
+        : []),
+      ...(isForbidden && verdict === 'unknown'
+        ? ['To allow a private address, add it to TM_ALLOW_TARGETS of the agent, and restart it.']
+        : []),
+    ];
+  }
+}
+
+function describeResult({ response, failure }: Result): string {
+  const parts = [
+    String(response?.status ?? ''),
+    response?.address ?? '',
+    failure === null ? '' : `${failure.class}: ${failure.detail}`,
+  ];
+  return parts.filter((part) => part !== '').join('  ');
+}
+
+const BAR_COLUMNS = 40;
+
+/** A bar for each phase, beginning where the one before it ended. */
+function waterfall(phases: Phases, paint: Paint): string[] {
+  const steps = [
+    ['resolve', phases.resolveUs],
+    ['connect', phases.connectUs],
+    ['tls', phases.tlsUs],
+    ['processing', phases.processingUs],
+    ['transfer', phases.transferUs],
+  ] as const;
+  const wholeUs = Math.max(1, phases.totalUs, ...steps.map(([, us]) => us ?? 0));
+  const columnOf = (us: number): number =>
+    Math.min(BAR_COLUMNS, Math.round((us / wholeUs) * BAR_COLUMNS));
+  let startUs = 0;
+  return steps.flatMap(([name, us]) => {
+    if (us === null) return [];
+    const from = columnOf(startUs);
+    startUs += us;
+    const bar = '█'.repeat(Math.max(1, columnOf(startUs) - from));
+    const offset = ' '.repeat(Math.min(from, BAR_COLUMNS - 1));
+    return [
+      `  ${paint('dim', name.padEnd(10))} ${milliseconds(us).padStart(9)}  ${offset}${paint('cyan', bar)}`,
+    ];
+  });
+}

@@ -1,0 +1,81 @@
+/** Turns command-line arguments into the check to run. */
+import {
+  CHECK_KINDS,
+  DEFAULT_CHECK_TYPE,
+  matchRegions,
+  monitorIdOf,
+  testRunOf,
+  type CheckInput,
+  TrustMonitorError,
+  type Member,
+} from '@trustmonitor/protocol';
+import { type Context } from '../../../platform/context.ts';
+import { loadOrReport } from '../../../platform/monitors-file/send.ts';
+
+const EXAMPLES =
+  'https://shop.example/, tcp://db.example:5432, tls://shop.example, dns://shop.example';
+
+type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port'>;
+
+/** A bare host name means https. Throws `input.malformed`. */
+export function targetFrom(text: string): Target {
+  const full = text.includes('://') ? text : `https://${text}`;
+  const url = URL.canParse(full) ? new URL(full) : null;
+  if (url === null || url.hostname === '') throw unreadable(text);
+  const scheme = url.protocol.slice(0, -1);
+  const kind = CHECK_KINDS.find(({ schemes }) => schemes.includes(scheme));
+  if (kind === undefined) throw unreadable(text);
+  const type = kind.type === DEFAULT_CHECK_TYPE ? {} : { type: kind.type };
+  if (kind.target?.field === 'url') return { ...type, url: full };
+  return { ...type, host: url.hostname, ...(url.port === '' ? {} : { port: Number(url.port) }) };
+}
+
+export interface RegionFilter {
+  readonly text: string;
+  readonly patterns: readonly string[];
+}
+
+/** Turns `eu,us` into region patterns: a name matches itself and `name-*`. */
+export function regionFiltersFrom(texts: readonly string[]): RegionFilter[] {
+  const names = texts.flatMap((text) => text.split(',')).map((name) => name.trim());
+  return names
+    .filter((name) => name !== '')
+    .map((text) => ({ text, patterns: text.includes('*') ? [text] : [text, `${text}-*`] }));
+}
+
+function unreadable(text: string): TrustMonitorError {
+  return new TrustMonitorError('input.malformed', `"${text}" is not a valid target`, {
+    hint: `write a URL, such as ${EXAMPLES}`,
+  });
+}
+
+/** Ignoring an unknown region would silently weaken the check. */
+export function requireRegions(filters: readonly RegionFilter[], members: readonly Member[]): void {
+  const unmet = filters.find(({ patterns }) => matchRegions(patterns, members).length === 0);
+  if (unmet === undefined) return;
+  throw new TrustMonitorError('monitor.unknown_region', `no region matches ${unmet.text}`, {
+    where: '--from',
+    hint: '`trustmonitor regions` lists the available regions',
+  });
+}
+
+/** Turns a monitor of a file into a one-off check. `id` selects one of several monitors. */
+export async function checkFrom(
+  path: string,
+  id: string | undefined,
+  context: Context,
+): Promise<CheckInput> {
+  const { monitors, defaults } = (await loadOrReport(path, context)).body;
+  const named = monitors.map((monitor) => ({ id: monitorIdOf(monitor), monitor }));
+  const found = id === undefined ? named : named.filter((one) => one.id === id);
+  const [first, second] = found;
+  if (first === undefined || second !== undefined) {
+    const what =
+      id === undefined ? `${path} has ${named.length} monitors` : `no monitor ${id} in ${path}`;
+    throw new TrustMonitorError('input.malformed', what, {
+      where: path,
+      hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
+    });
+  }
+  return testRunOf(first.monitor, defaults);
+}

@@ -1,0 +1,72 @@
+/** `trustmonitor rounds MONITOR` */
+import { route } from '@trustmonitor/client';
+import { MonitorResource, type RoundResource } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
+import type { Cell, Column } from '../../platform/output/table.ts';
+import { agreement, instant, verdictCell } from '../../platform/output/words.ts';
+
+interface Options extends ApiDataOptions {
+  readonly limit: number;
+}
+
+export function command(context: Context): Command {
+  return withApiData(new Command('rounds'))
+    .argument('<monitor>', 'id of the monitor')
+    .option('-n, --limit <count>', 'how many rounds', positiveInteger, 20)
+    .action(async (monitor: string, options: Options) => {
+      const api = await connectApi(options, context.settings);
+      const rounds = await api.rounds(monitor, { limit: options.limit });
+      const { terminal } = context;
+      if (options.json === true) terminal.json(rounds);
+      else if (rounds.length > 0) printRounds(rounds, context);
+      else terminal.say(`No round of ${monitor} has closed yet.`);
+      if (options.json === true) return;
+      await mentionSharedMachines(api, terminal, regionsOf(rounds));
+      const [last] = rounds;
+      // Unsigned votes are in no round, and may be why its verdict differs from its votes.
+      if (last === undefined || last.votes.every(({ vote }) => vote === last.verdict)) return;
+      const path = route('/v1/monitors/{id}', { id: monitor });
+      const shown = await api.get(path, MonitorResource).catch(() => null);
+      if (shown?.secondOpinion) terminal.say(`Second opinion: ${shown.secondOpinion.summary}.`);
+    });
+}
+
+const regionsOf = (rounds: readonly RoundResource[]): string[] => [
+  ...new Set(rounds.flatMap(({ members }) => members.map(({ region }) => region))),
+];
+
+function printRounds(rounds: readonly RoundResource[], { terminal }: Context): void {
+  const regions = regionsOf(rounds);
+  terminal.table(rounds, [
+    { title: 'CLOSED', cell: ({ closedAt }) => instant(closedAt) },
+    { title: 'VERDICT', cell: ({ verdict }) => verdictCell(verdict) },
+    ...regions.toSorted().map((region): Column<RoundResource> => ({
+      title: region.toUpperCase(),
+      cell: (round) => voteCell(round, region),
+    })),
+    {
+      title: 'AGREEMENT',
+      cell: ({ votes, members }) =>
+        agreement(
+          votes.map(({ vote }) => vote),
+          members.length,
+        ),
+    },
+  ]);
+}
+
+/** Distinguishes a region that was not asked, or did not respond, from one that abstained. */
+function voteCell({ votes, members }: RoundResource, region: string): Cell {
+  const cast = votes.find((vote) => vote.region === region);
+  if (cast === undefined) {
+    const isMember = members.some((member) => member.region === region);
+    return { text: isMember ? '·' : '', colour: 'dim' };
+  }
+  if (cast.vote === 'down') return { text: 'down', colour: 'red' };
+  if (cast.vote === 'abstain') return { text: 'abstain', colour: 'dim' };
+  return cast.slow ? { text: 'slow', colour: 'yellow' } : { text: 'up', colour: 'green' };
+}

@@ -1,0 +1,84 @@
+/** `trustmonitor validate PATH` */
+import { allowAnyStatus, betterAsWarnings, completeMonitor } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import type { Context } from '../../platform/context.ts';
+import { EXIT } from '../../platform/exit.ts';
+import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
+import { loadMonitors, type LoadedMonitors } from '../../platform/monitors-file/load.ts';
+import { findRevealed, type Revealed } from '../../platform/monitors-file/revealed.ts';
+import { plural } from '../../platform/output/words.ts';
+import { reportFaults } from '../../platform/monitors-file/send.ts';
+
+const HELP = `
+Examples:
+  trustmonitor validate monitors.yaml
+  trustmonitor validate monitors/ --json | jq -r '.faults[] | "\\(.file):\\(.line) \\(.what)"'
+
+Every error is shown with file, line and column. No server is needed, and secrets need not be set:
+a value such as { secret: "\${API_TOKEN}" } is checked without its variable, as in a pull request's build.
+`;
+
+export function command(context: Context): Command {
+  return new Command('validate')
+    .argument('<path>', 'file, or folder of *.yaml files')
+    .option(...jsonOption)
+    .addHelpText('after', HELP)
+    .action(async (path: string, options: JsonOption) => {
+      const { terminal, settings } = context;
+      const result = await loadMonitors(path, settings.environment, { allowUnset: true });
+      const faults = result.ok ? [] : result.faults;
+      const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
+      const revealed = result.ok ? findRevealed(result.loaded) : [];
+      const hints = result.ok ? hintsFor(result.loaded) : [];
+      if (options.json === true)
+        terminal.json({
+          valid: result.ok,
+          faults,
+          unsetSecrets,
+          ...(revealed.length > 0 && { revealed }),
+          ...(hints.length > 0 && { hints }),
+        });
+      else if (result.ok) printValid(path, result.loaded, context);
+      else reportFaults(faults, terminal);
+      if (options.json !== true)
+        for (const line of [...revealed.map(describe), ...hints]) terminal.say(line);
+      if (!result.ok) context.exitCode = EXIT.usage;
+    });
+}
+
+function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
+  const texts = [defaults, ...monitors].flatMap(({ assertions }) => betterAsWarnings(assertions));
+  const costly = [...new Set(texts)].map(
+    (text) =>
+      `Hint: under assertions, "${text}" opens an incident and costs uptime. ` +
+      'To be warned instead, move it to warn (docs/warnings.md).',
+  );
+  const neverUp = monitors
+    .map((input) => completeMonitor(input, defaults))
+    .filter(({ check }) => !allowAnyStatus(check.assertions))
+    .map(
+      ({ id }) =>
+        `Hint: ${id} can never be up, because no status passes all of its assertions. ` +
+        'To accept several, write one such as "status in 200, 204".',
+    );
+  return [...neverUp, ...costly];
+}
+
+function describe({ name, kind, monitors: [first = '', ...others] }: Revealed): string {
+  const where =
+    others.length === 0 ? first : `${first} and ${plural(others.length, 'other monitor')}`;
+  return kind === 'variable'
+    ? `Evidence of ${where} would show the value of \${${name}}. If it is confidential, send it as { secret: "\${${name}}" }.`
+    : `Evidence of ${where} would show ${name}, which looks like a secret. Send it as a header, or list it in publicFields.`;
+}
+
+function printValid(
+  path: string,
+  { body, unsetSecrets }: LoadedMonitors,
+  { terminal }: Context,
+): void {
+  const found = [plural(body.monitors.length, 'monitor'), plural(body.channels.length, 'channel')];
+  terminal.say(`${path} is valid: ${found.join(', ')}.`);
+  if (unsetSecrets.length === 0) return;
+  terminal.say(`To plan or apply it, set (or NAME_FILE): ${unsetSecrets.join(', ')}.`);
+}

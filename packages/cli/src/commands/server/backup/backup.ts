@@ -1,0 +1,130 @@
+/** `trustmonitor server backup`, and the backup before an upgrade. */
+import { existsSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { recordBackup } from '@trustmonitor/coordinator/backups';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { Context } from '../../../platform/context.ts';
+import { megabytes } from '../../../platform/output/words.ts';
+import { serverCommand, type Places } from '../../../platform/data-folder/installed-server.ts';
+import { quoted } from '../../../platform/data-folder/env-file.ts';
+import { regularDestination } from '../../../supervisor/backup/daily.ts';
+import {
+  findInstallation,
+  installationAt,
+  storeAt,
+  withDatabase,
+  type Installation,
+  type WhereOptions,
+} from '../../../supervisor/backup/installation.ts';
+import {
+  asFailure,
+  backUpTo,
+  streamBackup,
+  type Job,
+  type Made,
+} from '../../../supervisor/backup/make.ts';
+import type { BackupKind } from '../../../supervisor/backup/store.ts';
+
+export interface BackupOptions extends WhereOptions {
+  /** Set by the server itself. */
+  readonly daily?: boolean;
+  readonly afterChange?: boolean;
+}
+
+export async function backUp(
+  destination: string | undefined,
+  options: BackupOptions,
+  context: Context,
+): Promise<void> {
+  const { terminal, settings } = context;
+  if (destination === '-' && terminal.stdoutIsTerminal) {
+    throw new TrustMonitorError('config.invalid', 'a backup cannot be shown in a terminal', {
+      hint: 'redirect it, as in `trustmonitor server backup - > server.tar.age`',
+    });
+  }
+  const installation = await findInstallation(options, settings);
+  const made = await withDatabase(installation, async (databaseUrl) => {
+    const job = { installation, databaseUrl, note: (line: string) => terminal.say(line) };
+    if (destination === undefined) return backUpRegularly(job, kindOf(options));
+    const last = await (destination === '-' ? toStdout(job) : toPlace(destination, job, context));
+    await recordBackup(databaseUrl, { type: 'made', last, isRegular: false });
+    return last;
+  });
+  if (made === null) return;
+  if (destination !== '-') terminal.print(made.place);
+  terminal.say(`Backed up ${megabytes(made.bytes)}${made.isReadBack ? ', and read it back' : ''}.`);
+  if (made.isOnSameDisk) terminal.say('It is on the same disk as the data: copy it elsewhere.');
+  terminal.say(
+    `Only this key opens it, so keep a copy off this machine: ${keyFileOf(installation)}`,
+  );
+}
+
+function kindOf({ daily, afterChange }: BackupOptions): BackupKind {
+  if (daily) return 'daily';
+  return afterChange ? 'after-change' : 'manual';
+}
+
+/** To where the daily backups go. Its failure is a notice, and its success ends one. */
+async function backUpRegularly(job: Job, kind: BackupKind): Promise<Made | null> {
+  const { databaseUrl, installation } = job;
+  const { paths, environment } = installation;
+  try {
+    const location = regularDestination(environment, paths);
+    if (location === null && kind !== 'manual') {
+      await recordBackup(databaseUrl, { type: 'off' });
+      return null;
+    }
+    if (kind !== 'manual') await recordBackup(databaseUrl, { type: 'begun' });
+    const store = storeAt(location ?? paths.backupsFolder, paths.root, environment);
+    const last = await backUpTo(store, kind, job);
+    await recordBackup(databaseUrl, { type: 'made', last, isRegular: true });
+    return last;
+  } catch (error) {
+    const failure = asFailure(error);
+    if (kind !== 'manual') {
+      await recordBackup(databaseUrl, { type: 'begun' });
+      await recordBackup(databaseUrl, { type: 'failed', failure: failure.message });
+    }
+    throw failure;
+  }
+}
+
+function toPlace(destination: string, job: Job, { settings }: Context): Promise<Made> {
+  const { paths, environment } = job.installation;
+  const env = { ...environment, ...settings.environment };
+  if (!destination.endsWith('.age')) {
+    return backUpTo(storeAt(destination, paths.root, env), 'manual', job);
+  }
+  const store = storeAt(dirname(destination), paths.root, env);
+  return backUpTo(store, 'manual', job, basename(destination));
+}
+
+async function toStdout(job: Job): Promise<Made> {
+  // For other commands a closed pipe is a success.
+  process.stdout.removeAllListeners('error');
+  const made = await streamBackup(job, (bytes) =>
+    pipeline(bytes, process.stdout, { end: false }),
+  ).catch((error: unknown) => {
+    throw asFailure(error);
+  });
+  return { ...made, place: 'standard output', isReadBack: false, isOnSameDisk: false };
+}
+
+function keyFileOf({ places, paths }: Installation): string {
+  return places !== null && existsSync(places.backupKey) ? places.backupKey : paths.backupKeyFile;
+}
+
+/** Into the data folder, so that going back needs no network. Returns the command that goes back. */
+export async function backUpBeforeUpgrade(places: Places, { terminal }: Context): Promise<string> {
+  const installation = await installationAt(places);
+  const { paths } = installation;
+  const { place } = await withDatabase(installation, (databaseUrl) =>
+    backUpTo(storeAt(paths.backupsFolder, paths.root, {}), 'before-upgrade', {
+      installation,
+      databaseUrl,
+      note: (line) => terminal.say(line),
+    }),
+  );
+  return serverCommand(places, `restore --replace ${quoted(place)}`);
+}

@@ -1,0 +1,101 @@
+/** `trustmonitor demo break|slow|wrong|warn|restore|status` */
+import { outbound } from '@trustmonitor/outbound';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { Command, Option } from 'commander';
+import type { Context } from '../../platform/context.ts';
+import {
+  describeState,
+  parseState,
+  type DemoMode,
+  type DemoState,
+} from '../../supervisor/demo-target/modes.ts';
+import { readSecret } from '../../supervisor/demo-target/target-files.ts';
+import { dataOption, jsonOption, type JsonOption } from '../../platform/input/options.ts';
+import { pathsOf } from '../../platform/data-folder/paths.ts';
+import { readStackFile } from '../../platform/data-folder/stack-file.ts';
+
+interface Options extends JsonOption {
+  readonly data?: string;
+  readonly hard?: boolean;
+  readonly script?: boolean;
+  readonly region?: string[];
+}
+
+export function command(context: Context): Command {
+  const demo = new Command('demo');
+  /** Without a mode, the subcommand only reads the state. */
+  const add = (name: string, description: string, mode?: DemoMode) =>
+    demo
+      .command(name)
+      .description(description)
+      .option(...dataOption)
+      .option(...jsonOption)
+      .action((options: Options) => run(variantIn(options) ?? mode, options, context));
+  const region = ['--region <name...>', 'only for agents in these regions'] as const;
+  add('break', 'make the demo target answer 503', 'broken')
+    .addOption(new Option('--hard', 'refuse all connections instead').conflicts('region'))
+    .addOption(new Option('--script', 'break only the script of its page /shop').conflicts('hard'))
+    .option(...region);
+  add('slow', 'make it respond too slowly for its monitor', 'slow').option(...region);
+  add('wrong', 'make it lose orders while still returning 200', 'wrong').option(...region);
+  add(
+    'warn',
+    'make it limit the rate of checks, which is a warning and no outage',
+    'limited',
+  ).option(...region);
+  add('restore', 'restore normal responses', 'ok').alias('mend');
+  add('status', 'show the state of the demo target');
+  return demo;
+}
+
+function variantIn({ hard, script }: Options): DemoMode | undefined {
+  if (hard === true) return 'closed';
+  return script === true ? 'script' : undefined;
+}
+
+const RESPONSE_TIMEOUT_MS = 5_000;
+
+/** Without a mode, only reads the state. Throws `stack.not_running`. */
+async function run(mode: DemoMode | undefined, options: Options, context: Context): Promise<void> {
+  const { terminal, settings } = context;
+  const paths = pathsOf(options.data ?? settings.dataDirectory);
+  const stack = await readStackFile(paths);
+  const secret = await readSecret(paths.demoFolder);
+  if (stack === null || stack.demo === null || secret === null) {
+    const what = stack === null ? 'no stack runs' : 'the stack has no demo target';
+    throw new TrustMonitorError('stack.not_running', `${what} in ${paths.root}`, {
+      where: paths.stackFile,
+      hint: `\`${settings.commandName} up\` without --monitors starts one with a demo target`,
+    });
+  }
+  const { url, controlUrl } = stack.demo;
+  const next = mode === undefined ? null : { mode, regions: options.region ?? [] };
+  const state = await exchange(controlUrl, secret, next);
+  if (options.json === true) terminal.json({ url, ...state });
+  else terminal.print(`The demo target ${url} ${describeState(state)}.`);
+}
+
+async function exchange(url: string, secret: string, state: DemoState | null): Promise<DemoState> {
+  const answer = await outbound
+    .request(new URL('/state', url), {
+      method: state === null ? 'GET' : 'PUT',
+      headers: { authorization: `Bearer ${secret}` },
+      body: state === null ? null : JSON.stringify(state),
+      signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+    })
+    .catch((cause: unknown) => {
+      throw new TrustMonitorError('api.unreachable', 'the demo target does not answer', {
+        where: url,
+        hint: 'is the stack still running? its log is in logs/demo-target.log of the data folder',
+        cause,
+      });
+    });
+  const text = await answer.body.text();
+  const now = answer.ok ? parseState(text) : null;
+  if (now !== null) return now;
+  throw new TrustMonitorError(
+    'internal',
+    `the demo target refused the change: it answered ${answer.status} ${text}`,
+    { where: url },
+  );
+}

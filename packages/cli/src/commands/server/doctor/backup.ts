@@ -1,0 +1,39 @@
+/** Findings on whether the server could be restored. */
+import { existsSync } from 'node:fs';
+import { DAY_MS, type BackupStatus, type SystemResource } from '@trustmonitor/protocol';
+import { ago, megabytes } from '../../../platform/output/words.ts';
+import { serverAround } from '../../../platform/data-folder/installed-server.ts';
+import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import { ok, warn, type Finding } from './finding.ts';
+
+const NAME = 'backup';
+const RUN = 'run `trustmonitor server backup`';
+
+/** None where TrustMonitor makes no backups. A failing one is among the notices. */
+export function backupFindings({ at, stored }: SystemResource): Finding[] {
+  if (stored?.backup === undefined) return [];
+  const { last } = stored.backup;
+  if (last === null) return [warn(NAME, 'none has been made yet', RUN)];
+  const keep = 'keep a copy of it yourself, or make it a readable, regular file of at most 64 MB';
+  const omitted = (last.omitted ?? []).map((line) => warn('backup contents', line, keep));
+  return [lastFinding(last, Date.parse(at)), ...omitted];
+}
+
+function lastFinding(last: NonNullable<BackupStatus['last']>, nowMs: number): Finding {
+  const seen = [
+    `made ${ago(last.at, nowMs)}`,
+    megabytes(last.bytes),
+    last.isReadBack ? 'read back' : 'not read back',
+    last.isOnSameDisk ? `still on the same disk as the data: ${last.place}` : last.place,
+  ].join(', ');
+  if (nowMs - Date.parse(last.at) > 2 * DAY_MS) return warn(NAME, seen, RUN);
+  const elsewhere = 'set TM_BACKUP_TO to s3://BUCKET or to a folder on another disk';
+  return last.isOnSameDisk ? warn(NAME, seen, elsewhere) : ok(NAME, seen);
+}
+
+export function backupKeyFindings(paths: StackPaths): Finding[] {
+  const copy = serverAround(paths.root)?.backupKey;
+  if (copy === undefined || !existsSync(copy)) return [];
+  const advice = 'no backup opens without it: copy it to two other places, then delete it here';
+  return [warn('backup key', `${copy} has not been taken off this machine`, advice)];
+}

@@ -1,0 +1,87 @@
+/** `trustmonitor doctor` */
+import {
+  BorrowedPlacesResource,
+  NoticeResource,
+  isTrustMonitorError,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { ApiClient } from '../../../platform/api/client.ts';
+import { localPaths, locateApi, type ApiOptions } from '../../../platform/api/locate.ts';
+import { queryReplicas } from '../../../platform/api/replicas.ts';
+import type { Context } from '../../../platform/context.ts';
+import { EXIT } from '../../../platform/exit.ts';
+import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
+import { asInstalled, exitCodeOf } from '../../../platform/output/report-error.ts';
+import type { Settings } from '../../../platform/settings.ts';
+import { backupFindings, backupKeyFindings } from './backup.ts';
+import { borrowedFindings } from './borrowed.ts';
+import { browserFindings } from './browser.ts';
+import { evidenceFindings } from './evidence.ts';
+import { fail, renderFindings, worst, type Finding } from './finding.ts';
+import { examineMachine } from './machine.ts';
+import { examineNetwork } from './network.ts';
+import { versionFindings } from './versions.ts';
+import { examineWatching } from './watching.ts';
+
+const HELP = `
+Exit codes: 0 nothing is wrong (there may be warnings)   1 something is wrong
+            5 nothing answers
+`;
+
+export function command(context: Context): Command {
+  return withApiData(new Command('doctor'))
+    .addHelpText('after', HELP)
+    .action(async (options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const { findings, exit } = await examine(options, settings);
+      if (options.json === true) terminal.json({ level: worst(findings), findings });
+      else terminal.print(asInstalled(renderFindings(findings, terminal.paint), settings));
+      context.exitCode = exit;
+    });
+}
+
+async function examine(options: ApiOptions, settings: Settings) {
+  const isElsewhere = options.url !== undefined || settings.apiUrl !== null;
+  const replicas = await queryReplicas(options, settings);
+  // Local findings do not apply to a remote API, except those about the CLI itself.
+  const paths = localPaths(options, settings);
+  const machine = [...(await examineMachine(paths, replicas)), ...backupKeyFindings(paths)];
+  const local = isElsewhere ? machine.filter(({ name }) => name === 'node') : machine;
+  try {
+    const findings = [...(await askNetwork(options, settings)), ...local];
+    return { findings, exit: worst(findings) === 'fail' ? EXIT.failed : EXIT.ok };
+  } catch (error) {
+    if (!isTrustMonitorError(error)) throw error;
+    const advice = error.hint ?? 'see docs/errors.md for this code';
+    const api = fail('api', `${error.message} (${error.code})`, advice);
+    return { findings: [api, ...local], exit: exitCodeOf(error.code) };
+  }
+}
+
+async function askNetwork(options: ApiOptions, settings: Settings): Promise<Finding[]> {
+  const location = await locateApi(options, settings);
+  const api = new ApiClient(location);
+  const began = Date.now();
+  const system = await api.system();
+  const tookMs = Date.now() - began;
+  const agents = await api.agents();
+  const notices = await api.list('/v1/notices', NoticeResource, { state: 'open' });
+  const borrowed = await api.get('/v1/borrowed-places', BorrowedPlacesResource).catch(() => null);
+  const network = examineNetwork({
+    system,
+    agents,
+    version: settings.version,
+    url: location.url.origin,
+    tookMs,
+    nowMs: began + tookMs / 2,
+  });
+  return [
+    ...examineWatching(system.health, notices),
+    ...network,
+    ...browserFindings(agents),
+    ...borrowedFindings(borrowed),
+    ...evidenceFindings(system),
+    ...backupFindings(system),
+    ...versionFindings(system),
+  ];
+}

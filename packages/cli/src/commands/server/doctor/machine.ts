@@ -1,0 +1,114 @@
+/** Local checks, which also work while the API is down. */
+import { existsSync } from 'node:fs';
+import { readFile, statfs } from 'node:fs/promises';
+import type { Replica } from '../../../platform/api/replicas.ts';
+import { megabytes } from '../../../platform/output/words.ts';
+import { certificateFiles } from '../../../supervisor/server/certificate.ts';
+import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import { identityOf } from '../../../platform/data-folder/process-identity.ts';
+import { readStackFile, type StackDescription } from '../../../platform/data-folder/stack-file.ts';
+import { fail, ok, warn, type Finding } from './finding.ts';
+import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
+
+const OLDEST_NODE = [20, 19] as const;
+/** With less room than both. The second is the rule of the notice `disk.filling`. */
+const DISK_WARN = { share: 0.2, bytes: 2 * 1024 ** 3 };
+const DISK_FAIL = { share: 0.05, bytes: 256 * 1024 ** 2 };
+
+export async function examineMachine(
+  paths: StackPaths,
+  replicas: readonly Replica[],
+): Promise<Finding[]> {
+  const stack = await readStackFile(paths);
+  const findings = [nodeFinding(process.versions.node)];
+  if (!existsSync(paths.root)) return findings;
+  findings.push(diskFinding(paths.root, await statfs(paths.root)), ...(await examineServer(paths)));
+  if (stack === null) return findings;
+  return [...findings, await processFinding(stack), ...replicas.flatMap(replicaFindings)];
+}
+
+export function nodeFinding(version: string): Finding {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  const [oldest, oldestMinor] = OLDEST_NODE;
+  const isOld = major < oldest || (major === oldest && minor < oldestMinor);
+  return isOld
+    ? fail('node', `this command runs on ${version}`, 'install Node 20.19 or newer')
+    : ok('node', `this command runs on ${version}`);
+}
+
+export function diskFinding(
+  folder: string,
+  { bavail, blocks, bsize }: Readonly<Record<'bavail' | 'blocks' | 'bsize', number>>,
+): Finding {
+  const free = bavail * bsize;
+  const isBelow = ({ share, bytes }: typeof DISK_WARN) => free < bytes && bavail < blocks * share;
+  const seen = `${megabytes(free)} free for ${folder}`;
+  const advice =
+    'free disk space: without it, PostgreSQL stops and agents cannot keep their results';
+  if (isBelow(DISK_FAIL)) return fail('disk', seen, advice);
+  return isBelow(DISK_WARN) ? warn('disk', seen, advice) : ok('disk', seen);
+}
+
+/** A live process proves little, but a dead one explains everything. */
+async function processFinding({ pids }: StackDescription): Promise<Finding> {
+  const names = Object.keys(pids);
+  const alive = await Promise.all(Object.values(pids).map((pid) => identityOf(pid)));
+  const dead = names.filter((_, i) => alive[i] === null);
+  return dead.length === 0
+    ? ok('processes', `all ${names.length} are running`)
+    : fail(
+        'processes',
+        `not running: ${dead.join(', ')}`,
+        'see logs/ in the data folder; `trustmonitor up` starts what is missing',
+      );
+}
+
+/** Reports problems only: the API covers healthy coordinators. */
+function replicaFindings(
+  { url, ready, detail }: Replica,
+  _: number,
+  all: readonly Replica[],
+): Finding[] {
+  if (ready) return [];
+  const cover = all.some((one) => one.ready) ? '; other coordinators take over its shards' : '';
+  const advice = `see its log in logs/ of the data folder${cover}`;
+  return [fail(`coordinator ${url}`, detail, advice)];
+}
+
+/** Checks the manual steps that remain after `server install`, or the first `up --no-demo`. */
+export async function examineServer(paths: StackPaths): Promise<Finding[]> {
+  const read = (file: string) => readFile(file, 'utf8').catch(() => null);
+  const findings: Finding[] = [];
+  const rootKey = await read(paths.rootKeyNoteFile);
+  // With an own agent, the copy in the data folder is there for the console.
+  const isCopyMeant = hasOwnAgent(paths);
+  const copies = isCopyMeant ? [] : [paths.rootKeyFile];
+  const found =
+    rootKey === null ? undefined : [rootKey, ...copies].find((file) => existsSync(file));
+  if (found !== undefined) {
+    const advice = 'copy it to two places that are not servers, then delete it here';
+    findings.push(warn('root key', `${found} is still on this machine`, advice));
+  }
+  if (isCopyMeant && existsSync(paths.rootKeyFile)) {
+    findings.push(rootKeyCopyFinding(paths.rootKeyFile, { isInstalled: rootKey !== null }));
+  }
+  const failure = await read(certificateFiles(paths.root).acmeFailure);
+  if (failure !== null) {
+    const advice = 'point the name at this machine and open port 80; the server retries every hour';
+    findings.push(warn('ACME', failure, advice));
+  }
+  return findings;
+}
+
+function rootKeyCopyFinding(file: string, { isInstalled }: { isInstalled: boolean }): Finding {
+  const seen = `the console adds regions with ${file}: anyone with access to it can vouch for any agent, and the grade of the evidence does not show that`;
+  if (isInstalled) {
+    const advice =
+      'keep the root key in two places that are not servers, run `trustmonitor keys vouch` if agents have joined, and delete this file; then add regions with `trustmonitor regions add NAME --root-key FILE`';
+    return warn('root key copy', seen, advice);
+  }
+  // No warning, because nothing could end it.
+  const advice =
+    'copy it to a safe place, and leave it here: `up` renews the key ring with it. To keep it offline, use `trustmonitor server install`';
+  return { ...ok('root key', seen), advice };
+}

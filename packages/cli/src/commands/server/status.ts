@@ -1,0 +1,164 @@
+/** `trustmonitor status` */
+import {
+  type HealthResource,
+  isTrustMonitorError,
+  NoticeResource,
+  WarningResource,
+} from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import { queryReplicas, type Replica } from '../../platform/api/replicas.ts';
+import type { Context } from '../../platform/context.ts';
+import { EXIT } from '../../platform/exit.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import type { Fact } from '../../platform/output/table.ts';
+import { plural } from '../../platform/output/words.ts';
+
+export function command(context: Context): Command {
+  return withApiData(new Command('status')).action(async (options: ApiDataOptions) => {
+    const api = await connectApi(options, context.settings);
+    const health = await api.readiness();
+    const isReady = health.status === 'ok';
+    // While nothing is watched, the overview shows why.
+    const isServing = health.checks.every(({ name, ok }) => ok || name === 'watching');
+    const overview = isServing ? await overviewOf(api) : null;
+    const local = await queryReplicas(options, context.settings);
+    const coordinators = local.length > 0 || !isReady ? local : await registered(api);
+    if (options.json === true) context.terminal.json({ ...health, overview, coordinators });
+    else printStatus(health, overview, coordinators, context);
+    if (!isReady) context.exitCode = EXIT.failed;
+  });
+}
+
+interface Registered {
+  readonly name: string;
+  readonly ready: boolean;
+  readonly detail: string;
+}
+
+/** All coordinators that share the database. */
+async function registered(api: ApiClient): Promise<Registered[]> {
+  const system = await api.system().catch(() => null);
+  return (system?.stored?.replicas ?? []).map(({ name, connected, shards }) => ({
+    name,
+    ready: connected,
+    detail: connected ? `decides about ${plural(shards, 'shard')}` : 'does not reach the broker',
+  }));
+}
+
+type Overview = Awaited<ReturnType<typeof overviewOf>>;
+
+async function overviewOf(api: ApiClient) {
+  const [monitors, incidents, agents, notices, warnings] = await Promise.all([
+    api.monitors(),
+    api.incidents({ state: 'open' }),
+    api.agents(),
+    api.list('/v1/notices', NoticeResource, { state: 'open' }),
+    openWarnings(api),
+  ]);
+  const verdicts: Record<string, number> = {};
+  for (const { enabled, verdict } of monitors) {
+    const name = enabled ? (verdict ?? 'waiting') : 'paused';
+    verdicts[name] = (verdicts[name] ?? 0) + 1;
+  }
+  return {
+    monitors: verdicts,
+    anomalous: monitors.filter(({ openAnomalies }) => openAnomalies.length > 0).length,
+    openIncidents: incidents.length,
+    openWarnings: warnings.length,
+    agentsAlive: agents.filter(({ state }) => state === 'alive').length,
+    agents: agents.length,
+    agentsDrained: agents.filter(({ drain, regionDrained }) => drain !== null || regionDrained)
+      .length,
+    notices,
+  };
+}
+
+/** Servers before 0.3.0 have no warnings. */
+function openWarnings(api: ApiClient): Promise<WarningResource[]> {
+  return api.list('/v1/warnings', WarningResource, { state: 'open' }).catch((error: unknown) => {
+    if (isTrustMonitorError(error, 'not_found')) return [];
+    throw error;
+  });
+}
+
+function printStatus(
+  { checks }: HealthResource,
+  overview: Overview | null,
+  coordinators: readonly (Replica | Registered)[],
+  { terminal }: Context,
+): void {
+  const facts: Fact[] = checks.map(({ name, ok, detail }) => ({
+    name,
+    text: detail === '' ? (ok ? 'ok' : 'failing') : `${ok ? 'ok' : 'failing'}: ${detail}`,
+    colour: ok ? 'green' : 'red',
+  }));
+  facts.push(...replicaFacts(coordinators));
+  if (overview !== null) facts.push(...overviewFacts(overview));
+  terminal.facts(facts);
+}
+
+/** A single coordinator needs no extra lines. */
+function replicaFacts(coordinators: readonly (Replica | Registered)[]): Fact[] {
+  if (coordinators.length < 2) return [];
+  return coordinators.map((one, i) => ({
+    name: i === 0 ? 'coordinators' : '',
+    text: `${'name' in one ? one.name : `${one.url} (process ${one.pid})`}: ${one.detail}`,
+    colour: one.ready ? 'green' : 'red',
+  }));
+}
+
+function overviewFacts({
+  monitors,
+  anomalous,
+  openIncidents,
+  openWarnings: warnings,
+  agents,
+  agentsAlive,
+  agentsDrained,
+  notices,
+}: Overview): Fact[] {
+  const overdue = notices.find(({ topic }) => topic === 'rounds.overdue');
+  const verdicts = Object.entries(monitors).map(([name, count]) => `${count} ${name}`);
+  return [
+    {
+      name: 'agents',
+      text: `${agentsAlive} of ${agents} alive${agentsDrained === 0 ? '' : `, ${agentsDrained} drained`}`,
+      colour: agentsAlive === agents ? 'green' : 'red',
+    },
+    { name: 'monitors', text: verdicts.length === 0 ? 'none' : verdicts.join(', ') },
+    ...(anomalous === 0
+      ? []
+      : [
+          {
+            name: 'anomalies',
+            text: `${anomalous} of the monitors: see trustmonitor monitors`,
+            colour: 'yellow',
+          } as const,
+        ]),
+    {
+      name: 'rounds',
+      text: overdue?.detail ?? 'all in time',
+      colour: overdue === undefined ? 'green' : 'red',
+    },
+    {
+      name: 'incidents',
+      text: openIncidents === 0 ? 'none open' : `${openIncidents} open`,
+      colour: openIncidents === 0 ? 'green' : 'red',
+    },
+    ...(warnings === 0
+      ? []
+      : [
+          {
+            name: 'warnings',
+            text: `${warnings} open: see trustmonitor warnings`,
+            colour: 'yellow',
+          } as const,
+        ]),
+    ...notices.map(({ detail, beganAt }, i): Fact => ({
+      name: i === 0 ? 'failing' : '',
+      text: `${detail} (since ${beganAt})`,
+      colour: 'red',
+    })),
+  ];
+}

@@ -1,0 +1,76 @@
+/** `trustmonitor up` */
+import { Command, InvalidArgumentError } from 'commander';
+import { localPaths } from '../../platform/api/locate.ts';
+import { keepBackingUp } from '../../supervisor/backup/daily.ts';
+import type { Context } from '../../platform/context.ts';
+import { dataOption } from '../../platform/input/options.ts';
+import { openChores } from '../../supervisor/stack/chores/open.ts';
+import { DEFAULT_HTTP_ADDRESS, parseHttpAddress } from '../../supervisor/stack/http-address.ts';
+import { runStack } from '../../supervisor/stack/runtime.ts';
+import { startStack, type StartOptions } from '../../supervisor/stack/start.ts';
+import { renderTour } from '../../supervisor/stack/tour.ts';
+
+export function command(context: Context): Command {
+  return new Command('up')
+    .option('--monitors <path>', 'monitors file or folder to run (instead of the demo)')
+    .option('--no-demo', 'run one agent on this machine, instead of the demo’s three regions')
+    .option('--apart', 'run each agent in a process of its own, as the demo does')
+    .option(...dataOption)
+    .option('--http-addr <host:port>', 'where to serve the API (TM_HTTP_ADDR)')
+    .option(
+      '--coordinators <count>',
+      'number of coordinators that share the monitors, 1 to 4',
+      coordinatorCount,
+      1,
+    )
+    .action((options: UpOptions) => up(options, context));
+}
+
+/** Each needs a PostgreSQL pool and a Node process; more are useless on one machine. */
+const MAX_COORDINATORS = 4;
+
+function coordinatorCount(text: string): number {
+  const count = /^\d$/.test(text) ? Number(text) : 0;
+  if (count >= 1 && count <= MAX_COORDINATORS) return count;
+  throw new InvalidArgumentError(`It must be a whole number from 1 to ${MAX_COORDINATORS}.`);
+}
+
+/** A short look at the demo needs none. */
+const FIRST_BACKUP_AFTER_MS = 600_000;
+
+interface UpOptions {
+  readonly monitors?: string;
+  readonly demo: boolean;
+  readonly apart?: true;
+  readonly data?: string;
+  readonly httpAddr?: string;
+  readonly coordinators: number;
+}
+
+async function up(options: UpOptions, context: Context): Promise<void> {
+  const { terminal, settings } = context;
+  // Validate the input before starting anything.
+  const http = parseHttpAddress(options.httpAddr ?? settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
+  const start: StartOptions = {
+    http,
+    coordinators: options.coordinators,
+    agents: options.demo ? 'demo' : 'own',
+    wantsDemo: options.monitors === undefined && options.demo,
+    isApart: options.apart === true,
+  };
+  const paths = localPaths(options, settings);
+  const { chores, follow, close } = openChores({ settings, terminal, paths });
+  try {
+    if (options.monitors !== undefined) await chores.loadMonitors(options.monitors);
+    await runStack(paths, context, async (runtime) => {
+      follow(runtime.signal);
+      terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
+      const stack = await startStack(start, chores, runtime);
+      close();
+      terminal.say(renderTour(stack, paths, settings, terminal.paintStderr));
+      keepBackingUp(runtime, FIRST_BACKUP_AFTER_MS);
+    });
+  } finally {
+    close();
+  }
+}

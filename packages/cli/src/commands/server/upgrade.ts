@@ -1,0 +1,112 @@
+/**
+ * `trustmonitor upgrade`: upgrades the installed server to this command's version.
+ *
+ *     copied beside the old one -> backed up -> switched -> ready: done
+ *                                                        -> not ready: switched back -> ready again
+ *
+ * A rollback keeps the database: a restored copy would lack leaves that witnesses have cosigned.
+ */
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import type { Context } from '../../platform/context.ts';
+import { EXIT } from '../../platform/exit.ts';
+import { rootOption, type RootOption } from '../../platform/input/options.ts';
+import { asInstalled } from '../../platform/output/report-error.ts';
+import { placesOf, type Places } from '../../platform/data-folder/installed-server.ts';
+import {
+  addRelease,
+  currentRelease,
+  keepReleases,
+  switchTo,
+  tolerateMigrations,
+} from '../../supervisor/server/release.ts';
+import { restartServer } from '../../supervisor/server/restart.ts';
+import { serviceOf } from '../../supervisor/server/service/choose.ts';
+import { ignoredSettings, readSettingsFile } from '../../supervisor/server/settings-file.ts';
+import { readIfExists, writeAtomically } from '../../platform/data-folder/files.ts';
+
+export function command(context: Context): Command {
+  return new Command('upgrade')
+    .option('--no-backup', 'do not back up first')
+    .option(...rootOption)
+    .addHelpText('after', '\nExit codes: 0 upgraded   1 it failed to start and was rolled back')
+    .action(({ root, backup }: RootOption & { backup: boolean }) =>
+      upgradeServer(placesOf(root), backup, context),
+    );
+}
+
+async function upgradeServer(
+  places: Places,
+  wantsBackup: boolean,
+  context: Context,
+): Promise<void> {
+  const { settings, terminal } = context;
+  const before = await installedRelease(places);
+  process.umask(0o022);
+  const release = await addRelease(places, settings.version);
+  if (release === before) {
+    terminal.say(
+      `${release} is installed already. To upgrade, run this command of the new package.`,
+    );
+    return;
+  }
+  for (const warning of await ignoredSettings(places)) terminal.say(warning);
+  // Also without a backup now: the daily ones would otherwise get a key that nobody has.
+  const { handOutBackupKey } = await import('../../supervisor/backup/key.ts');
+  if (await handOutBackupKey(places)) {
+    terminal.say(`Move the key of this server's backups off the machine: ${places.backupKey}`);
+  }
+  const goBack = wantsBackup ? await backUpFirst(places, context) : null;
+  const service = serviceOf(places, settings);
+  const wasStopped = (await service.state()) === 'stopped';
+  const definition = service.file === null ? null : await readIfExists(service.file);
+  try {
+    await switchTo(places, release);
+    await service.install();
+    // A stopped server may have moved to another machine, and two servers would fork the log.
+    if (!wasStopped) await restartServer(service, places);
+  } catch (error) {
+    terminal.say(`${release}: ${error instanceof Error ? error.message : String(error)}`);
+    await tolerateMigrations(places, before, release);
+    await switchTo(places, before);
+    if (service.file !== null && definition !== null)
+      await writeAtomically(service.file, definition, 0o644);
+    if (!wasStopped) await restartServer(service, places);
+    await keepReleases(places, [before]);
+    terminal.say(`Rolled back to ${before}.`);
+    context.exitCode = EXIT.failed;
+    return;
+  }
+  await keepReleases(places, [before, release]);
+  terminal.say(
+    `Upgraded from ${before} to ${release}.${wasStopped ? ' The server stays stopped.' : ''}`,
+  );
+  if (goBack !== null) terminal.say(asInstalled(`To go back: \`${goBack}\``, settings));
+}
+
+/** Returns the command that goes back. */
+async function backUpFirst(places: Places, context: Context): Promise<string> {
+  const { backUpBeforeUpgrade } = await import('./backup/backup.ts');
+  context.terminal.say('Backing up...');
+  return backUpBeforeUpgrade(places, context).catch((cause: unknown) => {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new TrustMonitorError(
+      'backup.failed',
+      `not upgraded, since the backup failed: ${reason}`,
+      {
+        hint: 'remove the cause, or run `trustmonitor upgrade --no-backup`',
+        cause,
+      },
+    );
+  });
+}
+
+async function installedRelease(places: Places): Promise<string> {
+  await readSettingsFile(places);
+  const release = await currentRelease(places);
+  if (release !== null) return release;
+  throw new TrustMonitorError('not_found', 'the server was uninstalled', {
+    where: places.current,
+    hint: '`trustmonitor server install` continues with the data that was kept',
+  });
+}

@@ -1,0 +1,103 @@
+/** The objects of a cluster, or of some of its namespaces. */
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { createHash } from 'node:crypto';
+import type { Environment } from '../../platform/monitors-file/environment.ts';
+import { hasStatus, type Endpoint } from '../endpoint.ts';
+import type { Deployed, Outcome, Snapshot, Source, Watcher } from '../source.ts';
+import { Collection } from './collection.ts';
+import { GATEWAY, KINDS, nameOf, pathOf, PREFIX, type Kind, type KubeObject } from './kinds.ts';
+import { clusterEndpoint } from './kubeconfig.ts';
+import { Reporter } from './report.ts';
+
+export interface ClusterOptions {
+  readonly context?: string;
+  /** All, if absent. */
+  readonly namespace?: readonly string[];
+}
+
+export async function openKubernetes(
+  env: Environment,
+  { context, namespace = [] }: ClusterOptions,
+  watcher?: Watcher,
+): Promise<Source> {
+  const cluster = await clusterEndpoint(env, context, watcher?.signal);
+  return new Kubernetes(cluster, [...new Set(namespace)].toSorted(), watcher);
+}
+
+class Kubernetes implements Source {
+  readonly prefix = PREFIX;
+  readonly #cluster: Endpoint;
+  readonly #namespaces: readonly string[];
+  readonly #collections: readonly (readonly [Kind, Collection])[];
+  readonly #reporter: Reporter;
+  readonly #origins = new WeakMap<Deployed, { kind: Kind; object: KubeObject }>();
+
+  constructor(cluster: Endpoint, namespaces: readonly string[], watcher: Watcher | undefined) {
+    this.#cluster = cluster;
+    this.#namespaces = namespaces;
+    this.#reporter = new Reporter(cluster);
+    const scopes = namespaces.length === 0 ? [null] : namespaces;
+    this.#collections = KINDS.flatMap((kind) =>
+      scopes.map((scope) => [kind, new Collection(cluster, pathOf(kind, scope), watcher)] as const),
+    );
+  }
+
+  /** A cluster has no name, but the uid of this namespace lasts as long as it does. */
+  async defaultOwner(): Promise<string> {
+    const path = '/api/v1/namespaces/kube-system';
+    const { metadata } = (await this.#cluster.json(path).catch((cause: unknown) => {
+      if (!hasStatus(cause, 403)) throw cause;
+      throw new TrustMonitorError('config.invalid', 'this user may not ask which cluster it is', {
+        hint: 'give --owner kubernetes/NAME, with a name that no other discoverer uses',
+        cause,
+      });
+    })) as KubeObject;
+    const scope = this.#namespaces.join('.');
+    const short = scope.length > 63 ? createHash('sha256').update(scope).digest('hex') : scope;
+    return ['kubernetes', metadata.uid.slice(0, 8), short].filter(Boolean).join('/');
+  }
+
+  async read(isFresh: boolean): Promise<Snapshot> {
+    // All must end, or the next reading would list a collection twice at once.
+    const results = await Promise.allSettled(
+      this.#collections.map(async ([kind, one]) => ({ kind, objects: await one.read(isFresh) })),
+    );
+    const lists = results.map((result) => {
+      if (result.status === 'rejected') throw result.reason as Error;
+      return result.value;
+    });
+    const unserved = lists.flatMap(({ kind, objects }) => (objects === null ? kind.name : []));
+    if (unserved.includes('Service')) throw this.#cluster.failure(new Error('it has no Services'));
+    const all = lists.flatMap(({ kind, objects }) =>
+      (objects ?? []).map((object) => ({ kind, object })),
+    );
+    const gateways = new Map(
+      all.filter(({ kind }) => kind === GATEWAY).map(({ object }) => [nameOf(object), object]),
+    );
+    const objects = all.flatMap(({ kind, object }) => {
+      const described = kind.describe?.(object, gateways);
+      if (described === undefined) return [];
+      const { namespace: group, annotations: labels = {} } = object.metadata;
+      const misplaced = Object.keys(object.metadata.labels ?? {});
+      const deployed = {
+        kind: kind.name,
+        name: nameOf(object),
+        group,
+        labels,
+        misplaced,
+        ...described,
+      };
+      this.#origins.set(deployed, { kind, object });
+      return [deployed];
+    });
+    return { objects, unserved };
+  }
+
+  report(outcomes: readonly Outcome[]): Promise<string[]> {
+    const placed = outcomes.flatMap((outcome) => {
+      const origin = this.#origins.get(outcome.object);
+      return origin === undefined ? [] : [{ ...outcome, ...origin }];
+    });
+    return this.#reporter.report(placed);
+  }
+}

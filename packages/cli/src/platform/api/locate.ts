@@ -1,0 +1,120 @@
+/** Finds the API and its token in the flags, the environment or the local stack's files. */
+import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
+import { outbound } from '@trustmonitor/outbound';
+import { readFile } from '../file-system.ts';
+import type { Settings } from '../settings.ts';
+import { pathsOf, type StackPaths } from '../data-folder/paths.ts';
+import { readStackFile, type StackDescription } from '../data-folder/stack-file.ts';
+
+/** Each flag overrides its environment variable. */
+export interface ApiOptions {
+  readonly url?: string | undefined;
+  readonly tokenFile?: string | undefined;
+  readonly data?: string | undefined;
+}
+
+export interface ApiLocation {
+  readonly url: URL;
+  /** Null if none is needed, as for health checks. */
+  readonly token: string | null;
+  /** For links, where `url` works only on this machine. */
+  readonly publicUrl?: string | undefined;
+}
+
+/** The data folder given by `--data` or the settings. */
+export function localPaths({ data }: ApiOptions, settings: Settings): StackPaths {
+  return pathsOf(data ?? settings.dataDirectory);
+}
+
+/**
+ * Sends the local admin token to the local stack only. Throws `stack.not_running`, `config.invalid`
+ * or `auth.missing`.
+ */
+export async function locateApi(options: ApiOptions, settings: Settings): Promise<ApiLocation> {
+  const paths = localPaths(options, settings);
+  const given = options.url ?? settings.apiUrl;
+  const stack = await readStackFile(paths);
+  if (given === null && stack === null) {
+    throw new TrustMonitorError('stack.not_running', `no stack runs in ${paths.root}`, {
+      where: paths.stackFile,
+      hint:
+        'start one with `trustmonitor up`, name its folder with --data, ' +
+        'or name an API with --url',
+    });
+  }
+  const url = parseUrl(given ?? (stack === null ? '' : await answeringUrl(stack)));
+  const isLocal = stack !== null && isOneOf(stack, url);
+  const token = await findToken(options, settings, isLocal ? paths.adminTokenFile : null);
+  return { url, token, ...(given === null && { publicUrl: stack?.publicUrl }) };
+}
+
+function isOneOf({ coordinators }: StackDescription, { origin }: URL): boolean {
+  return coordinators.some(({ url }) => new URL(url).origin === origin);
+}
+
+/** For routes without a token. Null if no URL is given and no local stack is running. */
+export async function locatePublicApi(
+  options: ApiOptions,
+  settings: Settings,
+): Promise<ApiLocation | null> {
+  const given = options.url ?? settings.apiUrl;
+  const stack = await readStackFile(localPaths(options, settings));
+  const text = given ?? (stack === null ? null : await answeringUrl(stack));
+  return text === null ? null : { url: parseUrl(text), token: null };
+}
+
+async function findToken(
+  options: ApiOptions,
+  settings: Settings,
+  localFile: string | null,
+): Promise<string> {
+  if (options.tokenFile !== undefined) return readToken(options.tokenFile);
+  if (settings.apiToken !== null) return settings.apiToken;
+  const file = settings.tokenFile ?? localFile;
+  if (file !== null) return readToken(file);
+  throw new TrustMonitorError('auth.missing', 'this API needs a token, and none was given', {
+    hint: 'name a file that holds one with --token-file, or set TM_TOKEN',
+  });
+}
+
+/** Throws `auth.missing`. */
+export async function readToken(file: string): Promise<string> {
+  const bytes = await readFile(file).catch((cause: unknown) => {
+    throw new TrustMonitorError('auth.missing', `the token file ${file} cannot be read`, {
+      where: file,
+      hint: 'check the path and who may read it; the local stack writes one when it starts',
+      cause,
+    });
+  });
+  const token = decodeText(bytes, file).trim();
+  if (/^[\x21-\x7E]+$/.test(token)) return token;
+  throw new TrustMonitorError('auth.missing', `${file} does not hold a token`, { where: file });
+}
+
+function parseUrl(text: string): URL {
+  if (URL.canParse(text) && /^https?:/i.test(text)) return new URL(text);
+  throw new TrustMonitorError('config.invalid', `"${text}" is not an http or https URL`, {
+    where: '--url (TM_URL)',
+    hint: 'write it in full, such as http://127.0.0.1:7070',
+  });
+}
+
+const RESPONSE_TIMEOUT_MS = 2_000;
+
+/** The first live coordinator, or else the first one, so that its error is reported. */
+async function answeringUrl({ apiUrl, coordinators }: StackDescription): Promise<string> {
+  if (coordinators.length < 2) return apiUrl;
+  for (const { url } of coordinators) if (await isAlive(url)) return url;
+  return apiUrl;
+}
+
+async function isAlive(url: string): Promise<boolean> {
+  try {
+    const signal = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
+    const response = await outbound.request(new URL('/healthz', url), { signal });
+    response.discard();
+    return response.status === 200;
+  } catch {
+    return false;
+  }
+}

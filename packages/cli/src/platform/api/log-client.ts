@@ -1,0 +1,90 @@
+/** Fetches the log (https://c2sp.org/tlog-tiles) and the public key rings. */
+import {
+  Envelope,
+  isTrustMonitorError,
+  MonitorLogResource,
+  parserOf,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
+import type { Transport } from './transport.ts';
+
+const envelopeParser = parserOf(Envelope, 'message.malformed');
+const monitorLogParser = parserOf(MonitorLogResource, 'message.malformed');
+
+/** Missing tiles and documents are null; other transport errors are thrown. */
+export class LogClient {
+  readonly #send: Transport;
+
+  constructor(send: Transport) {
+    this.#send = send;
+  }
+
+  /** The newest cosigned checkpoint, as a signed note. Throws `not_found` before there is one. */
+  async checkpoint(): Promise<string> {
+    return textOf(await this.#get('/log/checkpoint'));
+  }
+
+  /** `path` comes from `tilePath` or `entriesPath`. */
+  tile(path: string): Promise<Uint8Array | null> {
+    return unlessNotFound(this.#get(`/log/${path}`));
+  }
+
+  /** Fetches a document by its hex digest. Throws `message.malformed`, or `gone` if it expired. */
+  async payload(digest: string): Promise<Envelope | null> {
+    const bytes = await unlessNotFound(this.#get(`/log/payload/${digest}`));
+    return bytes && envelopeParser.parseJson(textOf(bytes), 'the logged document');
+  }
+
+  /** Fetches all pages of one monitor's logged documents. */
+  async monitorLog(monitor: string, after = 0): Promise<MonitorLogResource> {
+    const bytes = await this.#get(`/log/monitors/${encodeURIComponent(monitor)}?after=${after}`);
+    const page = monitorLogParser.parseJson(textOf(bytes), `the log of ${monitor}`);
+    if (page.next === null || page.next <= after) return page;
+    const rest = await this.monitorLog(monitor, page.next);
+    return { ...rest, documents: [...page.documents, ...rest.documents] };
+  }
+
+  /** All versions of the key ring, oldest first. */
+  async keyRings(): Promise<Envelope[]> {
+    return parseKeyRings(textOf(await this.#get('/.well-known/trustmonitor/keyring.json')));
+  }
+
+  #get(path: string): Promise<Uint8Array> {
+    return this.#send({ method: 'GET', path });
+  }
+}
+
+/** Key rings as the API publishes them. Throws `message.malformed`. */
+export function parseKeyRings(text: string): Envelope[] {
+  const versions = parseJson(text);
+  if (!Array.isArray(versions)) {
+    throw new TrustMonitorError('message.malformed', 'the key rings are not a list');
+  }
+  return versions.map((each, at) => envelopeParser.parse(each, `key ring ${at + 1}`));
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw new TrustMonitorError('message.malformed', 'the key rings are not JSON', { cause });
+  }
+}
+
+async function unlessNotFound(bytes: Promise<Uint8Array>): Promise<Uint8Array | null> {
+  try {
+    return await bytes;
+  } catch (error) {
+    if (isTrustMonitorError(error, 'not_found')) return null;
+    throw error;
+  }
+}
+
+/** Throws `message.malformed`. */
+function textOf(bytes: Uint8Array): string {
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch (cause) {
+    throw new TrustMonitorError('message.malformed', 'the answer is not UTF-8', { cause });
+  }
+}

@@ -1,0 +1,70 @@
+/** Prints an error with its location and hint, and maps it to an exit code. */
+import {
+  ERROR_CATALOGUE,
+  isTrustMonitorError,
+  type ErrorCode,
+  type TrustMonitorError,
+} from '@trustmonitor/protocol';
+import { EXIT, type ExitCode } from '../exit.ts';
+import { serverAround, serverCommand } from '../data-folder/installed-server.ts';
+import type { Settings } from '../settings.ts';
+import type { Paint } from './paint.ts';
+import type { Terminal } from './terminal.ts';
+
+type Installation = Pick<Settings, 'commandName' | 'dataDirectory'>;
+
+export function reportError(
+  error: unknown,
+  terminal: Terminal,
+  installation: Installation,
+): ExitCode {
+  if (isTrustMonitorError(error)) {
+    terminal.say(asInstalled(describeError(error, terminal.paintStderr), installation));
+    return exitCodeOf(error.code);
+  }
+  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  terminal.say(`${terminal.paintStderr('red', 'error:')} internal error; please report it`);
+  terminal.say(stack);
+  return EXIT.failed;
+}
+
+/** Rewrites commands in hints to match the installation, such as `npx trustmonitor up`. */
+export function asInstalled(text: string, { commandName, dataDirectory }: Installation): string {
+  // `up` would start a second, empty stack beside an installed server.
+  const server = serverAround(dataDirectory);
+  const start = server === null ? 'trustmonitor up' : serverCommand(server, 'restart');
+  return text
+    .replaceAll('`trustmonitor up`', () => `\`${start}\``)
+    .replaceAll(/([`"])trustmonitor (?=[a-z])/g, (_all, quote) => `${quote}${commandName} `);
+}
+
+function describeError(error: TrustMonitorError, paint: Paint): string {
+  const lines = [`${paint('red', 'error:')} ${error.message}`];
+  const isRepeated = error.where === undefined || error.message.includes(error.where);
+  if (!isRepeated) lines.push(`  where: ${error.where}`);
+  for (const { pointer, detail } of restOf(error)) lines.push(`  ${pointer || '/'}: ${detail}`);
+  if (error.hint !== undefined) lines.push(`  ${paint('bold', 'try:')}   ${error.hint}`);
+  lines.push(paint('dim', `  code:  ${error.code}`));
+  return lines.join('\n');
+}
+
+/** The field errors that are not in the message already. */
+function restOf(error: TrustMonitorError): TrustMonitorError['fields'] {
+  return error.fields.filter(({ detail }) => !error.message.includes(detail));
+}
+
+/** Exit codes follow the HTTP status in the error catalogue. */
+const EXIT_OF_STATUS: Readonly<Record<number, ExitCode>> = {
+  400: EXIT.usage,
+  401: EXIT.notAllowed,
+  403: EXIT.notAllowed,
+  404: EXIT.notFound,
+  413: EXIT.usage,
+  422: EXIT.usage,
+  503: EXIT.unreachable,
+};
+
+export function exitCodeOf(code: ErrorCode): ExitCode {
+  if (code === 'data.unwritable') return EXIT.notAllowed;
+  return EXIT_OF_STATUS[ERROR_CATALOGUE[code].http] ?? EXIT.failed;
+}

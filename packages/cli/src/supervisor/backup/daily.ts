@@ -1,0 +1,98 @@
+/**
+ * Makes a backup every day while a server or `up` runs, and within an hour of a change that agents
+ * depend on. Each is a process of low priority, so that neither its work nor its failure reaches
+ * the monitoring.
+ */
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { setPriority } from 'node:os';
+import { isAbsolute } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { DAY_MS, HOUR_MS, TrustMonitorError } from '@trustmonitor/protocol';
+import type { StackPaths } from '../../platform/data-folder/paths.ts';
+import type { Runtime } from '../stack/runtime.ts';
+import { commandScript } from '../stack/scripts.ts';
+
+const RETRY_MS = HOUR_MS;
+const LIMIT_MS = 6 * HOUR_MS;
+const NICE = 15;
+
+type AutomaticKind = 'daily' | 'after-change';
+
+/** Where daily backups go; null if they are off. Throws `config.invalid`. */
+export function regularDestination(
+  env: Readonly<NodeJS.ProcessEnv>,
+  paths: StackPaths,
+): string | null {
+  const location = env['TM_BACKUP_TO'] || paths.backupsFolder;
+  if (location === 'off') return null;
+  if (isAbsolute(location) || location.startsWith('s3://')) return location;
+  throw new TrustMonitorError('config.invalid', 'TM_BACKUP_TO names no place for backups', {
+    hint: 'write a full path such as /mnt/backups, s3://BUCKET/FOLDER, or off',
+  });
+}
+
+/** The first is made after `firstAfterMs`, unless the last one is recent and went to the same place. */
+export function keepBackingUp(runtime: Runtime, firstAfterMs: number): void {
+  const { paths, settings, signal } = runtime;
+  const destination = settings.environment['TM_BACKUP_TO'] ?? '';
+  async function stamp(members: string, isDaily: boolean): Promise<void> {
+    if (isDaily) await writeFile(paths.backupStampFile, destination);
+    await writeFile(paths.backupMembersFile, members);
+  }
+  async function keep(): Promise<never> {
+    await pause(firstAfterMs, undefined, { signal });
+    for (;;) {
+      const members = await membersDigest(runtime);
+      const isDailyDue = (await timeUntilDue(paths.backupStampFile, destination)) <= 0;
+      if (isDailyDue || members !== (await readOrNull(paths.backupMembersFile))) {
+        const failure = await runBackup(runtime, isDailyDue ? 'daily' : 'after-change');
+        signal.throwIfAborted();
+        if (failure === null) await stamp(members, isDailyDue).catch(() => undefined);
+        else runtime.say('the daily backup failed; next try in an hour', failure);
+      }
+      const leftMs = await timeUntilDue(paths.backupStampFile, destination);
+      await pause(leftMs > 0 ? Math.min(leftMs, RETRY_MS) : RETRY_MS, undefined, { signal });
+    }
+  }
+  keep().catch((error: unknown) => {
+    if (!signal.aborted) runtime.say('daily backups have stopped', [String(error)]);
+  });
+}
+
+const readOrNull = (file: string) => readFile(file, 'utf8').catch(() => null);
+
+/** Of the key ring and the server's name: a backup without their newest state locks agents out. */
+async function membersDigest({ paths, settings }: Runtime): Promise<string> {
+  return createHash('sha256')
+    .update((await readOrNull(paths.keyringFile)) ?? '')
+    .update(settings.environment['TM_PUBLIC_URL'] ?? '')
+    .digest('hex');
+}
+
+async function timeUntilDue(stampFile: string, destination: string): Promise<number> {
+  if ((await readOrNull(stampFile)) !== destination) return 0;
+  const ageMs = Date.now() - (await stat(stampFile)).mtimeMs;
+  // A stamp from the future says nothing about the age of the backup.
+  return ageMs < -HOUR_MS ? 0 : DAY_MS - ageMs;
+}
+
+/** Returns what it said if it failed. */
+function runBackup(
+  { paths, settings, signal }: Runtime,
+  kind: AutomaticKind,
+): Promise<string[] | null> {
+  const args = [commandScript(), 'server', 'backup', `--${kind}`, '--data', paths.root];
+  const options = { env: settings.environment, signal, timeout: LIMIT_MS };
+  return new Promise((resolve) => {
+    const { pid } = execFile(process.execPath, args, options, (error, _stdout, stderr) => {
+      resolve(error === null ? null : (stderr || error.message).trimEnd().split('\n'));
+    });
+    try {
+      if (pid !== undefined) setPriority(pid, NICE);
+    } catch {
+      // The server runs at a lower priority already.
+    }
+  });
+}

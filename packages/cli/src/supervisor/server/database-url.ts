@@ -1,0 +1,27 @@
+/** The database of an installed server. */
+import { localPostgresUrl } from '@trustmonitor/servers';
+import { pathsOf } from '../../platform/data-folder/paths.ts';
+import type { Places } from '../../platform/data-folder/installed-server.ts';
+import { readSettingsFile } from './settings-file.ts';
+
+/** Not 5432, where the distribution's own cluster listens. */
+export const POSTGRES_PORT = 7432;
+
+/** For psql, backups and further coordinators. */
+export async function databaseUrlOf(places: Places): Promise<string> {
+  const settings = await readSettingsFile(places);
+  const port = Number(settings.get('TM_POSTGRES_PORT') ?? POSTGRES_PORT);
+  return (
+    settings.get('DATABASE_URL') || localPostgresUrl(pathsOf(places.data).postgresFolder, port)
+  );
+}
+
+/**
+ * A coordinator verifies certificates under `sslmode=require` if `NODE_EXTRA_CA_CERTS` is set. A
+ * server always sets that for the broker, so restore the meaning that the mode has in psql.
+ */
+export function asLibpqReads(url: string): string {
+  const needsCompat =
+    /[?&]sslmode=(require|prefer)(&|$)/.test(url) && !url.includes('uselibpqcompat=');
+  return needsCompat ? `${url}&uselibpqcompat=true` : url;
+}

@@ -1,0 +1,34 @@
+/** Restarts the installed server and waits until it is ready. */
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { pathsOf } from '../../platform/data-folder/paths.ts';
+import { readStackFile, removeStackFile } from '../../platform/data-folder/stack-file.ts';
+import { until } from '../../platform/until.ts';
+import type { Places } from '../../platform/data-folder/installed-server.ts';
+import type { Service } from './service/service.ts';
+import { changeSettings } from './settings-file.ts';
+
+/** Longer than the server's own startup timeouts. */
+const LIMIT_MS = 300_000;
+
+/** Returns the address of the API on this machine. Throws `api.unreachable` with the end of the log. */
+export async function restartServer(service: Service, places: Places): Promise<string> {
+  const paths = pathsOf(places.data);
+  await changeSettings(places, {});
+  await service.stop();
+  // The server writes it when it is ready.
+  await removeStackFile(paths);
+  await service.start();
+  const outcome = await until(
+    async () =>
+      (await until(() => readStackFile(paths), { withinMs: 500 })) ??
+      ((await service.state()) === 'running' ? null : 'ended'),
+    { withinMs: LIMIT_MS },
+  );
+  if (outcome !== null && outcome !== 'ended') return outcome.apiUrl;
+  const what = outcome === null ? 'is not ready after 5 minutes' : 'failed to start';
+  const lines = (await service.lastLines()).map((line) => `\n    ${line}`).join('');
+  throw new TrustMonitorError('api.unreachable', `the server ${what}:${lines}`, {
+    where: places.settings,
+    hint: `see \`${service.logCommand}\` and ${paths.logsFolder}`,
+  });
+}

@@ -1,0 +1,68 @@
+/** Starts the stack's own agents. */
+import type { Settings } from '../../platform/settings.ts';
+import type { Chores } from './chores/open.ts';
+import type { Member } from './members.ts';
+import { OWN_AGENT, OWN_TARGETS } from './own-agent.ts';
+import { environmentWithout, processGroup, type Runtime } from './runtime.ts';
+import { agentScript } from './scripts.ts';
+
+/** Agents do not need these, so they are not given the chance to leak them. */
+const NOT_FOR_AGENTS = [
+  'DATABASE_URL',
+  'TM_TOKEN',
+  'TM_TOKEN_FILE',
+  'TM_NATS_SEED_FILE',
+  'TM_OPA_TOKEN',
+  'TM_DATABASE_REPLICA_URL',
+  'TM_OIDC_CLIENT_SECRET',
+  'AWS_SECRET_ACCESS_KEY',
+  'AWS_SESSION_TOKEN',
+  // Only the first agent gets this, or each would count the same requests.
+  'TM_TRAFFIC_FILE',
+];
+
+interface AgentOptions {
+  readonly natsUrl: string;
+  readonly logVkey: string;
+  /** Whether each gets a process of its own, which takes about 35 MB. */
+  readonly isApart: boolean;
+}
+
+export async function startAgents(
+  members: readonly Member[],
+  { natsUrl, logVkey, isApart }: AgentOptions,
+  chores: Chores,
+  runtime: Runtime,
+): Promise<void> {
+  const { settings } = runtime;
+  const start = processGroup('agents', runtime);
+  const common = {
+    ...environmentWithout(NOT_FOR_AGENTS, settings.environment),
+    TM_NATS_URL: natsUrl,
+    TM_LOG_VKEY: logVkey,
+    TM_NETWORK: settings.network,
+    TM_LOG_LEVEL: settings.logLevel,
+  };
+  const own = members.map((member, index) => ({
+    TM_REGION: member.region,
+    TM_AGENT: member.agent,
+    TM_DATA_DIR: member.dataDirectory,
+    TM_ALLOW_TARGETS: allowedTargets(member, settings),
+    ...(index === 0 && { TM_TRAFFIC_FILE: settings.environment['TM_TRAFFIC_FILE'] }),
+  }));
+  for (const member of members) await chores.issueFirstCredential(member);
+  if (isApart || members.length < 2) {
+    for (const one of own)
+      await start(`agent ${one.TM_AGENT}`, [agentScript()], { ...common, ...one });
+    return;
+  }
+  const names = members.map(({ agent }) => `agent-${agent}`);
+  await start('agents', [agentScript(), 'several', JSON.stringify(own)], common, names);
+}
+
+/** The private addresses that it may probe. */
+export function allowedTargets({ agent }: Member, { environment, allowTargets }: Settings): string {
+  return agent === OWN_AGENT.agent
+    ? (environment['TM_ALLOW_TARGETS'] ?? OWN_TARGETS)
+    : allowTargets;
+}

@@ -1,0 +1,113 @@
+/** The chores that call the API of the stack's first coordinator. */
+import { ApiClient, readinessAt } from '../../../platform/api/client.ts';
+import { readToken } from '../../../platform/api/locate.ts';
+import { summarise, withMovedOwners } from '../../../platform/monitors-file/print-plan.ts';
+import { loadOrReport, sendOrReport } from '../../../platform/monitors-file/send.ts';
+import type { Context } from '../../../platform/context.ts';
+import type { LoadedMonitors } from '../../../platform/monitors-file/load.ts';
+import { demoMonitors } from '../demo.ts';
+import { firstVerdict } from '../first-verdict.ts';
+import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import type { DemoDescription } from '../../../platform/data-folder/stack-file.ts';
+import { until } from '../../../platform/until.ts';
+import { missingBrowser } from '../../../platform/output/missing-browser.ts';
+
+const ALIVE_LIMIT_MS = 30_000;
+
+export interface ApiAddress {
+  readonly apiUrl: string;
+  readonly publicUrl: string;
+}
+
+export function apiChores(context: Context, paths: StackPaths, signal: AbortSignal) {
+  let own: LoadedMonitors | null = null;
+  const clientOf = async ({ apiUrl, publicUrl }: ApiAddress): Promise<ApiClient> =>
+    new ApiClient({
+      url: new URL(apiUrl),
+      token: await readToken(paths.adminTokenFile),
+      publicUrl,
+    });
+  return {
+    /** Prints the file's faults and throws `ReportedError`, or keeps it for `applyMonitors`. */
+    async loadMonitors(path: string): Promise<void> {
+      own = await loadOrReport(path, context);
+    },
+    applyMonitors: async (address: ApiAddress, demo: DemoDescription | null) =>
+      applyMonitors(await clientOf(address), own, demo, context),
+    waitUntilReady: (url: string, withinMs: number) => waitUntilReady(url, withinMs, signal),
+    listAgents: async (address: ApiAddress) =>
+      (await (await clientOf(address)).agents()).map(({ agent }) => agent),
+    waitForAgents: async (address: ApiAddress, agents: readonly string[]) =>
+      waitForAgents(await clientOf(address), agents, signal),
+    firstVerdict: async (address: ApiAddress) => firstVerdict(await clientOf(address), signal),
+    async describeNetwork(address: ApiAddress) {
+      const api = await clientOf(address);
+      return {
+        /** Whether the network is one agent. */
+        isAlone: (await api.regions()).length === 1,
+        /** Why browser checks cannot run; null if they can. */
+        noBrowser: missingBrowser(await api.agents()),
+        signInLink: await api.signInLink(),
+      };
+    },
+  };
+}
+
+/** Applies the user's monitors, and the demo's if its target runs. Returns a summary of the changes. */
+async function applyMonitors(
+  api: ApiClient,
+  own: LoadedMonitors | null,
+  demo: DemoDescription | null,
+  context: Context,
+): Promise<string> {
+  const summaries: string[] = [];
+  if (own !== null) {
+    const result = await sendOrReport(api, 'apply', own.body, own, context);
+    summaries.push(
+      `${own.files.join(', ')}: ${summarise(withMovedOwners(result, own.body), true)}`,
+    );
+  }
+  if (demo !== null) {
+    const body = { owner: 'demo', monitors: demoMonitors(demo) };
+    summaries.push(`demo: ${summarise(await api.apply(body), true)}`);
+  }
+  return summaries.join('; ') || 'those in the console';
+}
+
+/** Polls `/readyz`. Returns null once it is ready, or else what was missing last. */
+async function waitUntilReady(
+  url: string,
+  withinMs: number,
+  signal: AbortSignal,
+): Promise<string | null> {
+  let missing = 'it does not listen yet';
+  const isReady = await until(
+    async () => {
+      const health = await readinessAt(url, 'api');
+      if (health === null) return null;
+      const failing = health.checks.filter(({ ok }) => !ok);
+      missing = failing.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
+      return health.status === 'ok' ? true : null;
+    },
+    { withinMs, signal },
+  );
+  return isReady === null ? missing : null;
+}
+
+/** Returns the number of live agents, which is less than all of them only after a timeout. */
+async function waitForAgents(
+  api: ApiClient,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  let alive = 0;
+  await until(
+    async () => {
+      const ours = (await api.agents()).filter(({ agent }) => names.includes(agent));
+      alive = ours.filter(({ state }) => state === 'alive').length;
+      return alive >= names.length ? true : null;
+    },
+    { withinMs: ALIVE_LIMIT_MS, signal },
+  );
+  return alive;
+}

@@ -1,0 +1,25 @@
+/** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
+import { sizedSettings, startPostgres as startLocal } from '@trustmonitor/servers';
+import { withoutPassword } from '../../platform/output/words.ts';
+import { adoptServer, type Runtime } from './runtime.ts';
+import type { Outcome } from './steps.ts';
+
+/** Returns the URL. `port`: 0 for any free one. */
+export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome<string>> {
+  const { databaseUrl, environment } = runtime.settings;
+  if (databaseUrl !== null) {
+    return { value: databaseUrl, summary: `${withoutPassword(databaseUrl)} (DATABASE_URL)` };
+  }
+  const options = {
+    dataDirectory: runtime.paths.postgresFolder,
+    program: environment['TM_POSTGRES_SERVER'],
+    settings: await sizedSettings(runtime.paths.postgresFolder),
+    log: runtime.note,
+  };
+  const server = await startLocal({ ...options, port });
+  adoptServer('postgres', server, runtime, () => startLocal({ ...options, port: server.port }));
+  return {
+    value: server.url,
+    summary: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,
+  };
+}

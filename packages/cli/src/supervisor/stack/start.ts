@@ -1,0 +1,169 @@
+/** The startup sequence of the local stack. */
+import { regions } from '../../platform/output/words.ts';
+import { allowedTargets, startAgents } from './agents.ts';
+import { stopOrphans } from './child.ts';
+import type { ApiAddress } from './chores/api.ts';
+import type { Chores } from './chores/open.ts';
+import {
+  placeReplicas,
+  publicUrlOf,
+  startCoordinators,
+  waitUntilReady,
+  type Replica,
+} from './coordinator.ts';
+import { refuseUnfinishedRestore } from './database-state.ts';
+import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
+import { ensurePrivateFolder } from '../../platform/data-folder/files.ts';
+import { urlOf, type HttpAddress } from './http-address.ts';
+import { lockFolder } from '../../platform/data-folder/lock.ts';
+import type { Member } from './members.ts';
+import { startNats } from './nats.ts';
+import { startPostgres } from './postgres.ts';
+import type { Runtime } from './runtime.ts';
+import type { DemoDescription } from '../../platform/data-folder/stack-file.ts';
+import type { Outcome } from './steps.ts';
+
+export interface StartOptions {
+  /** The first coordinator's address. */
+  readonly http: HttpAddress;
+  /** How many coordinators share the monitors. */
+  readonly coordinators: number;
+  /** The agents of a new data folder. */
+  readonly agents: 'own' | 'demo';
+  /** False if the user supplied monitors. */
+  readonly wantsDemo: boolean;
+  /** Whether each agent gets a process of its own. Beside the demo target they do, for game days. */
+  readonly isApart: boolean;
+}
+
+export interface StartedStack extends Awaited<ReturnType<Chores['describeNetwork']>> {
+  readonly apiUrl: string;
+  /** Starts with `apiUrl`. */
+  readonly coordinatorUrls: readonly string[];
+  readonly demo: DemoDescription | null;
+}
+
+/** Prints each step, and registers everything it starts with the runtime's cleanup. */
+export async function startStack(
+  options: StartOptions,
+  chores: Chores,
+  runtime: Runtime,
+): Promise<StartedStack> {
+  const { published, step } = runtime;
+  await step('data folder', () => openDataFolder(runtime));
+  const { trust, logVkey, all } = await step('keys', () => openKeys(options, chores, runtime));
+  const members = await step('key ring', () => openKeyRing(all, chores, runtime));
+  const [{ natsUrl, advertised }, databaseUrl] = await bothOf(
+    step('NATS', () => startNats(trust, options.http, chores, runtime)),
+    step('PostgreSQL', () => startPostgres(runtime)),
+  );
+  const replicas = await placeReplicas(options.http, options.coordinators, runtime.note);
+  // The demo monitor stays in the database, and would be down without its target.
+  const hasDemo = options.wantsDemo || (await hasRunDemo(runtime));
+  // Start all processes before waiting for any, so that the agents are up for the first rounds.
+  if (hasDemo) await startDemoTarget(runtime);
+  await startCoordinators(replicas, { natsUrl, advertised, databaseUrl }, runtime);
+  const isApart = options.isApart || hasDemo;
+  await startAgents(members, { natsUrl, logVkey, isApart }, chores, runtime);
+  const demo = await step('demo target', () => demoTargetStep(hasDemo, runtime));
+  const coordinators = await step(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
+    coordinatorsStep(replicas, chores),
+  );
+  const [{ http }] = replicas;
+  const api = { apiUrl: urlOf(http), publicUrl: publicUrlOf(http, runtime) };
+  await published.publish({ ...describe(runtime), ...api, coordinators, natsUrl, demo });
+  await step('agents', () => agentsStep(api, members, chores, runtime));
+  await step('monitors', async () => done(await chores.applyMonitors(api, demo)));
+  await step('first verdict', async () => done(await chores.firstVerdict(api)));
+  const coordinatorUrls = coordinators.map(({ url }) => url);
+  return { apiUrl: api.apiUrl, coordinatorUrls, demo, ...(await chores.describeNetwork(api)) };
+}
+
+function done(summary: string): Outcome<void> {
+  return { value: undefined, summary };
+}
+
+export async function openDataFolder(runtime: Runtime): Promise<Outcome<void>> {
+  const { paths, cleanup, note } = runtime;
+  await ensurePrivateFolder(paths.root);
+  const unlock = await lockFolder(paths);
+  cleanup.add({ name: null, stop: unlock });
+  await refuseUnfinishedRestore(paths);
+  await stopOrphans(paths.recordsFolder, note);
+  await ensurePrivateFolder(paths.keysFolder);
+  await ensurePrivateFolder(paths.logsFolder);
+  return done(paths.root);
+}
+
+async function openKeys({ agents }: StartOptions, chores: Chores, { paths, settings }: Runtime) {
+  const keys = await chores.openKeys();
+  const all = await chores.ensureMembers(paths, agents);
+  const summary = keys.isNew
+    ? `made a root key (keys/root.key, keep it safe); outsiders pin root.json`
+    : `loaded for the network "${settings.network}"`;
+  return { value: { ...keys, all }, summary };
+}
+
+/** Returns the members that are not revoked: the broker would refuse the others. */
+async function openKeyRing(
+  members: readonly Member[],
+  chores: Chores,
+  runtime: Runtime,
+): Promise<Outcome<Member[]>> {
+  const { paths } = runtime;
+  const { version, isNew, isPinned, enrolled: value } = await chores.openKeyRing(members);
+  if (isPinned)
+    runtime.note(
+      `most agents have new keys, so ${paths.rootFile} has changed: give it to your readers`,
+    );
+  const what = isNew ? 'signed by the root' : 'as before';
+  return { value, summary: `version ${version}, ${what}: one report key, ${value.length} agents` };
+}
+
+async function demoTargetStep(
+  hasDemo: boolean,
+  runtime: Runtime,
+): Promise<Outcome<DemoDescription | null>> {
+  if (!hasDemo) return { value: null, summary: 'not needed' };
+  const demo = await waitForDemoTarget(runtime);
+  return { value: demo, summary: demo.url };
+}
+
+async function coordinatorsStep(
+  replicas: readonly Replica[],
+  chores: Chores,
+): Promise<Outcome<{ name: string; url: string }[]>> {
+  await Promise.all(replicas.map((replica) => waitUntilReady(replica, chores)));
+  const ready = replicas.map(({ name, http }) => ({ name, url: urlOf(http) }));
+  return { value: ready, summary: `ready on ${ready.map(({ url }) => url).join(', ')}` };
+}
+
+async function agentsStep(
+  api: ApiAddress,
+  members: readonly Member[],
+  chores: Chores,
+  { settings }: Runtime,
+): Promise<Outcome<void>> {
+  const alive = await chores.waitForAgents(
+    api,
+    members.map(({ agent }) => agent),
+  );
+  const names = members.map(({ region }) => region).join(', ');
+  const [first] = members;
+  const targets = first === undefined ? '' : allowedTargets(first, settings);
+  return done(
+    `${alive} of ${regions(members.length)} alive (${names}), all on this machine; ` +
+      `they may probe ${targets || 'public addresses only'}`,
+  );
+}
+
+export function describe({ settings }: Runtime) {
+  const { version, network } = settings;
+  return { version, network, startedAt: new Date().toISOString() };
+}
+
+/** Waits for both even if one fails, so that the other's server is registered for cleanup. */
+async function bothOf<A, B>(a: Promise<A>, b: Promise<B>): Promise<[A, B]> {
+  await Promise.allSettled([a, b]);
+  return [await a, await b];
+}

@@ -1,0 +1,52 @@
+/** Prints startup progress, one line per step. */
+import type { Terminal } from '../../platform/output/terminal.ts';
+import { printable } from '../../platform/output/printable.ts';
+
+export interface Steps {
+  /** Runs a step and prints its `summary` next to its name. */
+  readonly step: <T>(name: string, work: () => Promise<Outcome<T>>) => Promise<T>;
+  /** Prints a remark during or between steps. */
+  readonly note: Note;
+}
+
+export type Note = (line: string) => void;
+
+export interface Outcome<T> {
+  readonly value: T;
+  readonly summary: string;
+}
+
+const NAME_WIDTH = 13;
+
+/** `signal` aborts startup before the next step. */
+export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
+  const paint = terminal.paintStderr;
+  const inProgress: string[] = [];
+
+  function showProgress(): void {
+    if (inProgress.length > 0) terminal.progress(paint('dim', `  … ${inProgress.join(', ')}`));
+  }
+
+  return {
+    note(line) {
+      terminal.say(paint('dim', `    ${' '.repeat(NAME_WIDTH)}${printable(line)}`));
+      showProgress();
+    },
+    async step(name, work) {
+      signal.throwIfAborted();
+      inProgress.push(name);
+      showProgress();
+      try {
+        const { value, summary } = await work();
+        terminal.say(`  ${paint('green', '✓')} ${name.padEnd(NAME_WIDTH)} ${printable(summary)}`);
+        return value;
+      } catch (error) {
+        if (!signal.aborted) terminal.say(`  ${paint('red', '✗')} ${name}`);
+        throw error;
+      } finally {
+        inProgress.splice(inProgress.indexOf(name), 1);
+        showProgress();
+      }
+    },
+  };
+}

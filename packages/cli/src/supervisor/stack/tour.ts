@@ -1,0 +1,61 @@
+/** The next steps printed once the stack is running. */
+import { relative } from 'node:path';
+import type { Paint } from '../../platform/output/paint.ts';
+import { DEFAULT_DATA_DIRECTORY, type Settings } from '../../platform/settings.ts';
+import { DEMO_MONITOR_ID } from './demo.ts';
+import { secondOpinionLine } from './own-agent.ts';
+import type { StackPaths } from '../../platform/data-folder/paths.ts';
+import type { StartedStack } from './start.ts';
+
+export function renderTour(
+  stack: StartedStack,
+  paths: StackPaths,
+  { commandName }: Settings,
+  paint: Paint,
+): string {
+  const here = relative('.', paths.root) || '.';
+  const folder = here.startsWith('..') ? paths.root : here;
+  const lines = [
+    '',
+    `${paint('bold', 'TrustMonitor is running.')} Ctrl-C stops it; the next start resumes.`,
+    '',
+    `  Console  ${paint('bold', stack.signInLink)}`,
+    `           ${paint('dim', `(signs you in once; later: ${commandName} console)`)}`,
+    `  API      ${stack.apiUrl}`,
+    ...stack.coordinatorUrls.slice(1).map((url) => `           ${url}  (another coordinator)`),
+    `  Data     ${folder}  (admin token: ${folder}/admin.token, logs: ${folder}/logs)`,
+    '',
+    paint('bold', 'In another terminal:'),
+    ...(folder === DEFAULT_DATA_DIRECTORY ? [] : [`  export TM_DATA_DIR=${paths.root}`]),
+  ];
+  const suggestions = stack.demo === null ? OWN_MONITORS : DEMO;
+  const width = Math.max(...suggestions.map(([command]) => command.length));
+  const typed = suggestions.map(
+    ([command, what]) => `  ${commandName} ${command.padEnd(width)}  ${paint('dim', `# ${what}`)}`,
+  );
+  const advice = stack.isAlone ? ['', secondOpinionLine(commandName)] : [];
+  const browser = stack.noBrowser === null ? [] : ['', paint('dim', stack.noBrowser)];
+  return [...lines, ...typed, ...browser, ...advice].join('\n');
+}
+
+type Suggestion = readonly [command: string, what: string];
+
+const DEMO: readonly Suggestion[] = [
+  ['demo break', 'the demo target answers 503'],
+  [`rounds ${DEMO_MONITOR_ID}`, 'watch the regions vote'],
+  ['incidents', 'an incident opens within seconds'],
+  ['evidence latest > bundle.json', 'download the proof'],
+  ['keys root > root.json', 'save the key that verifiers pin'],
+  ['verify bundle.json --root root.json', 'check it, with no network'],
+  ['demo restore', 'the recovery is signed too'],
+  ['demo warn', 'the demo target answers 429'],
+  ['warnings', 'a warning opens, and costs no uptime'],
+];
+
+const OWN_MONITORS: readonly Suggestion[] = [
+  ['monitors', 'list monitors and their status'],
+  ['incidents --open', 'what is down now'],
+  ['warnings', 'what needs attention soon'],
+  ['plan monitors.yaml', 'what a change to the file would do'],
+  ['apply monitors.yaml', 'apply the change'],
+];

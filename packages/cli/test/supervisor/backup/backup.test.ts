@@ -1,0 +1,277 @@
+/** Backup and restore of a data folder with a real database. test/e2e/restore.test.ts has a running server. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { because, createTestDatabase } from '@trustmonitor/testkit';
+import { generateX25519Identity } from 'age-encryption';
+import { expect, onTestFinished, test } from 'vitest';
+import { selectBackupStatus } from '../../../../coordinator/src/platform/backups/backup-table.ts';
+import { openDatabase } from '../../../../coordinator/src/platform/store/database.ts';
+import { template } from '../../../../coordinator/test/support/database.ts';
+import { readArchive, writeArchive, type Piece } from '../../../src/supervisor/backup/archive.ts';
+import { inPieces } from '../../../src/supervisor/backup/in-pieces.ts';
+import { placesOf } from '../../../src/platform/data-folder/installed-server.ts';
+import { writeWithFolder } from '../../../src/supervisor/server/service/service.ts';
+import { scratchFolder, tm } from '../../support/harness.ts';
+
+const lacks = (program: string) =>
+  because(`${program} is not installed`, spawnSync(program, ['--version']).status !== 0);
+
+async function newDatabase(options: Parameters<typeof createTestDatabase>[0] = {}) {
+  const { url } = await createTestDatabase(options);
+  const database = await openDatabase({ url });
+  onTestFinished(() => database.close());
+  return { url, database };
+}
+
+/** The data of `up`, with a key ring, a token, and a table that is not TrustMonitor's. */
+async function stack(ring = 'a') {
+  const [{ url, database }, folder] = [await newDatabase({ template }), await scratchFolder()];
+  await database.query(`
+    insert into keyring values (1, sha256('${ring}'), '{"é": "\\n"}');
+    insert into token (name, hash, scopes) values ('first', sha256('t'), '{admin}');
+    create table other (secret text)`);
+  const data = join(folder, 'data');
+  await writeWithFolder(join(data, 'root.json'), '{}');
+  await writeWithFolder(join(data, 'keys/log.key'), 'the log key', 0o600);
+  const env = { DATABASE_URL: url, TM_DATA_DIR: data };
+  const backUp = (args: string[] = [], more = {}) =>
+    tm(['server', 'backup', ...args], { env: { ...env, ...more } });
+  return { url, database, folder, data, env, backUp, key: join(data, 'backup.key') };
+}
+
+const restore = (file: string, key: string, data: string, url: string, ...more: string[]) =>
+  tm(['server', 'restore', file, '--key', key, '--data', data, ...more], {
+    env: { DATABASE_URL: url },
+  });
+
+/** PostgreSQL's own account of the schema and of every row. */
+const EVERYTHING = `
+  select pg_get_indexdef(indexrelid) || indisvalid as fact from pg_index
+   where indrelid > 16383 and indrelid::regclass::text !~ '^pg_toast'
+  union all select conrelid::regclass || pg_get_constraintdef(oid) from pg_constraint
+  union all select pg_get_triggerdef(oid) || tgenabled::text from pg_trigger where not tgisinternal
+  union all select sequencename || coalesce(last_value, 0) from pg_sequences
+  union all select attrelid::regclass || attname || attstorage::text from pg_attribute
+             join pg_class c on c.oid = attrelid and relkind = 'r' and c.oid > 16383
+  union all select tablename || query_to_xml('table ' || tablename, true, true, '')::text
+              from pg_tables where schemaname = 'public' and tablename not in ('backup', 'migration')
+  order by 1`;
+
+test('a restored database has the same schema, rows and sequences', async () => {
+  const [from, to] = [await stack(), await newDatabase()];
+  const file = (await from.backUp()).stdout.trim();
+  const data = join(from.folder, 'new');
+  expect(await restore(file, from.key, data, to.url)).toMatchObject({ code: 0 });
+  expect(await readFile(join(data, 'keys/log.key'), 'utf8')).toBe('the log key');
+
+  await from.database.query('drop table other');
+  const { rows } = await from.database.query(EVERYTHING);
+  expect(JSON.stringify(rows)).toContain('<name>first</name>');
+  expect((await to.database.query(EVERYTHING)).rows).toEqual(rows);
+});
+
+test.skipIf(lacks('age'))('age and tar open a backup', async () => {
+  const { backUp, key } = await stack();
+  const file = (await backUp()).stdout.trim();
+  expect((await readFile(file)).includes('the log key')).toBe(false);
+  const input = execFileSync('age', ['-d', '-i', key, file]);
+  expect(execFileSync('tar', ['-xO', 'data/keys/log.key'], { input }).toString()).toBe(
+    'the log key',
+  );
+});
+
+test('a truncated, changed or wrong-key backup is refused before anything is touched', async () => {
+  const { backUp, key, folder, url } = await stack();
+  const whole = await readFile((await backUp()).stdout.trim());
+  const [file, otherKey, data] = [
+    join(folder, 'x.age'),
+    join(folder, 'other'),
+    join(folder, 'new'),
+  ];
+  await writeFile(otherKey, await generateX25519Identity());
+  const changed = Buffer.from(whole).fill(0, whole.length - 40, whole.length - 30);
+  for (const [bytes, keyFile, reason] of [
+    [whole.subarray(0, -1), key, 'is truncated'],
+    [whole.subarray(0, whole.length >> 1), key, 'is truncated'],
+    [whole.subarray(0, 0), key, 'is truncated'],
+    [changed, key, 'damaged'],
+    [whole, otherKey, 'another key'],
+    [whole, join(folder, 'data/root.json'), 'does not hold a backup key'],
+  ] as const) {
+    await writeFile(file, bytes);
+    const { code, stderr } = await restore(file, keyFile, data, url, '--replace');
+    expect([code, stderr]).toEqual([2, expect.stringContaining(reason)]);
+    expect(existsSync(data)).toBe(false);
+  }
+});
+
+test('an archive that ends at the border of a chunk is whole; one that is cut there is not', async () => {
+  const key = await generateX25519Identity();
+  // With the 1,536 bytes of tar, this fills three chunks.
+  const entry = { name: 'a', body: randomBytes(3 * 65_536 - 1_536), mode: 0o600 };
+  const whole = await buffer(writeArchive(Readable.from([entry]), key));
+  const read = (bytes: Buffer, size = bytes.length) =>
+    Readable.from(readArchive(inPieces(Readable.from([bytes]), size), key, 'it')).toArray();
+  // The storage may cut its bytes anywhere.
+  for (const size of [1_000, 65_552, 70_000, whole.length]) {
+    const pieces = (await read(whole, size)) as Piece[];
+    expect(Buffer.concat(pieces.map(({ bytes }) => bytes)).equals(entry.body)).toBe(true);
+  }
+  await expect(read(whole.subarray(0, -65_552))).rejects.toThrow('truncated');
+});
+
+test('a source that breaks off leaves bytes that are no backup', async () => {
+  const key = await generateX25519Identity();
+  async function* entries() {
+    yield await Promise.resolve({ name: 'a', body: randomBytes(300_000) });
+    throw new Error('connection lost');
+  }
+  const written: Uint8Array[] = [];
+  await expect(async () => {
+    for await (const chunk of writeArchive(entries(), key)) written.push(chunk);
+  }).rejects.toThrow('connection lost');
+  const pieces = Readable.from(readArchive(Readable.from(written), key, 'it'));
+  await expect(pieces.toArray()).rejects.toThrow('truncated');
+});
+
+test('a database that survived is kept, unless it is to be replaced; another network’s never is', async () => {
+  const [one, other] = [await stack(), await stack('b')];
+  const file = (await one.backUp()).stdout.trim();
+  await one.database.query("update token set name = 'later'; insert into other values ('kept')");
+  const names = async () =>
+    (await one.database.query('select name, secret from token, other')).rows;
+  const data = join(one.folder, 'new');
+
+  expect((await restore(file, one.key, data, other.url, '--replace')).stderr).toContain(
+    'another network',
+  );
+  expect((await restore(file, one.key, data, one.url)).stderr).toContain('Keeping the database');
+  expect(await names()).toEqual([{ name: 'later', secret: 'kept' }]);
+  expect((await restore(file, one.key, data, one.url)).stderr).toContain('add --replace');
+  expect((await restore(file, one.key, data, one.url, '--replace')).stderr).toMatch(
+    /kept in .*before-restore/,
+  );
+  expect(await names()).toEqual([{ name: 'first', secret: 'kept' }]);
+});
+
+test(
+  'a week of daily backups is kept, and a failure lasts until one is made',
+  { tags: 'long' },
+  async () => {
+    const { backUp, data, database } = await stack();
+    const first = basename((await backUp(['--daily'])).stdout.trim());
+    const days = [1, 2, 3, 4, 5, 6, 7].map((day) => first.replace(/\d{8}T/, `2020010${day}T`));
+    const others = [
+      first.replace('daily', 'manual'),
+      first.replace(/-\w{8}-/, '-00000000-'),
+      'notes',
+    ];
+    const folder = join(data, '../elsewhere');
+    for (const name of [...days, ...others]) await writeWithFolder(join(folder, name), '');
+
+    expect((await backUp(['--daily'], { TM_BACKUP_TO: join(folder, 'notes') })).code).toBe(1);
+    await backUp([join(data, '../once')]);
+    expect((await selectBackupStatus(database))?.failure).toContain('notes');
+
+    const place = (await backUp(['--daily'], { TM_BACKUP_TO: folder })).stdout.trim();
+    expect(new Set(await readdir(folder))).toEqual(
+      new Set([basename(place), ...days.slice(1), ...others]),
+    );
+    expect(await selectBackupStatus(database)).toMatchObject({
+      last: { place, isReadBack: true, isOnSameDisk: true },
+      failure: null,
+    });
+    await database.query("update backup set trying_since = now() - interval '7 hours'");
+    expect((await selectBackupStatus(database))?.failure).toContain('none has finished');
+    await backUp(['--daily'], { TM_BACKUP_TO: 'off' });
+    expect(await selectBackupStatus(database)).toBeNull();
+  },
+);
+
+test.each(['local', 'own'])(
+  'an install that finds keys without their %s database stops',
+  async (kind) => {
+    const root = await scratchFolder();
+    const { data, settings, current } = placesOf(root);
+    const own = kind === 'own' ? `DATABASE_URL="${(await createTestDatabase()).url}"` : '';
+    await writeWithFolder(settings, own);
+    await writeWithFolder(join(data, 'admin.token'), '');
+    await mkdir(join(data, 'nats'));
+    const { stderr } = await tm([
+      'server',
+      'install',
+      '--root',
+      root,
+      '--url',
+      'https://localhost',
+    ]);
+    expect(stderr).toMatch(/its database is missing[^]*trustmonitor server restore FILE/);
+    expect(existsSync(current)).toBe(false);
+  },
+);
+
+test(
+  'a restore from a folder never takes the copy that an earlier restore made',
+  { tags: 'long' },
+  async () => {
+    const { backUp, database, data, key, url } = await stack();
+    await backUp();
+    // Names have whole seconds, so the copy gets a later one by hand.
+    const folder = join(data, 'backups');
+    const [first = ''] = await readdir(folder);
+    await database.query("update token set name = 'later'");
+    const later = await readFile((await backUp([join(data, '..', 'other')])).stdout.trim());
+    await writeFile(
+      join(folder, first.replace(/\d{8}T.*/, '20990101T000000Z-before-restore.tar.age')),
+      later,
+    );
+
+    expect(await restore(folder, key, data, url, '--replace')).toMatchObject({ code: 0 });
+    expect((await database.query('select name from token')).rows).toEqual([{ name: 'first' }]);
+  },
+);
+
+test('a database whose copy cannot be stored is not replaced', async () => {
+  const { backUp, database, data, folder, key, url } = await stack();
+  const file = (await backUp([join(folder, 'other')])).stdout.trim();
+  await database.query("update token set name = 'later'");
+  await writeFile(join(data, 'backups'), 'a file in the place of the folder');
+
+  expect((await restore(file, key, data, url, '--replace')).stderr).toContain('cannot be kept');
+  expect((await database.query('select name from token')).rows).toEqual([{ name: 'later' }]);
+});
+
+test('a folder with other files is left alone', async () => {
+  const { backUp, folder, key, url } = await stack();
+  const file = (await backUp()).stdout.trim();
+  await writeWithFolder(join(folder, 'home/thesis.txt'), 'mine');
+
+  expect((await restore(file, key, join(folder, 'home'), url)).stderr).toContain(
+    'such as thesis.txt',
+  );
+  expect(await readdir(join(folder, 'home'))).toEqual(['thesis.txt']);
+});
+
+test('a backup that would lack the keys fails', async () => {
+  const { backUp, data, folder } = await stack();
+  await rename(join(data, 'keys'), join(folder, 'keys'));
+  await symlink(join(folder, 'keys'), join(data, 'keys'));
+
+  const { code, stderr } = await backUp();
+  expect([code === 0, stderr]).toEqual([false, expect.stringContaining('would lack keys')]);
+});
+
+test('a daily backup records the files that it leaves out', async () => {
+  const { backUp, data, folder, database } = await stack();
+  await symlink(folder, join(data, 'linked'));
+
+  expect((await backUp(['--daily'])).code).toBe(0);
+  expect((await selectBackupStatus(database))?.last?.omitted).toEqual([
+    expect.stringContaining('linked is not in the backup'),
+  ]);
+});
