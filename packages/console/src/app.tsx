@@ -8,7 +8,7 @@ import { forgetUnsaved } from './model/unsaved.ts';
 import { navigate, usePath } from './navigation.tsx';
 import { ErrorMessage, Loading } from './parts/basics.tsx';
 import { Boundary } from './parts/boundary.tsx';
-import { Shell } from './parts/shell.tsx';
+import { Shell } from './shell/shell.tsx';
 import { PageOf } from './page-of.tsx';
 import { lazyPart } from './parts/lazy.tsx';
 import { paths, routeOf } from './routes.ts';

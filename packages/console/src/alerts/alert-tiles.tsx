@@ -3,14 +3,14 @@ import { route } from '@trustmonitor/client';
 import type { ChannelType, DeliveryResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { Unchecked, write } from '../api/client.ts';
-import { canSubscribe, subscribeThisBrowser } from './push-subscription.ts';
+import { canSubscribe, subscribeThisBrowser } from '../channels/push-subscription.ts';
 import { Link } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { ChannelForm } from './channel-form.tsx';
+import { ChannelForm } from '../channels/channel-form.tsx';
 
 type Kind = Extract<ChannelType, 'slack' | 'email' | 'telegram' | 'webpush'>;
 

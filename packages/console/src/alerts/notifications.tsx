@@ -4,7 +4,7 @@ import type { Channel, DeliveryResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { Unchecked, getVersioned, putVersioned, write } from '../api/client.ts';
 import { useAll, useRead } from '../api/resource.ts';
-import { canSubscribe, subscribeThisBrowser } from './push-subscription.ts';
+import { canSubscribe, subscribeThisBrowser } from '../channels/push-subscription.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton, useAction } from '../parts/act.tsx';
 import { Empty, ErrorMessage, LoadState, Loading, PageHead, Section } from '../parts/basics.tsx';
@@ -12,12 +12,12 @@ import { Mark, type Tone } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { ChannelForm } from './channel-form.tsx';
-import { DeleteChannel } from './delete-channel.tsx';
+import { ChannelForm } from '../channels/channel-form.tsx';
+import { DeleteChannel } from '../channels/delete-channel.tsx';
 import { DigestSection } from './digest.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
-import { Approval } from './approval.tsx';
+import { Approval } from '../channels/approval.tsx';
 import { History } from '../changes/history.tsx';
 
 const RoutingSection = lazyPart(

@@ -2,7 +2,7 @@
 import { SelectorFields } from '../editor/selector-fields.tsx';
 import { asList, unlessEmpty } from '../model/fields.ts';
 import { moved } from '../model/steps.ts';
-import { OWN_ZONE } from '../on-call/times.ts';
+import { OWN_ZONE } from '../recipients/times.ts';
 import { Checkbox } from '../parts/field.tsx';
 import {
   BoxesAt,
@@ -15,7 +15,7 @@ import {
   type WrittenProps,
 } from '../parts/written-fields.tsx';
 import { WEEKDAYS } from '../maintenance/recurrence.ts';
-import { useRecipients } from './recipients.ts';
+import { useRecipients } from '../recipients/recipients.ts';
 import { ruleName } from './rule-name.ts';
 
 /** The schema's limits. */

@@ -13,4 +13,4 @@ export async function loadPart<T>(load: () => Promise<T>): Promise<T> {
 }
 
 /** The file format needs the schemas and the YAML library, which are larger than any page. */
-export const loadFileFormat = () => loadPart(() => import('../editor/written.ts'));
+export const loadFileFormat = () => loadPart(() => import('../model/written.ts'));

@@ -2,7 +2,7 @@
 import type { Address, Path } from '@trustmonitor/client';
 import type { ChangeResource, FieldChange } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
-import { useOnCallRecipients } from '../alerts/recipients.ts';
+import { useOnCallRecipients } from '../recipients/recipients.ts';
 import { send } from '../api/client.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';

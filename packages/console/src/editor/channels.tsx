@@ -1,5 +1,5 @@
 /** Selects whom a monitor or an SLO notifies. Without a selection, routing rules apply. */
-import { useOnCallRecipients } from '../alerts/recipients.ts';
+import { useOnCallRecipients } from '../recipients/recipients.ts';
 import { useAll } from '../api/resource.ts';
 import { asAlerts, withChannel } from '../model/alerts.ts';
 import { fieldText } from '../model/fields.ts';

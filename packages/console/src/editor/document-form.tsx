@@ -6,7 +6,7 @@ import { Choice, ErrorMessage } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
 import { faultsOf, type WrittenProps } from '../parts/written-fields.tsx';
 import { VIEWS, useWritten } from './use-written.ts';
-import * as format from './written.ts';
+import * as format from '../model/written.ts';
 
 interface Props {
   /** Identifies its draft. */

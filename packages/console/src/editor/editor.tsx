@@ -32,7 +32,7 @@ import { EditorForm } from './form.tsx';
 import { selectableOf } from './selectable.ts';
 import { VIEWS, useWritten, type Format } from './use-written.ts';
 import { faultsOf } from '../parts/written-fields.tsx';
-import { teamFields } from '../people/team-fields.ts';
+import { teamFields } from '../parts/team-fields.ts';
 import { useSession } from '../session.tsx';
 
 interface Initial {
@@ -43,7 +43,7 @@ interface Initial {
 
 export function EditorPage({ id }: { readonly id: string | null }) {
   const from = useQuery().get('from');
-  const { data: format, error: loadError } = usePart(() => import('./written.ts'));
+  const { data: format, error: loadError } = usePart(() => import('../model/written.ts'));
   const source = id ?? from;
   const session = useSession();
   // Editing and cloning need different keys: only editing keeps the id.

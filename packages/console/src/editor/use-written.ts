@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { attempt } from '../model/errors.ts';
 import type { Fields } from '../model/fields.ts';
 import { useUnsaved } from '../parts/unsaved.tsx';
-import type * as fileFormat from './written.ts';
+import type * as fileFormat from '../model/written.ts';
 
 export type Format = typeof fileFormat;
 

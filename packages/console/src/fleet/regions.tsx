@@ -14,7 +14,7 @@ import { BorrowedPlaces } from './borrowed.tsx';
 import { AgentDrain, AgentDrainMark, RegionDrain } from './drain.tsx';
 import { Invite } from './invite.tsx';
 import { RegionPlace, type RegionProps } from './region-place.tsx';
-import { SharedMachines } from './shared-machines.tsx';
+import { SharedMachines } from '../parts/shared-machines.tsx';
 
 export function RegionsPage() {
   const regions = useRegionsRead();

@@ -19,7 +19,7 @@ import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { PostUpdate } from './post-update.tsx';
+import { PostUpdate } from '../status-pages/post-update.tsx';
 import { showToast } from '../model/toast.ts';
 
 type Action = 'note' | 'publish' | 'resolve' | 'share';

@@ -4,7 +4,7 @@ import type { IncidentDetail } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useRegions } from '../api/regions.ts';
 import { useResource } from '../api/resource.ts';
-import { SharedMachines } from '../fleet/shared-machines.tsx';
+import { SharedMachines } from '../parts/shared-machines.tsx';
 import { attempt } from '../model/errors.ts';
 import { matrixOf } from './matrix.ts';
 import { readRecords, type ReadRecord } from '../model/statement.ts';

@@ -10,7 +10,7 @@ import {
 import { useBars } from '../api/history.ts';
 import type { FeedEvent } from '../api/feed.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
-import { SharedMachines } from '../fleet/shared-machines.tsx';
+import { SharedMachines } from '../parts/shared-machines.tsx';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters } from '../model/filters.ts';
 import { Link, useQuery } from '../navigation.tsx';

@@ -8,10 +8,10 @@ import { History } from '../changes/history.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { useMay, useSession } from '../session.tsx';
-import { Caveats, OverrideForm, Overrides } from './overrides.tsx';
+import { Caveats, OverrideForm, Overrides } from '../recipients/overrides.tsx';
 import { OwnOnCallSections } from './own.tsx';
 import { EditRotation, RotationForm } from './rotation-form.tsx';
-import { OWN_ZONE, shiftTime } from './times.ts';
+import { OWN_ZONE, shiftTime } from '../recipients/times.ts';
 
 const SHIFTS_SHOWN = 6;
 

@@ -2,8 +2,8 @@
 import { route } from '@trustmonitor/client';
 import { MINUTE_MS, formatDuration, type OwnOnCall } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { ChannelForm } from '../alerts/channel-form.tsx';
-import { canSubscribe, channelOfThisBrowser } from '../alerts/push-subscription.ts';
+import { ChannelForm } from '../channels/channel-form.tsx';
+import { canSubscribe, channelOfThisBrowser } from '../channels/push-subscription.ts';
 import { Unchecked, remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { ActionButton, useAction } from '../parts/act.tsx';
@@ -11,7 +11,7 @@ import { Copyable, ErrorMessage, LoadState, Section } from '../parts/basics.tsx'
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
-import { useOwnEmail } from './overrides.tsx';
+import { useOwnEmail } from '../recipients/overrides.tsx';
 
 const DELAYS_MS = [0, 1, 2, 5, 10, 15, 30].map((minutes) => minutes * MINUTE_MS);
 const KINDS = [

@@ -16,10 +16,10 @@ import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
-import { bypassing } from './consequences.ts';
-import { Caveats, usePeople } from './overrides.tsx';
+import { bypassing } from '../recipients/consequences.ts';
+import { Caveats, usePeople } from '../recipients/overrides.tsx';
 import { NEXT, withRotation, type Rule } from './routing-rule.ts';
-import { OWN_ZONE, lastHandover } from './times.ts';
+import { OWN_ZONE, lastHandover } from '../recipients/times.ts';
 import { keepingTurn, whoseTurn } from './turns.ts';
 
 const EVERY = [

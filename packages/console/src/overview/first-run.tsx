@@ -13,7 +13,7 @@ import { ActionForm, Submit } from '../parts/form.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { AlertTiles } from '../alerts/alert-tiles.tsx';
-import { SharedMachines } from '../fleet/shared-machines.tsx';
+import { SharedMachines } from '../parts/shared-machines.tsx';
 
 /** The id of the monitor just created, kept in the URL to survive a reload. */
 export const useWelcome = (): string | null => useQuery().get('welcome');

@@ -11,7 +11,7 @@ import { Mark } from '../parts/mark.tsx';
 import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { PostUpdate } from '../incidents/post-update.tsx';
+import { PostUpdate } from '../status-pages/post-update.tsx';
 
 /** More than this suggests one large outage, which the list shows better. */
 const MAX_CARDS = 6;

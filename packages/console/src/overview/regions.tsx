@@ -8,7 +8,7 @@ import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import type { MapProps } from './map.tsx';
 import { toneOf } from '../fleet/region-tone.ts';
-import { SharedMachines } from '../fleet/shared-machines.tsx';
+import { SharedMachines } from '../parts/shared-machines.tsx';
 
 /** Lazy: the map data is larger than the rest of the page. */
 const OverviewMap = lazyPart(

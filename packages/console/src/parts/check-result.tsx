@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { runCheck } from '../api/check-stream.ts';
 import { useRegions } from '../api/regions.ts';
-import { SharedMachines } from '../fleet/shared-machines.tsx';
+import { SharedMachines } from './shared-machines.tsx';
 import {
   NOT_STARTED,
   advance,

@@ -4,7 +4,7 @@ import type { RoleGrant, TeamResource, UserLink, UserResource } from '@trustmoni
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
-import { dutiesOf } from '../on-call/consequences.ts';
+import { dutiesOf } from '../recipients/consequences.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable } from '../parts/basics.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';

@@ -5,7 +5,7 @@ import { Unchecked, write } from '../api/client.ts';
 import { ChannelBoxes } from '../editor/channels.tsx';
 import { DocumentForm } from '../editor/document-form.tsx';
 import { SelectorFields } from '../editor/selector-fields.tsx';
-import { writtenSloOf } from '../editor/written.ts';
+import { writtenSloOf } from '../model/written.ts';
 import type { Fields } from '../model/fields.ts';
 import { Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
 import { showToast } from '../model/toast.ts';

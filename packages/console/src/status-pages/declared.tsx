@@ -4,7 +4,7 @@ import type { DeclaredIncident } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
-import { PostUpdate } from '../incidents/post-update.tsx';
+import { PostUpdate } from './post-update.tsx';
 import { plural } from '../model/words.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';

@@ -3,7 +3,7 @@ import { route } from '@trustmonitor/client';
 import type { Channel } from '@trustmonitor/protocol';
 import { remove } from '../api/client.ts';
 import { useFirstPage } from '../api/resource.ts';
-import { lossesWithout } from '../on-call/consequences.ts';
+import { lossesWithout } from '../recipients/consequences.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { useMay } from '../session.tsx';
 

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { PlanInput, parserOf } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
-import { candidatesOf, planOf } from '../src/import/plan.ts';
-import { PASTED, readFiles } from '../src/import/read-files.ts';
-import { openSqlite } from '../src/import/sqlite/tables.ts';
+import { candidatesOf, planOf } from '../../src/import/plan.ts';
+import { PASTED, readFiles } from '../../src/import/read-files.ts';
+import { openSqlite } from '../../src/import/sqlite/tables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tm-sqlite-'));
 afterAll(() => rmSync(folder, { recursive: true }));

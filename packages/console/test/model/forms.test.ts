@@ -12,10 +12,15 @@ import {
   type SloResource,
 } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { channelOf, fieldsOf, textOfChannel, type ChannelText } from '../src/alerts/channels.ts';
-import { writtenSloOf } from '../src/editor/written.ts';
-import { noWindow, recurrenceOf, windowOf } from '../src/maintenance/quiet-time.ts';
-import { ALL_MONITORS, namesOf, selectorOf } from '../src/model/selector.ts';
+import {
+  channelOf,
+  fieldsOf,
+  textOfChannel,
+  type ChannelText,
+} from '../../src/channels/channels.ts';
+import { writtenSloOf } from '../../src/model/written.ts';
+import { noWindow, recurrenceOf, windowOf } from '../../src/maintenance/quiet-time.ts';
+import { ALL_MONITORS, namesOf, selectorOf } from '../../src/model/selector.ts';
 
 describe('a channel', () => {
   const key = 'a'.repeat(32);

@@ -1,8 +1,8 @@
 /** What the console's forms send, and that the server accepts it. */
 import { CheckInput, completeMonitor, monitorInputParser } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { checkOf } from '../src/editor/written.ts';
-import { pathTo, schemasAt } from '../src/editor/yaml-completion.ts';
+import { checkOf } from '../../src/model/written.ts';
+import { pathTo, schemasAt } from '../../src/editor/yaml-completion.ts';
 import {
   ONE_OFF_KINDS,
   EMPTY,
@@ -13,13 +13,13 @@ import {
   cloneOf,
   draftOf,
   defaultPort,
-} from '../src/model/draft.ts';
-import { withFields } from '../src/model/fields.ts';
-import { withChannel } from '../src/model/alerts.ts';
-import { listed, moveGroup, moveTo, shownGroups } from '../src/status-pages/page-draft.ts';
-import { authOf, headersOf, httpWith, writtenAuth } from '../src/editor/http-options.ts';
-import { isTyping } from '../src/model/keys.ts';
-import { stepTimes } from '../src/monitors/step-times.ts';
+} from '../../src/model/draft.ts';
+import { withFields } from '../../src/model/fields.ts';
+import { withChannel } from '../../src/model/alerts.ts';
+import { listed, moveGroup, moveTo, shownGroups } from '../../src/status-pages/page-draft.ts';
+import { authOf, headersOf, httpWith, writtenAuth } from '../../src/editor/http-options.ts';
+import { isTyping } from '../../src/model/keys.ts';
+import { stepTimes } from '../../src/monitors/step-times.ts';
 import {
   bodyOf,
   methodOf,
@@ -28,7 +28,7 @@ import {
   stepsOf,
   writtenBody,
   writtenSaves,
-} from '../src/model/steps.ts';
+} from '../../src/model/steps.ts';
 
 const validated = (written: unknown) => completeMonitor(monitorInputParser.parse(written));
 

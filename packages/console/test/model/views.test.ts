@@ -9,13 +9,13 @@ import {
   type TrafficFigures,
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { lowCoverage } from '../src/model/coverage.ts';
-import { assertionLists } from '../src/monitors/assertion-lists.ts';
-import { splitManaged } from '../src/overview/managed.ts';
-import { search } from '../src/palette/search.ts';
-import { burnWords } from '../src/slo/budget-series.ts';
-import { restoreQuestion } from '../src/status-pages/page-draft.ts';
-import { trafficCharts } from '../src/traffic/traffic-series.ts';
+import { lowCoverage } from '../../src/model/coverage.ts';
+import { assertionLists } from '../../src/monitors/assertion-lists.ts';
+import { splitManaged } from '../../src/overview/managed.ts';
+import { search } from '../../src/palette/search.ts';
+import { burnWords } from '../../src/slo/budget-series.ts';
+import { restoreQuestion } from '../../src/status-pages/page-draft.ts';
+import { trafficCharts } from '../../src/traffic/traffic-series.ts';
 
 test.each([
   [0, 0, null],

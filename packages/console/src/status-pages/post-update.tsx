@@ -8,8 +8,8 @@ import { Choice } from '../parts/basics.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { paths } from '../routes.ts';
-import { PROGRESS } from '../status-pages/labels.ts';
-import { MarkdownArea } from '../status-pages/markdown.tsx';
+import { PROGRESS } from './labels.ts';
+import { MarkdownArea } from './markdown.tsx';
 import { showToast } from '../model/toast.ts';
 
 const TEMPLATES: Readonly<Partial<Record<UpdatePhase, string>>> = {

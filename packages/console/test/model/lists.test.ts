@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listOf, listText } from '../src/model/selector.ts';
+import { listOf, listText } from '../../src/model/selector.ts';
 
 test('a name with a comma stays one item when another is typed after it', () => {
   const items = ['Shop, EU', '"Old" shop', '24" screens'];

@@ -2,15 +2,15 @@
 import { nobleVerifier, verifyBundle } from '@trustmonitor/evidence';
 import type { Bundle, IncidentDetail, RoundDetail, RoundResource } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { incidentFixture } from '../../evidence/test/fixture/incident.ts';
-import { clustersOf, spanOf, ticksOf } from '../src/model/incident-picture.ts';
-import { leadInOf, roundsQuery } from '../src/incidents/lead-in.ts';
-import { matrixOf } from '../src/incidents/matrix.ts';
-import { shortReason } from '../src/model/reason.ts';
-import { readCheckpoint, readRecords } from '../src/model/statement.ts';
-import { FORGERIES, textOfBundle } from '../src/evidence/tamper.ts';
-import { milestonesOf, timelineOf } from '../src/model/timeline.ts';
-import { whatChanged } from '../src/incidents/what-changed.ts';
+import { incidentFixture } from '../../../evidence/test/fixture/incident.ts';
+import { clustersOf, spanOf, ticksOf } from '../../src/model/incident-picture.ts';
+import { leadInOf, roundsQuery } from '../../src/incidents/lead-in.ts';
+import { matrixOf } from '../../src/incidents/matrix.ts';
+import { shortReason } from '../../src/model/reason.ts';
+import { readCheckpoint, readRecords } from '../../src/model/statement.ts';
+import { FORGERIES, textOfBundle } from '../../src/evidence/tamper.ts';
+import { milestonesOf, timelineOf } from '../../src/model/timeline.ts';
+import { whatChanged } from '../../src/incidents/what-changed.ts';
 
 const { bytes, net } = incidentFixture();
 const bundle: Bundle = JSON.parse(new TextDecoder().decode(bytes));

@@ -7,15 +7,15 @@ import {
   type CheckKind,
 } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { channelOf, isSecretField, textOfChannel } from '../src/alerts/channels.ts';
-import { placeOf } from '../src/editor/places.ts';
-import { warningsByKind } from '../src/editor/warning-settings.ts';
-import { noWindow, windowOf } from '../src/maintenance/quiet-time.ts';
-import { describeCron } from '../src/maintenance/recurrence.ts';
-import { suggestedType } from '../src/model/address.ts';
-import { EMPTY, applyDraft, draftOf } from '../src/model/draft.ts';
-import { changeAt, withFields } from '../src/model/fields.ts';
-import { restored, withoutSecrets } from '../src/model/without-secrets.ts';
+import { channelOf, isSecretField, textOfChannel } from '../../src/channels/channels.ts';
+import { placeOf } from '../../src/editor/places.ts';
+import { warningsByKind } from '../../src/editor/warning-settings.ts';
+import { noWindow, windowOf } from '../../src/maintenance/quiet-time.ts';
+import { describeCron } from '../../src/maintenance/recurrence.ts';
+import { suggestedType } from '../../src/model/address.ts';
+import { EMPTY, applyDraft, draftOf } from '../../src/model/draft.ts';
+import { changeAt, withFields } from '../../src/model/fields.ts';
+import { restored, withoutSecrets } from '../../src/model/without-secrets.ts';
 
 test.each([
   ['shop.example/health', { url: 'https://shop.example/health' }],

@@ -1,9 +1,9 @@
 /** The minutes just before now, which history does not have yet. */
 import type { History } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { barsOf, gridOf, votesOf } from '../src/model/bars.ts';
-import { barsCsv, lanesCsv } from '../src/model/csv.ts';
-import { lanesOf } from '../src/model/incident-picture.ts';
+import { barsOf, gridOf, votesOf } from '../../src/model/bars.ts';
+import { barsCsv, lanesCsv } from '../../src/model/csv.ts';
+import { lanesOf } from '../../src/model/incident-picture.ts';
 
 const at = (clock: string): string => `2026-03-02T12:${clock}.000Z`;
 const history: History = {

@@ -1,10 +1,15 @@
 /** What the on-call forms write, and what they say before a change. */
 import { expect, test } from 'vitest';
-import { newIdOf } from '../src/model/new-id.ts';
-import { bypassing, caveatsOf, dutiesOf, lossesWithout } from '../src/on-call/consequences.ts';
-import { NEXT, withRotation } from '../src/on-call/routing-rule.ts';
-import { keepingTurn, whoseTurn } from '../src/on-call/turns.ts';
-import { valueWords } from '../src/changes/words.ts';
+import { newIdOf } from '../../src/model/new-id.ts';
+import {
+  bypassing,
+  caveatsOf,
+  dutiesOf,
+  lossesWithout,
+} from '../../src/recipients/consequences.ts';
+import { NEXT, withRotation } from '../../src/on-call/routing-rule.ts';
+import { keepingTurn, whoseTurn } from '../../src/on-call/turns.ts';
+import { valueWords } from '../../src/changes/words.ts';
 
 const RULE = { isOn: true, to: NEXT, minutes: '10' };
 const PAY = { labels: { team: 'pay' } };

@@ -1,6 +1,6 @@
 /** Whom an alert can notify: channels, rotations and people. */
 import { useAll, useResource } from '../api/resource.ts';
-import { usePeople } from '../on-call/overrides.tsx';
+import { usePeople } from './overrides.tsx';
 import type { Choices } from '../parts/written-fields.tsx';
 import { may, useSession } from '../session.tsx';
 

@@ -3,8 +3,8 @@ import { useEffect, useState } from 'react';
 import { isTyping } from '../model/keys.ts';
 import { navigate } from '../navigation.tsx';
 import { paths } from '../routes.ts';
-import { Icon } from './icon.tsx';
-import { lazyPart } from './lazy.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { lazyPart } from '../parts/lazy.tsx';
 
 const Palette = lazyPart(async () => (await import('../palette/palette.tsx')).Palette);
 

@@ -5,13 +5,13 @@ import { useLiveState } from '../api/live.ts';
 import { Link } from '../navigation.tsx';
 import { TEAM_PAGES, paths, routeOf, titleOf, type Route } from '../routes.ts';
 import { useIsLimited, useSession } from '../session.tsx';
-import { ActionButton } from './act.tsx';
-import { Brand } from './brand.tsx';
-import { Icon, type IconName } from './icon.tsx';
-import { Notices } from './notice.tsx';
-import { OwnProblems } from './own-problems.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { Brand } from '../parts/brand.tsx';
+import { Icon, type IconName } from '../parts/icon.tsx';
+import { Notices } from '../parts/notice.tsx';
+import { OwnProblems } from '../parts/own-problems.tsx';
 import { PaletteKeys } from './palette-keys.tsx';
-import { ThemeChoice } from './theme.tsx';
+import { ThemeChoice } from '../parts/theme.tsx';
 
 type Entry = readonly [to: string, words: string, icon: IconName, pages: readonly Route['page'][]];
 

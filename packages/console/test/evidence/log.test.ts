@@ -9,8 +9,8 @@ import {
   signerFromSeed,
 } from '@trustmonitor/evidence';
 import { describe, expect, test } from 'vitest';
-import { checkConsistency, type TileReader } from '../src/evidence/consistency.ts';
-import { readUpTo } from '../src/model/paged.ts';
+import { checkConsistency, type TileReader } from '../../src/evidence/consistency.ts';
+import { readUpTo } from '../../src/model/paged.ts';
 
 const signer = signerFromSeed(new Uint8Array(32).fill(7));
 const HASH_BYTES = 32;

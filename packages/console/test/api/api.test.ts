@@ -1,11 +1,11 @@
 /** Data loading: lazy chunks, serialised reads and the reconnecting event feed. */
 import { covers } from '@trustmonitor/protocol';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { LiveFeed, type Source, type FeedEvent } from '../src/api/feed.ts';
-import { loadPart } from '../src/api/part.ts';
-import { Reader } from '../src/api/reader.ts';
-import { asError } from '../src/model/errors.ts';
-import { hasScope } from '../src/model/scopes.ts';
+import { LiveFeed, type Source, type FeedEvent } from '../../src/api/feed.ts';
+import { loadPart } from '../../src/api/part.ts';
+import { Reader } from '../../src/api/reader.ts';
+import { asError } from '../../src/model/errors.ts';
+import { hasScope } from '../../src/model/scopes.ts';
 
 test('a chunk missing after an upgrade asks for a reload', async () => {
   const cause = new TypeError('Failed to fetch dynamically imported module');

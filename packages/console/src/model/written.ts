@@ -8,7 +8,7 @@ import {
   type SloResource,
 } from '@trustmonitor/protocol';
 import { parse, stringify } from 'yaml';
-import type { Fields } from '../model/fields.ts';
+import type { Fields } from './fields.ts';
 
 export { writtenMonitor };
 

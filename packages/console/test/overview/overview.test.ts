@@ -1,20 +1,20 @@
 /** The models of the overview and monitor pages: filters, routes and formatting. */
 import type { CheckEvent, MonitorUptime } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { CONSOLE_PATHS } from '../../coordinator/src/api/routes/console/routes.ts';
-import { NOT_STARTED, advance } from '../src/model/check-run.ts';
-import { groupsOf, matcherOf, readFilters, type ShownState } from '../src/model/filters.ts';
-import { headlineOf } from '../src/overview/headline.ts';
-import { itemsOf } from '../src/overview/list-items.ts';
-import { withVote, spread, stateOfRegion, type Votes } from '../src/model/region-votes.ts';
-import { newestRing, stateOfKey } from '../src/diagnostics/key-ring.ts';
+import { CONSOLE_PATHS } from '../../../coordinator/src/api/routes/console/routes.ts';
+import { NOT_STARTED, advance } from '../../src/model/check-run.ts';
+import { groupsOf, matcherOf, readFilters, type ShownState } from '../../src/model/filters.ts';
+import { headlineOf } from '../../src/overview/headline.ts';
+import { itemsOf } from '../../src/overview/list-items.ts';
+import { withVote, spread, stateOfRegion, type Votes } from '../../src/model/region-votes.ts';
+import { newestRing, stateOfKey } from '../../src/diagnostics/key-ring.ts';
 import {
   measuredIn,
   measurementSeries,
   newestFigures,
-} from '../src/monitors/measurement-series.ts';
-import { duration, latency, percent, roughly } from '../src/model/words.ts';
-import { paths, routeOf, titleOf } from '../src/routes.ts';
+} from '../../src/monitors/measurement-series.ts';
+import { duration, latency, percent, roughly } from '../../src/model/words.ts';
+import { paths, routeOf, titleOf } from '../../src/routes.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 12, 30, 20);
 

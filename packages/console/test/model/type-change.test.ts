@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { asideOfRestored } from '../src/model/type-change.ts';
+import { asideOfRestored } from '../../src/model/type-change.ts';
 
 const url = 'https://shop.example/';
 
