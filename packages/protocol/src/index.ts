@@ -2,64 +2,79 @@ export * from './api/index.ts';
 export * from './evidence/index.ts';
 export * from './messages/index.ts';
 
-export * from './assertion-grammar.ts';
-export * from './borrowed.ts';
-export * from './channel.ts';
+export * from './assertions/assertion-grammar.ts';
+export * from './messages/borrowed.ts';
+export * from './channels/channel.ts';
 export { CHANNEL_KINDS } from './channels/index.ts';
-export * from './check.ts';
-export * from './dependencies.ts';
-export * from './duration.ts';
-export * from './failure.ts';
-export * from './filed-monitor.ts';
-export * from './log-names.ts';
-export * from './maintenance.ts';
-export * from './complete-monitor.ts';
-export { FIELD_ROWS, MONITOR_FIELDS, usesField, type MonitorField } from './monitor-fields.ts';
-export { MonitorDefaults, MonitorInput, MonitorSpec, monitorInputParser } from './monitor-input.ts';
-export * from './monitor-names.ts';
-export * from './test-run.ts';
-export * from './monitor.ts';
-export * from './nearest.ts';
-export * from './one-off.ts';
-export * from './partly-up.ts';
-export * from './percent.ts';
-export * from './pointer.ts';
-export * from './own-region.ts';
-export * from './push.ts';
-export * from './quorum-rule.ts';
-export * from './region-pattern.ts';
-export * from './selection.ts';
-export * from './selector.ts';
-export * from './service.ts';
-export * from './shards.ts';
-export * from './settings.ts';
-export * from './slo.ts';
-export * from './slug.ts';
+export * from './checks/check.ts';
+export * from './monitors/dependencies.ts';
+export * from './values/duration.ts';
+export * from './votes/failure.ts';
+export * from './monitors/filed-monitor.ts';
+export * from './evidence/log-names.ts';
+export * from './resources/maintenance.ts';
+export * from './monitors/complete-monitor.ts';
+export {
+  FIELD_ROWS,
+  MONITOR_FIELDS,
+  usesField,
+  type MonitorField,
+} from './monitors/monitor-fields.ts';
+export {
+  MonitorDefaults,
+  MonitorInput,
+  MonitorSpec,
+  monitorInputParser,
+} from './monitors/monitor-input.ts';
+export * from './monitors/monitor-names.ts';
+export * from './api/test-run.ts';
+export * from './monitors/monitor.ts';
+export * from './values/nearest.ts';
+export * from './messages/one-off.ts';
+export * from './messages/partly-up.ts';
+export * from './values/percent.ts';
+export * from './values/pointer.ts';
+export * from './votes/own-region.ts';
+export * from './regions/push.ts';
+export * from './votes/quorum-rule.ts';
+export * from './regions/region-pattern.ts';
+export * from './selectors/selection.ts';
+export * from './selectors/selector.ts';
+export * from './selectors/service.ts';
+export * from './monitors/shards.ts';
+export * from './parsing/settings.ts';
+export * from './resources/slo.ts';
+export * from './values/slug.ts';
 export { looksSecret, secretFieldsIn, secretPartsOf } from './checks/looks-secret.ts';
-export * from './status-page.ts';
-export * from './status-update.ts';
-export * from './weekly-digest.ts';
-export * from './subjects.ts';
-export * from './text-file.ts';
-export * from './text-slips.ts';
-export { Instant, formatTimestamp, parseInstant, parseTimestamp } from './time.ts';
-export { allowAnyStatus, allowsStatus, compare } from './comparison.ts';
-export * from './trace.ts';
-export { TrafficAssertion, formatTrafficAssertion } from './traffic-assertion.ts';
-export * from './uuid7.ts';
-export * from './verdict.ts';
-export { describeRegistration } from './registration-words.ts';
+export * from './resources/status-page.ts';
+export * from './resources/status-update.ts';
+export * from './api/weekly-digest.ts';
+export * from './messages/subjects.ts';
+export * from './parsing/text-file.ts';
+export * from './parsing/text-slips.ts';
+export { Instant, formatTimestamp, parseInstant, parseTimestamp } from './values/time.ts';
+export { allowAnyStatus, allowsStatus, compare } from './assertions/comparison.ts';
+export * from './messages/trace.ts';
+export { TrafficAssertion, formatTrafficAssertion } from './assertions/traffic-assertion.ts';
+export * from './values/uuid7.ts';
+export * from './votes/verdict.ts';
+export { describeRegistration } from './api/registration-words.ts';
 export {
   WARNING_LIMITS_MS,
   betterAsWarnings,
   warningKindsFor,
   warningLimitMs,
   type WarningName,
-} from './warnings.ts';
-export * from './written-monitor.ts';
+} from './monitors/warnings.ts';
+export * from './monitors/written-monitor.ts';
 
 // These modules are partly internal.
-export { AnomalyKind, AnomalyPolicy, anomalyModeOf, anomalyPolicyOf } from './anomalies.ts';
+export {
+  AnomalyKind,
+  AnomalyPolicy,
+  anomalyModeOf,
+  anomalyPolicyOf,
+} from './monitors/anomalies.ts';
 export {
   Assertion,
   Comparison,
@@ -70,7 +85,7 @@ export {
   TLS_VERSIONS,
   JsonLiteral,
   StatusRange,
-} from './assertion.ts';
+} from './assertions/assertion.ts';
 export {
   CheckCommon,
   IpFamily,
@@ -101,7 +116,7 @@ export {
   isKey,
   locatorOf,
 } from './checks/browser-steps.ts';
-export { PAGE_METRICS, formatPageMetric, type PageMetric } from './page-metrics.ts';
+export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
 export { ALSO_REACHED, type Destination } from './checks/destination.ts';
 export { CHECK_KINDS } from './checks/index.ts';
 export type { Embedded } from './checks/embedded.ts';
@@ -127,7 +142,7 @@ export {
 } from './checks/saved-values.ts';
 export { BUILT_IN_VALUES, type ValueGenerator } from './checks/generated-values.ts';
 export { FORM_ACTION, isIdempotent } from './checks/step-flow.ts';
-export { lastOriginOf } from './checks/last-request.ts';
+export { lastOriginOf } from './messages/last-request.ts';
 export { PluginCheck } from './checks/plugin.ts';
 export { DEFAULT_MAX_REDIRECTS, redirectLimitOf } from './checks/redirect-limit.ts';
 export { SmtpCheck, SmtpInput } from './checks/smtp.ts';
@@ -142,8 +157,8 @@ export {
   type ErrorDetails,
   type FieldError,
 } from './errors.ts';
-export { parserOf, type Parser } from './parse.ts';
-export { cleanText, inputParserOf, writtenText } from './text.ts';
+export { parserOf, type Parser } from './parsing/parse.ts';
+export { cleanText, inputParserOf, writtenText } from './parsing/text.ts';
 export {
   AlertSeverity,
   HOLD_KINDS,
@@ -155,9 +170,9 @@ export {
   completeRouting,
   routingInputParser,
   writtenRouting,
-} from './routing.ts';
-export { parseTurn } from './turn.ts';
-export { parseRecipient } from './recipient.ts';
+} from './resources/routing.ts';
+export { parseTurn } from './api/turn.ts';
+export { parseRecipient } from './resources/recipient.ts';
 export {
   Base64,
   Count,
@@ -172,10 +187,10 @@ export {
   Uuid7,
 } from './schema.ts';
 export { certificateProblem } from './connection-problem.ts';
-export { ServiceLevel } from './service-level.ts';
-export { writtenSlo } from './written-slo.ts';
+export { ServiceLevel } from './resources/service-level.ts';
+export { writtenSlo } from './resources/written-slo.ts';
 
 // Shared input schemas, which the OpenAPI document names.
 export { HeadersInput, TextInput, TlsInput } from './checks/input.ts';
-export { exposedSecrets, shownValues } from './exposed-secrets.ts';
-export { badField, DurationInput, requireTimezone } from './bad-field.ts';
+export { exposedSecrets, shownValues } from './monitors/exposed-secrets.ts';
+export { badField, DurationInput, requireTimezone } from './parsing/bad-field.ts';

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
-import { AnomalyKind } from '../anomalies.ts';
+import { AnomalyKind } from '../monitors/anomalies.ts';
 
 /** Successful but unusual responses. Not an incident, and not signed. */
 export const AnomalyResource = Strict({

@@ -1,8 +1,8 @@
 /** Bulk changes to monitors. */
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selector.ts';
-import { writtenText } from '../text.ts';
+import { Selector } from '../selectors/selector.ts';
+import { writtenText } from '../parsing/text.ts';
 
 export const BulkInput = Strict({
   /** `{ "monitors": ["*"] }` selects all monitors. */

@@ -2,10 +2,10 @@ import Type, { type Static } from 'typebox';
 import { Member } from '../evidence/record.ts';
 import { Result } from '../messages/result.ts';
 import { CHECK_KINDS } from '../checks/index.ts';
-import type { MONITOR_FIELDS } from '../monitor-fields.ts';
-import { ownFields, sharedFields } from '../monitor-input.ts';
+import type { MONITOR_FIELDS } from '../monitors/monitor-fields.ts';
+import { ownFields, sharedFields } from '../monitors/monitor-input.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Verdict, Vote } from '../verdict.ts';
+import { Verdict, Vote } from '../votes/verdict.ts';
 
 const PROBED = CHECK_KINDS.filter(({ isPushed }) => isPushed !== true);
 

@@ -2,9 +2,9 @@
 import Type, { type Static } from 'typebox';
 import { DeployedVersion } from '../evidence/gate.ts';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { ServiceName } from '../service.ts';
-import { writtenText } from '../text.ts';
-import { Instant } from '../time.ts';
+import { ServiceName } from '../selectors/service.ts';
+import { writtenText } from '../parsing/text.ts';
+import { Instant } from '../values/time.ts';
 
 /** `failed`: never went live. `rolled_back`: went live and was reverted. */
 export const DeploymentOutcome = Type.Enum(['succeeded', 'failed', 'rolled_back']);

@@ -1,7 +1,7 @@
 /** Drains: an operator takes a region, or one agent, out of the rounds for planned work. */
 import Type, { type Static } from 'typebox';
 import { Strict, Timestamp } from '../schema.ts';
-import { writtenText } from '../text.ts';
+import { writtenText } from '../parsing/text.ts';
 
 const Reason = Type.String({ maxLength: 300, examples: ['kernel updates'] });
 

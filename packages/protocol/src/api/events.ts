@@ -1,8 +1,8 @@
 import Type, { type Static } from 'typebox';
 import { Micros, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { QuarantineReason } from './network.ts';
-import { Verdict, Vote } from '../verdict.ts';
-import { AnomalyKind } from '../anomalies.ts';
+import { Verdict, Vote } from '../votes/verdict.ts';
+import { AnomalyKind } from '../monitors/anomalies.ts';
 
 const incident = {
   at: Timestamp,

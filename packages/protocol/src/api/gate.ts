@@ -11,8 +11,8 @@ import {
   GateThresholds,
 } from '../evidence/gate.ts';
 import { Sha256Hex, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { ServiceName } from '../service.ts';
-import { writtenText } from '../text.ts';
+import { ServiceName } from '../selectors/service.ts';
+import { writtenText } from '../parsing/text.ts';
 
 export const GateInput = Strict({
   service: ServiceName,

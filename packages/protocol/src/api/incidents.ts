@@ -2,12 +2,12 @@ import Type, { type Static } from 'typebox';
 import { Envelope } from '../evidence/envelope.ts';
 import { AmendmentReason } from '../evidence/record.ts';
 import { Finding, Warning } from '../messages/result.ts';
-import { HOLD_KINDS } from '../routing.ts';
+import { HOLD_KINDS } from '../resources/routing.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Verdict } from '../verdict.ts';
+import { Verdict } from '../votes/verdict.ts';
 import { DeliveryState } from './channels.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
-import { writtenText } from '../text.ts';
+import { writtenText } from '../parsing/text.ts';
 
 export const IncidentResource = Strict({
   id: Uuid7,

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { MaintenanceInput, MaintenanceWindow } from '../maintenance.ts';
+import { MaintenanceInput, MaintenanceWindow } from '../resources/maintenance.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { OwnerName } from './owner.ts';
 

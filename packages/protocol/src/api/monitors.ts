@@ -1,9 +1,9 @@
 import Type, { type Static } from 'typebox';
-import { MonitorInput, MonitorSpec } from '../monitor-input.ts';
-import { Monitor } from '../monitor.ts';
+import { MonitorInput, MonitorSpec } from '../monitors/monitor-input.ts';
+import { Monitor } from '../monitors/monitor.ts';
 import { Nullable, Sha256Hex, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { AnomalyResource } from './anomalies.ts';
-import { Verdict } from '../verdict.ts';
+import { Verdict } from '../votes/verdict.ts';
 import { InMaintenanceResource } from './maintenance.ts';
 import { PatchOf } from './patch.ts';
 import { OwnerName } from './owner.ts';

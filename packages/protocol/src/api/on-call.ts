@@ -1,10 +1,10 @@
 /** Rotations, who is on call, and a person's own channels. */
 import Type, { type Static } from 'typebox';
-import { ChannelInput } from '../channel.ts';
+import { ChannelInput } from '../channels/channel.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { writtenText } from '../text.ts';
+import { writtenText } from '../parsing/text.ts';
 import { PersonEmail } from './users.ts';
-import { DurationInput } from '../bad-field.ts';
+import { DurationInput } from '../parsing/bad-field.ts';
 
 const DAY_AND_TIME = '^2\\d{3}-\\d{2}-\\d{2}T(?:[01]\\d|2[0-3]):[0-5]\\d';
 

@@ -1,6 +1,6 @@
 import Type, { type TObject, type TProperties } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
-import { mapValues } from '../objects.ts';
+import { mapValues } from '../values/objects.ts';
 
 type Patched<P extends TProperties> = {
   [Name in keyof P]: Type.TOptional<Type.TUnion<[P[Name], Type.TNull]>>;

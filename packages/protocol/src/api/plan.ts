@@ -1,11 +1,11 @@
 /** Monitors as code: the input and result of plan and apply. */
 import Type, { type Static } from 'typebox';
-import { ChannelInput } from '../channel.ts';
-import { MaintenanceInput } from '../maintenance.ts';
-import { MonitorDefaults, MonitorInput } from '../monitor-input.ts';
-import { RoutingInput } from '../routing.ts';
-import { SloInput } from '../slo.ts';
-import { PublicPlace, StatusPage } from '../status-page.ts';
+import { ChannelInput } from '../channels/channel.ts';
+import { MaintenanceInput } from '../resources/maintenance.ts';
+import { MonitorDefaults, MonitorInput } from '../monitors/monitor-input.ts';
+import { RoutingInput } from '../resources/routing.ts';
+import { SloInput } from '../resources/slo.ts';
+import { PublicPlace, StatusPage } from '../resources/status-page.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
 import { InMaintenanceResource } from './maintenance.ts';
 import { OwnerName } from './owner.ts';

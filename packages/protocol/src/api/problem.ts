@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { parserOf } from '../parse.ts';
+import { parserOf } from '../parsing/parse.ts';
 
 /** RFC 9457 problem details: the body of every API error. */
 export const Problem = Type.Object({

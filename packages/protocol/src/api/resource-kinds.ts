@@ -3,9 +3,13 @@
  * difference in a plan and the audit entry follow from it. The coordinator adds how each is stored.
  */
 import type { Static, TSchema } from 'typebox';
-import { Channel, ChannelInput, channelParser } from '../channel.ts';
-import { MaintenanceInput, writtenMaintenance, type MaintenanceWindow } from '../maintenance.ts';
-import { Monitor } from '../monitor.ts';
+import { Channel, ChannelInput, channelParser } from '../channels/channel.ts';
+import {
+  MaintenanceInput,
+  writtenMaintenance,
+  type MaintenanceWindow,
+} from '../resources/maintenance.ts';
+import { Monitor } from '../monitors/monitor.ts';
 import {
   RoutingInput,
   RoutingResource,
@@ -13,14 +17,14 @@ import {
   routingInputParser,
   writtenRouting,
   type Routing,
-} from '../routing.ts';
-import { SloInput, completeSlo, sloInputParser, type Slo } from '../slo.ts';
-import { selectsMonitors } from '../selection.ts';
-import { StatusPage } from '../status-page.ts';
-import { pickBy } from '../objects.ts';
-import { writtenInFull, writtenMonitor } from '../written-monitor.ts';
-import { writtenSlo } from '../written-slo.ts';
-import { FiledMonitor } from '../filed-monitor.ts';
+} from '../resources/routing.ts';
+import { SloInput, completeSlo, sloInputParser, type Slo } from '../resources/slo.ts';
+import { selectsMonitors } from '../selectors/selection.ts';
+import { StatusPage } from '../resources/status-page.ts';
+import { pickBy } from '../values/objects.ts';
+import { writtenInFull, writtenMonitor } from '../monitors/written-monitor.ts';
+import { writtenSlo } from '../resources/written-slo.ts';
+import { FiledMonitor } from '../monitors/filed-monitor.ts';
 import { MaintenanceResource } from './maintenance.ts';
 import { MonitorResource } from './monitors.ts';
 import type { PlanInput } from './plan.ts';

@@ -2,7 +2,7 @@ import Type, { type Static } from 'typebox';
 import { Member } from '../evidence/record.ts';
 import { Result, Warning } from '../messages/result.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Verdict, Vote } from '../verdict.ts';
+import { Verdict, Vote } from '../votes/verdict.ts';
 
 /** A closed round in a list. */
 export const RoundResource = Strict({

@@ -1,6 +1,6 @@
 /** Who would be notified of an alert, without raising one. */
 import Type, { type Static } from 'typebox';
-import { HOLD_KINDS, RoutingInput } from '../routing.ts';
+import { HOLD_KINDS, RoutingInput } from '../resources/routing.ts';
 import { Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 export const RoutingPreviewInput = Strict({

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { RootKey } from '../evidence/keyring.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
-import { Vote } from '../verdict.ts';
+import { Vote } from '../votes/verdict.ts';
 
 /** What borrowed places said about a failure or a recovery. */
 export const SecondOpinionResource = Strict({

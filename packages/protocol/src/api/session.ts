@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selector.ts';
+import { Selector } from '../selectors/selector.ts';
 import { Role } from './users.ts';
 
 export const Secret = Type.String({ minLength: 1, maxLength: 200 });

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selector.ts';
-import { writtenText } from '../text.ts';
+import { Selector } from '../selectors/selector.ts';
+import { writtenText } from '../parsing/text.ts';
 
 export const SilenceInput = Strict({
   match: Selector,

@@ -1,9 +1,9 @@
 /** SLO resources: measurements and remaining error budget. */
 import Type, { type Static } from 'typebox';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selector.ts';
-import { ServiceLevel } from '../service-level.ts';
-import { Slo, SloInput } from '../slo.ts';
+import { Selector } from '../selectors/selector.ts';
+import { ServiceLevel } from '../resources/service-level.ts';
+import { Slo, SloInput } from '../resources/slo.ts';
 import { OwnerName } from './owner.ts';
 
 /** An SLO's id; `monitor:ID` for one defined on a monitor. */

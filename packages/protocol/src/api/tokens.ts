@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { writtenText } from '../text.ts';
+import { writtenText } from '../parsing/text.ts';
 
 /**
  * What a token may do. `x:write` includes `x:read`; `read` includes every `:read` except those of

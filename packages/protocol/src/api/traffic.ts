@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox';
 import { GateStage } from '../evidence/gate.ts';
 import { TrafficBan } from '../messages/traffic.ts';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
-import { ServiceName } from '../service.ts';
+import { ServiceName } from '../selectors/service.ts';
 import { LatencySummary } from './history.ts';
 
 /** The four golden signals of a period. */

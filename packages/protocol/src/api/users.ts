@@ -1,8 +1,8 @@
 /** People, their roles, and the teams that limit them. */
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selector.ts';
-import { writtenText } from '../text.ts';
+import { Selector } from '../selectors/selector.ts';
+import { writtenText } from '../parsing/text.ts';
 import type { Scope } from './tokens.ts';
 
 /** Each includes those before it. */

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { AlertSeverity } from '../routing.ts';
+import { AlertSeverity } from '../resources/routing.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { IncidentAlert } from './incidents.ts';
 

@@ -3,7 +3,7 @@ import Type from 'typebox';
 import { requirePair } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 export const ALERTMANAGER = channelKind('alertmanager', {
   label: 'Alertmanager',

@@ -2,7 +2,7 @@
 import Type from 'typebox';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret, optionalSecrets } from './kind.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 /** Either the key of addresses that the server stores, or the addresses. */
 export const APPRISE = channelKind('apprise', {

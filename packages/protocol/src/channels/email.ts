@@ -1,7 +1,7 @@
 /** Email, handed to an SMTP server. */
 import Type from 'typebox';
 import { Host, Port } from '../checks/common.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 import { requirePair } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';

@@ -9,7 +9,7 @@ import Type, {
 } from 'typebox';
 import { SecretRef } from '../checks/common.ts';
 import { Slug, Strict } from '../schema.ts';
-import { mapValues } from '../objects.ts';
+import { mapValues } from '../values/objects.ts';
 
 /** A secret's input schema and displayed schema. */
 interface SecretField {

@@ -1,12 +1,12 @@
 /** The schemas of a browser check. A step has the same shape in the input and in the definition. */
 import Type, { type Static } from 'typebox';
-import { OfFormat5 } from '../evidence/formats.ts';
+import { OfFormat5 } from '../evidence-formats.ts';
 import { Nullable, Strict } from '../schema.ts';
-import { writtenText } from '../text.ts';
+import { writtenText } from '../parsing/text.ts';
 import { CheckCommon, IpFamily, SecretRef, SentText } from './common.ts';
 import { TextInput } from './input.ts';
 import { SecretQuery, SecretQueryInput } from './query.ts';
-import { DurationInput } from '../bad-field.ts';
+import { DurationInput } from '../parsing/bad-field.ts';
 
 export const MAX_BROWSER_STEPS = 50;
 

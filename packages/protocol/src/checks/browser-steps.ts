@@ -1,6 +1,6 @@
 /** The steps of a browser check: completed from their input, listed, and named. */
-import { parseDuration } from '../duration.ts';
-import { nearest } from '../nearest.ts';
+import { parseDuration } from '../values/duration.ts';
+import { nearest } from '../values/nearest.ts';
 import {
   ARIA_ROLES,
   BROWSER_ACTIONS,
@@ -13,7 +13,7 @@ import {
 } from './browser-schema.ts';
 import type { SecretCollector } from './input.ts';
 import { concealQuery, type SecretQuery, type SecretQueryInput } from './query.ts';
-import { badField, missing } from '../bad-field.ts';
+import { badField, missing } from '../parsing/bad-field.ts';
 
 /** All that a browser does, in order: `url` is the first step. */
 export function browserStepsOf({ browser: { url, query, steps } }: BrowserCheck): BrowserStep[] {

@@ -1,6 +1,6 @@
 /** `browser`: steps in a real browser, which runs the page's scripts. */
-import { formatDuration } from '../duration.ts';
-import { given } from '../written-fields.ts';
+import { formatDuration } from '../values/duration.ts';
+import { given } from './written-fields.ts';
 import {
   BrowserCheck,
   BrowserInput,
@@ -21,7 +21,7 @@ import type { Destination, SecretPlace } from './destination.ts';
 import type { TargetInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
-import { badField, missing, refuseFields } from '../bad-field.ts';
+import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 /** Starting the browser and taking a screenshot are part of the timeout. */
 const MIN_TIMEOUT_MS = 5_000;

@@ -1,7 +1,7 @@
 /** Schemas shared by check types: policy fields, TLS settings, and secrets. */
 import Type, { type Static, type TObject } from 'typebox';
-import { Assertion } from '../assertion.ts';
-import { FailureClassV1 } from '../failure.ts';
+import { Assertion } from '../assertions/assertion.ts';
+import { FailureClassV1 } from '../votes/failure.ts';
 import { Millis, Nullable, Strict, HEADER_NAME } from '../schema.ts';
 
 /** Which failures are retried inside one job, and how. The job's deadline covers them all. */

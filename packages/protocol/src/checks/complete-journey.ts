@@ -1,8 +1,8 @@
 /** Completes a journey's input steps into its definition, and extracts its secrets. */
-import { parseAssertion } from '../assertion-grammar.ts';
-import type { Assertion } from '../assertion.ts';
+import { parseAssertion } from '../assertions/assertion-grammar.ts';
+import type { Assertion } from '../assertions/assertion.ts';
 import { isTrustMonitorError } from '../errors.ts';
-import { slugOf } from '../slug.ts';
+import { slugOf } from '../values/slug.ts';
 import { BUILT_IN_VALUES, completeGenerator } from './generated-values.ts';
 import { completeHttp, HTTP } from './http.ts';
 import { durationAt, type TargetInput } from './input.ts';
@@ -12,10 +12,10 @@ import { stepUrl, withRepeat } from './step-flow.ts';
 import { newBuiltIns, requireSaved } from './step-references.ts';
 import { putAside } from './step-secrets.ts';
 import { parseSaved, type SavedValue } from './saved-values.ts';
-import { mapValues } from '../objects.ts';
+import { mapValues } from '../values/objects.ts';
 import type { Completion } from './kind.ts';
 import { withLiteralLimits } from './redirect-limit.ts';
-import { badField, missing, refuseFields } from '../bad-field.ts';
+import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 export interface JourneyInput extends TargetInput {
   readonly steps?: readonly StepInput[] | undefined;

@@ -3,8 +3,8 @@ import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
 import { hostOf, IpFamilyInput, type TargetInput } from './input.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
-import { withoutNull } from '../written-fields.ts';
-import { badField } from '../bad-field.ts';
+import { withoutNull } from './written-fields.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 const RecordType = Type.Enum(['A', 'AAAA', 'CNAME', 'MX', 'TXT', 'NS', 'SOA', 'SRV', 'CAA', 'PTR']);
 /** `auto` asks over UDP, and again over TCP when the answer was truncated (RFC 7766). */

@@ -1,11 +1,11 @@
 import Type, { type Static } from 'typebox';
-import { OfFormat5 } from '../evidence/formats.ts';
+import { OfFormat5 } from '../evidence-formats.ts';
 import { Strict } from '../schema.ts';
-import { withoutNull } from '../written-fields.ts';
+import { withoutNull } from './written-fields.ts';
 import { CheckCommon, Host } from './common.ts';
 import { completeDns, DnsCheck, DnsInput } from './dns.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 const TrustAnchors = Type.Array(Type.String({ maxLength: 512 }), {
   minItems: 1,

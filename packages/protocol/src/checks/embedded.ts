@@ -1,4 +1,4 @@
-import type { Assertion } from '../assertion.ts';
+import type { Assertion } from '../assertions/assertion.ts';
 import type { SecretRef, TlsSettings } from './common.ts';
 
 /** A part of a definition in a syntax that no schema can check, with its JSON pointer. */

@@ -3,7 +3,7 @@ import Type, { type Static, type TSchema } from 'typebox';
 import { Strict } from '../schema.ts';
 import { SecretRef } from './common.ts';
 import { type SecretCollector, TextInput } from './input.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 const Bound = Type.Integer({ minimum: -1e12, maximum: 1e12 });
 

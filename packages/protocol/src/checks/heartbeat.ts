@@ -2,11 +2,11 @@ import Type, { type Static } from 'typebox';
 import { Millis, Strict } from '../schema.ts';
 import { CheckCommon } from './common.ts';
 import { durationAt, type TargetInput } from './input.ts';
-import { CronOf, Timezone } from '../time.ts';
+import { CronOf, Timezone } from '../values/time.ts';
 import { checkKind } from './kind.ts';
-import { type Fields } from '../written-fields.ts';
-import { formatDuration } from '../duration.ts';
-import { DurationInput, badField, missing, refuseFields } from '../bad-field.ts';
+import { type Fields } from './written-fields.ts';
+import { formatDuration } from '../values/duration.ts';
+import { DurationInput, badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 const Cron = CronOf('*/15 9-17 * * 1-5');
 

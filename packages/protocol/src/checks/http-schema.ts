@@ -6,7 +6,7 @@ import { HeadersInput, IpFamilyInput, TextInput, TlsInput } from './input.ts';
 import { HttpProxy, HttpProxyInput } from './proxy.ts';
 import { SecretQuery, SecretQueryInput } from './query.ts';
 import { OAuth2, OAuth2Input } from './oauth2.ts';
-import { OfFormat5, Since5 } from '../evidence/formats.ts';
+import { OfFormat5, Since5 } from '../evidence-formats.ts';
 
 const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
 /** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */

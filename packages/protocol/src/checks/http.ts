@@ -13,11 +13,11 @@ import { splitCredentials } from './url-credentials.ts';
 import { serverIdentity, virtualHost, type Destination, type SecretPlace } from './destination.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
-import { withoutNull, type Fields } from '../written-fields.ts';
+import { withoutNull, type Fields } from './written-fields.ts';
 import { storedDefaultLimit, withLiteralLimits, writtenLimit } from './redirect-limit.ts';
 import { completeOAuth2, embeddedInOAuth2, providerDestination, writtenOAuth2 } from './oauth2.ts';
 import { HttpCheck, HttpInput, type HttpAuth } from './http-schema.ts';
-import { badField, missing, refuseFields } from '../bad-field.ts';
+import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 export function completeHttp(
   target: TargetInput,

@@ -3,8 +3,8 @@ import { Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
 import { hostOf, IpFamilyInput, type TargetInput } from './input.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
-import { withoutNull } from '../written-fields.ts';
-import { badField } from '../bad-field.ts';
+import { withoutNull } from './written-fields.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 const PacketCount = Type.Integer({ minimum: 1, maximum: 20 });
 

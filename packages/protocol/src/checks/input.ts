@@ -1,7 +1,7 @@
 /** The parts that the input blocks of all check types share. */
 import Type, { type Static } from 'typebox';
-import { parseDuration } from '../duration.ts';
-import { escapePointer } from '../pointer.ts';
+import { parseDuration } from '../values/duration.ts';
+import { escapePointer } from '../values/pointer.ts';
 import { Strict, HEADER_NAME } from '../schema.ts';
 import {
   IpFamily,
@@ -13,7 +13,7 @@ import {
   TlsVersion,
 } from './common.ts';
 import { isListed, looksSecret, secretFieldsIn } from './looks-secret.ts';
-import { badField, missing } from '../bad-field.ts';
+import { badField, missing } from '../parsing/bad-field.ts';
 
 /**
  * Literal text; `{ secret: VALUE }`, which is kept out of the definition; or the `{ secretRef: NAME

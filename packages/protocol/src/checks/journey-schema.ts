@@ -1,15 +1,15 @@
 /** The schemas of a journey's definition and input. */
 import Type, { type Static } from 'typebox';
-import { Assertion, AssertionsInput } from '../assertion.ts';
+import { Assertion, AssertionsInput } from '../assertions/assertion.ts';
 import { Strict } from '../schema.ts';
-import { writtenText } from '../text.ts';
+import { writtenText } from '../parsing/text.ts';
 import { CheckCommon, SecretRef, SentText } from './common.ts';
 import { ValueGenerator, ValueGeneratorInput } from './generated-values.ts';
 import { HttpInput, HttpSettings } from './http-schema.ts';
 import { TextInput } from './input.ts';
 import { CssSelector, SAVED_NAME, SavedValue } from './saved-values.ts';
-import { Since5 } from '../evidence/formats.ts';
-import { DurationInput } from '../bad-field.ts';
+import { Since5 } from '../evidence-formats.ts';
+import { DurationInput } from '../parsing/bad-field.ts';
 
 const MAX_STEPS = 32;
 const StepName = Type.String({ minLength: 1, maxLength: 100 });

@@ -1,6 +1,6 @@
 /** `journey`: a sequence of HTTP requests that can reuse values from responses. */
-import { slugOf } from '../slug.ts';
-import { writtenSteps } from '../written-steps.ts';
+import { slugOf } from '../values/slug.ts';
+import { writtenSteps } from './written-steps.ts';
 import { completeJourney } from './complete-journey.ts';
 import { ALSO_REACHED, type Destination, type SecretPlace } from './destination.ts';
 import { embeddedInAuth, requestDestination } from './http.ts';

@@ -1,7 +1,7 @@
 /** The description of a check type, from which schemas, test runs, the command line and the editor are derived. */
 import type { Static, TObject, TProperties, TSchema } from 'typebox';
-import type { Assertion } from '../assertion.ts';
-import type { Fields } from '../written-fields.ts';
+import type { Assertion } from '../assertions/assertion.ts';
+import type { Fields } from './written-fields.ts';
 import type { CheckCommon, IpFamily } from './common.ts';
 import type { Destination, SecretPlace } from './destination.ts';
 import type { Embedded } from './embedded.ts';

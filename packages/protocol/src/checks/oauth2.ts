@@ -1,14 +1,14 @@
 /** OAuth 2 client credentials (RFC 6749 section 4.4), as the authentication of an HTTP request. */
 import Type, { type Static } from 'typebox';
-import { mapValues } from '../objects.ts';
-import { escapePointer } from '../pointer.ts';
+import { mapValues } from '../values/objects.ts';
+import { escapePointer } from '../values/pointer.ts';
 import { Strict, HTTP_URL } from '../schema.ts';
-import { difference, type Fields } from '../written-fields.ts';
+import { difference, type Fields } from './written-fields.ts';
 import { SecretRef, SentText, TlsSettings } from './common.ts';
 import { type Destination, serverIdentity } from './destination.ts';
 import { completeTls, SecretCollector, TextInput, TlsInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 const AT = '/http/auth/oauth2';
 const ClientId = Type.String({ minLength: 1, maxLength: 1_024 });

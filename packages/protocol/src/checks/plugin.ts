@@ -1,11 +1,11 @@
 import Type, { type Static } from 'typebox';
-import { escapePointer } from '../pointer.ts';
+import { escapePointer } from '../values/pointer.ts';
 import { Slug, Strict } from '../schema.ts';
 import { CheckCommon, SecretRef } from './common.ts';
 import type { SecretCollector, TargetInput } from './input.ts';
-import { mapValues } from '../objects.ts';
+import { mapValues } from '../values/objects.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
-import { badField, missing, refuseFields } from '../bad-field.ts';
+import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 const MAX_ARGUMENTS = 32;
 const NAME = '^[a-z][A-Za-z0-9_-]{0,62}$';

@@ -4,7 +4,7 @@ import { Strict } from '../schema.ts';
 import { SecretRef } from './common.ts';
 import { type SecretCollector, TextInput } from './input.ts';
 import { splitCredentials } from './url-credentials.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 /** `https` targets are reached through a tunnel (CONNECT), so the proxy sees only their names. */
 export const HttpProxy = Strict({

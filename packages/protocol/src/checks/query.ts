@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { SecretRef } from './common.ts';
 import { type SecretCollector, TextInput } from './input.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 const Name = Type.String({ minLength: 1, maxLength: 128 });
 

@@ -1,9 +1,9 @@
 /** `${name}` in the texts of a journey: a value that an earlier step has saved. */
 import Type, { type Static } from 'typebox';
-import { Cursor } from '../assertion-cursor.ts';
+import { Cursor } from '../assertions/assertion-cursor.ts';
 import { Strict, HEADER_NAME } from '../schema.ts';
-import { JsonPath } from '../assertion.ts';
-import { OfFormat5, Since5 } from '../evidence/formats.ts';
+import { JsonPath } from '../assertions/assertion.ts';
+import { OfFormat5, Since5 } from '../evidence-formats.ts';
 
 /** `$${` escapes a literal `${`. */
 const REFERENCE = /\$\$\{|\$\{([^}]*)\}?/g;

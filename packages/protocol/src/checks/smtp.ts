@@ -12,7 +12,7 @@ import {
 } from './input.ts';
 import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
-import { withoutNull } from '../written-fields.ts';
+import { withoutNull } from './written-fields.ts';
 
 /** `none`: plain. `starttls`: must be offered and must succeed. `implicit`: as on port 465. */
 const Security = Type.Enum(['none', 'starttls', 'implicit']);

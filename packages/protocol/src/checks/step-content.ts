@@ -1,12 +1,12 @@
 /** A step's JSON or form body, with its secrets extracted. */
-import { escapePointer } from '../pointer.ts';
+import { escapePointer } from '../values/pointer.ts';
 import type { SecretCollector, TextInput } from './input.ts';
 import type { StepContent } from './journey-schema.ts';
 import { isCredential } from './query.ts';
 import { referencesTo } from './saved-values.ts';
 import type { SecretRef } from './common.ts';
-import { mapValues } from '../objects.ts';
-import { badField } from '../bad-field.ts';
+import { mapValues } from '../values/objects.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 interface Written {
   readonly json: unknown;

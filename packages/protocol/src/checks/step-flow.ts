@@ -1,7 +1,7 @@
 /** The rules for steps that submit a form, or are repeated. */
 import { durationAt } from './input.ts';
 import type { JourneyStep, StepInput } from './journey-schema.ts';
-import { badField, missing } from '../bad-field.ts';
+import { badField, missing } from '../parsing/bad-field.ts';
 
 /** The URL of a step that submits a form. No step can save a value under this name. */
 export const FORM_ACTION = '${form.action}';

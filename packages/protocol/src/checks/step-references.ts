@@ -1,7 +1,7 @@
 /** Whether each `${name}` of a journey has a value when it is used. */
 import { TrustMonitorError, type FieldError } from '../errors.ts';
-import { nearest } from '../nearest.ts';
-import { escapePointer } from '../pointer.ts';
+import { nearest } from '../values/nearest.ts';
+import { escapePointer } from '../values/pointer.ts';
 import { BUILT_IN_VALUES } from './generated-values.ts';
 import type { StepInput } from './journey-schema.ts';
 import { isSavedName, referencesTo } from './saved-values.ts';

@@ -2,13 +2,13 @@
  * Credentials made of saved values (`Bearer ${token}`) hold no secret, so they stay readable in the definition. All
  * other credentials become references.
  */
-import { escapePointer } from '../pointer.ts';
+import { escapePointer } from '../values/pointer.ts';
 import type { HttpCheck, HttpInput } from './http-schema.ts';
 import { CREDENTIAL_HEADERS, type TextInput } from './input.ts';
 import { isCredential, partsOfUrl } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';
-import { pickBy } from '../objects.ts';
-import { badField } from '../bad-field.ts';
+import { pickBy } from '../values/objects.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 type Request = HttpInput & { readonly url: string };
 type Completed = Pick<HttpCheck, 'url' | 'http'>;

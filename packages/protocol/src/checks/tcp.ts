@@ -13,9 +13,9 @@ import {
 } from './input.ts';
 import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
-import { withoutNull } from '../written-fields.ts';
-import { OfFormat5 } from '../evidence/formats.ts';
-import { badField } from '../bad-field.ts';
+import { withoutNull } from './written-fields.ts';
+import { OfFormat5 } from '../evidence-formats.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 /** A regular expression (RE2) that what was received since the last step must match. */
 const Expect = Strict({ expect: Type.String({ minLength: 1, maxLength: 1_000 }) });

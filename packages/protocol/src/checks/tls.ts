@@ -12,7 +12,7 @@ import {
 } from './input.ts';
 import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
 import { checkKind, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
-import { withoutNull } from '../written-fields.ts';
+import { withoutNull } from './written-fields.ts';
 
 const TLS_PORT = 443;
 

@@ -1,11 +1,11 @@
 import Type, { type Static } from 'typebox';
-import { OfFormat5 } from '../evidence/formats.ts';
+import { OfFormat5 } from '../evidence-formats.ts';
 import { Strict } from '../schema.ts';
 import { CheckCommon, Hex, Host, IpFamily, Port, SentText } from './common.ts';
 import { describeEndpoint, endpointOf } from './destination.ts';
 import { hostOf, IpFamilyInput, portOf, TextInput } from './input.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS } from './kind.ts';
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 /** At four bytes a character, this still fits the smallest default limit of a system (9,216 bytes on macOS). */
 const MAX_SENT_CHARS = 2_048;

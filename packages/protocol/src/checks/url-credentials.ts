@@ -1,5 +1,5 @@
 /** Strips `user:password@` from URLs, because definitions are published. */
-import { badField } from '../bad-field.ts';
+import { badField } from '../parsing/bad-field.ts';
 
 export function splitCredentials(
   url: string,

@@ -14,8 +14,8 @@ import {
 import { credentialIn } from './query.ts';
 import { serverIdentity, virtualHost } from './destination.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
-import { withoutNull } from '../written-fields.ts';
-import { badField, missing, refuseFields } from '../bad-field.ts';
+import { withoutNull } from './written-fields.ts';
+import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 const Subprotocols = Type.Array(
   Type.String({ pattern: '^[A-Za-z0-9._-]{1,64}$', examples: ['graphql-ws'] }),

@@ -1,8 +1,8 @@
 import Type, { type Static } from 'typebox';
-import { CheckDefinition } from '../check.ts';
+import { CheckDefinition } from '../checks/check.ts';
 import { Base64, Count, Nullable, Sha256Hex, Strict } from '../schema.ts';
 import { Envelope } from './envelope.ts';
-import { Since5 } from './formats.ts';
+import { Since5 } from '../evidence-formats.ts';
 
 export const BUNDLE_MEDIA_TYPE = 'application/vnd.trustmonitor.evidence.v1+json';
 /** With witnessed key rings, which older verifiers cannot check. */

@@ -1,8 +1,8 @@
 /** The signed statement of a gate decision: facts, rules and outcome. Signed numbers are always integers. */
 import Type, { type Static } from 'typebox';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { ServiceName } from '../service.ts';
-import { Verdict } from '../verdict.ts';
+import { ServiceName } from '../selectors/service.ts';
+import { Verdict } from '../votes/verdict.ts';
 import { StatementOf, KeyRingRef } from './statement.ts';
 
 export const GATE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/gate/v1';

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Sha256Hex, Slug, Strict, Timestamp } from '../schema.ts';
 import { LogGap, RingCover } from './continuity.ts';
-import { Since5 } from './formats.ts';
+import { Since5 } from '../evidence-formats.ts';
 import { KeyRingRef } from './statement.ts';
 
 export const KeyRole = Type.Enum([

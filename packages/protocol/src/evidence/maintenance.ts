@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
-import { MaintenanceEffect } from '../maintenance.ts';
+import { MaintenanceEffect } from '../resources/maintenance.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selector.ts';
+import { Selector } from '../selectors/selector.ts';
 import { StatementOf, KeyRingRef } from './statement.ts';
 
 export const MAINTENANCE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/maintenance/v1';

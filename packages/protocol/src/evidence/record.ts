@@ -1,8 +1,8 @@
 import Type, { type Static } from 'typebox';
-import { QUORUM_PATTERN } from '../quorum-rule.ts';
+import { QUORUM_PATTERN } from '../votes/quorum-rule.ts';
 import { Millis, Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Verdict, Vote } from '../verdict.ts';
-import { Since5 } from './formats.ts';
+import { Verdict, Vote } from '../votes/verdict.ts';
+import { Since5 } from '../evidence-formats.ts';
 import { StatementOf, KeyRingRef, TargetName } from './statement.ts';
 
 export const INCIDENT_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/incident/v1';

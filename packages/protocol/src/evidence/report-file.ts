@@ -8,7 +8,7 @@ import {
   MAX_AUTHORITIES,
 } from './bundle.ts';
 import { Envelope } from './envelope.ts';
-import { Since5 } from './formats.ts';
+import { Since5 } from '../evidence-formats.ts';
 import { MAX_MAINTENANCE, MAX_REPORTED } from './uptime.ts';
 
 export const REPORT_MEDIA_TYPE = 'application/vnd.trustmonitor.report.v1+json';

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
-import { MaintenanceEffect } from '../maintenance.ts';
+import { MaintenanceEffect } from '../resources/maintenance.ts';
 import { Count, Millis, Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Since5 } from './formats.ts';
+import { Since5 } from '../evidence-formats.ts';
 import { RulePredicate } from './rule.ts';
 import { StatementOf, KeyRingRef, TargetName } from './statement.ts';
 

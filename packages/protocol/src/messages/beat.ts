@@ -3,7 +3,7 @@ import { Nkey } from '../evidence/join.ts';
 import { LastResortOrders, LastResortReport } from './last-resort.ts';
 import { MAX_SHORT_JOBS } from './job.ts';
 import { ServerMove } from './server-move.ts';
-import { messageParserOf } from '../parse.ts';
+import { messageParserOf } from '../parsing/parse.ts';
 import {
   CoordinatorId,
   Count,

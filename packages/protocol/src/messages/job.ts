@@ -1,8 +1,8 @@
 import Type, { type Static } from 'typebox';
-import { Assertion } from '../assertion.ts';
-import { CheckDefinition } from '../check.ts';
+import { Assertion } from '../assertions/assertion.ts';
+import { CheckDefinition } from '../checks/check.ts';
 import { Secrets } from '../checks/common.ts';
-import { messageParserOf } from '../parse.ts';
+import { messageParserOf } from '../parsing/parse.ts';
 import { CoordinatorId, Millis, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
 /** One region's self-contained work for one round. Sent on `tm.v1.job.<region>`, at most once. */

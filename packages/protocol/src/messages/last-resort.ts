@@ -1,6 +1,6 @@
 /** The last-resort alert: what chosen agents need to notify a channel when the server is lost. */
 import Type, { type Static } from 'typebox';
-import { parserOf } from '../parse.ts';
+import { parserOf } from '../parsing/parse.ts';
 import { Slug, Strict } from '../schema.ts';
 
 const LastResortOrder = Strict({

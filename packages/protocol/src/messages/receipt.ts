@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { messageParserOf } from '../parse.ts';
+import { messageParserOf } from '../parsing/parse.ts';
 import { Count, Sha256Hex, Slug, Strict } from '../schema.ts';
 
 /**

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
-import { Failure, failureClassV1, FailureV1 } from '../failure.ts';
-import { signedMessageParserOf } from '../parse.ts';
+import { Failure, failureClassV1, FailureV1 } from '../votes/failure.ts';
+import { signedMessageParserOf } from '../parsing/parse.ts';
 import {
   Code,
   Count,
@@ -13,7 +13,7 @@ import {
   Timestamp,
   Uuid7,
 } from '../schema.ts';
-import { Vote } from '../verdict.ts';
+import { Vote } from '../votes/verdict.ts';
 
 /** Microseconds of a monotonic clock; null where the attempt did not reach the phase. */
 export const Phases = Strict({

@@ -4,9 +4,9 @@
  */
 import Type, { type Static } from 'typebox';
 import { GateStage } from '../evidence/gate.ts';
-import { messageParserOf, signedMessageParserOf } from '../parse.ts';
+import { messageParserOf, signedMessageParserOf } from '../parsing/parse.ts';
 import { Count, Micros, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { ServiceName } from '../service.ts';
+import { ServiceName } from '../selectors/service.ts';
 
 /** Three steps make up a 30-second window. */
 export const TRAFFIC_STEP_MS = 10_000;

@@ -6,8 +6,8 @@ import Type, { type Static } from 'typebox';
 import { LogPlace } from '../evidence/bundle.ts';
 import { TreeHead } from '../evidence/continuity.ts';
 import { Envelope } from '../evidence/envelope.ts';
-import { isObject } from '../objects.ts';
-import { messageParserOf, parserFrom, type Parser } from '../parse.ts';
+import { isObject } from '../values/objects.ts';
+import { messageParserOf, parserFrom, type Parser } from '../parsing/parse.ts';
 import { Base64, Count, Nullable, Sha256Hex, Slug, Strict } from '../schema.ts';
 import {
   witnessReplyParser,

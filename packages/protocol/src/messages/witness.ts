@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { messageParserOf } from '../parse.ts';
+import { messageParserOf } from '../parsing/parse.ts';
 import { Base64, Count, Nullable, Sha256Hex, Slug, Strict } from '../schema.ts';
 
 const Note = Type.String({ maxLength: 65_536 });

@@ -1,0 +1,341 @@
+/**
+ * The fields that monitors of all types share. Input schemas, `defaults:`, test runs, exports, the editor's defaults
+ * and the table in docs/monitors.md follow from these rows. `complete-monitor.ts` puts their values into a monitor.
+ */
+import Type, { type TSchema } from 'typebox';
+import { AnomaliesInput, anomalyPolicyOf } from './anomalies.ts';
+import { AssertionsInput, WarnInput } from '../assertions/assertion.ts';
+import { DEFAULT_CHECK_TYPE } from '../checks/check.ts';
+import { IpFamily, Port, PublicFields } from '../checks/common.ts';
+import { CHECK_KINDS } from '../checks/index.ts';
+import { EvidenceInput } from '../checks/input.ts';
+import type { CheckFacts } from '../checks/kind.ts';
+import { formatDuration } from '../values/duration.ts';
+import { AlertsInput, writtenAlert } from './monitor-alerts.ts';
+import type { Monitor } from './monitor.ts';
+import { Nullable, Slug, Strict } from '../schema.ts';
+import { Dependency } from '../selectors/selector.ts';
+import { ServiceLevelInput } from '../resources/service-level.ts';
+import { writtenText } from '../parsing/text.ts';
+import { formatTrafficAssertion } from '../assertions/traffic-assertion.ts';
+import { WarningsInput, writtenWarnings } from './warnings.ts';
+import { writtenAssertion } from '../checks/written-fields.ts';
+import { writtenLevel } from '../resources/written-slo.ts';
+import { DurationInput } from '../parsing/bad-field.ts';
+
+export interface MonitorField {
+  readonly schema: TSchema;
+  /**
+   * `probe` changes a result, `decide` a round's verdict: a test run takes these two. `schedule` says when rounds run
+   * and what follows them, and `describe` names the monitor.
+   */
+  readonly role: 'probe' | 'decide' | 'schedule' | 'describe';
+  /** In its written form. */
+  readonly default?: unknown;
+  /** Whether `defaults:` may set it. */
+  readonly inherited?: true;
+  /** `listed`: for the types that list it under `uses`. `probed`: for those that agents probe. */
+  readonly only?: 'listed' | 'probed';
+  readonly secondName?: string;
+  /** Its written form in a complete monitor; null or undefined for none. Absent if another field holds it. */
+  readonly written?: (monitor: Monitor) => unknown;
+  /** Markdown for the docs: its meaning, and its default where the value does not say it all. */
+  readonly meaning: string;
+  readonly defaultText?: string;
+}
+
+type Types<Kinds> = {
+  -readonly [I in keyof Kinds]: Kinds[I] extends { type: infer T } ? T : never;
+};
+
+const Rounds = Type.Optional(Type.Integer({ minimum: 1, maximum: 20 }));
+
+export const MONITOR_FIELDS = {
+  id: {
+    schema: Slug,
+    role: 'describe',
+    written: ({ id }: Monitor): unknown => id,
+    meaning: 'lower-case letters, digits and dashes; permanent',
+    defaultText: 'from the name',
+  },
+  name: {
+    schema: writtenText(Type.String({ minLength: 1, maxLength: 200 })),
+    role: 'describe',
+    written: ({ name }: Monitor): unknown => name,
+    meaning: 'display name; required without `url` or `host`',
+    defaultText: 'the address',
+  },
+  group: {
+    schema: writtenText(Type.String({ maxLength: 200 })),
+    role: 'describe',
+    written: ({ group }: Monitor): unknown => group,
+    meaning: 'for display and routing',
+  },
+  labels: {
+    schema: Type.Record(
+      Type.String({ maxLength: 63 }),
+      writtenText(Type.String({ maxLength: 200 })),
+    ),
+    role: 'describe',
+    written: ({ labels }: Monitor): unknown => labels,
+    meaning: 'for selection and routing',
+  },
+  enabled: {
+    schema: Type.Boolean(),
+    role: 'schedule',
+    default: true,
+    written: ({ enabled }: Monitor): unknown => enabled,
+    meaning: '`false` pauses it',
+  },
+  type: {
+    schema: Type.Enum(CHECK_KINDS.map(({ type }) => type) as Types<typeof CHECK_KINDS>),
+    role: 'probe',
+    default: DEFAULT_CHECK_TYPE,
+    written: ({ check }: Monitor): unknown => check.type,
+    meaning: 'see [types](#types)',
+  },
+  url: {
+    schema: Type.String({ maxLength: 2_048 }),
+    role: 'probe',
+    secondName: 'endpoint',
+    written: ({ check }: Monitor): unknown => ('url' in check ? check.url : null),
+    meaning: 'the target, for types that take a URL',
+  },
+  host: {
+    schema: Type.String({ maxLength: 255 }),
+    role: 'probe',
+    written: ({ check }: Monitor): unknown => ('host' in check ? check.host : null),
+    meaning: 'the target, for types that take a name or an address',
+  },
+  port: {
+    schema: Port,
+    role: 'probe',
+    written: ({ check }: Monitor): unknown => ('port' in check ? check.port : null),
+    meaning: 'the port of `host`',
+    defaultText: 'by type',
+  },
+  interval: {
+    schema: DurationInput,
+    role: 'schedule',
+    default: '30s',
+    inherited: true,
+    written: ({ intervalMs }: Monitor): unknown => formatDuration(intervalMs),
+    meaning: 'time between rounds, from `1s` to `1d`',
+  },
+  timeout: {
+    schema: DurationInput,
+    role: 'probe',
+    default: '10s',
+    inherited: true,
+    written: ({ check }: Monitor): unknown => formatDuration(check.timeoutMs),
+    meaning: 'time for all attempts, up to the interval',
+    defaultText: '`10s`; `30s` for a browser',
+  },
+  retries: {
+    schema: Type.Integer({ minimum: 0, maximum: 5 }),
+    role: 'probe',
+    default: 1,
+    inherited: true,
+    written: ({ check }: Monitor): unknown => check.retries.count,
+    meaning: 'extra attempts after transient network failures',
+  },
+  degradedAfter: {
+    schema: DurationInput,
+    role: 'probe',
+    inherited: true,
+    written: ({ check: { degradedAfterMs: ms } }: Monitor): unknown =>
+      ms === null ? null : formatDuration(ms),
+    meaning: 'slower responses count as degraded',
+    defaultText: 'never',
+  },
+  ipFamily: {
+    schema: IpFamily,
+    role: 'probe',
+    default: 'any',
+    inherited: true,
+    only: 'listed',
+    meaning: '`any`, `ipv4` or `ipv6`',
+  },
+  addresses: {
+    schema: Type.Enum(['any', 'all'], {
+      description:
+        '`any`: one responding address is enough. `all`: each is checked separately, and ' +
+        'the monitor is `partial` while some fail.',
+    }),
+    role: 'probe',
+    default: 'any',
+    inherited: true,
+    only: 'listed',
+    written: ({ check }: Monitor): unknown => check.addresses,
+    meaning: '`all` checks [every address](#addresses)',
+  },
+  expect: {
+    schema: Type.Enum(['up', 'down'], {
+      description: '`down`: nothing may answer there, such as a port that must be closed.',
+    }),
+    role: 'probe',
+    default: 'up',
+    only: 'listed',
+    written: ({ check }: Monitor): unknown => check.expect,
+    meaning: '`down`: [nothing may answer](#addresses)',
+  },
+  assertions: {
+    schema: AssertionsInput,
+    role: 'probe',
+    inherited: true,
+    written: ({ check, traffic = [] }: Monitor): unknown => [
+      ...check.assertions.map(writtenAssertion),
+      ...traffic.map(formatTrafficAssertion),
+    ],
+    meaning: 'see [assertions](assertions.md)',
+    defaultText: '`status < 400`',
+  },
+  warn: {
+    schema: WarnInput,
+    role: 'probe',
+    inherited: true,
+    only: 'probed',
+    written: ({ warn = [] }: Monitor): unknown => warn.map(writtenAssertion),
+    meaning: '[assertions that only warn](assertions.md#warn)',
+  },
+  expected_status: {
+    schema: Type.Integer({ minimum: 100, maximum: 599 }),
+    role: 'probe',
+    only: 'listed',
+    meaning: 'short for `status == N`; overrides the status in `defaults`',
+  },
+  pingMethod: {
+    schema: Type.Enum(['any', 'POST']),
+    role: 'schedule',
+    default: 'any',
+    inherited: true,
+    only: 'listed',
+    written: ({ pingMethod }: Monitor): unknown => pingMethod ?? 'any',
+    meaning: '`POST`: a [heartbeat](#heartbeats) refuses pings by GET and HEAD',
+  },
+  mode: {
+    schema: Type.Enum(['rotate', 'all']),
+    role: 'schedule',
+    default: 'rotate',
+    inherited: true,
+    written: ({ mode }: Monitor): unknown => mode,
+    meaning: 'regions take turns until one sees a failure; `all` always uses every region',
+  },
+  regions: {
+    schema: Type.Array(Type.String({ maxLength: 64 }), { minItems: 1, maxItems: 64 }),
+    role: 'decide',
+    default: ['*'],
+    inherited: true,
+    only: 'probed',
+    written: ({ regions }: Monitor): unknown => regions,
+    meaning: 'names or patterns such as `eu-*`',
+  },
+  quorum: {
+    schema: Type.Union([Type.String({ maxLength: 16 }), Type.Integer({ minimum: 1 })]),
+    role: 'decide',
+    default: 'majority',
+    inherited: true,
+    only: 'probed',
+    written: ({ policy }: Monitor): unknown => policy.quorum,
+    meaning: '`majority`, `all`, `any`, `2`, `2/3`, `60%` of the voting groups',
+  },
+  confirm: {
+    schema: Strict({ rounds: Rounds, after: Type.Optional(DurationInput) }),
+    role: 'schedule',
+    default: { rounds: 2, after: '5s' },
+    inherited: true,
+    written: ({ policy }: Monitor): unknown => ({
+      rounds: policy.confirmRounds,
+      after: formatDuration(policy.confirmAfterMs),
+    }),
+    meaning: 'how many rounds must agree, over at least how long',
+  },
+  recover: {
+    schema: Strict({ rounds: Rounds }),
+    role: 'schedule',
+    default: { rounds: 2 },
+    inherited: true,
+    written: ({ policy }: Monitor): unknown => ({ rounds: policy.recoverRounds }),
+    meaning: 'the same for recovery',
+  },
+  partial: {
+    schema: Type.Enum(['show', 'incident'], {
+      description: 'Whether a confirmed `partial` is only shown or opens an incident.',
+    }),
+    role: 'schedule',
+    default: 'show',
+    inherited: true,
+    written: ({ policy }: Monitor): unknown => (policy.partialOpens ? 'incident' : 'show'),
+    meaning: '`incident` opens an incident when only some regions fail',
+  },
+  alerts: {
+    schema: AlertsInput,
+    role: 'schedule',
+    inherited: true,
+    written: ({ alerts }: Monitor): unknown => alerts?.map(writtenAlert),
+    meaning: 'see [per-monitor alerts](alerts.md#per-monitor-alerts)',
+    defaultText: 'the routes',
+  },
+  dependsOn: {
+    schema: Type.Array(Dependency, { maxItems: 32, uniqueItems: true }),
+    role: 'schedule',
+    written: ({ dependsOn }: Monitor): unknown => dependsOn,
+    meaning: 'see [dependencies](alerts.md#dependencies)',
+  },
+  runbook: {
+    schema: writtenText(Type.String({ maxLength: 2_048 }), 'lines'),
+    role: 'describe',
+    written: ({ runbook }: Monitor): unknown => runbook,
+    meaning: 'a link or a note for those who are notified',
+  },
+  slo: {
+    schema: Nullable(ServiceLevelInput),
+    role: 'schedule',
+    inherited: true,
+    written: ({ slo }: Monitor): unknown => slo && writtenLevel(slo),
+    meaning: 'see [SLOs](slos.md)',
+  },
+  warnings: {
+    schema: WarningsInput,
+    role: 'schedule',
+    default: 'on',
+    inherited: true,
+    written: ({ warnings, check }: Monitor): unknown => writtenWarnings(warnings, check.type),
+    meaning: '`off`, or a setting for each kind of [warning](warnings.md#settings)',
+  },
+  anomalies: {
+    schema: AnomaliesInput,
+    role: 'schedule',
+    default: anomalyPolicyOf({}).mode,
+    inherited: true,
+    only: 'probed',
+    written: (monitor: Monitor): unknown => anomalyPolicyOf(monitor),
+    meaning: 'see [anomalies](anomalies.md)',
+  },
+  publicFields: {
+    schema: PublicFields,
+    role: 'probe',
+    inherited: true,
+    only: 'probed',
+    written: ({ publicFields }: Monitor): unknown => publicFields,
+    meaning: 'names of values that look like [secrets](#secrets), and are none',
+  },
+  evidence: {
+    schema: EvidenceInput,
+    role: 'probe',
+    default: { captureBody: 'hash' },
+    inherited: true,
+    only: 'listed',
+    meaning: 'for HTTP and journeys: `none`, `hash`, or `excerpt` (adds 512 characters on failure)',
+  },
+} as const satisfies Readonly<Record<string, MonitorField>>;
+
+export const FIELD_ROWS: readonly (readonly [name: string, field: MonitorField])[] =
+  Object.entries(MONITOR_FIELDS);
+
+/** Whether monitors of this type have the shared field. */
+export function usesField(kind: CheckFacts, name: string): boolean {
+  const only = (MONITOR_FIELDS as Readonly<Record<string, MonitorField>>)[name]?.only;
+  if (only === undefined) return true;
+  return only === 'probed' ? kind.isPushed !== true : kind.uses.includes(name);
+}

@@ -1,0 +1,73 @@
+/** Complete monitors, as the engine uses them. `monitor-input.ts` has the input form. */
+import Type, { type Static } from 'typebox';
+import { AnomalyPolicy } from './anomalies.ts';
+import { Assertion } from '../assertions/assertion.ts';
+import { CheckDefinition } from '../checks/check.ts';
+import { PublicFields } from '../checks/common.ts';
+import { DecisionPolicy } from '../evidence/record.ts';
+import { parserOf } from '../parsing/parse.ts';
+import { RecipientName } from '../resources/recipient.ts';
+import { Nullable, Slug, Strict } from '../schema.ts';
+import { Dependency } from '../selectors/selector.ts';
+import { ServiceLevel } from '../resources/service-level.ts';
+import { TrafficAssertion } from '../assertions/traffic-assertion.ts';
+import { WarningSettings } from './warnings.ts';
+
+/** One revision of a monitor, with all defaults filled in. */
+export const Monitor = Strict({
+  id: Slug,
+  name: Type.String({ minLength: 1, maxLength: 200 }),
+  group: Nullable(Type.String({ maxLength: 200 })),
+  labels: Type.Record(Type.String({ maxLength: 63 }), Type.String({ maxLength: 200 })),
+  enabled: Type.Boolean(),
+  intervalMs: Type.Integer({ minimum: 1_000, maximum: 86_400_000 }),
+  /** `rotate`: one region per steady round. `all`: every region in every round. */
+  mode: Type.Enum(['rotate', 'all']),
+  /** Names or patterns (`eu-*`) of the regions to probe from. */
+  regions: Type.Array(
+    Type.String({
+      pattern: '^[a-z0-9*](?:[a-z0-9*-]{0,62})$',
+      patternErrorMessage:
+        'must be a region, or a pattern such as eu-*, of lower-case letters, digits and dashes',
+    }),
+    { minItems: 1, maxItems: 64 },
+  ),
+  policy: DecisionPolicy,
+  check: CheckDefinition,
+  /** The channels to notify; null for all. */
+  alerts: Nullable(
+    Type.Array(
+      Strict({
+        notify: RecipientName,
+        onResolve: Type.Boolean(),
+        /** Notify only once the alert has been open and unacknowledged this long; absent: immediately. */
+        afterMs: Type.Optional(Type.Integer({ minimum: 1, maximum: 604_800_000 })),
+        /** Repeat at this interval while it is open and unacknowledged; absent: never. */
+        remindEveryMs: Type.Optional(Type.Integer({ minimum: 60_000, maximum: 604_800_000 })),
+      }),
+      { maxItems: 16 },
+    ),
+  ),
+  /** Absent if a heartbeat takes pings by any method. */
+  pingMethod: Type.Optional(Type.Literal('POST')),
+  /** Headers, parameters and fields that are no secrets, although they look so; absent: none. */
+  publicFields: Type.Optional(PublicFields),
+  /** Monitors without which this one cannot work; absent: none. */
+  dependsOn: Type.Optional(
+    Type.Array(Dependency, { minItems: 1, maxItems: 32, uniqueItems: true }),
+  ),
+  runbook: Nullable(Type.String({ maxLength: 2_048 })),
+  /** Absent if the monitor has no SLO. */
+  slo: Type.Optional(ServiceLevel),
+  /** Absent for the defaults; see `warningLimitMs`. */
+  warnings: Type.Optional(WarningSettings),
+  /** Absent for the defaults; see `anomalyPolicyOf`. */
+  anomalies: Type.Optional(AnomalyPolicy),
+  /** Assertions that warn instead of failing the check; absent: none. */
+  warn: Type.Optional(Type.Array(Assertion, { minItems: 1, maxItems: 16 })),
+  /** Assertions on user traffic. */
+  traffic: Type.Optional(Type.Array(TrafficAssertion, { minItems: 1, maxItems: 16 })),
+});
+export type Monitor = Static<typeof Monitor>;
+
+export const monitorParser = parserOf(Monitor);

@@ -1,0 +1,128 @@
+/** Parses untyped input into typed values, or throws an error that lists every invalid field. */
+import { type Static, type TObject, type TProperties, type TSchema } from 'typebox';
+import { Build, Check, type EvaluateResult } from 'typebox/schema';
+import { TrustMonitorError, type ErrorCode } from '../errors.ts';
+import { fieldErrorsOf } from './field-errors.ts';
+import { errorsOf } from './discriminated-errors.ts';
+import { isObject, pickBy } from '../values/objects.ts';
+
+export interface Parser<T> {
+  /** Returns `value` typed, or throws with `code` and one field error per fault. */
+  parse(value: unknown, what?: string): T;
+  /** Parses JSON text first; malformed JSON has the code `input.malformed`. */
+  parseJson(text: string, what?: string): T;
+  readonly check: (value: unknown) => value is T;
+}
+
+/**
+ * A schema is interpreted this many times before it is compiled. Compiling takes 5 to 20 ms in a fresh process and an
+ * interpreted check 10 to 100 us, so only long-running processes compile.
+ */
+const INTERPRETED_CHECKS = 64;
+
+/** Invalid input throws an error with `code`. */
+export function parserOf<S extends TSchema>(
+  schema: S,
+  code: ErrorCode = 'input.invalid',
+): Parser<Static<S>> {
+  const fits = checkerOf(schema);
+
+  function parse(value: unknown, what = 'input'): Static<S> {
+    if (fits(value)) return value;
+    const fields = fieldErrorsOf(errorsOf(schema, value));
+    const first = fields[0] ?? { pointer: '', detail: 'does not fit the schema' };
+    throw new TrustMonitorError(
+      code,
+      `${what} is not valid: ${first.pointer || '/'} ${first.detail}`,
+      { fields, where: first.pointer || '/' },
+    );
+  }
+
+  return parserFrom(parse, fits);
+}
+
+/** Completes a parser with `parseJson`. */
+export function parserFrom<T>(parse: Parser<T>['parse'], check: Parser<T>['check']): Parser<T> {
+  return { parse, check, parseJson: (text, what) => parse(parseJsonText(text, what), what) };
+}
+
+/**
+ * A parser for messages between processes, which may run different releases during an upgrade. Unknown fields are
+ * dropped. Incompatible changes raise `v`, and are rejected with `message.version`.
+ */
+export function messageParserOf<P extends TProperties>(
+  schema: TObject<P>,
+): Parser<Static<TObject<P>>> {
+  const strict = signedMessageParserOf(schema);
+  const known = new Set(Object.keys(schema.properties));
+  const withoutUnknown = (value: unknown): unknown =>
+    isObject(value) && Object.keys(value).some((name) => !known.has(name))
+      ? pickBy(value, (_value, name) => known.has(name))
+      : value;
+  return parserFrom((value, what) => strict.parse(withoutUnknown(value), what), strict.check);
+}
+
+/**
+ * As `messageParserOf`, for signed messages, where no field may be dropped. Takes one schema for each
+ * version, from 1 on.
+ */
+export function signedMessageParserOf<S extends TSchema>(
+  first: S,
+  ...later: readonly S[]
+): Parser<Static<S>> {
+  const parserOfFirst = parserOf(first, 'message.malformed');
+  const parsers = [parserOfFirst, ...later.map((schema) => parserOf(schema, 'message.malformed'))];
+  const newest = parsers.length;
+  const parserFor = (value: unknown): Parser<Static<S>> | undefined =>
+    parsers[versionOf(value) - 1];
+  const parse = (value: unknown, what = 'message') => {
+    const version = versionOf(value);
+    if (version > newest) {
+      throw new TrustMonitorError(
+        'message.version',
+        `${what} is of format ${version}; this build reads up to ${newest}: update it`,
+      );
+    }
+    return (parserFor(value) ?? parserOfFirst).parse(value, what);
+  };
+  return parserFrom(parse, (value): value is Static<S> => parserFor(value)?.check(value) ?? false);
+}
+
+/** Falls back to 1 for a missing or invalid `v`. */
+function versionOf(value: unknown): number {
+  const version = isObject(value) ? value['v'] : undefined;
+  return typeof version === 'number' && Number.isInteger(version) && version > 0 ? version : 1;
+}
+
+/** Throws `input.malformed`. */
+function parseJsonText(text: string, what = 'input'): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch (cause) {
+    throw new TrustMonitorError('input.malformed', `${what} is not JSON: ${String(cause)}`, {
+      cause,
+    });
+  }
+}
+
+function checkerOf<S extends TSchema>(schema: S): (value: unknown) => value is Static<S> {
+  let interpreted = 0;
+  let compiled: EvaluateResult | undefined;
+  return (value): value is Static<S> => {
+    if (compiled === undefined && interpreted < INTERPRETED_CHECKS) {
+      interpreted += 1;
+      return Check(schema, value);
+    }
+    compiled ??= compile(schema);
+    return compiled.Check(value);
+  };
+}
+
+function compile(schema: TSchema): EvaluateResult {
+  const compiled = Build(schema).Evaluate();
+  // Until the code is read, V8 keeps it as its fragments: 3 MB for a monitor.
+  compiled.Code().trim();
+  // TypeBox keeps those of its last build.
+  Build(true);
+  return compiled;
+}

@@ -1,0 +1,212 @@
+/** Status pages, the public view of monitors: their input form and their stored form. */
+import Type, { type Static } from 'typebox';
+import { Selector } from '../selectors/selector.ts';
+import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { writtenText } from '../parsing/text.ts';
+
+const Line = writtenText(
+  Type.String({
+    minLength: 1,
+    maxLength: 100,
+    pattern: String.raw`\S`,
+    patternErrorMessage: 'must not be blank',
+  }),
+);
+const Colour = Type.String({ pattern: '^#[0-9a-fA-F]{6}$', examples: ['#1a6b54'] });
+const Colours = Strict({ background: Colour, text: Colour });
+const Address = Type.String({
+  maxLength: 2_048,
+  pattern: '^https?://[^\\s"<>]+$',
+  examples: ['https://shop.example/'],
+});
+
+const Group = Strict({
+  name: Line,
+  /** Without it the group has no monitors. */
+  select: Type.Optional(Selector),
+  components: Type.Optional(
+    Type.Array(Strict({ id: Slug, name: Line }), {
+      maxItems: 50,
+      description:
+        'Components that no monitor covers. Only a declared incident changes their state.',
+    }),
+  ),
+  folded: Type.Optional(
+    Type.Boolean({ description: 'The group starts folded while all of it is operational.' }),
+  ),
+});
+
+export const StatusPage = Strict({
+  id: Slug,
+  title: Line,
+  description: Type.Optional(writtenText(Type.String({ maxLength: 500 }))),
+  /** The title's link. */
+  homepage: Type.Optional(Address),
+  logo: Type.Optional(
+    Type.String({
+      // 64 KiB in base64, plus the prefix.
+      maxLength: 87_420,
+      pattern:
+        '^(?:https?://[^\\s"<>]{1,2040}|data:image/(?:png|webp|jpeg);base64,[A-Za-z0-9+/]+={0,2})$',
+      description:
+        'PNG, WebP or JPEG as a data URL, of at most 64 KiB: a file of the page, exported with it. ' +
+        "Or an image's address, which visitors' browsers load it from.",
+    }),
+  ),
+  /** `#rrggbb`, of links and of the line above the page. */
+  accent: Type.Optional(Colour),
+  /** Overrides the theme. Each pair needs a contrast of at least 4.5 to 1. */
+  colours: Type.Optional(Strict({ light: Type.Optional(Colours), dark: Type.Optional(Colours) })),
+  /** In the order of the page. A monitor is shown in the first group that selects it. */
+  groups: Type.Array(Group, { minItems: 1, maxItems: 50 }),
+  /** Public display names, by monitor id. */
+  names: Type.Optional(Type.Record(Slug, Line)),
+  draft: Type.Optional(
+    Type.Boolean({
+      description:
+        'Only people who are signed in can open a draft, and it notifies no subscribers.',
+    }),
+  ),
+  language: Type.Optional(
+    Type.Enum(['en', 'de', 'fr', 'es', 'pt', 'ja', 'zh', 'ar'], {
+      description:
+        'Of the page, its mails and its feeds; `en` by default. The others are machine-translated.',
+    }),
+  ),
+  responseTimes: Type.Optional(
+    Type.Boolean({ description: 'Show the median response times of the last 24 hours.' }),
+  ),
+  listed: Type.Optional(
+    Type.Boolean({
+      description:
+        'Whether `/status` names it where there are several pages; true by default. ' +
+        'An unlisted page can still be opened.',
+    }),
+  ),
+  domain: Type.Optional(
+    Type.String({
+      maxLength: 253,
+      pattern: '^(?:[a-z0-9][a-z0-9-]{0,62}\\.)+[a-z][a-z0-9-]{1,62}$',
+      patternErrorMessage: 'must be a host name in lower case, such as status.example.com',
+      description:
+        'Requests for this host get the page and nothing else. Setting it needs `admin`.',
+      examples: ['status.example.com'],
+    }),
+  ),
+  access: Type.Optional(
+    Type.Enum(['public', 'password', 'sign-in'], {
+      description:
+        'Who can open the page; `public` by default. A change removes the subscribers of a private page.',
+    }),
+  ),
+  password: Type.Optional(
+    Type.String({
+      minLength: 8,
+      maxLength: 200,
+      description: 'For `access: password`. Never returned; omit it to keep the stored one.',
+    }),
+  ),
+  showBlips: Type.Optional(
+    Type.Boolean({ description: 'Also list and announce outages of less than two minutes.' }),
+  ),
+  updates: Type.Optional(
+    Strict({
+      channel: Type.Optional(
+        Type.String({
+          maxLength: 63,
+          description: 'An email channel: its server sends updates to subscribers.',
+        }),
+      ),
+      webhooks: Type.Optional(
+        Type.Boolean({ description: 'Visitors can subscribe a webhook or Slack.' }),
+      ),
+    }),
+  ),
+  evidence: Type.Optional(
+    Type.Boolean({
+      description:
+        'Whether visitors may download the evidence bundles of incidents. A bundle holds the check as ' +
+        'it was signed: its address, headers and assertions, but no secret. Without this nothing of a ' +
+        "monitor's configuration is in any file of the page.",
+    }),
+  ),
+});
+export type StatusPage = Static<typeof StatusPage>;
+
+/** An exported page. Paths are relative to `base`. */
+export const StatusPageFiles = Strict({
+  base: Type.String({
+    maxLength: 2_048,
+    pattern: '^https?://[^\\s"<>?#]+/$',
+    description: 'The URL it will be served at, with a trailing slash.',
+    examples: ['https://status.example/'],
+  }),
+  files: Type.Array(
+    Strict({
+      path: Type.String(),
+      type: Type.String(),
+      text: Type.String(),
+      /** For a binary file: how `text` encodes its bytes. */
+      encoding: Type.Optional(Type.Literal('base64')),
+    }),
+  ),
+});
+export type StatusPageFiles = Static<typeof StatusPageFiles>;
+
+export const PageSubscriber = Strict({
+  id: Uuid7,
+  kind: Type.Enum(['email', 'slack', 'webhook']),
+  address: Type.String({ description: 'An email address, or the host of a webhook.' }),
+  /** The ids of the components that it chose; null for all. */
+  components: Type.Optional(Nullable(Type.Array(Slug))),
+  confirmedAt: Nullable(Timestamp),
+  /** When the receiver refused it permanently. It gets nothing until it subscribes again. */
+  suspendedAt: Nullable(Timestamp),
+  /** Why the last message failed; null if it arrived. */
+  lastError: Nullable(Type.String()),
+});
+export type PageSubscriber = Static<typeof PageSubscriber>;
+
+/** A row of a status page. */
+export const PageComponent = Strict({
+  id: Slug,
+  name: Type.String(),
+  group: Type.String(),
+  /** False if no monitor covers it. */
+  monitored: Type.Boolean(),
+});
+export type PageComponent = Static<typeof PageComponent>;
+
+/** The certificate of a page's custom domain. */
+export const DomainCertificate = Strict({
+  state: Type.Enum(['unmanaged', 'pending', 'issued', 'failed'], {
+    description: '`unmanaged`: this server orders none, or the page is a draft or has no domain.',
+  }),
+  expiresAt: Nullable(Timestamp),
+  /** Why the last order failed. */
+  error: Nullable(Type.String()),
+});
+export type DomainCertificate = Static<typeof DomainCertificate>;
+
+/** What the groups of a page select a monitor by. */
+export const PlacesQuery = Strict({
+  id: Type.String({ maxLength: 200 }),
+  name: Type.String({ maxLength: 1_000 }),
+  group: Nullable(Type.String({ maxLength: 1_000 })),
+  labels: Type.Record(Type.String(), Type.String()),
+});
+export type PlacesQuery = Static<typeof PlacesQuery>;
+
+/** A status page that shows a monitor. */
+export const PublicPlace = Strict({
+  page: Slug,
+  title: Type.String(),
+  group: Type.String(),
+  access: Type.Enum(['public', 'password', 'sign-in']),
+  draft: Type.Boolean(),
+  /** The page publishes the evidence of incidents, with the monitor's target. */
+  evidence: Type.Boolean(),
+  /** Visitors can subscribe to it. */
+  notifies: Type.Boolean(),
+});
+export type PublicPlace = Static<typeof PublicPlace>;

@@ -1,0 +1,138 @@
+/** What a team tells its customers: incidents declared by hand, and updates of any incident. */
+import Type, { type Static } from 'typebox';
+import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { writtenText } from '../parsing/text.ts';
+
+export const UpdatePhase = Type.Enum(
+  ['investigating', 'identified', 'monitoring', 'resolved', 'postmortem'],
+  {
+    description:
+      '`resolved` ends a declared incident, and an earlier phase reopens it. A measured incident ' +
+      'ends only when its monitor recovers. `postmortem` changes nothing.',
+  },
+);
+export type UpdatePhase = Static<typeof UpdatePhase>;
+
+export const Impact = Type.Enum(['none', 'degraded', 'partial', 'down'], {
+  description: 'The state that its components show while it is open. `none` is an announcement.',
+});
+export type Impact = Static<typeof Impact>;
+
+const Title = writtenText(
+  Type.String({ minLength: 1, maxLength: 150, examples: ['Refunds are late'] }),
+);
+const Text = writtenText(
+  Type.String({
+    minLength: 1,
+    maxLength: 20_000,
+    description: 'Markdown, without HTML or images.',
+  }),
+  'lines',
+);
+
+export const StatusUpdateInput = Strict({
+  /** A measured or a declared incident. */
+  incident: Uuid7,
+  text: Text,
+  phase: Type.Optional(UpdatePhase),
+});
+export type StatusUpdateInput = Static<typeof StatusUpdateInput>;
+
+export const StatusUpdateCorrection = Strict({
+  text: Type.Optional(Text),
+  phase: Type.Optional(UpdatePhase),
+  redact: Type.Optional(
+    Type.Boolean({
+      description: 'Erase the earlier wordings. The update is still marked as edited.',
+    }),
+  ),
+});
+export type StatusUpdateCorrection = Static<typeof StatusUpdateCorrection>;
+
+/** A correction, with what it replaced. */
+const Edit = Strict({
+  at: Timestamp,
+  by: Type.String(),
+  /** Null if it was redacted. */
+  before: Nullable(Type.String()),
+});
+
+export const StatusUpdate = Strict({
+  id: Uuid7,
+  incident: Uuid7,
+  at: Timestamp,
+  /** Status pages never show it. */
+  by: Type.String(),
+  phase: Nullable(UpdatePhase),
+  text: Type.String(),
+  /** Oldest first. */
+  edits: Type.Array(Edit),
+});
+export type StatusUpdate = Static<typeof StatusUpdate>;
+
+const DeclaredFields = Strict({
+  title: Type.Optional(Title),
+  impact: Type.Optional(Impact),
+  components: Type.Optional(
+    Type.Array(writtenText(Type.String({ minLength: 1, maxLength: 200 })), {
+      maxItems: 200,
+      description: 'Components of the page, by id or name. Without any it concerns the whole page.',
+    }),
+  ),
+  incidents: Type.Optional(
+    Type.Array(Uuid7, {
+      maxItems: 200,
+      description: 'Measured incidents that the page and its subscribers get as this one.',
+    }),
+  ),
+});
+export const DeclaredIncidentChanges = Strict({
+  ...DeclaredFields.properties,
+  redact: Type.Optional(
+    Type.Boolean({ description: 'Erase the earlier titles. The title is still marked as edited.' }),
+  ),
+});
+export type DeclaredIncidentChanges = Static<typeof DeclaredIncidentChanges>;
+
+/** By default the impact is `degraded`, and the phase `investigating`. */
+export const DeclaredIncidentInput = Strict({
+  page: Slug,
+  ...DeclaredFields.properties,
+  title: Title,
+  /** The first update. */
+  text: Type.Optional(Text),
+  phase: Type.Optional(UpdatePhase),
+});
+export type DeclaredIncidentInput = Static<typeof DeclaredIncidentInput>;
+
+/** Neither measured nor signed: it never counts towards uptime, SLOs or reports. */
+export const DeclaredIncident = Strict({
+  id: Uuid7,
+  page: Slug,
+  title: Type.String(),
+  /** Corrections of the title, oldest first. */
+  edits: Type.Array(Edit),
+  impact: Impact,
+  components: Type.Array(Slug),
+  incidents: Type.Array(Uuid7),
+  state: Type.Enum(['open', 'resolved']),
+  /** Null for an announcement without a phase. */
+  phase: Nullable(UpdatePhase),
+  openedAt: Timestamp,
+  resolvedAt: Nullable(Timestamp),
+  /** Where visitors read it. */
+  url: Type.String(),
+  /** Oldest first. */
+  updates: Type.Array(StatusUpdate),
+});
+export type DeclaredIncident = Static<typeof DeclaredIncident>;
+
+export const PostmortemDraft = Strict({ text: Type.String({ description: 'Markdown.' }) });
+
+export const StatusUpdateList = Strict({ updates: Type.Array(StatusUpdate) });
+
+export const StatusUpdatePreviewInput = Strict({ text: Text });
+
+export const StatusUpdatePreview = Strict({
+  html: Type.String({ description: 'As status pages show it.' }),
+});

@@ -1,0 +1,21 @@
+/** Selects monitors for silences, routes, maintenance, status pages, SLOs and dependencies. */
+import Type, { type Static } from 'typebox';
+import { Slug, Strict } from '../schema.ts';
+import { writtenText } from '../parsing/text.ts';
+
+/** `*` matches zero or more characters. */
+const Pattern = writtenText(Type.String({ minLength: 1, maxLength: 200 }));
+const Patterns = Type.Optional(Type.Array(Pattern, { minItems: 1, maxItems: 64 }));
+
+/** All given fields must match, each by any of its patterns. An empty selector matches everything. */
+export const Selector = Strict({
+  /** By id or by name. */
+  monitors: Patterns,
+  groups: Patterns,
+  labels: Type.Optional(Type.Record(Type.String({ maxLength: 63 }), Pattern)),
+});
+export type Selector = Static<typeof Selector>;
+
+/** A dependency: one monitor by id, or all that a selector matches. */
+export const Dependency = Type.Union([Slug, Selector]);
+export type Dependency = Static<typeof Dependency>;

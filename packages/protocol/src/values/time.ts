@@ -1,0 +1,57 @@
+/** Instants: milliseconds since the Unix epoch in code, RFC 3339 in messages. */
+import Type from 'typebox';
+import type { Timestamp } from '../schema.ts';
+
+/**
+ * A timestamp in common notations: RFC 3339, with a space for the T, an offset without its colon
+ * (`git log`, `date +%z`) or `UTC` for the Z.
+ */
+export const Instant = (description = 'RFC 3339, with Z or an offset.') =>
+  Type.String({
+    maxLength: 40,
+    pattern: String.raw`^\d{4}-\d{2}-\d{2}[Tt ]\d{2}:\d{2}(:\d{2}([.,]\d{1,9})?)? ?([Zz]|UTC|[+-]\d{2}(:?\d{2})?)$`,
+    patternErrorMessage:
+      'must be a day and a time with its zone, such as 2026-12-01T01:00:00Z or 2026-12-01 01:00 +01:00',
+    description,
+    examples: ['2026-12-01T01:00:00Z'],
+  });
+
+export const CronOf = (example: string) =>
+  Type.String({
+    minLength: 9,
+    maxLength: 100,
+    description: 'Five fields: minute, hour, day of the month, month, day of the week.',
+    examples: [example],
+  });
+
+export const Timezone = Type.String({
+  minLength: 1,
+  maxLength: 64,
+  description: 'An IANA time zone; daylight saving time is observed.',
+  examples: ['Europe/Berlin'],
+});
+
+/** Formats milliseconds since the epoch as RFC 3339 UTC with three decimals. */
+export function formatTimestamp(epochMs: number): Timestamp {
+  return new Date(epochMs).toISOString();
+}
+
+/** Milliseconds since the epoch; `NaN` for an impossible date that the pattern let through. */
+export function parseTimestamp(text: Timestamp): number {
+  return Date.parse(text);
+}
+
+const PARTS = /^(\d{4}-\d{2}-(\d{2}))[Tt ](\d{2}:\d{2})(:\d{2})?(?:[.,](\d+))? ?(.+)$/;
+
+/** Milliseconds since the epoch; null for an impossible date or time. */
+export function parseInstant(text: string): number | null {
+  const match = PARTS.exec(text);
+  if (match === null) return null;
+  const [, date = '', day, time = '', seconds = ':00', fraction = '0', zone = ''] = match;
+  const offset = /^[+-]/.test(zone) ? zone.replace(':', '').padEnd(5, '0') : '+0000';
+  const isoZone = `${offset.slice(0, 3)}:${offset.slice(3)}`;
+  const ms = Date.parse(`${date}T${time}${seconds}.${fraction.slice(0, 3)}${isoZone}`);
+  // The 31st of a shorter month would be taken for a day of the next.
+  const isDay = new Date(`${date}T00:00:00Z`).getUTCDate() === Number(day);
+  return Number.isNaN(ms) || !isDay ? null : ms;
+}

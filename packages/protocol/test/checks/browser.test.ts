@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest';
+import {
+  Bundle,
+  checkKindOf,
+  completeMonitor,
+  completeMonitorWithSecrets,
+  hasFieldSince5,
+  monitorInputParser,
+  writtenMonitor,
+} from '../../src/index.ts';
+
+const url = 'https://shop.example/login';
+const complete = (fields: object) =>
+  completeMonitorWithSecrets(monitorInputParser.parse({ name: 'A', type: 'browser', ...fields }));
+
+const SIGN_IN = [
+  { open: `${url}?token=abcd` },
+  { fill: { label: 'Password', with: 'open-sesame' } },
+  { click: { role: 'button', name: 'Sign in' }, timeout: '3s' },
+];
+
+test('a password is a secret even if it is not marked, and the monitor is written back as it was', () => {
+  const { monitor, secrets } = complete({
+    steps: SIGN_IN,
+    warn: ['page.cls < 0.1', 'page.lcp < 2s'],
+  });
+  expect(secrets).toEqual({ 'steps.0.http.query.token': 'abcd', 'steps.1.fill': 'open-sesame' });
+  expect(JSON.stringify(monitor)).not.toMatch(/abcd|sesame/);
+  expect(monitor.check.timeoutMs).toBe(30_000);
+  const written = writtenMonitor(monitor);
+  expect(written.warn).toEqual(['page.cls < 0.1', 'page.lcp < 2s']);
+  expect(completeMonitor(written)).toEqual(monitor);
+  expect(writtenMonitor(complete({ url }).monitor)).toEqual({
+    id: 'a',
+    name: 'A',
+    type: 'browser',
+    url,
+  });
+});
+
+test('only its evidence needs format 5', () => {
+  const isNew = (type: string) =>
+    hasFieldSince5(Bundle, { definitions: [complete({ url, type }).monitor.check] });
+  expect([isNew('browser'), isNew('http')]).toEqual([true, false]);
+});
+
+test('a stored secret is bound to the actions before it, and to its field', () => {
+  const destination = (steps: readonly object[]) => {
+    const { check } = complete({ steps }).monitor;
+    return checkKindOf(check).destinationOf(check, {
+      pointer: '/browser/steps/1/fill/with',
+      originOf: String,
+    });
+  };
+  const steps: readonly object[] = SIGN_IN;
+  expect(destination(steps.with(2, { expect: { text: 'A' } }))).toEqual(destination(steps));
+  expect(destination(steps.with(0, { open: 'https://other.example/' }))).not.toEqual(
+    destination(steps),
+  );
+  const led = { open: `${url}?token=abcd`, query: { next: 'https://other.example/' } };
+  expect(destination(steps.with(0, led))).not.toEqual(destination(steps));
+  expect(destination(steps.with(1, { fill: { label: 'Comment', with: 'a' } }))).not.toEqual(
+    destination(steps),
+  );
+});
+
+test.each([
+  [{ steps: [{ click: { text: 'A' } }] }, '/url is required, unless the first step is `open`'],
+  [{ url, steps: [{ click: { name: 'A' } }] }, '/steps/0/click/role is required with `name`'],
+  [{ url, steps: [{ click: { role: 'buton' } }] }, 'is not an ARIA role such as button'],
+  [
+    { url, steps: [{ click: { label: 'A', css: 'b' } }] },
+    '/steps/0/click/css cannot be combined with label',
+  ],
+  [{ url, steps: [{ click: { lable: 'A' } }] }, '/steps/0/click/lable'],
+  [{ url, steps: [{ click: { text: 'A' }, expect: { text: 'B' } }] }, 'begin a new step'],
+  [{ url, steps: [{ clik: { text: 'A' } }] }, '/steps/0/clik'],
+  [{ type: 'journey', steps: [{ name: 'A', request: { url, a: 1, b: 2 } }] }, '/steps/0/request/a'],
+  [{ url, steps: [{ press: { key: 'Return' } }] }, 'is not a key such as Enter'],
+  [{ url, steps: [{ name: 'A', request: { url } }] }, '/steps/0/request'],
+  [{ url: 'https://a:b@shop.example/' }, 'write them under `browser.auth`'],
+  [{ url, timeout: '2s' }, '/timeout must be at least 5s'],
+  [{ url, type: 'http', steps: SIGN_IN }, 'write type: browser'],
+  [{ type: 'journey', steps: [{ name: 'A' }] }, '/steps/0/request'],
+  [
+    { url, type: 'http', assertions: ['page.errors == 0'] },
+    'cannot be asked of a monitor of type http',
+  ],
+])('%j is refused', (fields, message) => {
+  expect(() => complete(fields)).toThrow(message);
+});
