@@ -5,7 +5,7 @@ import { createGuard, type Plugin } from '@trustmonitor/probes';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import { messageOf } from './errors.ts';
 import { readPluginsFile } from './plugins.ts';
-import { readJoined, settingsOf } from './membership/joined.ts';
+import { readJoined, settingsOf } from './joined.ts';
 import { Slug, TrustMonitorError, parserOf, readAll } from '@trustmonitor/protocol';
 
 /** An endpoint whose response shows that the agent's network works. */

@@ -4,7 +4,7 @@ import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import { errnoOf } from './errors.ts';
-import { writeDurably } from './spool/disk.ts';
+import { writeDurably } from './disk.ts';
 
 const OWNER_ONLY_FOLDER = 0o700;
 const OWNER_ONLY_FILE = 0o600;

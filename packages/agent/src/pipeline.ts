@@ -36,7 +36,7 @@ import { Traffic } from './traffic/traffic.ts';
 import { canariesOf, createCanaries } from './vitals/canaries.ts';
 import type { OwnClock } from './vitals/own-clock.ts';
 import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
-import { startKeepalives, type Keepalives } from './vitals/keepalive.ts';
+import { startKeepalives, type Keepalives } from './keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
 import { nameServerCanary } from './vitals/name-servers.ts';
 import { watchShortages } from './vitals/shortages.ts';

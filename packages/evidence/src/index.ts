@@ -59,7 +59,7 @@ export {
   isOfUnknownSize,
   mayExplain,
 } from './keyring/continuity.ts';
-export { isBeforeGap, judgeCrossing, type CrossingWitness } from './log/crossing.ts';
+export { isBeforeGap, judgeCrossing, type CrossingWitness } from './verify/crossing.ts';
 export { ringSignersOf } from './keyring/signers.ts';
 export { wasValid } from './keyring/validity.ts';
 export { verifyKeyRings, verifyNextKeyRing } from './keyring/verify.ts';
@@ -133,11 +133,11 @@ export {
 export { isRuleOf, provesRevision } from './verify/history.ts';
 export { parseRule, signRule, termsOf } from './rule/statement.ts';
 export { markerPayload, saltDigestOf } from './rule/marker.ts';
-export { buildReportFile } from './uptime/file.ts';
+export { buildReportFile } from './bundle/report-file.ts';
 export { parseGateStatement, signGate } from './gate/statement.ts';
 
-export { isLocalGroup, networkBasis } from './grade/basis.ts';
-export { computeGrade, type Grade } from './grade/grade.ts';
+export { isLocalGroup, networkBasis } from './verify/basis.ts';
+export { computeGrade, type Grade } from './verify/grade.ts';
 export { verifyBundle } from './verify/verify.ts';
 export { verifyReport } from './verify/uptime.ts';
 export { witnessedByMs } from './verify/maintenance.ts';

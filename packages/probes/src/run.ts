@@ -8,7 +8,7 @@ import {
   type Secrets,
   type Warning,
 } from '@trustmonitor/protocol';
-import { Document } from './assertions/document.ts';
+import { Document } from './document.ts';
 import {
   deadlineFailure,
   excerpt,
@@ -17,10 +17,10 @@ import {
   toFailure,
   type Stage,
 } from './failure.ts';
-import { decodeText } from './http/charset.ts';
+import { decodeText } from './charset.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Answer, emptyObservation, emptyPhases } from './observation.ts';
-import type { Issued } from './revocation/x509.ts';
+import type { Issued } from './x509.ts';
 import { echoesOf, redacted, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
 

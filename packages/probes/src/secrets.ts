@@ -1,6 +1,6 @@
 /** Redacts secrets from reports. */
 import { secretPartsOf, type Secrets } from '@trustmonitor/protocol';
-import { encodeHtml } from './html/encode.ts';
+import { encodeHtml } from './encode-html.ts';
 import type { Attempt } from './probe.ts';
 
 /** Shorter values would match by chance. */

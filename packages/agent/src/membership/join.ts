@@ -17,7 +17,7 @@ import { post, urlAt } from './api.ts';
 import { fetchAuthority, withDefaults, writeAuthority } from './authority.ts';
 import { findBroker } from './broker-way.ts';
 import { hasCredential, requestCredential, writeCredential } from './credential.ts';
-import { hasJoined, readJoined, writeJoined, writeJoinedRoot, type Joined } from './joined.ts';
+import { hasJoined, readJoined, writeJoined, writeJoinedRoot, type Joined } from '../joined.ts';
 import { giveToOwner, replaceIdentity, stagingIn } from './rejoin.ts';
 import { claimsOf } from './token.ts';
 

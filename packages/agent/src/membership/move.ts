@@ -7,7 +7,7 @@ import { gatewayUrlOf, hostsOf, isGatewayUrl, type ServerMove } from '@trustmoni
 import type { Logger } from 'pino';
 import type { AgentConfig } from '../config.ts';
 import { messageOf } from '../errors.ts';
-import { readJoined, writeJoined } from './joined.ts';
+import { readJoined, writeJoined } from '../joined.ts';
 
 const RETRY_MS = 60_000;
 

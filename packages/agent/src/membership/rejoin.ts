@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { lchown, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from '../data-directory.ts';
-import { ROOT_FILE } from './joined.ts';
+import { ROOT_FILE } from '../joined.ts';
 
 /** What belongs to one set of keys. `agent.json` goes first, so that a crash leaves a folder that has not joined. */
 const IDENTITY = [

@@ -4,7 +4,7 @@
  */
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncFolder } from './disk.ts';
+import { syncFolder } from '../disk.ts';
 import { decodeFile, fileName } from './file.ts';
 
 const NAME = /^\d+\.tmp$/;

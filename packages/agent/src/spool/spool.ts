@@ -36,7 +36,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureFolder, unwritable } from '../data-directory.ts';
 import { openAside, type Aside } from './aside.ts';
-import { readSlice, syncFolder, writeSynced } from './disk.ts';
+import { readSlice, syncFolder, writeSynced } from '../disk.ts';
 import { draftName, recoverDrafts } from './draft.ts';
 import {
   decodeFile,

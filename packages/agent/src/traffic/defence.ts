@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { readOrCreatePrivateFile } from '../data-directory.ts';
 import { Bans, type BansOptions } from './bans/bans.ts';
-import { Crawlers } from './bans/crawlers.ts';
+import { Crawlers } from './crawlers.ts';
 import { baselinesFile, type BaselinesFile } from './floods/baselines-file.ts';
 import { FloodWatch } from './floods/flood-watch.ts';
 import { IN_FULL, sightingWords, type Privacy } from './floods/words.ts';

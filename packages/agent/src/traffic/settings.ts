@@ -16,7 +16,7 @@ import Type, { type Static } from 'typebox';
 import { parse } from 'yaml';
 import { BAN_HELPER_SOCKET } from '../ban-helper/protocol.ts';
 import { errnoOf, messageOf } from '../errors.ts';
-import { rangeOf } from './bans/ranges.ts';
+import { rangeOf } from '../ranges.ts';
 import { clientReader, type ClientOf } from './floods/client.ts';
 
 const Text = Type.String({ minLength: 1, maxLength: 4_096 });

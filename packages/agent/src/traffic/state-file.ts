@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Parser } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { errnoOf } from '../errors.ts';
-import { writeWhole } from '../spool/disk.ts';
+import { writeWhole } from '../disk.ts';
 
 export class StateFile<T> {
   readonly #path: string;

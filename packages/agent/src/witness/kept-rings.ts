@@ -3,7 +3,7 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ringsKept, type KeptRing, type SealedRing } from '@trustmonitor/protocol';
 import { ensureFolder } from '../data-directory.ts';
-import { writeWhole } from '../spool/disk.ts';
+import { writeWhole } from '../disk.ts';
 
 const RING_FILE = /^(\d{16})-([0-9a-f]{64})$/;
 

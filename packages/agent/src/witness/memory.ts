@@ -6,7 +6,7 @@ import { decodeHex, encodeHex, type KnownTree } from '@trustmonitor/evidence';
 import { Count, Sha256Hex, Strict, parserOf } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { parseDataFile } from '../data-directory.ts';
-import { writeDurably } from '../spool/disk.ts';
+import { writeDurably } from '../disk.ts';
 
 /** In an agent's data folder. */
 export const MEMORY_FILE = 'witness.json';

@@ -8,7 +8,7 @@ import { Count, RootFile, Strict, parserOf } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
 import { ensureFolder, parseDataFile } from '../data-directory.ts';
 import { WITNESS_KEY_FILE } from '../identity.ts';
-import { writeDurably } from '../spool/disk.ts';
+import { writeDurably } from '../disk.ts';
 import { MEMORY_FILE } from './memory.ts';
 
 /** The root is for a backup without a checkpoint that this witness cosigned. */

@@ -11,7 +11,7 @@ import {
 import type { Logger } from 'pino';
 import { messageOf } from '../errors.ts';
 import { limitLog } from '../log-limit.ts';
-import { readJoinedRoot } from '../membership/joined.ts';
+import { readJoinedRoot } from '../joined.ts';
 import type { Seen } from './seen.ts';
 import type { Tail } from './tail.ts';
 import type { Witness } from './witness.ts';

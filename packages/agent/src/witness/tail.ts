@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Count, Strict, TAIL_PAGE, parserOf, type SealedRecord } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
 import { parseDataFile, ensureFolder } from '../data-directory.ts';
-import { writeDurably, writeWhole } from '../spool/disk.ts';
+import { writeDurably, writeWhole } from '../disk.ts';
 import { KeptRings } from './kept-rings.ts';
 import { readRestored, type Restored } from './restored.ts';
 

@@ -7,7 +7,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startDnsServer } from '../../../probes/test/support/dns-server.ts';
 import { sendBlocks } from '../../src/ban-helper/client.ts';
 import { openDenyList, startBanHelper } from '../../src/index.ts';
-import { Crawlers } from '../../src/traffic/bans/crawlers.ts';
+import { Crawlers } from '../../src/traffic/crawlers.ts';
 import { Defence } from '../../src/traffic/defence.ts';
 import { parseSources } from '../../src/traffic/settings.ts';
 import { logTo, type LogLine } from '../kit/network.ts';

@@ -97,7 +97,7 @@ test('an unknown command is detected', () => {
 
 test('the page of installations names only units, services and commands that exist', () => {
   const page = pageOf('installations.md');
-  const source = (path: string) => readFileSync(new URL(`../../../${path}`, FOLDER), 'utf8');
+  const source = (path: string) => readFileSync(new URL(`../../${path}`, FOLDER), 'utf8');
   const named = (pattern: RegExp) =>
     [...page.matchAll(pattern)].flatMap(([, names = '']) => names.split(' '));
   const units = [

@@ -1,7 +1,7 @@
 /** Verifies one incident, of a bundle or a report, against verified key rings. */
 import type { IncidentEvidence } from '@trustmonitor/protocol';
-import { incidentBasis, stampsFound } from '../grade/basis.ts';
-import type { Basis } from '../grade/grade.ts';
+import { incidentBasis, stampsFound } from './basis.ts';
+import type { Basis } from './grade.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { checkChain } from './chain.ts';
 import { checkVoteFreshness } from './freshness.ts';

@@ -5,7 +5,7 @@ import {
   type UptimeStatement,
 } from '@trustmonitor/protocol';
 import type { SignatureVerifier } from '../ed25519/types.ts';
-import type { Grade } from '../grade/grade.ts';
+import type { Grade } from './grade.ts';
 import type { ReportedFinding } from './findings.ts';
 
 /** Every check, in the order in which they are made; `docs/evidence.md` lists the same. */

@@ -3,8 +3,8 @@
  * then the figure, computed again from those incidents and the maintenance that was announced.
  */
 import type { ReportFile, RootFile } from '@trustmonitor/protocol';
-import { reportBasis, stampsFound } from '../grade/basis.ts';
-import type { Basis } from '../grade/grade.ts';
+import { reportBasis, stampsFound } from './basis.ts';
+import type { Basis } from './grade.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import type { IncidentSteps } from '../uptime/standing.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';

@@ -15,8 +15,8 @@ import {
   type Warning,
 } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
-import type { Document } from './document.ts';
-import { compileSchema, type JSONValue, matches, select } from './engines.ts';
+import type { Document } from '../document.ts';
+import { compileSchema, type JSONValue, matches, select } from '../engines.ts';
 
 /** How much of a displayed text is redacted before it is truncated. */
 const MAX_ACTUAL_CHARS = 100_000;

@@ -11,11 +11,11 @@ import {
 } from '@trustmonitor/protocol';
 import { judge } from '../assertions/judge.ts';
 import { attempt } from '../attempt.ts';
-import { captureOf, withCleanErrors } from '../browser/capture.ts';
-import { jobOf, reserveMs } from '../browser/job.ts';
+import { captureOf, withCleanErrors } from './browser/capture.ts';
+import { jobOf, reserveMs } from './browser/job.ts';
 import type { BrowserReport } from '../browser/messages.ts';
-import { Tunnels } from '../browser/tunnels.ts';
-import { judgeReport } from '../browser/verdict.ts';
+import { Tunnels } from './browser/tunnels.ts';
+import { judgeReport } from './browser/verdict.ts';
 import { ProbeFailure } from '../failure.ts';
 import { emptyPhases } from '../observation.ts';
 import type { Attempt, Probe } from '../probe.ts';

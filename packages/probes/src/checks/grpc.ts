@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import type { GrpcCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
-import { percentDecoded } from '../http/charset.ts';
+import { percentDecoded } from '../charset.ts';
 import { headOf, MAX_SESSION_MB } from '../http/http2.ts';
 import { recordHead } from '../http/record.ts';
 import { connectTo } from '../net/connect.ts';

@@ -3,7 +3,7 @@ import { isIdempotent, MAX_SHAPED_BYTES, type HttpCheck } from '@trustmonitor/pr
 import { judgesContent, needsContent } from '../assertions/judge.ts';
 import { attempt } from '../attempt.ts';
 import { ProbeFailure } from '../failure.ts';
-import { AccessToken } from '../http/access-token.ts';
+import { AccessToken } from '../access-token.ts';
 import type { Cookies } from '../http/cookies.ts';
 import { codingsOf } from '../http/codings.ts';
 import { connectFor, noHttp2, speaksPlainHttp2 } from '../http/connection.ts';

@@ -1,6 +1,6 @@
 /** `tcp`: a connection, and optionally a scripted conversation. */
 import type { TcpCheck } from '@trustmonitor/protocol';
-import { matches } from '../assertions/engines.ts';
+import { matches } from '../engines.ts';
 import { attempt } from '../attempt.ts';
 import { connectTo } from '../net/connect.ts';
 import { Conversation, parseHex } from '../net/conversation.ts';

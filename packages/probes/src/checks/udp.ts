@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
 import type { UdpCheck } from '@trustmonitor/protocol';
-import { matches } from '../assertions/engines.ts';
+import { matches } from '../engines.ts';
 import { attempt } from '../attempt.ts';
 import { codeOf, isReadFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import { inHex, parseHex, quoted, wrongReply } from '../net/conversation.ts';

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebsocketCheck } from '@trustmonitor/protocol';
 import { WebSocket } from 'ws';
-import { matches } from '../assertions/engines.ts';
+import { matches } from '../engines.ts';
 import { judgesContent } from '../assertions/judge.ts';
 import { attempt } from '../attempt.ts';
 import {

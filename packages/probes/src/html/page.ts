@@ -4,7 +4,7 @@ import type { AnyNode, Document, Element } from 'domhandler';
 import { textContent } from 'domutils';
 import { Parser } from 'parse5';
 import { adapter, type Htmlparser2TreeAdapterMap } from 'parse5-htmlparser2-tree-adapter';
-import { withinTime } from '../assertions/engines.ts';
+import { withinTime } from '../engines.ts';
 import { readForm, type Form } from './form.ts';
 
 /** Deep nesting takes quadratic time, in the parser and in selectors. */

@@ -7,7 +7,7 @@ import {
 } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { percentDecoded } from './charset.ts';
+import { percentDecoded } from '../charset.ts';
 import { Cookies } from './cookies.ts';
 import { answerDigest, challengesIn } from './digest.ts';
 import { uncachedUrl } from './past-caches.ts';

@@ -1,11 +1,11 @@
 /** Values that a journey saves from responses for its later steps. */
 import type { JourneyStep, SavedValue } from '@trustmonitor/protocol';
-import { capture, type JSONValue, select } from '../assertions/engines.ts';
+import { capture, type JSONValue, select } from '../engines.ts';
 import { ProbeFailure } from '../failure.ts';
-import { encodeHtml } from '../html/encode.ts';
+import { encodeHtml } from '../encode-html.ts';
 import type * as HtmlModule from '../html/page.ts';
 import type { Run } from '../run.ts';
-import { percentDecoded } from './charset.ts';
+import { percentDecoded } from '../charset.ts';
 import type { Cookies } from './cookies.ts';
 
 export interface Saved {

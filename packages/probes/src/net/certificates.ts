@@ -6,7 +6,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { formatTimestamp, type Observation } from '@trustmonitor/protocol';
-import type { Issued } from '../revocation/x509.ts';
+import type { Issued } from '../x509.ts';
 import type { TlsProfile } from './tls-profile.ts';
 import { issuerAmong, type TrustAnchors } from './trust-anchors.ts';
 

@@ -3,7 +3,7 @@ import net, { isIP } from 'node:net';
 import tls, { type TLSSocket } from 'node:tls';
 import type { CheckDefinition, IpFamily } from '@trustmonitor/protocol';
 import { closedFailure } from '../failure.ts';
-import type { Issued } from '../revocation/x509.ts';
+import type { Issued } from '../x509.ts';
 import type { Run } from '../run.ts';
 import { certificateFailure } from './certificate-failure.ts';
 import { peerOf } from './certificates.ts';

@@ -8,7 +8,7 @@ import {
   Strict,
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import { compileRegex } from '../assertions/engines.ts';
+import { compileRegex } from '../engines.ts';
 import { invalidInput, messageOf } from '../failure.ts';
 
 const Option = Type.String({

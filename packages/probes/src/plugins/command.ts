@@ -1,6 +1,6 @@
 /** Builds a plugin's command line from the monitor's arguments and the operator's rules. */
 import type { PluginCheck, Secrets } from '@trustmonitor/protocol';
-import { matches } from '../assertions/engines.ts';
+import { matches } from '../engines.ts';
 import { ProbeFailure } from '../failure.ts';
 import type { ArgumentRule, Plugin } from './catalogue.ts';
 import { reveal } from '../reveal.ts';

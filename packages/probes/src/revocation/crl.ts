@@ -7,7 +7,7 @@ import { connectTcp } from '../net/connect.ts';
 import { hostAndPort } from '../net/host-name.ts';
 import type { ProbeContext } from '../probe.ts';
 import { Run } from '../run.ts';
-import { isSignedBy, type Issued, readCertificate, type Status } from './x509.ts';
+import { isSignedBy, type Issued, readCertificate, type Status } from '../x509.ts';
 
 const MAX_BYTES = 16_000_000;
 const TIMEOUT_MS = 15_000;

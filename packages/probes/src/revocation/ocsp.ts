@@ -9,7 +9,7 @@ import {
   TAG,
   timeMsOf,
 } from '@trustmonitor/evidence/der';
-import { isSignedBy, type Issued, readCertificate, type Status } from './x509.ts';
+import { isSignedBy, type Issued, readCertificate, type Status } from '../x509.ts';
 
 const GOOD = 0x80;
 const REVOKED = 0xa1;

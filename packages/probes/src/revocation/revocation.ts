@@ -12,7 +12,7 @@ import type { ProbeContext } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { type Crl, fetchCrl, lookUpInCrl } from './crl.ts';
 import { readStaple } from './ocsp.ts';
-import { findCrlUrl, type Issued, type Status } from './x509.ts';
+import { findCrlUrl, type Issued, type Status } from '../x509.ts';
 
 const REFRESH_MS = 3 * 3_600_000;
 /** After a failed download, and at least this long for a list that is out of date. */

@@ -9,7 +9,7 @@ import {
   type TlsSettings,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { compilePath, compileRegex, compileSchema } from '../assertions/engines.ts';
+import { compilePath, compileRegex, compileSchema } from '../engines.ts';
 import { invalidInput } from '../failure.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** What the agent makes of a runner's report. */
 import { expect, test } from 'vitest';
-import { withCleanErrors } from '../../src/browser/capture.ts';
+import { withCleanErrors } from '../../src/checks/browser/capture.ts';
 import type { BrowserReport } from '../../src/browser/messages.ts';
-import { judgeReport } from '../../src/browser/verdict.ts';
+import { judgeReport } from '../../src/checks/browser/verdict.ts';
 import { echoesOf } from '../../src/secrets.ts';
 
 const PASSWORD = 'open sesame?>';

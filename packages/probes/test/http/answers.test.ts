@@ -2,7 +2,7 @@
 import { deflateRawSync, gzipSync } from 'node:zlib';
 import { type Behaviour, replyOnce, startRawTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
-import { askCurl } from '../differential/curl.ts';
+import { askCurl } from '../support/differential/curl.ts';
 import { type Monitored, type Options, probeAt, using, wordFor } from '../support/probing.ts';
 
 const PAGE = 'Welcome to the shop';

@@ -3,7 +3,7 @@ import type { RequestListener } from 'node:http';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
 import { answerDigest, challengesIn } from '../../src/http/digest.ts';
-import { askCurl } from '../differential/curl.ts';
+import { askCurl } from '../support/differential/curl.ts';
 import { probeAt, using } from '../support/probing.ts';
 
 describe('digest authentication', () => {

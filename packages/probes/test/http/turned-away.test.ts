@@ -1,7 +1,7 @@
 /** Challenges and rate limits measure nothing. */
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
-import { askCurl } from '../differential/curl.ts';
+import { askCurl } from '../support/differential/curl.ts';
 import { attemptsAt, probeAt, using, wordFor } from '../support/probing.ts';
 
 /** Challenges every client that lacks the cookie which solving the challenge would set. */

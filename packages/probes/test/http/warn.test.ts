@@ -3,7 +3,7 @@ import { completeMonitor, writtenMonitor } from '@trustmonitor/protocol';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
 import { validateMonitor } from '../../src/validate/index.ts';
-import { askCurl } from '../differential/curl.ts';
+import { askCurl } from '../support/differential/curl.ts';
 import { probeAt, using, wordFor } from '../support/probing.ts';
 
 describe('url', () => {

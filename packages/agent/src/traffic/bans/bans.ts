@@ -27,7 +27,7 @@ import type { TrafficClock } from '../../vitals/clock.ts';
 import type { BanSettings, LogSource } from '../settings.ts';
 import type { StateFile } from '../state-file.ts';
 import { Audience } from './audience.ts';
-import type { Crawlers } from './crawlers.ts';
+import type { Crawlers } from '../crawlers.ts';
 import { endOf, isOpen, ledgerFile, pruned, type Entry, type Ledger } from './ledger.ts';
 import { crawlerProtection, protectionOf, type Protection } from './protection.ts';
 

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { clientName, networkName, type ClientLoad, type Load } from '@trustmonitor/alerting';
 import { TRAFFIC_STEP_MS } from '@trustmonitor/protocol';
-import { claimsToCrawl } from '../bans/crawlers.ts';
+import { claimsToCrawl } from '../crawlers.ts';
 import { isProbe, type LoggedRequest } from '../lines/request.ts';
 
 export type CountedRequest = Pick<LoggedRequest, 'status' | 'path' | 'userAgent'>;

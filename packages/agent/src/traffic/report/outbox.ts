@@ -13,7 +13,7 @@ import { Count, Strict, parserOf } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import Type, { type Static } from 'typebox';
 import { ensureFolder } from '../../data-directory.ts';
-import { writeDurably } from '../../spool/disk.ts';
+import { writeDurably } from '../../disk.ts';
 import { Position } from '../follow/tail.ts';
 
 const OutboxFile = Strict({

@@ -1,0 +1,144 @@
+/** Sends the coordinator keepalives, which also measure its clock. */
+import { requestBeat, type Bus } from '@trustmonitor/bus';
+import {
+  AGENT_ABILITIES,
+  formatTimestamp,
+  parseTimestamp,
+  type Beat,
+  type CheckType,
+  type ServerMove,
+  type UnrecordedVote,
+} from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import { publicAddresses } from './vitals/addresses.ts';
+import type { AgentConfig } from './config.ts';
+import type { Drained } from './jobs/drained.ts';
+import type { LastResort } from './last-resort/last-resort.ts';
+import type { Credential } from './membership/credential.ts';
+import { AGENT_VERSION } from './version.ts';
+import type { NetworkClock } from './vitals/clock.ts';
+import type { OwnClock } from './vitals/own-clock.ts';
+
+export interface KeepaliveOptions {
+  readonly bus: Bus;
+  readonly config: Pick<AgentConfig, 'network' | 'agent' | 'region'>;
+  readonly intervalMs: number;
+  readonly clock: NetworkClock;
+  readonly ownClock: Pick<OwnClock, 'now' | 'stepMs' | 'compare'>;
+  readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs' | 'shortages'>;
+  /** Check types that cannot run here. */
+  readonly unsupported: readonly CheckType[];
+  /** Names of the programs that checks of type `plugin` can run here. */
+  readonly plugins: readonly string[];
+  /** Why browser checks cannot run here; null if they can. */
+  readonly noBrowser: string | null;
+  readonly credential: Pick<Credential, 'claims' | 'take' | 'noteAnswered'>;
+  readonly drained: Pick<Drained, 'now' | 'update'>;
+  readonly lastResort: Pick<LastResort, 'report' | 'noteAnswer'>;
+  /** Called when a coordinator answers after none did. */
+  readonly onCoordinatorBack: () => void;
+  readonly onMove?: (move: ServerMove) => void;
+  readonly log: Logger;
+}
+
+export interface Keepalives {
+  /** Resolves when the first keepalive is answered or times out. */
+  readonly first: Promise<void>;
+  /** Sends an extra keepalive that names monitors whose definitions are missing. */
+  readonly requestChecks: (monitors: readonly string[]) => void;
+  /** Sends an extra keepalive with votes that are not stored. */
+  readonly sendVotes: (votes: UnrecordedVote[]) => void;
+  stop(): void;
+}
+
+const TIMEOUT_MS = 1_500;
+/** A line is logged whenever the skew crosses this limit. */
+const SKEW_LIMIT_MS = 1_000;
+
+export function startKeepalives(options: KeepaliveOptions): Keepalives {
+  const startedAt = formatTimestamp(options.ownClock.now());
+  const report = reporter(options);
+
+  async function beat(): Promise<void> {
+    const sentAt = performance.now();
+    try {
+      const reply = await requestBeat(options.bus, compose(options, startedAt), TIMEOUT_MS);
+      const receivedAt = performance.now();
+      const { coordinator } = reply;
+      options.clock.measured(sentAt, receivedAt, parseTimestamp(reply.receivedAt), coordinator);
+      report(true);
+      void options.ownClock.compare(parseTimestamp(reply.receivedAt));
+      options.credential.noteAnswered();
+      options.lastResort.noteAnswer(reply.receivedAt, reply.lastResort);
+      options.drained.update(reply.drained);
+      if (reply.move !== undefined) options.onMove?.(reply.move);
+      if (reply.credential !== undefined) await options.credential.take(reply.credential);
+    } catch {
+      // No coordinator, no broker, or a malformed reply.
+      report(false);
+    }
+  }
+
+  const requestChecks = (monitors: readonly string[]) =>
+    sendExtra({ missingChecks: [...monitors] });
+  const sendVotes = (unrecorded: UnrecordedVote[]) => sendExtra({ unrecorded });
+
+  function sendExtra(extra: Pick<Beat, 'missingChecks' | 'unrecorded'>): void {
+    const request = { ...compose(options, startedAt), ...extra };
+    // If it is lost, the rounds ask other regions.
+    requestBeat(options.bus, request, TIMEOUT_MS).catch(() => undefined);
+  }
+
+  const first = beat();
+  const timer = setInterval(() => void beat(), options.intervalMs);
+  return { first, requestChecks, sendVotes, stop: () => clearInterval(timer) };
+}
+
+function compose(options: KeepaliveOptions, startedAt: string): Beat {
+  const { network, agent, region } = options.config;
+  const { claims } = options.credential;
+  const { stepMs } = options.ownClock;
+  return {
+    v: 1,
+    network,
+    agent,
+    region,
+    version: AGENT_VERSION,
+    sentAt: formatTimestamp(Date.now()),
+    startedAt,
+    skewMs: options.clock.skewMs(),
+    ...(stepMs === 0 ? {} : { stepMs }),
+    ...options.state(),
+    drained: options.drained.now,
+    lastResort: options.lastResort.report,
+    directJobs: true,
+    shortJobs: true,
+    unrecorded: [],
+    laterChecks: [...AGENT_ABILITIES],
+    ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
+    plugins: [...options.plugins],
+    noBrowser: options.noBrowser,
+    addresses: publicAddresses(options.bus.address),
+    ...(claims === undefined ? {} : { credential: claims }),
+  };
+}
+
+/** Logs changes of reachability and skew, and calls `onCoordinatorBack`. */
+function reporter({ clock, onCoordinatorBack, log }: KeepaliveOptions) {
+  let wasAnswered: boolean | null = null;
+  let skewed = false;
+  return (answered: boolean): void => {
+    if (answered !== wasAnswered) {
+      if (answered) log.info('the coordinator answers');
+      else log.warn('no coordinator answers keepalives');
+      if (answered && wasAnswered === false) onCoordinatorBack();
+      wasAnswered = answered;
+    }
+    const skewMs = clock.skewMs() ?? 0;
+    if (Math.abs(skewMs) > SKEW_LIMIT_MS !== skewed) {
+      skewed = !skewed;
+      if (skewed) log.warn({ skewMs }, 'this clock is off; deadlines are corrected for it');
+      else log.info({ skewMs }, 'this clock agrees with the coordinator');
+    }
+  };
+}

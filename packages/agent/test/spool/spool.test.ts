@@ -1,0 +1,234 @@
+import {
+  mkdtemp,
+  readFile,
+  readdir,
+  rename,
+  rm,
+  stat,
+  truncate,
+  writeFile,
+} from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pino } from 'pino';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { draftName } from '../../src/spool/draft.ts';
+import { encodeFile, type NewBatch } from '../../src/spool/file.ts';
+import { Spool } from '../../src/spool/spool.ts';
+import { logTo, type LogLine } from '../kit/network.ts';
+
+const MAX_BYTES = 100_000;
+
+let folder: string;
+let lines: LogLine[];
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'tm-spool-'));
+  lines = [];
+});
+
+afterEach(() => rm(folder, { recursive: true, force: true }));
+
+const openSpool = (maxBytes = MAX_BYTES): Promise<Spool> =>
+  Spool.open(folder, maxBytes, logTo(lines));
+
+/** A digest that encodes the sequence number. */
+const digestOf = (seq: number): string => seq.toString(16).padStart(64, '0');
+
+function batch(seq: number, bytes = 100): NewBatch {
+  const message = new Uint8Array(bytes).fill(seq % 256);
+  return { seq, shard: seq % 16, digest: digestOf(seq), message };
+}
+
+const files = async (): Promise<string[]> =>
+  (await readdir(folder)).filter((name) => name.endsWith('.spool')).toSorted();
+
+const numbers = (spool: Spool): number[] => spool.unsettled().map(({ seq }) => seq);
+
+describe('a spooled batch', () => {
+  test('is recovered in order, along with the chain head', async () => {
+    const spool = await openSpool();
+    expect(spool.head).toBeNull();
+    await spool.keep([batch(1), batch(2)]);
+    await spool.keep([batch(3)]);
+
+    const again = await openSpool();
+    expect(again.head).toEqual({ seq: 3, digest: digestOf(3) });
+    expect(numbers(again)).toEqual([1, 2, 3]);
+    expect(again.bytes).toBe(spool.bytes);
+    for (const kept of again.unsettled()) {
+      expect(await again.read(kept)).toEqual(Buffer.from(batch(kept.seq).message));
+    }
+  });
+
+  test('is readable by its owner only', async () => {
+    const spool = await openSpool();
+    await spool.keep([batch(1)]);
+    for (const name of [...(await files()), '.', 'refused', 'damaged']) {
+      expect((await stat(join(folder, name))).mode & 0o077).toBe(0);
+    }
+  });
+
+  test('is deleted once its whole file is settled, except in the newest file', async () => {
+    const spool = await openSpool();
+    await spool.keep([batch(1), batch(2)]);
+    await spool.keep([batch(3)]);
+    spool.settle({ seq: 1, shard: 1, digest: digestOf(1) });
+    expect(await files()).toHaveLength(2);
+    spool.settle({ seq: 2, shard: 2, digest: digestOf(2) });
+    await vi.waitFor(async () => expect(await files()).toHaveLength(1), 120_000);
+    spool.settle({ seq: 3, shard: 3, digest: digestOf(3) });
+    expect(await files()).toHaveLength(1);
+    expect(numbers(spool)).toEqual([]);
+    expect((await openSpool()).head?.seq).toBe(3);
+
+    await spool.keep([batch(4)]);
+    await vi.waitFor(async () => expect(await files()).toHaveLength(1), 120_000);
+    expect((await openSpool()).head?.seq).toBe(4);
+  });
+});
+
+describe('a write', () => {
+  test('is refused as a whole when the spool is full, until there is room', async () => {
+    const spool = await openSpool(2_000);
+    await spool.keep([batch(1, 700)]);
+    await spool.keep([batch(2, 500)]);
+    await expect(spool.keep([batch(3, 700), batch(4, 1)])).rejects.toMatchObject({
+      code: 'data.unwritable',
+    });
+    expect(spool.head?.seq).toBe(2);
+    spool.settle({ seq: 1, shard: 1, digest: digestOf(1) });
+    await spool.keep([batch(3, 700)]);
+    expect(numbers(await openSpool())).toEqual([2, 3]);
+  });
+
+  test('leaves nothing behind when the disk fails, and works when it is fixed', async () => {
+    const spool = await openSpool();
+    await spool.keep([batch(1)]);
+    await rename(folder, `${folder}-gone`);
+    await expect(spool.keep([batch(2)])).rejects.toMatchObject({ code: 'data.unwritable' });
+    await rename(`${folder}-gone`, folder);
+    expect(spool.head?.seq).toBe(1);
+    await spool.keep([batch(2)]);
+    expect(numbers(await openSpool())).toEqual([1, 2]);
+  });
+});
+
+describe('a power cut that undoes renames', () => {
+  /** Returns the newest draft. The settled first file may be gone. */
+  async function twoDrafts(): Promise<string> {
+    const spool = await openSpool();
+    for (const seal of [[1], [2, 3], [4]]) await spool.keep(seal.map((seq) => batch(seq)));
+    const [first, second, third] = (await files()).map((name) => join(folder, name));
+    await rm(first!);
+    await rename(second!, join(folder, draftName(2)));
+    await rename(third!, join(folder, draftName(4)));
+    return join(folder, draftName(4));
+  }
+
+  test('loses no batch, and frees no number', async () => {
+    await twoDrafts();
+    const spool = await openSpool();
+    expect(spool.head).toEqual({ seq: 4, digest: digestOf(4) });
+    expect(await Promise.all(spool.unsettled().map((kept) => spool.read(kept)))).toEqual(
+      [2, 3, 4].map((seq) => Buffer.from(batch(seq).message)),
+    );
+  });
+
+  test('frees the numbers of a draft that was not written whole', async () => {
+    const newest = await twoDrafts();
+    await truncate(newest, (await stat(newest)).size - 1);
+    expect((await openSpool()).head?.seq).toBe(3);
+    expect(await readdir(join(folder, 'damaged'))).toEqual([]);
+  });
+
+  test('revives no failed attempt whose numbers were used again', async () => {
+    const spool = await openSpool();
+    await writeFile(join(folder, draftName(1)), encodeFile([batch(1), batch(2)]).bytes);
+    await spool.keep([batch(1)]);
+    expect(numbers(await openSpool())).toEqual([1]);
+  });
+});
+
+describe('damage', () => {
+  async function threeFiles(): Promise<[string, string, string]> {
+    const spool = await openSpool();
+    await spool.keep([batch(1)]);
+    await spool.keep([batch(2), batch(3)]);
+    await spool.keep([batch(4)]);
+    return (await files()).map((name) => join(folder, name)) as [string, string, string];
+  }
+
+  async function flipByteOf(path: string, position: (length: number) => number): Promise<void> {
+    const bytes = await readFile(path);
+    const at = position(bytes.length);
+    bytes[at] = (bytes[at] ?? 0) ^ 1;
+    await writeFile(path, bytes);
+  }
+
+  test.each([
+    ['in a message', (path: string) => flipByteOf(path, (length) => length - 1)],
+    ['in the description', (path: string) => flipByteOf(path, () => 120)],
+    ['in the first line', (path: string) => flipByteOf(path, () => 3)],
+    ['cut short', async (path: string) => truncate(path, (await stat(path)).size - 1)],
+    ['emptied', (path: string) => truncate(path, 0)],
+  ])('%s sets the file aside, and keeps the others', async (_what, damage) => {
+    const [, second] = await threeFiles();
+    await damage(second);
+    const spool = await openSpool();
+    expect(numbers(spool)).toEqual([1, 4]);
+    expect(spool.head?.seq).toBe(4);
+    expect(await readdir(join(folder, 'damaged'))).toHaveLength(1);
+    expect(lines.some(({ msg }) => msg.includes('damaged'))).toBe(true);
+  });
+
+  test('to the newest file does not lose the chain head, even after two restarts', async () => {
+    const [, , newest] = await threeFiles();
+    await truncate(newest, 10);
+    expect((await openSpool()).head).toEqual({ seq: 4, digest: digestOf(4) });
+    const spool = await openSpool();
+    expect(spool.head).toEqual({ seq: 4, digest: digestOf(4) });
+    await spool.keep([batch(5)]);
+    expect((await openSpool()).head?.seq).toBe(5);
+  });
+
+  test('while running is found when the batch is read', async () => {
+    const spool = await openSpool();
+    const [kept] = await spool.keep([batch(1)]);
+    const [name = ''] = await files();
+    await flipByteOf(join(folder, name), (length) => length - 1);
+    expect(await spool.read(kept!)).toBeNull();
+    expect(numbers(spool)).toEqual([]);
+  });
+
+  test('temporary and unrelated files are not read as batches', async () => {
+    const spool = await openSpool();
+    await spool.keep([batch(1)]);
+    await writeFile(join(folder, `${String(2).padStart(16, '0')}.spool.tmp`), 'half a fi');
+    await writeFile(join(folder, 'README'), 'not ours');
+    const again = await openSpool();
+    expect(numbers(again)).toEqual([1]);
+    expect(again.head?.seq).toBe(1);
+    expect((await readdir(folder)).some((name) => name.endsWith('.tmp'))).toBe(false);
+  });
+});
+
+test('refused batches are set aside up to a size limit, evicting the oldest', async () => {
+  const spool = await openSpool(16_000);
+  for (let seq = 1; seq <= 6; seq += 1) {
+    const [kept] = await spool.keep([batch(seq, 600)]);
+    await spool.setAside(kept!);
+  }
+  const names = (await readdir(join(folder, 'refused'))).toSorted();
+  expect(names.map((name) => Number(name.slice(0, 16)))).toEqual([4, 5, 6]);
+  expect(numbers(spool)).toEqual([]);
+});
+
+test('an unusable folder is named in the error', async () => {
+  const file = join(folder, 'file');
+  await writeFile(file, '');
+  await expect(Spool.open(file, MAX_BYTES, pino({ level: 'silent' }))).rejects.toMatchObject({
+    code: 'data.unwritable',
+    where: file,
+  });
+});

@@ -1,0 +1,374 @@
+import { createServer } from 'node:net';
+import { closedPort } from '@trustmonitor/testkit/targets';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { formatTimestamp, type Job } from '@trustmonitor/protocol';
+import type { RunningAgent } from '../../src/index.ts';
+import { canariesOf, createCanaries, httpCanary, tcpCanary } from '../../src/vitals/canaries.ts';
+import { watchLoopDelay } from '../../src/vitals/loop-delay.ts';
+import { httpCheck, startNetwork, type LogLine, type TestNetwork } from '../kit/network.ts';
+import { startTarget, type Target } from '../kit/target.ts';
+
+let network: TestNetwork;
+let target: Target;
+
+/** Stopped after each test, or they would take the next test's jobs. */
+const running: RunningAgent[] = [];
+
+beforeAll(async () => {
+  network = await startNetwork();
+  target = await startTarget();
+});
+
+afterEach(async () => {
+  network.coordinator.clockAheadMs = 0;
+  await Promise.all(running.splice(0).map((agent) => agent.stop()));
+});
+
+afterAll(async () => {
+  await network.stop();
+  await target.stop();
+});
+
+async function runAgent(
+  name: string,
+  env: Record<string, string> = {},
+  lines: LogLine[] = [],
+): Promise<void> {
+  const agent = await network.enrolAgent(name, env);
+  running.push(await agent.start(lines));
+}
+
+const until = <T>(check: () => T | Promise<T>): Promise<T> =>
+  vi.waitFor(check, { timeout: 120_000, interval: 50 });
+
+const resultOf = (round: string) =>
+  until(() => {
+    const result = network.coordinator.resultsOf(round).find(({ final }) => final);
+    if (result === undefined) throw new Error('no result yet');
+    return result;
+  });
+
+const inTime = () => AbortSignal.timeout(5_000);
+
+describe('canaries', () => {
+  test('the agent abstains from a failure if they do not respond', async () => {
+    const deadCanary = await closedPort();
+    await runAgent('no-way-out', {
+      TM_CANARIES: `tcp://127.0.0.1:${deadCanary}`,
+    });
+    const job = network.job(httpCheck(`http://127.0.0.1:${await closedPort()}/`));
+    network.coordinator.send(job);
+    expect(await resultOf(job.round)).toMatchObject({
+      outcome: 'abstain',
+      failure: {
+        class: 'agent_offline',
+        attribution: 'self',
+        detail: expect.stringMatching(/tcp:\/\/127.0.0.1:\d+: ECONNREFUSED.*saw connect_refused/),
+      },
+      selfCheck: { canaries: 'failed' },
+    });
+  });
+
+  test('are not checked after a success', async () => {
+    const deadCanary = await closedPort();
+    await runAgent('sees-up', {
+      TM_CANARIES: `tcp://127.0.0.1:${deadCanary}`,
+    });
+    const job = network.job(httpCheck(target.url));
+    network.coordinator.send(job);
+    expect(await resultOf(job.round)).toMatchObject({
+      outcome: 'up',
+      selfCheck: { canaries: null },
+    });
+  });
+
+  test('need a majority', async () => {
+    const yes = () => Promise.resolve(null);
+    const no = () => Promise.resolve('silent');
+    const stateOf = async (...all: (typeof yes | typeof no)[]) =>
+      (await createCanaries(all).ask()).state;
+    expect(await stateOf(yes)).toBe('ok');
+    expect(await stateOf(no)).toBe('failed');
+    expect(await stateOf(yes, no)).toBe('failed');
+    expect(await stateOf(yes, yes, no)).toBe('ok');
+    expect(await stateOf(yes, no, no)).toBe('failed');
+  });
+
+  test('are checked once for many failures, and again when the result expires', async () => {
+    let checks = 0;
+    let now = 0;
+    let answer: (fault: null) => void = () => undefined;
+    const canaries = createCanaries(
+      [
+        () => {
+          checks += 1;
+          return new Promise((resolve) => (answer = resolve));
+        },
+      ],
+      () => now,
+    );
+    const reports = Array.from({ length: 100 }, () => canaries.ask());
+    answer(null);
+    await Promise.all(reports);
+    now = 1_999;
+    await canaries.ask();
+    expect(checks).toBe(1);
+    now = 2_000;
+    const again = canaries.ask();
+    answer(null);
+    await again;
+    expect(checks).toBe(2);
+  });
+
+  test('a recheck ignores earlier and running checks, and is shared', async () => {
+    let now = 0;
+    const answers: ((fault: string | null) => void)[] = [];
+    const canaries = createCanaries(
+      [() => new Promise<string | null>((resolve) => answers.push(resolve))],
+      () => now,
+    );
+    const early = canaries.ask();
+    now = 10;
+    const rechecks = [
+      canaries.ask({ since: 10 }),
+      canaries.ask({ since: 10 }),
+      canaries.ask({ since: 5 }),
+    ];
+    now = 20;
+    answers[0]?.(null);
+    expect((await early).state).toBe('ok');
+    await Promise.resolve();
+    expect(answers).toHaveLength(2);
+    answers[1]?.('silent');
+    expect((await Promise.all(rechecks)).map(({ state }) => state)).toEqual(
+      Array(3).fill('failed'),
+    );
+    // Cached from the check at 20.
+    expect((await canaries.ask({ since: 20 })).state).toBe('failed');
+    expect((await canaries.ask()).state).toBe('failed');
+    expect(answers).toHaveLength(2);
+  });
+
+  test('count as failed for a probe that began before they recovered', async () => {
+    let now = 0;
+    let fault: string | null = 'silent';
+    const canaries = createCanaries([() => Promise.resolve(fault)], () => now);
+    const stateAt = async (at: number, probeBeganAt: number) => {
+      now = at;
+      return (await canaries.ask({ probeBeganAt })).state;
+    };
+    expect(await stateAt(1_000, 0)).toBe('failed');
+    fault = null;
+    // The network recovered during this probe, so the outage may have caused its failure.
+    expect(await stateAt(9_000, 8_000)).toBe('failed');
+    expect(await stateAt(9_500, 8_500)).toBe('failed');
+    expect(await stateAt(10_500, 9_000)).toBe('ok');
+    // An outage long ago does not affect a new probe.
+    fault = 'silent';
+    expect(await stateAt(20_000, 19_000)).toBe('failed');
+    fault = null;
+    expect(await stateAt(50_000, 49_000)).toBe('ok');
+  });
+
+  test('over TCP distinguish a refusal, a timeout and a connection', async () => {
+    const port = await closedPort();
+    expect(await tcpCanary('127.0.0.1', target.port)(inTime())).toBeNull();
+    expect(await tcpCanary('127.0.0.1', port)(inTime())).toContain('ECONNREFUSED');
+    expect(await tcpCanary('127.0.0.1', port, true)(inTime())).toBeNull();
+    expect(await tcpCanary('127.0.0.1', target.port)(AbortSignal.abort())).toContain('in time');
+    expect(await tcpCanary('no-such-host.invalid', 80)(inTime())).toMatch(/ENOTFOUND|EAI_AGAIN/);
+  });
+
+  test('over HTTP accept any response', async () => {
+    const broken = await startTarget((_request, response) => response.writeHead(503).end());
+    const mute = createServer();
+    await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
+    const address = mute.address();
+    const port = typeof address === 'object' ? address?.port : 0;
+    expect(await httpCanary(target.url)(inTime())).toBeNull();
+    expect(await httpCanary(broken.url)(inTime())).toBeNull();
+    expect(await httpCanary(`http://127.0.0.1:${port}/`)(AbortSignal.timeout(100))).toContain(
+      'no answer in time',
+    );
+    mute.close();
+    await broken.stop();
+  });
+
+  test('default to the broker', async () => {
+    const [broker, ...others] = canariesOf([], network.broker.url);
+    expect(others).toEqual([]);
+    expect(await broker?.(inTime())).toBeNull();
+  });
+});
+
+describe('overload', () => {
+  test('of the queue makes abstentions with a reason', async () => {
+    let release = (): void => undefined;
+    const gate = new Promise<void>((resolve) => (release = resolve));
+    const slow = await startTarget(
+      (_request, response) => void gate.then(() => response.end('ok')),
+    );
+    await runAgent('small', { TM_CONCURRENCY: '2' });
+    const jobs = Array.from({ length: 6 }, () => network.job(httpCheck(slow.url)));
+    for (const job of jobs) network.coordinator.send(job);
+    await until(() => expect(network.coordinator.resultsOf(jobs[5]!.round)).toHaveLength(1));
+    release();
+    const results = await Promise.all(jobs.map(({ round }) => resultOf(round)));
+    expect(results.map(({ outcome }) => outcome)).toEqual([
+      ...['up', 'up', 'up', 'up'],
+      ...['abstain', 'abstain'],
+    ]);
+    expect(results[4]).toMatchObject({
+      failure: { class: 'agent_overloaded', attribution: 'self' },
+      selfCheck: { queued: 2 },
+    });
+    await slow.stop();
+  });
+
+  test('a job whose time runs out in the queue is an abstention, not the target’s failure', async () => {
+    const stuck = await startTarget(() => undefined);
+    await runAgent('one-lane', { TM_CONCURRENCY: '1' });
+    const check = httpCheck(stuck.url, { timeoutMs: 4_000 });
+    const first = network.job(check);
+    const second = network.job(check, { expiresInMs: 2_000 });
+    network.coordinator.send(first);
+    network.coordinator.send(second);
+    expect(await resultOf(first.round)).toMatchObject({ failure: { class: 'read_timeout' } });
+    expect(await resultOf(second.round)).toMatchObject({
+      outcome: 'abstain',
+      failure: { class: 'agent_overloaded' },
+    });
+    await stuck.stop();
+  });
+
+  test('of the event loop makes the agent abstain', async () => {
+    await runAgent('stalled', { TM_LOOP_DELAY_LIMIT_MS: '50' });
+    // Loop delay is measured only from the second tick.
+    const warmUp = network.job(httpCheck(target.url));
+    network.coordinator.send(warmUp);
+    await resultOf(warmUp.round);
+    const stalling = await startTarget((_request, response) => {
+      // The target shares the agent's event loop here, and holds it up.
+      const end = performance.now() + 300;
+      while (performance.now() < end);
+      response.end('ok');
+    });
+    const job = network.job(httpCheck(stalling.url));
+    network.coordinator.send(job);
+    const result = await resultOf(job.round);
+    expect(result).toMatchObject({ outcome: 'abstain', failure: { class: 'agent_overloaded' } });
+    expect(result.selfCheck.loopDelayUs).toBeGreaterThan(200_000);
+    await stalling.stop();
+  });
+
+  function stall(): Promise<void> {
+    const end = performance.now() + 200;
+    while (performance.now() < end);
+    return Promise.resolve();
+  }
+
+  test('a stall during a probe counts at once, before any timer has run', async () => {
+    const loopDelay = watchLoopDelay();
+    await loopDelay.during(stall);
+    expect(loopDelay.worstUs()).toBeGreaterThan(150_000);
+    loopDelay.stop();
+  });
+
+  test('an earlier stall counts for a probe that was running then', async () => {
+    const loopDelay = watchLoopDelay();
+    const beganAt = performance.now();
+    await loopDelay.during(stall);
+    await until(() => expect(loopDelay.worstUs()).toBeGreaterThan(150_000));
+    await until(() => expect(loopDelay.worstUs()).toBeLessThan(150_000));
+    expect(loopDelay.worstUs(beganAt)).toBeGreaterThan(150_000);
+    expect(loopDelay.worstUs(performance.now())).toBeLessThan(150_000);
+    loopDelay.stop();
+  });
+
+  test('system suspend counts as delay', () => {
+    const clocks = { now: 0, wallNow: 1_000_000 };
+    const loopDelay = watchLoopDelay({ monotonic: () => clocks.now, wall: () => clocks.wallNow });
+    expect(loopDelay.worstUs(0)).toBeLessThan(1_000_000);
+    clocks.now += 100;
+    clocks.wallNow += 30_100;
+    expect(loopDelay.worstUs(0)).toBe(30_000_000);
+    loopDelay.stop();
+  });
+});
+
+describe('a late job', () => {
+  /** As delivered by a stalled broker. */
+  const lateBy = (ms: number, url: string, more: Partial<Job> = {}): Job =>
+    network.job(httpCheck(url, { timeoutMs: 2_000 }), {
+      issuedAt: formatTimestamp(network.coordinator.now() - ms),
+      expiresInMs: 2_000,
+      resultFormat: 2,
+      ...more,
+    });
+
+  test('is up if the target responds in the remaining time, and abstains otherwise', async () => {
+    await runAgent('late');
+    const slow = await startTarget(
+      (_request, response) => void setTimeout(() => response.end(), 300),
+    );
+    const stuck = await startTarget(() => undefined);
+    const answered = lateBy(1_500, slow.url);
+    const silent = lateBy(1_500, stuck.url);
+    const toOldCoordinator = lateBy(1_500, stuck.url, { resultFormat: 1 });
+    const barely = lateBy(300, stuck.url);
+    for (const job of [answered, silent, toOldCoordinator, barely]) network.coordinator.send(job);
+
+    expect(await resultOf(answered.round)).toMatchObject({ v: 2, outcome: 'up' });
+    expect(await resultOf(silent.round)).toMatchObject({
+      outcome: 'abstain',
+      failure: { class: 'job_late', attribution: 'self' },
+    });
+    expect(await resultOf(toOldCoordinator.round)).toMatchObject({
+      v: 1,
+      outcome: 'abstain',
+      failure: { class: 'job_expired' },
+    });
+    const whole = await resultOf(barely.round);
+    expect(whole).toMatchObject({
+      outcome: 'down',
+      timeoutMs: 2_000,
+      failure: { class: 'read_timeout' },
+    });
+    expect(whole.phases.totalUs).toBeGreaterThanOrEqual(2_000_000);
+    await Promise.all([slow.stop(), stuck.stop()]);
+  });
+});
+
+describe('clocks', () => {
+  test.each([
+    ['ahead', 600_000],
+    ['behind', -600_000],
+  ])('a coordinator 10 minutes %s is served like any other', async (way, ahead) => {
+    network.coordinator.clockAheadMs = ahead;
+    const lines: LogLine[] = [];
+    await runAgent(`clock-${way}`, {}, lines);
+    const stuck = await startTarget(() => undefined);
+    const good = network.job(httpCheck(target.url));
+    const expired = network.job(httpCheck(target.url), {
+      issuedAt: new Date(network.coordinator.now() - 11_000).toISOString(),
+    });
+    const timedOut = network.job(httpCheck(stuck.url, { timeoutMs: 400 }));
+    for (const job of [expired, timedOut, good]) network.coordinator.send(job);
+
+    expect((await resultOf(good.round)).outcome).toBe('up');
+    const { durationMs, failure } = await resultOf(timedOut.round);
+    expect(failure?.class).toBe('read_timeout');
+    expect(durationMs).toBeGreaterThan(100);
+    expect(durationMs).toBeLessThan(2_000);
+    expect(network.coordinator.resultsOf(expired.round)).toEqual([]);
+    await until(() => {
+      const { skewMs } = network.coordinator.beats.at(-1)!;
+      expect(skewMs).toBeGreaterThan(-ahead - 2_000);
+      expect(skewMs).toBeLessThan(-ahead + 2_000);
+    });
+    expect(lines.map(({ msg }) => msg)).toContain(
+      'this clock is off; deadlines are corrected for it',
+    );
+    await stuck.stop();
+  });
+});

@@ -1,0 +1,139 @@
+/** The verified facts that a grade follows from. */
+import { isPush, parseTimestamp, type RingKey } from '@trustmonitor/protocol';
+import { keyIdOf } from '../ed25519/public-key.ts';
+import { continuityNotes } from '../keyring/continuity.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { parseTlogProof } from '../log/proof.ts';
+import type { PolicyWitness } from '../log/policy.ts';
+import { machineIn } from './findings.ts';
+import { readCheckpoint } from './log.ts';
+import type { Proven } from './proven.ts';
+import { printable, type VerifyOptions } from './report.ts';
+import { DEFAULT_DELAY_MS } from './timestamps.ts';
+import { cosignedBy } from './witnesses.ts';
+import type { Basis, Weakness } from './grade.ts';
+
+type Stamps = Pick<Basis, 'authorities' | 'hasUnreadStamps'>;
+
+interface Logged {
+  readonly ring: TrustedKeyRing;
+  readonly predicate: { readonly recordedAt: string };
+}
+
+/** The voting groups of the agents that `trustmonitor up` starts beside the coordinator. */
+export const isLocalGroup = (group: string | null): boolean =>
+  /^local-(?:eu|us|ap)$/.test(group ?? '');
+
+export function incidentBasis(proven: Proven, stamps: Stamps, options: VerifyOptions): Basis {
+  const { bundle, records, votes, newest } = proven;
+  const byAgents = votes.filter(({ batch }) => !isPush(batch.key));
+  const isUnnamed = byAgents.some(({ record, batch }) => !record.ring.vouchesFor(batch.key.kid));
+  const [first, last] = [records[0], records.at(-1) ?? records[0]];
+  const atEnd = outsideWitnesses(last, bundle.tlogProof, newest, options);
+  const atStart = outsideWitnesses(first, bundle.openProof ?? bundle.tlogProof, newest, options);
+  return {
+    weakness:
+      byAgents.length === 0
+        ? 'heartbeat'
+        : (ringWeakness(records, options) ?? (isUnnamed ? 'unnamed' : null)),
+    voters: mergeVoters(byAgents.map(({ batch, result }) => voterOf(batch.key, machineIn(result)))),
+    witnesses: atStart.filter((name) => atEnd.includes(name)),
+    ...stamps,
+    continuity: continuityNotes(records, newest),
+  };
+}
+
+/** A report is worth as much as the weakest of its parts. */
+export function reportBasis(
+  report: Logged & { readonly tlogProof: string | null; readonly newest: TrustedKeyRing },
+  incidents: readonly Basis[],
+  stamps: Stamps,
+  options: VerifyOptions,
+): Basis {
+  const witnesses = outsideWitnesses(report, report.tlogProof, report.newest, options);
+  const parts = [{ witnesses, ...stamps }, ...incidents];
+  const common = (kind: 'witnesses' | 'authorities'): string[] =>
+    parts.every((part) => part[kind].length > 0)
+      ? [...new Set(parts.flatMap((part) => part[kind]))]
+      : [];
+  const weakest = incidents.find(({ weakness }) => weakness !== null)?.weakness ?? null;
+  return {
+    weakness: ringWeakness([report], options) ?? (incidents.length === 0 ? 'unsigned' : weakest),
+    voters: mergeVoters(incidents.flatMap(({ voters }) => voters)),
+    witnesses: common('witnesses'),
+    authorities: common('authorities'),
+    hasUnreadStamps: parts.every(({ hasUnreadStamps }) => hasUnreadStamps),
+    continuity: [
+      ...continuityNotes([report], report.newest),
+      ...incidents.flatMap(({ continuity = [] }) => continuity),
+    ],
+  };
+}
+
+/** What an incident would have now. `machines` names the machine of each agent, where that is known. */
+export function networkBasis(
+  ring: TrustedKeyRing,
+  known: {
+    readonly authorities: readonly string[];
+    readonly machines?: ReadonlyMap<string, string>;
+  },
+): Basis {
+  const keys = ring.standingKeysOf('agent-vote').filter((key) => !isPush(key));
+  const isUnnamed = keys.length === 0 || keys.some(({ kid }) => !ring.vouchesFor(kid));
+  return {
+    weakness: ringWeakness([{ ring }], {}) ?? (isUnnamed ? 'unnamed' : null),
+    voters: mergeVoters(keys.map((key) => voterOf(key, known.machines?.get(key.agent ?? '')))),
+    witnesses: outsiders(ring, ring).map(({ key }) => nameOf(key.name)),
+    authorities: known.authorities,
+    hasUnreadStamps: false,
+  };
+}
+
+export function stampsFound(has: readonly unknown[] | undefined, by: readonly string[]): Stamps {
+  return { authorities: by.map(nameOf), hasUnreadStamps: has !== undefined && by.length === 0 };
+}
+
+function ringWeakness(
+  signed: readonly Pick<Logged, 'ring'>[],
+  { insecureIgnoreWitnesses }: Pick<VerifyOptions, 'insecureIgnoreWitnesses'>,
+): Weakness | null {
+  if (signed.some(({ ring }) => !ring.isWitnessed)) return 'unvouched';
+  return insecureIgnoreWitnesses === true ? 'unchecked' : null;
+}
+
+function voterOf({ agent, group }: Pick<RingKey, 'agent' | 'group'>, machine?: string) {
+  const machines = [...(isLocalGroup(group) ? ['local'] : []), ...(machine ? [machine] : [])];
+  return { agent: agent ?? '', machines };
+}
+
+function mergeVoters(voters: Basis['voters']): Basis['voters'] {
+  const merged = new Map<string, Set<string>>();
+  for (const { agent, machines } of voters) {
+    merged.set(agent, new Set([...(merged.get(agent) ?? []), ...machines]));
+  }
+  return [...merged].map(([agent, machines]) => ({ agent, machines: [...machines] }));
+}
+
+const outsiders = ({ policy }: TrustedKeyRing, newest: TrustedKeyRing): PolicyWitness[] =>
+  (policy?.witnesses ?? []).filter(({ key }) => newest.find(keyIdOf(key.publicKey)) === undefined);
+
+/** Anyone can have an old checkpoint cosigned, so a witness counts within the delay that a time-stamp may have. */
+function outsideWitnesses(
+  { ring, predicate }: Logged,
+  tlogProof: string | null,
+  newest: TrustedKeyRing,
+  { verifier, maxStampDelayMs = DEFAULT_DELAY_MS, insecureIgnoreWitnesses }: VerifyOptions,
+): string[] {
+  const { policy } = ring;
+  const witnesses = outsiders(ring, newest);
+  const isChecked = ring.isWitnessed && insecureIgnoreWitnesses !== true;
+  if (!isChecked || policy === null || tlogProof === null || witnesses.length === 0) return [];
+  const checkpoint = readCheckpoint(parseTlogProof(tlogProof).checkpoint);
+  const times = cosignedBy(checkpoint, { ...policy, witnesses }, newest, verifier);
+  const latestMs = parseTimestamp(predicate.recordedAt) + maxStampDelayMs;
+  return witnesses
+    .filter(({ name }) => (times.get(name) ?? Infinity) * 1_000 <= latestMs)
+    .map(({ key }) => nameOf(key.name));
+}
+
+const nameOf = (name: string): string => printable(name).slice(0, 80);

@@ -1,0 +1,135 @@
+/** What raises a grade, and what does not. */
+import { describe, expect, it } from 'vitest';
+import type { Bundle } from '@trustmonitor/protocol';
+import {
+  canonicalBytes,
+  computeGrade,
+  decodeUtf8,
+  enrolAgent,
+  jwkOf,
+  networkBasis,
+  noteKeyOf,
+  verifyBundle,
+  verifyReport,
+  vouchedRing,
+  type VerifyOptions,
+} from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { OPENED, RESOLVED } from '../fixture/attempts.ts';
+import { AGENTS, T0, signerOf } from '../fixture/network.ts';
+import { ENROLMENT, World, firstRing, type When } from '../fixture/world.ts';
+
+function gradeOf(world: World, bytes: Uint8Array, options: Partial<VerifyOptions> = {}) {
+  const { grade, checks } = verifyBundle(bytes, world.root, { ...options, verifier: nodeVerifier });
+  if (grade === null) throw new Error(checks.at(-1)?.detail);
+  return grade;
+}
+const honest = (world: World) => world.incident(AGENTS, OPENED, RESOLVED);
+const now = ({ ring }: World, authorities: string[] = []) =>
+  computeGrade(networkBasis(ring, { authorities }));
+
+describe('the grade', () => {
+  it("is the operator's word until the root vouches", () => {
+    const world = new World(firstRing());
+    const grade = gradeOf(world, honest(world));
+    expect(grade).toMatchObject({ level: 1, colour: 'amber', title: "The operator's word" });
+    expect(grade.raise).toContain('keys vouch');
+    expect(now(world, ['tsa.example'])).toEqual(grade);
+  });
+
+  it('is the second once the root has named the agents, for the network as for its files', () => {
+    const world = new World();
+    expect(gradeOf(world, honest(world))).toEqual({
+      level: 2,
+      colour: 'blue',
+      title: 'Signed by named agents',
+      sentence: 'Signed by agents that the root named beforehand.',
+      raise: 'Time-stamps by an outside authority, or an external witness, would raise it.',
+      sharedMachines: [],
+      notes: ["Regions and places are the operator's statement."],
+    });
+    expect(now(world)).toEqual(gradeOf(world, honest(world)));
+    expect(gradeOf(world, honest(world), { insecureIgnoreWitnesses: true }).level).toBe(1);
+  });
+
+  it('falls when an agent votes that only the coordinator enrolled', () => {
+    const world = new World();
+    const newcomer = { ...AGENTS[0]!, agent: 'newcomer', signer: signerOf('newcomer') };
+    const keys = {
+      voteKey: jwkOf(newcomer.signer.publicKey),
+      witnessKey: jwkOf(signerOf('its witness').publicKey),
+    };
+    const moment = { logSize: world.leaves.length, nowMs: T0 - 3_600_000 };
+    const ring = enrolAgent(world.ring, { ...newcomer, ...keys }, moment);
+    world.publish(ring, ENROLMENT, { atMs: T0 - 3_500_000 });
+    const voted = world.incident([newcomer, ...AGENTS.slice(1)], OPENED, RESOLVED);
+    expect(gradeOf(world, voted)).toMatchObject({
+      level: 1,
+      raise: expect.stringContaining('new agents'),
+    });
+    expect(now(world).level).toBe(1);
+    expect(gradeOf(world, honest(world)).level).toBe(2);
+  });
+
+  it('rises by a time-stamp only for a reader who pinned its authority', () => {
+    const world = new World();
+    world.authorities = [() => Uint8Array.of(1)];
+    const bytes = honest(world);
+    expect(gradeOf(world, bytes).level).toBe(2);
+    expect(gradeOf(world, bytes).raise).toContain('--authority');
+    const authorities = () => ({ timeMs: RESOLVED.atMs, authority: 'Example\u202eTSA' });
+    expect(gradeOf(world, bytes, { authorities })).toMatchObject({
+      level: 3,
+      colour: 'green',
+      sentence:
+        'Signed by agents that the root named beforehand, and time-stamped by Example\ufffdTSA.',
+      raise: null,
+    });
+  });
+
+  it('rises by an external witness that saw both ends in time', () => {
+    const signer = signerOf('outsider');
+    const key = noteKeyOf('witness.example', 'cosignature', signer.publicKey);
+    const seen = (when: When, afterMs: number): When => ({
+      ...when,
+      tame: [{ name: key.name, signer, atMs: when.atMs + afterMs }],
+    });
+    const graded = (opened: When, resolved: When) => {
+      const world = new World(vouchedRing(firstRing(), { others: [{ name: 'other', key }] }));
+      return gradeOf(world, world.incident(AGENTS, opened, resolved));
+    };
+    expect(graded(seen(OPENED, 0), seen(RESOLVED, 0))).toMatchObject({
+      level: 3,
+      sentence:
+        'Signed by agents that the root named beforehand, and witnessed by witness.example.',
+    });
+    expect(graded(seen(OPENED, 3 * 3_600_000), seen(RESOLVED, 0)).level).toBe(2);
+    expect(graded(seen(OPENED, 0), seen(RESOLVED, 3 * 3_600_000)).level).toBe(2);
+  });
+
+  it('is none for a file that fails', () => {
+    const world = new World();
+    const bundle = JSON.parse(decodeUtf8(honest(world))) as Bundle;
+    const broken = canonicalBytes({ ...bundle, votes: bundle.votes.slice(1) });
+    expect(verifyBundle(broken, world.root, { verifier: nodeVerifier }).grade).toBeNull();
+    expect(verifyReport(broken, world.root, { verifier: nodeVerifier }).grade).toBeNull();
+  });
+
+  it('names the agents that share a machine, once', () => {
+    const notesOf = (machines: Record<string, string[]>) =>
+      computeGrade({
+        weakness: null,
+        voters: Object.entries(machines).map(([agent, own]) => ({ agent, machines: own })),
+        authorities: [],
+        witnesses: [],
+        hasUnreadStamps: false,
+      }).notes.slice(0, -1);
+    expect(notesOf({ a: ['x'], b: ['y'], c: [] })).toEqual([]);
+    expect(notesOf({ b: ['x', 'rebooted'], a: ['x', 'rebooted'], c: ['y'] })).toEqual([
+      'a and b run on one machine, so they are one point of view.',
+    ]);
+    expect(notesOf({ a: ['x', 'local'], b: ['x', 'local'], c: ['local'] })).toEqual([
+      'All 3 agents run on one machine, so they are one point of view.',
+    ]);
+  });
+});
