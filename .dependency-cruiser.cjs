@@ -1,7 +1,7 @@
 /*
  * The dependency rule: imports point downwards only, and a package shows what its `exports`
  * show. Held against the sources by scripts/check-dependencies.mjs, which also proves that
- * each rule below catches what it is for.
+ * each rule below catches what it is for. The order inside a package is in scripts/folder-order.mjs.
  */
 
 /** Allowed imports between ARCHITECTURE's layers. All others are forbidden. */
@@ -139,30 +139,6 @@ module.exports = {
       severity: 'error',
       from: { path: '^packages/(?!(coordinator|testkit)/)[^/]+/src/' },
       to: { path: '(^|/)node_modules/(@types/)?pg/' },
-    },
-    {
-      name: 'rooms-server-on-top',
-      comment: "Only a feature's routes use what speaks HTTP; its errors are for all",
-      severity: 'error',
-      from: {
-        path: '^packages/coordinator/src/(?!server/)[^/]+/',
-        pathNot: '/routes(/|\\.ts$)',
-      },
-      to: { path: '^packages/coordinator/src/api/(?!errors\\.ts$)' },
-    },
-    {
-      name: 'rooms-loop-without-channels',
-      comment: 'The decision loop writes to the outbox; how a message is sent is not its subject',
-      severity: 'error',
-      from: { path: '^packages/coordinator/src/core/loop/' },
-      to: { path: '^packages/coordinator/src/alerting/channels/' },
-    },
-    {
-      name: 'rooms-store-below',
-      comment: 'Shared tables and small tools know no feature',
-      severity: 'error',
-      from: { path: '^packages/coordinator/src/(store|runtime)/' },
-      to: { path: '^packages/coordinator/src/(?!(store|runtime)/)' },
     },
     {
       name: 'undici-where-allowed',

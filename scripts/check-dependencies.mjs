@@ -1,4 +1,4 @@
-// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs.
+// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs and folder-order.mjs.
 //
 // A misconfigured dependency-cruiser scans nothing and reports success. So each run also checks
 // that every source file was scanned, and that each rule catches a planted violation.
@@ -6,6 +6,7 @@ import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { cruise } from 'dependency-cruiser';
+import { checkFolders, checkTestFolders } from './folder-order.mjs';
 import { VIOLATIONS, withPlanted } from './planted-violations.mjs';
 import { ROOT, runMain, StepFailed } from './steps.mjs';
 
@@ -20,10 +21,14 @@ async function inspect(baseDir, folders) {
   );
   return {
     modules: output.modules.map(({ source }) => source),
-    violations: output.summary.violations.map(({ rule, from, to }) => ({
-      rule: rule.name,
-      text: `${rule.name}: ${from} -> ${to}`,
-    })),
+    violations: [
+      ...output.summary.violations.map(({ rule, from, to }) => ({
+        rule: rule.name,
+        text: `${rule.name}: ${from} -> ${to}`,
+      })),
+      ...checkFolders(output.modules),
+      ...checkTestFolders(sourcesAndTests(baseDir)),
+    ],
   };
 }
 
@@ -35,9 +40,15 @@ function sources() {
     .filter(({ files }) => files.length > 0);
 }
 
-function typescriptIn(folder) {
+function sourcesAndTests(baseDir) {
+  return readdirSync(join(baseDir, 'packages'))
+    .flatMap((name) => [`packages/${name}/src`, `packages/${name}/test`])
+    .flatMap((folder) => typescriptIn(folder, baseDir));
+}
+
+function typescriptIn(folder, baseDir = ROOT) {
   try {
-    return readdirSync(join(ROOT, folder), { recursive: true })
+    return readdirSync(join(baseDir, folder), { recursive: true })
       .filter((name) => /\.tsx?$/.test(name))
       .map((name) => `${folder}/${name.replaceAll('\\', '/')}`);
   } catch {

@@ -26,6 +26,8 @@ const PACKAGES = [
 
 const NPM_PACKAGES = ['pg', 'undici', 'vitest', 'undeclared'];
 
+const INNER = 'export const inner = 1;';
+
 /**
  * Each entry adds a line to one file to break one rule. Layer rules are broken by importing a
  * package that is never in a lower layer.
@@ -49,9 +51,22 @@ export const VIOLATIONS = [
   planted('declared-only', 'packages/probes/src/main.ts', 'undeclared'),
   planted('vitest-in-testkit', 'packages/bus/src/main.ts', 'vitest'),
   planted('store-in-coordinator', 'packages/agent/src/main.ts', 'pg'),
-  plantedRoom('rooms-server-on-top', 'loop', 'server'),
-  plantedRoom('rooms-loop-without-channels', 'loop', 'alerts/channels'),
-  plantedRoom('rooms-store-below', 'store', 'alerts'),
+  plantedUpwards('coordinator', 'core', 'fleet'),
+  plantedUpwards('cli', 'supervisor', 'commands'),
+  plantedUpwards('console', 'parts', 'monitors'),
+  planted('folder-order', 'packages/coordinator/src/ungrouped/main.ts', '../inner.ts'),
+  {
+    // No module is in a circle, only the two folders, and by a type.
+    rule: 'folder-circle',
+    file: 'packages/agent/src/one/main.ts',
+    line: `export type { inner } from '../other/inner.ts';`,
+    needs: {
+      'packages/agent/src/one/inner.ts': INNER,
+      'packages/agent/src/other/inner.ts': INNER,
+      'packages/agent/src/other/main.ts': `export { inner } from '../one/inner.ts';`,
+    },
+  },
+  planted('tests-mirror-sources', 'packages/bus/test/astray/one.test.ts', '../../src/inner.ts'),
   planted('undici-where-allowed', 'packages/coordinator/src/main.ts', 'undici'),
   planted('no-unresolvable', 'packages/bus/src/main.ts', './nowhere.ts'),
   { rule: 'no-orphans', file: 'packages/bus/src/alone.ts', line: 'export const alone = 1;' },
@@ -61,17 +76,17 @@ function planted(rule, file, target) {
   return { rule, file, line: `export * as planted from '${target}';` };
 }
 
-/** An import from one coordinator folder of an existing file in another. */
-function plantedRoom(rule, from, to) {
-  const rooms = 'packages/coordinator/src';
-  const line = `export * as planted from '${'../'.repeat(from.split('/').length)}${to}/inner.ts';`;
-  return { rule, file: `${rooms}/${from}/main.ts`, line, needs: `${rooms}/${to}/inner.ts` };
+/** An import from one top folder of a package of an existing file in a higher one. */
+function plantedUpwards(name, from, to) {
+  const needs = { [`packages/${name}/src/${to}/inner.ts`]: INNER };
+  const file = `packages/${name}/src/${from}/main.ts`;
+  return { ...planted('folder-order', file, `../${to}/inner.ts`), needs };
 }
 
 /**
  * Runs `work` on a copy with one violation in it, or with none.
  * @template T
- * @param {{ file: string, line: string, needs?: string } | undefined} violation
+ * @param {{ file: string, line: string, needs?: Record<string, string> } | undefined} violation
  * @param {(folder: string) => Promise<T>} work
  * @returns {Promise<T>}
  */
@@ -80,9 +95,8 @@ export async function withPlanted(violation, work) {
   try {
     for (const name of PACKAGES) await addPackage(folder, name);
     for (const name of NPM_PACKAGES) await addNpmPackage(folder, name);
-    if (violation?.needs !== undefined) {
-      await write(folder, violation.needs, 'export const inner = 1;\n');
-    }
+    for (const [file, line] of Object.entries(violation?.needs ?? {}))
+      await write(folder, file, line);
     if (violation !== undefined) await write(folder, violation.file, `${violation.line}\n`);
     return await work(folder);
   } finally {
@@ -99,7 +113,7 @@ async function addPackage(folder, name) {
   const manifest = { name: `@trustmonitor/${name}`, type: 'module', exports, dependencies };
   await write(folder, `${place}/package.json`, JSON.stringify(manifest));
   await write(folder, `${place}/src/index.ts`, `export { inner } from './inner.ts';\n`);
-  await write(folder, `${place}/src/inner.ts`, 'export const inner = 1;\n');
+  await write(folder, `${place}/src/inner.ts`, INNER);
   if (name === 'evidence') {
     await write(folder, `${place}/src/node/index.ts`, `export { inner } from '../inner.ts';\n`);
   }
