@@ -12,7 +12,7 @@ import { makeUuid7, shardOf } from '../../packages/protocol/dist/index.js';
 import { initialState, step } from '../../packages/quorum/dist/index.js';
 import { Decisions } from '../../packages/coordinator/dist/core/votes/decide.js';
 import { nextTick } from '../../packages/coordinator/dist/core/jobs/schedule.js';
-import { engineConfigOf, WatchList } from '../../packages/coordinator/dist/core/jobs/scheduler.js';
+import { engineConfigOf, Scheduler } from '../../packages/coordinator/dist/core/jobs/scheduler.js';
 
 const { values: options } = parseArgs({
   options: {
@@ -101,7 +101,7 @@ function spread() {
 /** Rounds due in each second after a coordinator takes over all monitors at once. */
 function takenUp(what, lastRoundAtMs) {
   const now = 1_800_000_000_000;
-  const list = new WatchList(noSecrets);
+  const list = new Scheduler(noSecrets);
   const began = performance.now();
   for (const id of ids) list.watch(storedOf(id, lastRoundAtMs(id, now)), now);
   const tookMs = performance.now() - began;
@@ -118,7 +118,7 @@ function takenUp(what, lastRoundAtMs) {
 
 /** The loop of `cycle.ts`, answering every job with `up` as soon as the loop is free. */
 async function lateness() {
-  const list = new WatchList(noSecrets);
+  const list = new Scheduler(noSecrets);
   const before = process.memoryUsage().rss;
   const startMs = Date.now();
   for (const id of ids) list.watch(storedOf(id, lastTickBefore(id, startMs)), startMs);

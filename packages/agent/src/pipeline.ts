@@ -49,7 +49,7 @@ const PROBE_GRACE_MS = 3_000;
 /** How long to wait for the last receipts. */
 const DRAIN_MS = 2_000;
 
-interface Parts {
+interface Deps {
   readonly runCheck: CheckRunner;
   readonly keepaliveMs: number;
   readonly onMove: ReturnType<typeof followMoves>;
@@ -66,23 +66,23 @@ interface Parts {
 }
 
 /** Wires and starts the stages. The returned function stops them in data-flow order. */
-export async function startPipeline(parts: Parts): Promise<() => Promise<void>> {
-  const { config, credential, link, log } = parts;
+export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
+  const { config, credential, link, log } = deps;
   const { bus } = link;
   const clock = createNetworkClock();
   const loopDelay = watchLoopDelay();
 
-  const witness = await assembleWitness(parts);
-  const { attest, report } = assembleReporting(parts, witness);
+  const witness = await assembleWitness(deps);
+  const { attest, report } = assembleReporting(deps, witness);
   const load = (): Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'> => ({
     queued: queue.waiting,
     spooledBatches: report.waiting,
     loopDelayUs: loopDelay.worstUs(),
   });
-  const metrics = await openMetrics(parts, () => ({
+  const metrics = await openMetrics(deps, () => ({
     ...load(),
     probing: queue.running,
-    spoolBytes: parts.spool.bytes,
+    spoolBytes: deps.spool.bytes,
     receiptLagMs: report.lagMs,
     witnessSize: witness === null ? null : (witness.seen.newest?.size ?? 0),
   }));
@@ -91,13 +91,13 @@ export async function startPipeline(parts: Parts): Promise<() => Promise<void>> 
   const pluginHost = await findPlugins(config, log);
   const { browsers, noBrowser } = await openBrowser(config, log);
   const sinks = { onResults, onFound: attest.add.bind(attest) };
-  const probing = assembleProbing(parts, sinks, loopDelay, { pluginHost, browsers });
+  const probing = assembleProbing(deps, sinks, loopDelay, { pluginHost, browsers });
   const { queue, runner, abstain, investigations } = probing;
   const drained = new Drained(log);
   const keepalives = startKeepalives({
-    ...parts,
+    ...deps,
     bus,
-    intervalMs: parts.keepaliveMs,
+    intervalMs: deps.keepaliveMs,
     unsupported: await findUnsupported(log),
     plugins: [...pluginHost.plugins.keys()],
     noBrowser,
@@ -111,7 +111,7 @@ export async function startPipeline(parts: Parts): Promise<() => Promise<void>> 
   credential.start(() => void link.renew());
   // Without the coordinator's time the first jobs would be judged by a clock that may be off.
   await keepalives.first;
-  const traffic = await assembleTraffic(parts, clock);
+  const traffic = await assembleTraffic(deps, clock);
   const canReport = () => !attest.blocked;
   const intake = { ...config, bus, clock, queue, canReport, abstain, drained, log };
   const jobs = takeJobs({ ...intake, requestChecks: keepalives.requestChecks });
@@ -134,7 +134,7 @@ export async function startPipeline(parts: Parts): Promise<() => Promise<void>> 
     await metrics?.close();
     loopDelay.stop();
     await bus.close();
-    await parts.tracing.close();
+    await deps.tracing.close();
     log.info({ spooledBatches: report.waiting }, 'agent stopped');
   };
 }
@@ -152,7 +152,7 @@ async function findUnsupported(log: Logger): Promise<readonly CheckType[]> {
 
 /** Null without an address: the process's own metrics wake it a hundred times a second. */
 async function openMetrics(
-  { config, log }: Parts,
+  { config, log }: Deps,
   state: () => AgentState,
 ): Promise<AgentMetrics | null> {
   if (config.metricsAddress === null) return null;
@@ -163,7 +163,7 @@ async function openMetrics(
 
 /** access logs, metrics -> sums -> coordinator; null if no source is configured. */
 async function assembleTraffic(
-  { config, keys, link, log, sources }: Parts,
+  { config, keys, link, log, sources }: Deps,
   clock: NetworkClock,
 ): Promise<Traffic | null> {
   if (sources.logs.length + sources.metrics.length === 0) return null;
@@ -179,8 +179,8 @@ async function assembleTraffic(
 }
 
 /** checkpoint -> judgement -> cosignature; null if the network has no log. */
-async function assembleWitness(parts: Parts): Promise<RunningWitness | null> {
-  const { config, keys, link, log, ownClock } = parts;
+async function assembleWitness(deps: Deps): Promise<RunningWitness | null> {
+  const { config, keys, link, log, ownClock } = deps;
   const { logKey } = config;
   if (logKey === null) return null;
   return startWitness({
@@ -195,7 +195,7 @@ async function assembleWitness(parts: Parts): Promise<RunningWitness | null> {
 
 /** results -> batch -> spool -> report */
 function assembleReporting(
-  { config, keys, spool, link, log, ownClock }: Parts,
+  { config, keys, spool, link, log, ownClock }: Deps,
   witness: RunningWitness | null,
 ) {
   const { network, agent } = config;
@@ -250,7 +250,7 @@ function resultsTo(
 
 /** job -> queue -> probe -> results, followed by the investigation of failures */
 function assembleProbing(
-  { config, link, tracing, log, runCheck, ownClock }: Parts,
+  { config, link, tracing, log, runCheck, ownClock }: Deps,
   sinks: { readonly onResults: OnResults; readonly onFound: OnResults },
   loopDelay: LoopDelay,
   programs: Pick<RunnerOptions, 'pluginHost' | 'browsers'>,

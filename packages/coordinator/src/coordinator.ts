@@ -7,15 +7,15 @@ import { NewWitnesses } from './fleet/enrolment/new-witnesses.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
 import { createApi } from './api/app.ts';
 import { BorrowedPlaces } from './fleet/second-opinions/index.ts';
-import { ClockKeeper, NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
+import { ClockSkewDetector, NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
 import type { Clocks } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
-import { DrainKeeper } from './fleet/drains/poller.ts';
+import { DrainPoller } from './fleet/drains/poller.ts';
 import { openDecisionLoop } from './decision-loop.ts';
 import type { DecisionLoop } from './core/loop/running-loop.ts';
 import { openFoundations, launch, type Foundations } from './foundations.ts';
-import { Duties, type Duty } from './platform/leases/leader-tasks.ts';
+import { LeaderTasks, type LeaderTask } from './platform/leases/leader-tasks.ts';
 import { GateStats } from './publishing/deploy-gate/stats.ts';
 import type { LeaseTimes } from './platform/leases/lease-manager.ts';
 import { linksOf } from './alerting/messages/links.ts';
@@ -27,21 +27,21 @@ import { Metrics } from './publishing/metrics/metrics.ts';
 import { NewestResults } from './publishing/metrics/newest-results.ts';
 import { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
 import { takeCaptures } from './history/screenshots/index.ts';
-import { CauseKeeper } from './alerting/causes/analyser.ts';
-import { Courier } from './alerting/delivery/outbox-sender.ts';
-import { PartitionKeeper } from './history/retention/partition-manager.ts';
+import { CauseAnalyser } from './alerting/causes/analyser.ts';
+import { OutboxSender } from './alerting/delivery/outbox-sender.ts';
+import { PartitionManager } from './history/retention/partition-manager.ts';
 import { StaleIncidentCloser } from './manage/monitors/stale-incident-closer.ts';
 import { PingAvailability } from './fleet/heartbeats/ping-availability.ts';
-import { PushVoter, type PushVoterParts } from './fleet/heartbeats/voter.ts';
+import { PushVoter, type PushVoterDeps } from './fleet/heartbeats/voter.ts';
 import { Roller } from './history/rollups/roller.ts';
 import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
-import { TrustKeeper } from './alerting/agent-flags/trust-scorer.ts';
+import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
 import { COORDINATOR_VERSION } from './platform/runtime/version.ts';
 import { whyIdle } from './core/loop/whether-deciding.ts';
-import { LastResortKeeper } from './alerting/self-monitoring/last-resort.ts';
+import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
 import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
 import { DirectNotices } from './alerting/self-monitoring/notices/direct-notices.ts';
-import { NoticeWatch, type NoticeWatchParts } from './alerting/self-monitoring/notices/watch.ts';
+import { NoticeWatch, type NoticeWatchDeps } from './alerting/self-monitoring/notices/watch.ts';
 import {
   SELF_CHECK_TIMES,
   type SelfCheckTimes,
@@ -63,7 +63,7 @@ import { Checkpointer } from './history/evidence/log/checkpointer.ts';
 import { MonthlyReporter } from './publishing/sla/reporter.ts';
 import { Registrar } from './history/evidence/rules/registrar.ts';
 import { Timestamper } from './history/evidence/timestamps/timestamper.ts';
-import type { TaskParts } from './platform/leases/periodic-task.ts';
+import type { TaskDeps } from './platform/leases/periodic-task.ts';
 import { CalendarReader } from './alerting/on-call/calendar-reader.ts';
 
 export interface RunningCoordinator {
@@ -101,7 +101,7 @@ export async function startCoordinator(
 }
 
 /** What nearly every component is built from. */
-interface Common extends Foundations, TaskParts, Clocks {
+interface Common extends Foundations, TaskDeps, Clocks {
   readonly network: string;
   readonly apiUrl: string;
   readonly retention: CoordinatorConfig['retention'];
@@ -130,16 +130,16 @@ async function start(
   closing.add(takeTraffic({ ...common, roster }));
 
   // Deliver notifications from the outbox.
-  const courier = await launch(new Courier(common), closing);
+  const outboxSender = await launch(new OutboxSender(common), closing);
   const direct = await launch(new DirectNotices(common, config.stateFile), closing);
-  const notifying = { ...common, direct, name: me.name, onQueued: () => courier.wake() };
+  const notifying = { ...common, direct, name: me.name, onQueued: () => outboxSender.wake() };
 
   // Whether an outage would be notified.
   const watching = { ...notifying, roster, drains, loop: (): DecisionLoop => loop };
   const own = selfCheckTimes && new SelfMonitoring(watching, selfCheckTimes, config.watchedDisk);
 
   // Which agents are trusted.
-  const trust = await launch(new TrustKeeper(notifying), closing);
+  const trust = await launch(new TrustScorer(notifying), closing);
 
   // Votes that do not come over the broker: the coordinator's own on heartbeats, and borrowed ones.
   const voters = await openVoters(common, config, closing, () => loop);
@@ -148,19 +148,19 @@ async function start(
   const router = new AlertRouter(notifying);
   const remoteWrite = openRemoteWrite(config, common);
   const history = { ...common, lagMs: (): number => loop.cycle.lagMs };
-  const duties = new Duties(
+  const leaderTasks = new LeaderTasks(
     [
-      new PartitionKeeper(history),
+      new PartitionManager(history),
       new TrafficRoller(common),
-      ...remoteWrite.duties,
-      ...logDuties({ ...common, roster }, config),
+      ...remoteWrite.leaderTasks,
+      ...logTasks({ ...common, roster }, config),
       new Releaser(common),
       new MonthlyReporter(common),
       ...(voters.push === null ? [] : [voters.push]),
       router,
       new MaintenancePlanner(common),
       new StaleIncidentCloser(common),
-      ...notifyingDuties({ ...notifying, clocks, own }, config),
+      ...notifyingTasks({ ...notifying, clocks, own }, config),
     ],
     log,
   );
@@ -168,8 +168,17 @@ async function start(
   // Schedule, dispatch, intake, decide, record: the loop over this coordinator's shards.
   const tracer = await openTracer(config, log, closing);
   const newest = new NewestResults(config.metrics.monitors);
-  const causes = await launch(new CauseKeeper(common), closing);
-  const parts = { ...common, ...voters, duties, drains, roster, databaseUrl, leaseTimes, shards };
+  const causes = await launch(new CauseAnalyser(common), closing);
+  const parts = {
+    ...common,
+    ...voters,
+    leaderTasks,
+    drains,
+    roster,
+    databaseUrl,
+    leaseTimes,
+    shards,
+  };
   const loop = openDecisionLoop(
     foundations,
     {
@@ -193,7 +202,7 @@ async function start(
 
   // The API starts last, when everything that it serves is ready.
   const selfCheck = own?.check ?? null;
-  const running = { ...parts, courier, newest, remoteWrite, selfCheck };
+  const running = { ...parts, outboxSender, newest, remoteWrite, selfCheck };
   return { url: await serve(running, loop, config, closing), own };
 }
 
@@ -212,11 +221,11 @@ function openDeadMan(
 }
 
 async function openFleet(common: Common, run: Run, config: CoordinatorConfig) {
-  const drains = await launch(new DrainKeeper(common), run.closing);
+  const drains = await launch(new DrainPoller(common), run.closing);
   await drains.look();
   const statuses = await selectAgentStatuses(common.database);
   const roster = await launch(new AgentRoster(statuses, { ...common, drains }), run.closing);
-  const clocks = new ClockKeeper({ ...common, ...run });
+  const clocks = new ClockSkewDetector({ ...common, ...run });
   const { formerHosts: from = [], natsAdvertise: natsUrl, publicUrl: apiUrl } = config;
   if (from.length > 0) roster.move = { from: [...from], natsUrl, apiUrl };
   // What agents' browsers saw of failures.
@@ -234,10 +243,10 @@ async function openFleet(common: Common, run: Run, config: CoordinatorConfig) {
   return { drains, roster, clocks: await launch(clocks, run.closing) };
 }
 
-function logDuties(
+function logTasks(
   common: Common & { roster: AgentRoster },
   { witnessUrls, timestampUrls }: CoordinatorConfig,
-): Duty[] {
+): LeaderTask[] {
   const { transparency } = common;
   if (transparency === null) return [];
   return [
@@ -249,10 +258,10 @@ function logDuties(
 
 interface Running extends Common {
   readonly selfCheck: SelfMonitoring['check'] | null;
-  readonly courier: Courier;
+  readonly outboxSender: OutboxSender;
   readonly borrowed: BorrowedPlaces;
   readonly roster: AgentRoster;
-  readonly drains: DrainKeeper;
+  readonly drains: DrainPoller;
   readonly newest: NewestResults;
   readonly remoteWrite: ReturnType<typeof openRemoteWrite>;
 }
@@ -272,7 +281,7 @@ async function serve(
   const metrics = new Metrics({ ...parts, monitors, quarantine, brake, stats: cycle.stats });
   remoteWrite.start(() => metrics.probes(), closing);
 
-  const lastResort = await launch(new LastResortKeeper(running), closing);
+  const lastResort = await launch(new LastResortAssigner(running), closing);
   running.roster.lastResortOrders = (agent, report) => lastResort.answer(agent, report);
 
   const reader = openReader(config.replicaUrl, running, closing);
@@ -288,19 +297,19 @@ async function serve(
 }
 
 /** Duties that send notifications other than those of incidents. */
-function notifyingDuties(
-  parts: Common & NoticeWatchParts,
+function notifyingTasks(
+  deps: Common & NoticeWatchDeps,
   { subscriberNetworks, timestampUrls, rdapBootstrapUrl }: CoordinatorConfig,
-): Duty[] {
-  const sending = { ...parts, subscriberNetworks, publicUrl: parts.apiUrl };
+): LeaderTask[] {
+  const sending = { ...deps, subscriberNetworks, publicUrl: deps.apiUrl };
   const senders = [new PageUpdates(sending), new DigestSender(sending)];
   return [
-    new NoticeWatch({ ...parts, timestampUrls }),
-    new SloWatch(parts),
-    new CalendarReader(parts),
-    new TrafficWatch(parts),
-    new WarningReview(parts),
-    new DomainWatch({ ...parts, rdapBootstrapUrl }),
+    new NoticeWatch({ ...deps, timestampUrls }),
+    new SloWatch(deps),
+    new CalendarReader(deps),
+    new TrafficWatch(deps),
+    new WarningReview(deps),
+    new DomainWatch({ ...deps, rdapBootstrapUrl }),
     ...senders,
   ];
 }
@@ -323,7 +332,7 @@ async function openVoters(
   closing: Closing,
   loop: () => DecisionLoop,
 ) {
-  const offer: PushVoterParts['offer'] = (batch) => loop().cycle.offer(batch);
+  const offer: PushVoterDeps['offer'] = (batch) => loop().cycle.offer(batch);
   const sender = { network: common.network, coordinator: common.me.id };
   return {
     push: await openPush(common, closing, offer),
@@ -335,7 +344,7 @@ async function openVoters(
 async function openPush(
   { pushSigner: signer, ...common }: Common,
   closing: Closing,
-  offer: PushVoterParts['offer'],
+  offer: PushVoterDeps['offer'],
 ): Promise<PushVoter | null> {
   if (signer === null) return null;
   const listening = await launch(new PingAvailability(common), closing);

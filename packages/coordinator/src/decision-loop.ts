@@ -1,48 +1,48 @@
 /** Composes the decision loop: shard leases, the schedule and the cycle. */
 import { onBatch } from '@trustmonitor/bus';
 import { isPush } from '@trustmonitor/protocol';
-import { AnomalyKeeper } from './alerting/anomalies/detector.ts';
+import { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { FleetBrake } from './fleet/brake/brake.ts';
-import { BrakeKeeper } from './fleet/brake/evaluator.ts';
+import { BrakeEvaluator } from './fleet/brake/evaluator.ts';
 import type { Clock } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import { emptyStats } from './core/loop/cycle-stats.ts';
-import { Cycle, type CycleParts } from './core/loop/cycle.ts';
+import { Cycle, type CycleDeps } from './core/loop/cycle.ts';
 import type { Foundations } from './foundations.ts';
-import type { Duties } from './platform/leases/leader-tasks.ts';
-import { LeaseKeeper, type LeaseTimes } from './platform/leases/lease-manager.ts';
+import type { LeaderTasks } from './platform/leases/leader-tasks.ts';
+import { LeaseManager, type LeaseTimes } from './platform/leases/lease-manager.ts';
 import {
   PeerNotifications,
-  type PeerNotificationParts,
+  type PeerNotificationDeps,
 } from './platform/leases/peer-notifications.ts';
 import { shardSplitter } from './platform/leases/splitter.ts';
-import { Tenancy } from './core/loop/shard-ownership.ts';
+import { ShardOwnership } from './core/loop/shard-ownership.ts';
 import type { LinkSettings } from './alerting/messages/links.ts';
-import { QuarantineKeeper, type QuarantineParts } from './fleet/quarantine/manager.ts';
+import { QuarantineManager, type QuarantineDeps } from './fleet/quarantine/manager.ts';
 import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
-import { JobSender, type JobSenderParts } from './core/loop/job-sender.ts';
+import { JobSender, type JobSenderDeps } from './core/loop/job-sender.ts';
 import { newRoundId } from './core/jobs/round-id.ts';
 import type { DecisionLoop } from './core/loop/running-loop.ts';
 import { notify } from './platform/store/notifications.ts';
-import { WarningKeeper, type WarningKeeperParts } from './alerting/warnings/evaluator.ts';
-import { WatchList } from './core/jobs/scheduler.ts';
+import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
+import { Scheduler } from './core/jobs/scheduler.ts';
 
-export interface LoopParts extends Pick<
-  CycleParts,
+export interface LoopDeps extends Pick<
+  CycleDeps,
   'push' | 'log' | 'onDecided' | 'onCommitted' | 'onSeen'
 > {
   /** Regions drained by operators. */
-  readonly drains: QuarantineParts['drains'];
+  readonly drains: QuarantineDeps['drains'];
   /** The agents' reported capabilities. */
-  readonly roster: QuarantineParts['roster'] &
-    JobSenderParts['roster'] &
-    WarningKeeperParts['roster'];
+  readonly roster: QuarantineDeps['roster'] &
+    JobSenderDeps['roster'] &
+    WarningEvaluatorDeps['roster'];
   readonly borrowed: BorrowedPlaces;
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
   readonly clock: Clock;
-  readonly duties: Duties;
+  readonly leaderTasks: LeaderTasks;
   readonly databaseUrl: string;
   readonly network: string;
   readonly links: LinkSettings;
@@ -54,17 +54,17 @@ export interface LoopParts extends Pick<
 /** Closing stops the loop first, then releases the shards. */
 export function openDecisionLoop(
   foundations: Foundations,
-  parts: LoopParts,
+  deps: LoopDeps,
   closing: Closing,
-): DecisionLoop & { readonly anomalies: AnomalyKeeper } {
+): DecisionLoop & { readonly anomalies: AnomalyDetector } {
   const { database, bus, me } = foundations;
-  const { clock, duties, log } = parts;
+  const { clock, leaderTasks, log } = deps;
   const stats = emptyStats();
-  const watchList = new WatchList(foundations.secretBox, () => countRegions(foundations));
-  const tenancy = new Tenancy({
-    watchList,
+  const scheduler = new Scheduler(foundations.secretBox, () => countRegions(foundations));
+  const ownership = new ShardOwnership({
+    scheduler,
     database,
-    duties,
+    leaderTasks,
     clock,
     stats,
     log,
@@ -73,44 +73,48 @@ export function openDecisionLoop(
         cycle.offer({ agent, shard, message, arrivedAtMs: clock() }),
       ),
   });
-  const keeper = keeperFor(foundations, parts, tenancy, (): void => cycle.wake());
-  const judging = { ...foundations, ...parts, watchList, isFresh: () => keeper.isFresh };
-  const sender = { network: parts.network, coordinator: me.id };
-  const quarantine = new QuarantineKeeper({ ...judging, sender, newRoundId });
-  const brake = new FleetBrake({ watchList, clock, log });
-  const anomalies = new AnomalyKeeper({ ...judging, tenancy, lagMs: (): number => cycle.lagMs });
-  const warnings = new WarningKeeper({ ...judging, tenancy });
+  const keeper = keeperFor(foundations, deps, ownership, (): void => cycle.wake());
+  const judging = { ...foundations, ...deps, scheduler, isFresh: () => keeper.isFresh };
+  const sender = { network: deps.network, coordinator: me.id };
+  const quarantine = new QuarantineManager({ ...judging, sender, newRoundId });
+  const brake = new FleetBrake({ scheduler, clock, log });
+  const anomalies = new AnomalyDetector({
+    ...judging,
+    ownership,
+    lagMs: (): number => cycle.lagMs,
+  });
+  const warnings = new WarningEvaluator({ ...judging, ownership });
   const cycle = new Cycle({
     ...judging,
-    tenancy,
+    ownership,
     stats,
     quarantine,
     brake,
-    opinions: opinionsFor(judging, watchList, (): void => cycle.wake()),
-    jobs: new JobSender({ ...judging, sender, tenancy, brake }),
+    opinions: opinionsFor(judging, scheduler, (): void => cycle.wake()),
+    jobs: new JobSender({ ...judging, sender, ownership, brake }),
     onCommitted: (written) => {
       anomalies.observe(written);
       warnings.observe(written);
-      parts.onCommitted(written);
+      deps.onCommitted(written);
     },
-    commit: commitContext(foundations, parts),
+    commit: commitContext(foundations, deps),
     onForeign: (monitor) => hastenElsewhere(foundations, monitor, log),
   });
   const lease = (by: string): void => {
     if (by !== me.id) keeper.wake();
   };
-  const on = { lease, alert: parts.onAlert };
-  const news = newsFor({ database, ...parts }, { watchList, tenancy }, on);
-  const components = { keeper, tenancy, watchList, quarantine, brake, cycle, news };
+  const on = { lease, alert: deps.onAlert };
+  const news = newsFor({ database, ...deps }, { scheduler, ownership }, on);
+  const components = { keeper, ownership, scheduler, quarantine, brake, cycle, news };
   return {
     cycle,
     anomalies,
     quarantine,
     brake,
-    monitors: watchList,
-    heldShards: () => [...tenancy.held.keys()],
+    monitors: scheduler,
+    heldShards: () => [...ownership.held.keys()],
     start: () =>
-      startLoop(foundations, parts, { ...components, observers: [anomalies, warnings] }, closing),
+      startLoop(foundations, deps, { ...components, observers: [anomalies, warnings] }, closing),
     get isFresh() {
       return keeper.isFresh;
     },
@@ -118,43 +122,43 @@ export function openDecisionLoop(
       return keeper.shardCount;
     },
     get held() {
-      return tenancy.held.size;
+      return ownership.held.size;
     },
   };
 }
 
 interface Components {
-  readonly keeper: LeaseKeeper;
-  readonly tenancy: Tenancy;
-  readonly watchList: WatchList;
-  readonly quarantine: QuarantineKeeper;
+  readonly keeper: LeaseManager;
+  readonly ownership: ShardOwnership;
+  readonly scheduler: Scheduler;
+  readonly quarantine: QuarantineManager;
   readonly brake: FleetBrake;
   /** They follow committed rounds. */
-  readonly observers: readonly (AnomalyKeeper | WarningKeeper)[];
+  readonly observers: readonly (AnomalyDetector | WarningEvaluator)[];
   readonly cycle: Cycle;
   readonly news: PeerNotifications;
 }
 
 async function startLoop(
   { database, me }: Foundations,
-  { clock, duties, log, shards }: LoopParts,
-  { keeper, tenancy, watchList, quarantine, brake, observers, cycle, news }: Components,
+  { clock, leaderTasks, log, shards }: LoopDeps,
+  { keeper, ownership, scheduler, quarantine, brake, observers, cycle, news }: Components,
   closing: Closing,
 ): Promise<void> {
   closing.add(() => keeper.stop());
-  closing.add(() => duties.stop());
-  closing.add(() => tenancy.close());
+  closing.add(() => leaderTasks.stop());
+  closing.add(() => ownership.close());
   // Load the excluded regions before the first round opens.
   await quarantine.start();
   closing.add(() => quarantine.stop());
-  begin(new BrakeKeeper({ brake, database, clock, me, log }), closing);
+  begin(new BrakeEvaluator({ brake, database, clock, me, log }), closing);
   for (const observer of observers) begin(observer, closing);
   begin(cycle, closing);
   await news.start();
   closing.add(() => news.stop());
   await keeper.start();
   begin(shardSplitter(database, shards, log), closing);
-  log.info({ shards: tenancy.held.size, monitors: watchList.size }, 'monitors loaded');
+  log.info({ shards: ownership.held.size, monitors: scheduler.size }, 'monitors loaded');
 }
 
 function countRegions({ keyRings }: Foundations): number {
@@ -163,30 +167,30 @@ function countRegions({ keyRings }: Foundations): number {
 
 function keeperFor(
   { leaseDatabase: database, me, brokerLink }: Foundations,
-  { log, leaseTimes: times }: LoopParts,
-  tenant: Tenancy,
+  { log, leaseTimes: times }: LoopDeps,
+  tenant: ShardOwnership,
   onFresh: () => void,
-): LeaseKeeper {
-  return new LeaseKeeper({ database, me, brokerLink, tenant, onFresh, log, times });
+): LeaseManager {
+  return new LeaseManager({ database, me, brokerLink, tenant, onFresh, log, times });
 }
 
 function opinionsFor(
-  parts: LoopParts & Pick<Foundations, 'database'>,
-  watchList: WatchList,
+  deps: LoopDeps & Pick<Foundations, 'database'>,
+  scheduler: Scheduler,
   wake: () => void,
 ): SecondOpinions {
   return new SecondOpinions({
-    ...parts,
-    places: parts.borrowed,
+    ...deps,
+    places: deps.borrowed,
     onOpinion: (monitor, round, opinion) => {
-      watchList.offerOpinion(monitor, { type: 'opinion', at: parts.clock(), round, ...opinion });
+      scheduler.offerOpinion(monitor, { type: 'opinion', at: deps.clock(), round, ...opinion });
       wake();
     },
   });
 }
 
 /** Asks the coordinator that holds the monitor's shard for an immediate round. */
-function hastenElsewhere({ database }: Foundations, monitor: string, log: LoopParts['log']): void {
+function hastenElsewhere({ database }: Foundations, monitor: string, log: LoopDeps['log']): void {
   notify(database, 'hasten', monitor).catch((error: unknown) =>
     log.debug(
       { err: error, monitor },
@@ -196,21 +200,21 @@ function hastenElsewhere({ database }: Foundations, monitor: string, log: LoopPa
 }
 
 function newsFor(
-  parts: Pick<PeerNotificationParts, 'database' | 'databaseUrl' | 'log'>,
-  { watchList, tenancy }: { readonly watchList: WatchList; readonly tenancy: Tenancy },
-  on: Pick<PeerNotificationParts['on'], 'lease' | 'alert'>,
+  deps: Pick<PeerNotificationDeps, 'database' | 'databaseUrl' | 'log'>,
+  { scheduler, ownership }: { readonly scheduler: Scheduler; readonly ownership: ShardOwnership },
+  on: Pick<PeerNotificationDeps['on'], 'lease' | 'alert'>,
 ): PeerNotifications {
-  const { database, databaseUrl, log } = parts;
+  const { database, databaseUrl, log } = deps;
   return new PeerNotifications({
     database,
     databaseUrl,
     log,
-    held: () => tenancy.held,
-    revisionOf: (monitor) => watchList.get(monitor)?.revision,
+    held: () => ownership.held,
+    revisionOf: (monitor) => scheduler.get(monitor)?.revision,
     on: {
       ...on,
-      monitor: (id) => tenancy.monitorsChanged([id]),
-      hasten: (id) => tenancy.hasten(id),
+      monitor: (id) => ownership.monitorsChanged([id]),
+      hasten: (id) => ownership.hasten(id),
     },
   });
 }
@@ -222,8 +226,8 @@ function begin(keeper: { start(): void; stop(): Promise<void> }, closing: Closin
 
 function commitContext(
   foundations: Foundations,
-  { clock, network, links }: LoopParts,
-): CycleParts['commit'] {
+  { clock, network, links }: LoopDeps,
+): CycleDeps['commit'] {
   const { database, reportKey, transparency, me } = foundations;
   const isLogged = transparency !== null;
   const announcer = new IncidentAnnouncer(clock, links);

@@ -23,8 +23,8 @@ import { Credentials } from './core/agents/credentials.ts';
 import { Enrolment } from './fleet/enrolment/enrolment.ts';
 import { requireFreePort } from './api/listen.ts';
 import { BrokerLink } from './platform/leases/broker-link.ts';
-import { Expiries, type ExpiriesParts } from './alerting/self-monitoring/expiry/expiries.ts';
-import { KeyRingKeeper } from './core/keys/keyring-poller.ts';
+import { Expiries, type ExpiriesDeps } from './alerting/self-monitoring/expiry/expiries.ts';
+import { KeyRingPoller } from './core/keys/keyring-poller.ts';
 import { loadKeyRings, type KeyRings } from './core/keys/keyrings.ts';
 import { ReportKey } from './core/keys/report-key.ts';
 import { openTransparency, type Transparency } from './history/evidence/log/transparency.ts';
@@ -37,7 +37,7 @@ import type { Registration } from './platform/leases/coordinators-table.ts';
 import { onNetworkTime } from './platform/store/network-time.ts';
 import { ensurePartitions } from './platform/store/partitions.ts';
 import { migrate } from './platform/store/migrate.ts';
-import type { Duty } from './platform/leases/leader-tasks.ts';
+import type { LeaderTask } from './platform/leases/leader-tasks.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Coordinators can share it and the
@@ -76,7 +76,7 @@ export interface Foundations {
 }
 
 /** Starts a component, and registers it to be stopped at shutdown. */
-export async function launch<T extends Duty>(component: T, closing: Closing): Promise<T> {
+export async function launch<T extends LeaderTask>(component: T, closing: Closing): Promise<T> {
   await component.start();
   closing.add(() => component.stop());
   return component;
@@ -108,7 +108,7 @@ export async function openFoundations(
   reportKey.requireNamedBy(keyRings.ring);
   const transparency = await openTransparency(database, keyRings, config.logKeyFile);
   const parts = { database, keyRings, reportKey, clock, log };
-  await launch(new KeyRingKeeper({ ...parts, file: config.keyringFile }), closing);
+  await launch(new KeyRingPoller({ ...parts, file: config.keyringFile }), closing);
   const secretBox = await openSecretBox(config.secretKeyFile);
   await ensureAdminToken(database, config.adminTokenFile);
   await dismissUnlisted(database, config.oidc);
@@ -153,7 +153,7 @@ async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
   parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
   closing: Closing,
-): Promise<Pick<ExpiriesParts, 'leaves'> & Pick<Foundations, 'credentials'>> {
+): Promise<Pick<ExpiriesDeps, 'leaves'> & Pick<Foundations, 'credentials'>> {
   if (account === null) return { leaves: new Map(), credentials: null };
   const revoker = seeds ? new Revoker(natsUrl, { ...seeds, account }, network) : null;
   const access = await launch(new BrokerAccess({ ...parts, client: CLIENT, revoker }), closing);

@@ -13,7 +13,7 @@ import { Decisions } from '../../../packages/coordinator/src/core/votes/decide.t
 import type { About, Ask } from '../../../packages/coordinator/src/core/jobs/effects.ts';
 import type { SecretBox } from '../../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
-import { WatchList } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
+import { Scheduler } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
 import { Party, type Simulation } from '../kernel/simulation.ts';
 import type { Rng } from '../kernel/rng.ts';
 import type { Rules } from '../rules.ts';
@@ -79,7 +79,7 @@ export interface CoordinatorPorts {
 
 /** In-memory state, lost in a crash. */
 interface Memory {
-  readonly watchList: WatchList;
+  readonly watchList: Scheduler;
   readonly holding: Holding;
   readonly newRoundId: (atMs: number) => string;
   readonly brake: FleetBrake;
@@ -142,7 +142,7 @@ export class Coordinator extends Party {
     this.#lookAtRegions();
   }
 
-  get #watchList(): WatchList {
+  get #watchList(): Scheduler {
     return this.#memory.watchList;
   }
 
@@ -150,7 +150,7 @@ export class Coordinator extends Party {
     const { sim, secretBox, members, ...ports } = this.#ports;
     const clock = (): number => this.#clock();
     const note = (_flip: object, words: string): void => sim.note(this, words);
-    const watchList = new WatchList(secretBox);
+    const watchList = new Scheduler(secretBox);
     const newRoundId = (atMs: number): string => makeUuid7(atMs, this.#rng.bytes(10));
     return {
       watchList,

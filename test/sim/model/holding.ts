@@ -8,7 +8,7 @@ import {
   type BrokerState,
 } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
 import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
-import type { WatchList } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
+import type { Scheduler } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
 import type { Party, Simulation } from '../kernel/simulation.ts';
 import { LEASE_TTL_MS } from './lease-table.ts';
 
@@ -19,7 +19,7 @@ const LEASE_MARGIN_MS = 1_000;
 export interface HoldingParts {
   readonly sim: Simulation;
   readonly party: Party;
-  readonly watchList: WatchList;
+  readonly watchList: Scheduler;
   readonly clock: Clock;
   readonly reachesBroker: () => boolean;
   /** Shards with their epochs. */

@@ -20,7 +20,7 @@ import {
   observationsOf,
   type Observation,
 } from '../../../packages/coordinator/src/core/votes/judge.ts';
-import type { WatchList } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
+import type { Scheduler } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
 import type { Keepalive, RegionJudgement, RegionRows } from './region-table.ts';
 
 const LOST_AFTER_MS = 30_000;
@@ -34,7 +34,7 @@ export interface Evaluation {
 
 export class RegionKeeper {
   readonly #members: readonly Member[];
-  readonly #watchList: WatchList;
+  readonly #watchList: Scheduler;
   readonly #newRoundId: (atMs: number) => Uuid7;
   readonly #canaries = new CanaryWatch();
   readonly #probation = new Probation();
@@ -48,7 +48,7 @@ export class RegionKeeper {
 
   constructor(
     members: readonly Member[],
-    watchList: WatchList,
+    watchList: Scheduler,
     newRoundId: (atMs: number) => Uuid7,
   ) {
     this.#members = members;

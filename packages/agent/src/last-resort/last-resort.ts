@@ -33,7 +33,7 @@ const TICK = 1 / 30;
 /** Receivers are tested in advance, so that `doctor` can name one that is out of reach. */
 const RETEST = { reachable: 12, unreachable: 0.2 } as const;
 
-interface Parts {
+interface Deps {
   readonly config: AgentConfig;
   readonly ca: string | undefined;
   readonly now: () => number;
@@ -41,7 +41,7 @@ interface Parts {
 }
 
 export class LastResort {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   readonly #outside: Outside;
   readonly #machine = machineId();
   readonly #delayMs: number;
@@ -58,25 +58,25 @@ export class LastResort {
   #timer: NodeJS.Timeout | null = null;
   #isStopped = false;
 
-  private constructor(parts: Parts, state: LastResortFile) {
-    this.#parts = parts;
+  private constructor(deps: Deps, state: LastResortFile) {
+    this.#deps = deps;
     this.#state = state;
-    this.#outside = new Outside(parts.config, parts.ca);
-    this.#delayMs = parts.config.lastResortSeconds * 1_000;
-    this.#since = formatTimestamp(parts.now());
+    this.#outside = new Outside(deps.config, deps.ca);
+    this.#delayMs = deps.config.lastResortSeconds * 1_000;
+    this.#since = formatTimestamp(deps.now());
     this.#schedule();
   }
 
-  static async start(parts: Parts): Promise<LastResort> {
+  static async start(deps: Deps): Promise<LastResort> {
     let state: LastResortFile = { digest: '', orders: [], open: [] };
-    const file = fileIn(parts.config);
+    const file = fileIn(deps.config);
     try {
       if (existsSync(file)) state = lastResortFileParser.parseJson(await readFile(file, 'utf8'));
     } catch {
       // The error could quote a secret.
-      parts.log.warn({ file }, 'the last-resort orders are unreadable; waiting for new ones');
+      deps.log.warn({ file }, 'the last-resort orders are unreadable; waiting for new ones');
     }
-    return new LastResort(parts, state);
+    return new LastResort(deps, state);
   }
 
   get report(): LastResortReport {
@@ -113,14 +113,14 @@ export class LastResort {
       await Promise.all(this.#state.orders.map((order) => this.#alertIfDue(order)));
       if (performance.now() >= this.#retestAtMs) await this.#testReceivers();
     } catch (error) {
-      this.#parts.log.error({ err: error }, 'the last-resort alert failed');
+      this.#deps.log.error({ err: error }, 'the last-resort alert failed');
     }
     this.#timer = null;
     this.#schedule();
   }
 
   async #alertIfDue(order: LastResortOrder): Promise<void> {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     const channel = order.channel.id;
     const settleMs = this.#delayMs * SETTLE;
     const leftMs = () => this.#answeredAtMs + this.#delayMs * WAITS[order.role] - performance.now();
@@ -166,12 +166,12 @@ export class LastResort {
     const names = { channel: order.channel.id, type: message.payload.type };
     const delivery = await this.#outside.send(order, message);
     if (delivery.ok || delivery.refusedFor !== undefined || delivery.receipts !== undefined) {
-      this.#parts.log.warn(names, 'last-resort message sent');
+      this.#deps.log.warn(names, 'last-resort message sent');
       return true;
     }
     const pauseMs = this.#delayMs * (delivery.retry === 'soon' ? SETTLE : 1);
     this.#retryAtMs.set(names.channel, performance.now() + pauseMs);
-    this.#parts.log.error({ ...names, error: delivery.error }, 'last-resort message not delivered');
+    this.#deps.log.error({ ...names, error: delivery.error }, 'last-resort message not delivered');
     return false;
   }
 
@@ -190,8 +190,8 @@ export class LastResort {
   }
 
   #message(phase: Loss['phase'], since: string): Outgoing {
-    const { network, agent } = this.#parts.config;
-    return describeLoss({ network, agent, since, phase, nowMs: this.#parts.now() });
+    const { network, agent } = this.#deps.config;
+    return describeLoss({ network, agent, since, phase, nowMs: this.#deps.now() });
   }
 
   /** With a full disk, the orders still hold until the agent restarts. */
@@ -200,10 +200,8 @@ export class LastResort {
     if (this.#isStopped) return;
     const text = state.orders.length + state.open.length === 0 ? null : JSON.stringify(state);
     this.#saving = this.#saving
-      .then(() => writeDataFile(fileIn(this.#parts.config), text))
-      .catch((err: unknown) =>
-        this.#parts.log.warn({ err }, 'cannot store the last-resort orders'),
-      );
+      .then(() => writeDataFile(fileIn(this.#deps.config), text))
+      .catch((err: unknown) => this.#deps.log.warn({ err }, 'cannot store the last-resort orders'));
   }
 }
 

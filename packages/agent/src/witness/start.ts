@@ -13,7 +13,7 @@ import { MEMORY_FILE, readMemory } from './memory.ts';
 import { Seen } from './seen.ts';
 import { Witness } from './witness.ts';
 
-interface WitnessParts extends Pick<
+interface WitnessDeps extends Pick<
   AgentConfig,
   'network' | 'agent' | 'dataDirectory' | 'witnessAddress'
 > {
@@ -31,12 +31,12 @@ export interface RunningWitness {
 }
 
 /** Throws `message.malformed` for a damaged state file, or `port.taken`. */
-export async function startWitness(parts: WitnessParts): Promise<RunningWitness> {
-  const { bus, network, agent, signer, logKey, witnessAddress, now, log } = parts;
+export async function startWitness(deps: WitnessDeps): Promise<RunningWitness> {
+  const { bus, network, agent, signer, logKey, witnessAddress, now, log } = deps;
   const name = witnessName(network, agent);
-  const file = join(parts.dataDirectory, MEMORY_FILE);
+  const file = join(deps.dataDirectory, MEMORY_FILE);
   const memory = await readMemory(file);
-  const tail = await Tail.open(parts.dataDirectory);
+  const tail = await Tail.open(deps.dataDirectory);
   const onCosigning = (nowMs: number, isFirst: boolean) => tail.noteCosigned(nowMs, isFirst);
   const isRestored = () => tail.restored !== null;
   const own = { agent, name, signer, logKey, memory, file, now, log };
@@ -52,7 +52,7 @@ export async function startWitness(parts: WitnessParts): Promise<RunningWitness>
     agent,
     (request) => void witness.answer(request).then((reply) => sendWitnessReply(bus, reply)),
     onMalformed,
-    tailHandler({ ...parts, witness, tail, seen, ownKey }),
+    tailHandler({ ...deps, witness, tail, seen, ownKey }),
   );
   const notices = onSeen(bus, ({ note }) => void seen.take(note), onMalformed);
   return {

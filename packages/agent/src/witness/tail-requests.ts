@@ -19,7 +19,7 @@ import type { Witness } from './witness.ts';
 /** That of an evidence file, which holds the same key rings. */
 const MAX_RINGS_BYTES = 64 * 1_024 * 1_024;
 
-interface Parts {
+interface Deps {
   readonly bus: Bus;
   readonly agent: string;
   readonly dataDirectory: string;
@@ -31,18 +31,18 @@ interface Parts {
   readonly log: Logger;
 }
 
-export function tailHandler(parts: Parts): (request: TailRequest) => void {
-  const { witness, tail } = parts;
-  const limited = limitLog(parts.log);
+export function tailHandler(deps: Deps): (request: TailRequest) => void {
+  const { witness, tail } = deps;
+  const limited = limitLog(deps.log);
   let rings: Envelope[] = [];
 
   async function handle(request: TailRequest, tree: KnownTree): Promise<void> {
     if (request.kind === 'keep') await tail.keep(request.records);
     else if (request.kind === 'members') await tail.keepMembers(request.sealed);
-    else if (request.kind === 'give') await give(parts, request.offset, tree);
+    else if (request.kind === 'give') await give(deps, request.offset, tree);
     else if (request.kind === 'ring') await tail.rings.keep(request);
-    else if (request.kind === 'give-ring') await giveRing(parts, request.version);
-    else if (request.kind === 'cross') await cross(parts, request, rings.splice(0), tree);
+    else if (request.kind === 'give-ring') await giveRing(deps, request.version);
+    else if (request.kind === 'cross') await cross(deps, request, rings.splice(0), tree);
     else {
       rings = [...rings.slice(0, request.offset), ...request.envelopes];
       if (rings.reduce((sum, one) => sum + one.payload.length, 0) > MAX_RINGS_BYTES) rings = [];
@@ -60,7 +60,7 @@ export function tailHandler(parts: Parts): (request: TailRequest) => void {
   };
 }
 
-async function give({ bus, agent, tail }: Parts, offset: number, tree: KnownTree): Promise<void> {
+async function give({ bus, agent, tail }: Deps, offset: number, tree: KnownTree): Promise<void> {
   sendWitnessReply(bus, {
     v: 1,
     kind: 'tail',
@@ -75,13 +75,13 @@ async function give({ bus, agent, tail }: Parts, offset: number, tree: KnownTree
   });
 }
 
-async function giveRing({ bus, agent, tail }: Parts, version: number): Promise<void> {
+async function giveRing({ bus, agent, tail }: Deps, version: number): Promise<void> {
   const kept = await tail.rings.give(version);
   sendWitnessReply(bus, { v: 1, kind: 'kept-ring', agent, version, ...kept });
 }
 
 async function cross(
-  { dataDirectory, witness, tail, seen, logKey, ownKey, log }: Parts,
+  { dataDirectory, witness, tail, seen, logKey, ownKey, log }: Deps,
   crossing: GapCrossing,
   rings: readonly Envelope[],
   tree: KnownTree,

@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { initialState, type ClosedRound } from '@trustmonitor/quorum';
 import type { About, IncidentEffect } from '../../src/core/jobs/effects.ts';
-import { engineConfigOf, type Watched } from '../../src/core/jobs/scheduler.ts';
+import { engineConfigOf, type ScheduledMonitor } from '../../src/core/jobs/scheduler.ts';
 
 export const T0 = Date.UTC(2026, 0, 31, 12);
 
@@ -21,7 +21,7 @@ export const MEMBERS: readonly Member[] = ['ap', 'eu', 'us'].map((region) => ({
 export const monitorOf = (id: string, settings: Record<string, unknown> = {}): Monitor =>
   completeMonitor({ id, name: `The ${id}`, url: `https://${id}.example/`, ...settings });
 
-export function watchedOf(id: string, settings: Record<string, unknown> = {}): Watched {
+export function watchedOf(id: string, settings: Record<string, unknown> = {}): ScheduledMonitor {
   const definition = monitorOf(id, settings);
   return {
     definition,

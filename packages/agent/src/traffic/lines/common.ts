@@ -44,7 +44,7 @@ export function commonReader(unit: DurationUnit | null): LineReader {
 const isStatus = (text: string | undefined, status: number): boolean =>
   text === '-' || (Number.isInteger(status) && status >= 0 && status < 1_000);
 
-interface Parts {
+interface Deps {
   /** Before the time. */
   readonly before: readonly string[];
   readonly request: string;
@@ -58,21 +58,21 @@ class CommonRequest implements LoggedRequest {
   readonly status: number;
   readonly durationUs: number | null;
   readonly address: string;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
 
-  constructor(atMs: number, status: number, parts: Parts) {
+  constructor(atMs: number, status: number, deps: Deps) {
     this.atMs = atMs;
     this.status = Number.isNaN(status) ? 0 : status;
-    this.durationUs = isTunnel(this.status, parts.request) ? null : latencyIn(parts);
+    this.durationUs = isTunnel(this.status, deps.request) ? null : latencyIn(deps);
     // With the virtual host in front there are four words, and the user's name may add more.
-    const { before } = parts;
+    const { before } = deps;
     this.address = (hasHost(before) ? before[1] : before[0]) ?? '';
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   get forwardedFor(): string | null {
     // Clients choose the referer and the agent.
-    const custom = this.#parts.after.slice(2);
+    const custom = this.#deps.after.slice(2);
     for (const name of NAMED_FORWARDED) {
       const value = named(custom, name);
       if (value !== null) return value;
@@ -85,15 +85,15 @@ class CommonRequest implements LoggedRequest {
   }
 
   get path(): string | null {
-    return pathOf(this.#parts.request);
+    return pathOf(this.#deps.request);
   }
 
   get userAgent(): string | null {
-    return this.#parts.after[1] ?? null;
+    return this.#deps.after[1] ?? null;
   }
 
   field(name: string): string | null {
-    const { before, after, request } = this.#parts;
+    const { before, after, request } = this.#deps;
     if (name === 'host') return hasHost(before) ? (before[0] ?? null) : null;
     if (name === 'request') return request;
     if (name === 'referer') return after[0] ?? null;
@@ -109,7 +109,7 @@ class CommonRequest implements LoggedRequest {
 const hasHost = (before: readonly string[]): boolean =>
   before.length >= 4 && before[2] === '-' && before[1] !== '-';
 
-function latencyIn({ after, unit }: Parts): number | null {
+function latencyIn({ after, unit }: Deps): number | null {
   for (const name of NAMED_LATENCY) {
     const value = named(after, name);
     if (value !== null) return durationOf(value, 's');

@@ -13,7 +13,7 @@ import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trus
 import type { Observation } from '../../core/votes/judge.ts';
 import { flagMessageOf } from './message.ts';
 import { rescore, unknownScore } from '../../fleet/trust/score.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { grouped } from '../../history/rollups/summary.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
 
@@ -23,7 +23,7 @@ const AGREEING_WAIT_MS = 30_000;
 /** An agent is reported at most once in this time. */
 const QUIET_MS = 3_600_000;
 
-export interface TrustKeeperParts extends TaskParts {
+export interface TrustScorerDeps extends TaskDeps {
   readonly apiUrl: string;
   /** Agents outside the key ring are ignored. */
   readonly keyRings: Pick<KeyRings, 'ring'>;
@@ -36,7 +36,7 @@ interface Change {
   readonly wasFlagged: boolean;
 }
 
-export class TrustKeeper extends PeriodicTask<TrustKeeperParts> {
+export class TrustScorer extends PeriodicTask<TrustScorerDeps> {
   protected readonly schedule = { everyMs: 5_000, firstInMs: 5_000 };
   protected readonly failure = "cannot store the agents' trust scores";
   #waiting: Observation[] = [];

@@ -1,7 +1,7 @@
 /** Starts and ends of anomalies, between their detection and their commit. */
 import type { Estimate } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
-import type { Watched } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
 import { endReason, type AnomalyEnd } from './message.ts';
 
 /** The start or end of an anomaly, waiting to be stored and published. */
@@ -9,7 +9,7 @@ export interface AnomalyChange {
   /** Why the anomaly ended; null when it starts. */
   readonly end: AnomalyEnd | null;
   readonly kind: AnomalyKind;
-  readonly watched: Pick<Watched, 'definition' | 'checkDigest' | 'shard'>;
+  readonly watched: Pick<ScheduledMonitor, 'definition' | 'checkDigest' | 'shard'>;
   readonly atMs: number;
   readonly reason: string;
   readonly z: number | null;

@@ -32,7 +32,7 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
-import type { Watched, WatchList } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../core/jobs/scheduler.ts';
 import { loadHours, loadLatencies, type Learner } from './load.ts';
 import { ending, type AnomalyChange } from './changes.ts';
 import { AnomalyTracker, isLookedFor } from './tracker.ts';
@@ -51,12 +51,12 @@ const SAVE_AT_ONCE = 2_500;
 /** Load the next hour's baseline early, so that jobs running on the hour are expected. */
 const AHEAD_MS = 600_000;
 
-export interface AnomalyKeeperParts {
-  readonly watchList: Pick<WatchList, 'get' | 'size'>;
+export interface AnomalyDetectorDeps {
+  readonly scheduler: Pick<Scheduler, 'get' | 'size'>;
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'members'>;
   /** The shards this coordinator holds. Nothing is written for other shards. */
-  readonly tenancy: { readonly held: Epochs };
+  readonly ownership: { readonly held: Epochs };
   readonly me: Pick<Registration, 'id'>;
   readonly clock: Clock;
   /** How far the decision loop is behind. */
@@ -65,18 +65,18 @@ export interface AnomalyKeeperParts {
   readonly log: Logger;
 }
 
-export class AnomalyKeeper {
-  readonly #parts: AnomalyKeeperParts;
+export class AnomalyDetector {
+  readonly #deps: AnomalyDetectorDeps;
   readonly #tracker: AnomalyTracker;
   readonly #repeater = new Repeater(async () => {
-    if (this.loading > 0) await yieldToChecks(this.#parts.lagMs, LONGEST_YIELD_MS);
+    if (this.loading > 0) await yieldToChecks(this.#deps.lagMs, LONGEST_YIELD_MS);
     await this.look();
     return LOOK_EVERY_MS;
   });
   #sweptAtMs = -Infinity;
 
-  constructor(parts: AnomalyKeeperParts, tracker = new AnomalyTracker(parts.watchList)) {
-    this.#parts = parts;
+  constructor(deps: AnomalyDetectorDeps, tracker = new AnomalyTracker(deps.scheduler)) {
+    this.#deps = deps;
     this.#tracker = tracker;
   }
 
@@ -110,7 +110,7 @@ export class AnomalyKeeper {
 
   /** The latency baseline from memory, or from the database if it is not tracked here. */
   async usualOf(definition: Monitor): Promise<LatencyState> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     if (!isLookedFor(definition, 'latency')) return UNKNOWN_LATENCY;
     const known = this.#tracker.latencyOf(definition.id);
     if (known !== null) return known;
@@ -124,18 +124,18 @@ export class AnomalyKeeper {
   }
 
   /** Like `usualOf`, for the response shape. Stored shapes may be up to an hour old. */
-  async usualFormOf(stored: Pick<Watched, 'definition' | 'checkDigest'>): Promise<Facets> {
+  async usualFormOf(stored: Pick<ScheduledMonitor, 'definition' | 'checkDigest'>): Promise<Facets> {
     const { id } = stored.definition;
     const known = this.#tracker.shapeOf(id);
     if (known !== null) return known.facets;
-    return formsOf((await selectForms(this.#parts.database, [id])).get(id), stored);
+    return formsOf((await selectForms(this.#deps.database, [id])).get(id), stored);
   }
 
   /** Runs one pass. Failed steps are retried in the next. */
   async look(): Promise<void> {
-    const nowMs = this.#parts.clock();
+    const nowMs = this.#deps.clock();
     const isSweeping =
-      nowMs - this.#sweptAtMs >= Math.max(SWEEP_EVERY_MS, this.#parts.watchList.size);
+      nowMs - this.#sweptAtMs >= Math.max(SWEEP_EVERY_MS, this.#deps.scheduler.size);
     if (isSweeping) {
       this.#tracker.sweep();
       await this.#attempt(() => this.#endOrphaned());
@@ -147,22 +147,22 @@ export class AnomalyKeeper {
   }
 
   get #regions(): number {
-    return this.#parts.keyRings.members.filter((member) => !isPush(member)).length;
+    return this.#deps.keyRings.members.filter((member) => !isPush(member)).length;
   }
 
   /** Reads the database, because a monitor may have been deleted or changed while untracked. */
   async #endOrphaned(): Promise<void> {
-    const { database, clock, tenancy } = this.#parts;
+    const { database, clock, ownership } = this.#deps;
     const nowMs = clock();
     for (const { kind, watched, isChanged } of await selectOrphanedAnomalies(database)) {
-      if (!tenancy.held.has(watched.shard)) continue;
+      if (!ownership.held.has(watched.shard)) continue;
       this.#tracker.changes.add(ending(watched, kind, nowMs, isChanged ? 'changed' : 'unwatched'));
     }
     this.#sweptAtMs = nowMs;
   }
 
   async #learn(): Promise<void> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     const tracker = this.#tracker;
     const unlearnt = tracker.unlearnt(LEARN_AT_ONCE);
     if (unlearnt.length === 0) return;
@@ -186,7 +186,7 @@ export class AnomalyKeeper {
   }
 
   async #learnHours(): Promise<void> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     const tracker = this.#tracker;
     const nowMs = clock();
     const first = Math.floor(nowMs / HOUR_MS);
@@ -199,7 +199,7 @@ export class AnomalyKeeper {
   }
 
   async #write(): Promise<void> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     const tracker = this.#tracker;
     const changes = tracker.changes.take();
     if (changes.length === 0) return;
@@ -216,7 +216,7 @@ export class AnomalyKeeper {
   }
 
   async #saveForms(): Promise<void> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     const nowMs = clock();
     const unsaved = this.#tracker.unsaved(nowMs - SAVE_EVERY_MS, SAVE_AT_ONCE);
     if (unsaved.length === 0) return;
@@ -234,11 +234,15 @@ export class AnomalyKeeper {
   /** Locks the shards that are still held until the transaction ends, and returns them. */
   #stillHeld(
     tx: Queryable,
-    about: readonly { readonly watched: Pick<Watched, 'shard'> }[],
+    about: readonly { readonly watched: Pick<ScheduledMonitor, 'shard'> }[],
   ): Promise<Set<number>> {
-    const { me, tenancy } = this.#parts;
+    const { me, ownership } = this.#deps;
     const shards = new Set(about.map(({ watched }) => watched.shard));
-    return holdShards(tx, me.id, new Map([...tenancy.held].filter(([shard]) => shards.has(shard))));
+    return holdShards(
+      tx,
+      me.id,
+      new Map([...ownership.held].filter(([shard]) => shards.has(shard))),
+    );
   }
 
   /** Stores an accepted shape with the end of its anomaly, so it stays normal after a takeover. */
@@ -253,14 +257,14 @@ export class AnomalyKeeper {
         return facets === null ? [] : [storedFormsOf(watched, facets)];
       }),
     );
-    await writeChanges(tx, held, this.#parts.links);
+    await writeChanges(tx, held, this.#deps.links);
   }
 
   async #attempt(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot update anomalies; retrying');
+      this.#deps.log.warn({ err: error }, 'cannot update anomalies; retrying');
     }
   }
 }
@@ -268,7 +272,7 @@ export class AnomalyKeeper {
 /** The monitor's ongoing anomaly, unless its check has changed since. */
 function openOf(
   stored: readonly StoredAnomaly[],
-  { definition, checkDigest }: Watched,
+  { definition, checkDigest }: ScheduledMonitor,
   kind: AnomalyKind,
 ): StoredAnomaly | null {
   const goesOn = (one: StoredAnomaly): boolean =>
@@ -279,7 +283,7 @@ function openOf(
 function shapeOf(
   stored: StoredForms | undefined,
   open: StoredAnomaly | null,
-  watched: Watched,
+  watched: ScheduledMonitor,
   { regions: heard }: LatencyState,
 ): ShapeState {
   const goesOn = open && {
@@ -290,14 +294,14 @@ function shapeOf(
 }
 
 const storedFormsOf = (
-  { definition, checkDigest }: Pick<Watched, 'definition' | 'checkDigest'>,
+  { definition, checkDigest }: Pick<ScheduledMonitor, 'definition' | 'checkDigest'>,
   facets: Facets,
 ): StoredForms => ({ monitor: definition.id, checkDigest, facets });
 
 /** Shapes learnt for a different check do not apply. */
 function formsOf(
   stored: StoredForms | undefined,
-  { checkDigest }: Pick<Watched, 'checkDigest'>,
+  { checkDigest }: Pick<ScheduledMonitor, 'checkDigest'>,
 ): Facets {
   return stored?.checkDigest === checkDigest ? stored.facets : {};
 }

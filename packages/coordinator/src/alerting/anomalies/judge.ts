@@ -11,7 +11,7 @@ import {
   type LatencySample,
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, type Uuid7 } from '@trustmonitor/protocol';
-import type { Watched } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
 import type { Baselines } from './packed.ts';
 import { ending, type AnomalyChange } from './changes.ts';
 
@@ -23,7 +23,7 @@ export interface RoundSamples {
 }
 
 export function judgeLatency(
-  watched: Watched,
+  watched: ScheduledMonitor,
   known: Baselines,
   { latencies }: RoundSamples,
   atMs: number,
@@ -47,7 +47,7 @@ export function judgeLatency(
 }
 
 export function judgeShape(
-  watched: Watched,
+  watched: ScheduledMonitor,
   known: Baselines,
   { forms }: RoundSamples,
   atMs: number,

@@ -32,7 +32,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/votes/decide.ts';
-import type { Watched, WatchList } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../core/jobs/scheduler.ts';
 import { Packed, type Baselines } from './packed.ts';
 import { PendingChanges } from './changes.ts';
 import { judgeLatency, judgeShape, type RoundSamples } from './judge.ts';
@@ -60,13 +60,13 @@ interface Followed {
 
 /** Shapes that have changed since they were last saved. */
 export interface UnsavedForms {
-  readonly watched: Watched;
+  readonly watched: ScheduledMonitor;
   readonly facets: Facets;
   readonly formChanges: number;
 }
 
 export class AnomalyTracker {
-  readonly #watchList: Pick<WatchList, 'get'>;
+  readonly #scheduler: Pick<Scheduler, 'get'>;
   readonly #followed = new Map<string, Followed>();
   // The sets below index `#followed`: scanning 50,000 monitors would take 0.1 s every second.
   /** Monitors whose history must be loaded: new ones, and those with latency re-enabled. */
@@ -78,8 +78,8 @@ export class AnomalyTracker {
   readonly #unsaved = new Set<string>();
   readonly changes = new PendingChanges();
 
-  constructor(watchList: Pick<WatchList, 'get'>) {
-    this.#watchList = watchList;
+  constructor(scheduler: Pick<Scheduler, 'get'>) {
+    this.#scheduler = scheduler;
   }
 
   get loading(): number {
@@ -90,7 +90,7 @@ export class AnomalyTracker {
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
     for (const { result, counted } of results) {
       if (!counted || result.outcome !== 'up' || result.phases.totalUs <= 0) continue;
-      const followed = this.#follow(this.#watchList.get(result.monitor));
+      const followed = this.#follow(this.#scheduler.get(result.monitor));
       if (followed === null || followed.checkDigest !== result.check) continue;
       const { round, region, phases, response } = result;
       if (followed.round?.id !== round) followed.round = { id: round, latencies: [], forms: [] };
@@ -113,12 +113,12 @@ export class AnomalyTracker {
   }
 
   /** Tracked monitors whose history is not loaded yet. */
-  unlearnt(limit: number): Watched[] {
+  unlearnt(limit: number): ScheduledMonitor[] {
     return this.#some(this.#unlearnt, limit);
   }
 
   /** Tracked monitors that lack a baseline for this hour. */
-  without(hour: number, limit: number): Watched[] {
+  without(hour: number, limit: number): ScheduledMonitor[] {
     if (hour > this.#hour) for (const id of this.#followed.keys()) this.#behind.add(id);
     this.#hour = Math.max(hour, this.#hour);
     const isBehind = ({ definition, hour: known }: Followed) =>
@@ -127,7 +127,11 @@ export class AnomalyTracker {
   }
 
   /** Fills in missing baselines from history, unless the check changed while it was loading. */
-  learn({ definition, checkDigest }: Watched, { latency, shape }: Learnt, atMs: number): void {
+  learn(
+    { definition, checkDigest }: ScheduledMonitor,
+    { latency, shape }: Learnt,
+    atMs: number,
+  ): void {
     const followed = this.#followed.get(definition.id);
     if (followed?.checkDigest !== checkDigest) return;
     this.#unlearnt.delete(definition.id);
@@ -150,7 +154,10 @@ export class AnomalyTracker {
   }
 
   /** The learnt shapes; null if they belong to a different check. */
-  formsOf({ definition, checkDigest }: Pick<Watched, 'definition' | 'checkDigest'>): Facets | null {
+  formsOf({
+    definition,
+    checkDigest,
+  }: Pick<ScheduledMonitor, 'definition' | 'checkDigest'>): Facets | null {
     const followed = this.#followed.get(definition.id);
     return followed?.checkDigest === checkDigest
       ? (followed.baselines?.read().shape.facets ?? null)
@@ -181,7 +188,7 @@ export class AnomalyTracker {
   /** Drops monitors that are no longer watched by this coordinator or have detection off. */
   sweep(): void {
     for (const [id, followed] of this.#followed) {
-      const definition = this.#watchList.get(id)?.definition;
+      const definition = this.#scheduler.get(id)?.definition;
       if (definition === followed.definition) continue;
       if (definition === undefined || !isFollowed(definition)) this.#forget(id);
       else this.#adapt(followed, definition);
@@ -192,19 +199,19 @@ export class AnomalyTracker {
     ids: Iterable<string>,
     limit: number,
     test: (followed: Followed) => boolean = () => true,
-  ): Watched[] {
-    const found: Watched[] = [];
+  ): ScheduledMonitor[] {
+    const found: ScheduledMonitor[] = [];
     for (const id of ids) {
       if (found.length >= limit) break;
       const followed = this.#followed.get(id);
       if (followed === undefined || !test(followed)) continue;
-      const watched = this.#watchList.get(id);
+      const watched = this.#scheduler.get(id);
       if (watched?.checkDigest === followed.checkDigest) found.push(watched);
     }
     return found;
   }
 
-  #follow(watched: Watched | undefined): Followed | null {
+  #follow(watched: ScheduledMonitor | undefined): Followed | null {
     if (watched === undefined || !isFollowed(watched.definition)) return null;
     const { definition, checkDigest } = watched;
     const known = this.#followed.get(definition.id);
@@ -242,7 +249,7 @@ export class AnomalyTracker {
     });
   }
 
-  #close(watched: Watched, id: Uuid7): void {
+  #close(watched: ScheduledMonitor, id: Uuid7): void {
     const { definition, checkDigest } = watched;
     const followed = this.#followed.get(definition.id);
     if (followed?.round?.id !== id || followed.checkDigest !== checkDigest) return;

@@ -16,7 +16,7 @@ import { selectMonitor } from '../../platform/store/monitors.ts';
 import { selectResults } from '../../platform/store/results.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;
@@ -32,14 +32,14 @@ interface Due {
   readonly times: readonly number[];
 }
 
-export class CauseKeeper {
-  readonly #parts: TaskParts;
+export class CauseAnalyser {
+  readonly #deps: TaskDeps;
   readonly #repeater = new Repeater(() => this.#turn());
   /** When to explain each monitor's latest incident again. */
   readonly #due = new Map<string, Due>();
 
-  constructor(parts: TaskParts) {
-    this.#parts = parts;
+  constructor(deps: TaskDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -51,7 +51,7 @@ export class CauseKeeper {
   }
 
   observe({ incidents, results }: Pick<Decisions, 'incidents' | 'results'>): void {
-    const nowMs = this.#parts.clock();
+    const nowMs = this.#deps.clock();
     for (const { watched, effect } of incidents) {
       if (effect.step !== 'open' || this.#due.size >= MAX_INCIDENTS) continue;
       const times = NEIGHBOURS_MS.map((ms) => nowMs + ms);
@@ -71,7 +71,7 @@ export class CauseKeeper {
   }
 
   async #turn(): Promise<number> {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#deps;
     for (const [monitor, { incident, times }] of this.#due) {
       const [next = 0, ...later] = times;
       if (next > clock()) continue;
@@ -86,7 +86,7 @@ export class CauseKeeper {
   }
 
   async #explain(id: Uuid7): Promise<void> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     const incident = await selectIncident(database, id);
     const monitor = await selectMonitor(database, incident?.monitor ?? '');
     if (incident === null || monitor === null) return;

@@ -21,14 +21,14 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 /** A user is waiting for the result. */
 const TEST_TIMEOUT_MS = 10_000;
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly clock: Clock;
 }
 
 /** Sent once, bypassing the outbox: it neither queues nor is retried. */
-async function deliverTest({ secretBox, clock }: Parts, stored: StoredChannel, actor: Actor) {
+async function deliverTest({ secretBox, clock }: Deps, stored: StoredChannel, actor: Actor) {
   const channel = unsealChannel(stored, secretBox);
   const id = channelIdOf(stored);
   const atMs = clock();
@@ -49,13 +49,13 @@ async function deliverTest({ secretBox, clock }: Parts, stored: StoredChannel, a
 
 /** Tests settings without saving them. A stored secret goes only where saving would let it go. */
 export async function testSettings(
-  parts: Parts,
+  deps: Deps,
   input: ChannelInput,
   actor: Actor,
 ): Promise<ChannelTest> {
-  const { database, secretBox } = parts;
+  const { database, secretBox } = deps;
   const unsaved = sealChannel(input, await selectChannel(database, input.id), secretBox);
-  const { error } = await deliverTest(parts, unsaved, actor);
+  const { error } = await deliverTest(deps, unsaved, actor);
   const detail = { delivered: error === null, saved: false };
   await insertAudit(database, { actor, action: 'channel.tested', subject: input.id, detail });
   return { error };
@@ -63,13 +63,13 @@ export async function testSettings(
 
 /** Tests a stored channel, and adds the outcome to its deliveries. */
 export async function sendTest(
-  parts: Parts,
+  deps: Deps,
   stored: StoredChannel,
   actor: Actor,
 ): Promise<StoredDelivery> {
   const id = channelIdOf(stored);
-  const { message, delivery, error } = await deliverTest(parts, stored, actor);
-  return parts.database.transaction(async (tx) => {
+  const { message, delivery, error } = await deliverTest(deps, stored, actor);
+  return deps.database.transaction(async (tx) => {
     const done = await insertDone(tx, { ...message, channel: id, error });
     const detail = { delivered: delivery.ok };
     await insertAudit(tx, { actor, action: 'channel.tested', subject: id, detail });

@@ -25,7 +25,7 @@ const VALID_MS = LINK_DAYS * DAY_MS;
 /** These post to the link itself, from a button or a program. */
 const POSTING: readonly ChannelType[] = ['ntfy', 'webpush', 'webhook'];
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly clock: () => number;
@@ -52,7 +52,7 @@ export const isWaiting = (alert: LinkedAlert): boolean =>
   !alert.isResolved && alert.acknowledgedBy === null;
 
 /** Changes nothing. Null if the link is not valid. */
-export async function openLink({ database, secretBox, clock }: Parts, secret: string) {
+export async function openLink({ database, secretBox, clock }: Deps, secret: string) {
   if (!isSigned(secretBox, ACK_PURPOSE, secret)) return null;
   const row = await selectOutboxRow(database, claimedId(secret) ?? '');
   if (row === null || clock() - row.createdAt.getTime() > VALID_MS) return null;
@@ -92,8 +92,8 @@ async function stateOf(db: Database, message: AlertMessage): Promise<LinkedAlert
   return [{ message, url: message.links.incident, isResolved, acknowledgedBy }];
 }
 
-export async function acknowledgeLink(parts: Parts, { alerts }: AckLink, actor: Actor) {
-  const { database, settings, clock } = parts;
+export async function acknowledgeLink(deps: Deps, { alerts }: AckLink, actor: Actor) {
+  const { database, settings, clock } = deps;
   for (const { message } of alerts.filter(isWaiting)) {
     if (isWarning(message)) {
       const acknowledgement = { id: message.warning, note: null, actor, atMs: clock() };

@@ -64,7 +64,7 @@ const MAX_SLOW_ATTEMPTS = 100;
  */
 const MAX_ATTEMPTS_IN_PART = 10;
 
-interface CourierParts {
+interface OutboxSenderDeps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly log: Logger;
@@ -72,7 +72,7 @@ interface CourierParts {
   readonly apiUrl: string;
 }
 
-export class Courier {
+export class OutboxSender {
   readonly #database: Database;
   readonly #secretBox: SecretBox;
   readonly #log: Logger;
@@ -85,7 +85,7 @@ export class Courier {
   readonly #receipts: ReceiptChecker;
   #givenUp = 0;
 
-  constructor({ database, secretBox, log, clock, apiUrl }: CourierParts) {
+  constructor({ database, secretBox, log, clock, apiUrl }: OutboxSenderDeps) {
     this.#apiUrl = apiUrl;
     this.#clock = clock;
     this.#database = database;

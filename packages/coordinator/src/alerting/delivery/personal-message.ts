@@ -24,7 +24,7 @@ export async function alertsFor(db: Queryable, message: Message, person: Person,
 export const isAcknowledgeable = ({ type }: AlertMessage): boolean =>
   /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(type);
 
-interface Parts {
+interface Deps {
   readonly database: Queryable;
   readonly secretBox: SecretBox;
   readonly apiUrl: string;
@@ -32,7 +32,7 @@ interface Parts {
 
 /** With the link that acknowledges it. Null if the person may see nothing of it. */
 export async function personalMessage(
-  { database, secretBox, apiUrl }: Parts,
+  { database, secretBox, apiUrl }: Deps,
   { id, payload }: { readonly id: string; readonly payload: Message },
   person: Person,
 ): Promise<(Message & { readonly acknowledgeUrl?: string }) | null> {

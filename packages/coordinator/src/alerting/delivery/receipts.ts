@@ -27,19 +27,19 @@ const AT_ONCE = 10;
 /** An alert that is still queued by then is too late. */
 const PATIENCE_SECONDS = 900;
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly log: Logger;
 }
 
 export class ReceiptChecker {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   readonly #stop = new AbortController();
   readonly #repeater = new Repeater(() => this.#checkDue());
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -56,7 +56,7 @@ export class ReceiptChecker {
   }
 
   async #checkDue(): Promise<number> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     try {
       if (!(await hasReceipts(database))) return IDLE_MS;
       await Promise.all((await claimReceipts(database, AT_ONCE)).map((one) => this.#check(one)));
@@ -71,18 +71,18 @@ export class ReceiptChecker {
     const { state, detail } = await this.#ask(receipt);
     const isFinal = state === 'arrived' || state === 'lost';
     if (!isFinal && (receipt.ageSeconds < PATIENCE_SECONDS || this.#stop.signal.aborted)) return;
-    await closeReceipt(this.#parts.database, receipt, {
+    await closeReceipt(this.#deps.database, receipt, {
       isLost: state === 'lost' || state === 'queued',
       note: state === 'arrived' ? null : `${receipt.recipient}: ${detail}`,
     });
   }
 
   async #ask(receipt: OpenReceipt): Promise<Arrival> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     const personal = await findPersonalChannel(database, receipt.channel);
     const stored = personal?.stored ?? (await selectChannel(database, receipt.channel));
     if (stored === null) return { state: 'unknown', detail: 'the channel is gone' };
-    const channel = unsealChannel(stored, this.#parts.secretBox);
+    const channel = unsealChannel(stored, this.#deps.secretBox);
     return askArrival(channel, receipt, {
       client: outbound,
       signal: timeLimit(TIMEOUT_MS, this.#stop.signal),

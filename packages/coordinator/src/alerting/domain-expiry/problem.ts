@@ -1,7 +1,7 @@
 /** Which domains a monitor depends on, and when a registration is a problem. */
 import { registeredDomain } from '@trustmonitor/probes';
 import { checkKindOf, DAY_MS, type CheckDefinition } from '@trustmonitor/protocol';
-import type { Problem } from '../warnings/index.ts';
+import type { WarningDetails } from '../warnings/index.ts';
 import type { StoredDomain } from './domains-table.ts';
 
 /** The warning is notified again as the time left falls below each of these. */
@@ -20,7 +20,7 @@ export function findProblem(
   { domain, expiresAt, holds }: StoredDomain,
   limitMs: number,
   nowMs: number,
-): Required<Omit<Problem, 'regions'>> | null {
+): Required<Omit<WarningDetails, 'regions'>> | null {
   if (holds.length > 0) {
     return {
       subject: domain,

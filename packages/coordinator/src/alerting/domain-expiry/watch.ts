@@ -1,6 +1,6 @@
 /** Looks up each monitored domain once a day, and reports those that end soon or are on hold. */
 import { cleanText, DAY_MS, HOUR_MS, warningLimitMs } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { reportProblems } from '../warnings/index.ts';
 import {
@@ -21,7 +21,7 @@ const LOOKUPS_PER_RUN = 10;
 const RETRY_MS = 3 * HOUR_MS;
 const MONITORS_AT_ONCE = 1_000;
 
-interface DomainWatchParts extends TaskParts {
+interface DomainWatchDeps extends TaskDeps {
   readonly apiUrl: string;
   /** The list of registries; null if lookups are turned off. */
   readonly rdapBootstrapUrl: string | null;
@@ -32,7 +32,7 @@ interface Use {
   readonly limitMs: number;
 }
 
-export class DomainWatch extends PeriodicTask<DomainWatchParts> {
+export class DomainWatch extends PeriodicTask<DomainWatchDeps> {
   protected readonly schedule = { everyMs: 30_000 };
   protected readonly failure = 'cannot check the registration of domains';
   readonly #rdap =

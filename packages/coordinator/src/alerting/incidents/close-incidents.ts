@@ -29,7 +29,7 @@ import { extendChain, selectChain } from '../../core/signing/held-table.ts';
 import type { RingReference } from '../../core/signing/record.ts';
 import { logSigned } from '../../core/signing/signing.ts';
 
-export interface ClosingParts {
+export interface ClosingDeps {
   readonly ring: RingReference;
   /** Null without a valid key: the incident is then closed unsigned. */
   readonly signer: Signer | null;
@@ -59,13 +59,13 @@ interface Locked {
 export class Closings {
   readonly #tx: Queryable;
   readonly #actor: Actor;
-  readonly #parts: ClosingParts;
+  readonly #deps: ClosingDeps;
   readonly #locked: Locked[] = [];
 
-  constructor(tx: Queryable, actor: Actor, parts: ClosingParts) {
+  constructor(tx: Queryable, actor: Actor, deps: ClosingDeps) {
     this.#tx = tx;
     this.#actor = actor;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /** Locks the open incidents of monitors about to be paused or deleted. Call before locking these. */
@@ -94,7 +94,7 @@ export class Closings {
   async write(): Promise<void> {
     if (this.#locked.length === 0) return;
     const tx = this.#tx;
-    const { isLogged, signer, ring } = this.#parts;
+    const { isLogged, signer, ring } = this.#deps;
     const closed = [];
     for (const locked of this.#locked) closed.push(await this.#close(locked));
     if (isLogged && signer !== null) {
@@ -116,12 +116,12 @@ export class Closings {
     const tx = this.#tx;
     const chain = await selectChain(tx, incident.id);
     const reason = reasonOf(why);
-    const record = amendmentOf(chain.last, reason, this.#parts);
-    const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#parts.clock(), incident.openedAtMs);
+    const record = amendmentOf(chain.last, reason, this.#deps);
+    const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#deps.clock(), incident.openedAtMs);
     const closed = { ...incident, resolvedAtMs };
     await resolveIncident(tx, incident.id, incident.verdict, resolvedAtMs);
     await deleteState(tx, incident.monitor);
-    const { isDateDoubtful = false } = this.#parts;
+    const { isDateDoubtful = false } = this.#deps;
     const toLog = record && (await extendChain(tx, chain, record, isDateDoubtful));
     await this.#announce(closed, why);
     await insertAudit(tx, {
@@ -135,7 +135,7 @@ export class Closings {
   }
 
   async #announce(incident: StoredIncident, why: CloseReason): Promise<void> {
-    const { apiUrl } = this.#parts;
+    const { apiUrl } = this.#deps;
     const monitor = await selectMonitor(this.#tx, incident.monitor);
     const runbook = monitor?.definition.runbook ?? null;
     const facts = storedFacts(incident, monitor?.definition ?? null);

@@ -1,18 +1,18 @@
 /** Resolves an incident by hand. The reason becomes part of its signed record. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { changeSigned, type SignedChangeParts } from './signed-change.ts';
+import { changeSigned, type SignedChangeDeps } from './signed-change.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import { selectIncident, type StoredIncident } from '../../platform/store/incidents.ts';
 
 /** Throws `not_found`, `incident.resolved`, or `key.invalid` if it cannot be signed. */
 export async function resolveByHand(
-  parts: SignedChangeParts,
+  deps: SignedChangeDeps,
   id: Uuid7,
   reason: string,
   actor: Actor,
 ): Promise<StoredIncident> {
-  parts.reportKey.inForce();
-  await changeSigned(parts, actor, (_tx, { closings }) => closings.add(id, { by: 'hand', reason }));
-  return found(await selectIncident(parts.database, id), `incident ${id}`);
+  deps.reportKey.inForce();
+  await changeSigned(deps, actor, (_tx, { closings }) => closings.add(id, { by: 'hand', reason }));
+  return found(await selectIncident(deps.database, id), `incident ${id}`);
 }

@@ -9,7 +9,7 @@ import { Closings } from './close-incidents.ts';
 import type { Transparency } from '../../history/evidence/log/transparency.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 
-export interface SignedChangeParts {
+export interface SignedChangeDeps {
   readonly database: Database;
   readonly keyRings: KeyRings;
   readonly reportKey: Pick<ReportKey, 'forRecords' | 'inForce'>;
@@ -24,7 +24,7 @@ export interface SignedChange extends Change {
 }
 
 export async function changeSigned<T>(
-  { database, keyRings, reportKey, settings, transparency, clock }: SignedChangeParts,
+  { database, keyRings, reportKey, settings, transparency, clock }: SignedChangeDeps,
   actor: Actor,
   work: (tx: Queryable, change: SignedChange) => Promise<T>,
 ): Promise<T> {

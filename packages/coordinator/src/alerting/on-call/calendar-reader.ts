@@ -1,7 +1,7 @@
 /** Keeps the rotations that follow a calendar up to date. While one fails, its last events stay in force. */
 import { OutboundError, outbound } from '@trustmonitor/outbound';
 import { DAY_MS, MINUTE_MS, type Rotation } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { selectDueCalendars, updateCalendar } from './rotations-table.ts';
 
 const READ_EVERY_MS = 5 * MINUTE_MS;
@@ -25,7 +25,7 @@ export class CalendarReader extends PeriodicTask {
 
 /** Stores its events, or why there are none. */
 export async function readCalendar(
-  { database, clock }: TaskParts,
+  { database, clock }: TaskDeps,
   rotation: Rotation,
 ): Promise<void> {
   const { ical, timezone } = rotation;

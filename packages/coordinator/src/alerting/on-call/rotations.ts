@@ -134,14 +134,14 @@ export async function requireUnrouted(
   }
 }
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly clock: () => number;
 }
 
 /** `check` sees the stored one under its lock, and throws to refuse. */
 export function saveRotation(
-  { database, clock }: Parts,
+  { database, clock }: Deps,
   rotation: Rotation,
   actor: Actor,
   check: (stored: Rotation | null) => void,
@@ -157,7 +157,7 @@ export function saveRotation(
   });
 }
 
-export function removeRotation({ database }: Parts, id: string, actor: Actor): Promise<void> {
+export function removeRotation({ database }: Deps, id: string, actor: Actor): Promise<void> {
   return database.transaction(async (tx) => {
     await lock(tx, 'telling');
     const stored = await requireRotation(tx, id);
@@ -167,7 +167,7 @@ export function removeRotation({ database }: Parts, id: string, actor: Actor): P
 }
 
 export function addOverride(
-  { database, clock }: Parts,
+  { database, clock }: Deps,
   rotation: string,
   input: OverrideInput,
   actor: Actor,
@@ -197,7 +197,7 @@ export function addOverride(
   });
 }
 
-export function removeOverride({ database }: Parts, rotation: string, id: Uuid7, actor: Actor) {
+export function removeOverride({ database }: Deps, rotation: string, id: Uuid7, actor: Actor) {
   return database.transaction(async (tx) => {
     const { overrides } = await requireRotation(tx, rotation);
     const detail = {

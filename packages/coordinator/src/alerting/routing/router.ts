@@ -15,7 +15,7 @@ import {
   type RoutingConfig,
 } from '@trustmonitor/alerting';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import type { Duty } from '../../platform/leases/leader-tasks.ts';
+import type { LeaderTask } from '../../platform/leases/leader-tasks.ts';
 import {
   hasAlertEvents,
   lockAlertTurn,
@@ -30,7 +30,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { readRoutingConfig } from './config.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { selectCauses } from '../causes/around-table.ts';
 import { enqueue } from '../delivery/enqueue.ts';
 import { selectOpenMonitors } from '../../platform/store/incidents.ts';
@@ -42,7 +42,7 @@ const POLL_EVERY_MS = 1_000;
 const SWEEP_EVERY_MS = 5_000;
 const MAX_EVENTS_PER_TURN = 500;
 
-export interface AlertRouterParts extends TaskParts {
+export interface AlertRouterDeps extends TaskDeps {
   readonly apiUrl: string;
   /** Called when there is a message to send. */
   readonly onQueued: () => void;
@@ -57,14 +57,14 @@ interface Known {
 
 const UNREAD: Known = { version: null, state: NO_ALERTS, nextAtMs: 0 };
 
-export class AlertRouter implements Duty {
-  readonly #parts: AlertRouterParts;
+export class AlertRouter implements LeaderTask {
+  readonly #deps: AlertRouterDeps;
   readonly #repeater = new Repeater(() => this.#turns());
   #known: Known = UNREAD;
   #sweptAtMs = 0;
 
-  constructor(parts: AlertRouterParts) {
-    this.#parts = parts;
+  constructor(deps: AlertRouterDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -88,14 +88,14 @@ export class AlertRouter implements Duty {
       return isMore ? 0 : this.#waitMs();
     } catch (error) {
       this.#known = UNREAD;
-      this.#parts.log.warn({ err: error }, 'cannot route alerts');
+      this.#deps.log.warn({ err: error }, 'cannot route alerts');
       return POLL_EVERY_MS;
     }
   }
 
   /** Runs one turn if there may be work, and returns whether more is waiting. */
   async look(): Promise<boolean> {
-    const { database, clock, onQueued } = this.#parts;
+    const { database, clock, onQueued } = this.#deps;
     if (!this.#isDue(clock()) && !(await hasAlertEvents(database))) return false;
     this.#sweptAtMs = clock();
     const turn = await database.transaction((tx) => this.#turn(tx));
@@ -112,7 +112,7 @@ export class AlertRouter implements Duty {
   }
 
   #waitMs(): number {
-    return Math.max(1, Math.min(POLL_EVERY_MS, this.#known.nextAtMs - this.#parts.clock()));
+    return Math.max(1, Math.min(POLL_EVERY_MS, this.#known.nextAtMs - this.#deps.clock()));
   }
 
   async #turn(tx: Queryable): Promise<{ known: Known; messages: number; isMore: boolean }> {
@@ -120,10 +120,10 @@ export class AlertRouter implements Duty {
     const isKnown = version === this.#known.version;
     const before = isKnown ? this.#known.state : await selectRoutingState(tx);
     const news = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
-    const atMs = this.#parts.clock();
+    const atMs = this.#deps.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
     const routed = route(before, { atMs, news }, config);
-    const messages = await writeMessages(tx, routed, { ...this.#parts, before, config, atMs });
+    const messages = await writeMessages(tx, routed, { ...this.#deps, before, config, atMs });
     const isChanged = await writeChanges(tx, before, routed);
     await markRouted(tx, news);
     if (isChanged) await raiseAlertTurn(tx);
@@ -164,7 +164,7 @@ function flappingEvents(before: RoutingState, after: RoutingState, atMs: number)
 }
 
 /** The router's inputs in this turn. */
-interface Turn extends AlertRouterParts {
+interface Turn extends AlertRouterDeps {
   readonly before: RoutingState;
   readonly config: RoutingConfig;
   readonly atMs: number;

@@ -17,23 +17,23 @@ export interface DeadManSettings {
   readonly intervalMs: number;
 }
 
-export interface DeadManParts extends DeadManSettings {
+export interface DeadManDeps extends DeadManSettings {
   /** Null while this coordinator decides; otherwise why it does not. */
   readonly whyIdle: () => Promise<string | null>;
   readonly log: Logger;
 }
 
 export class DeadMan {
-  readonly #parts: DeadManParts;
+  readonly #deps: DeadManDeps;
   readonly #stopped = new AbortController();
   readonly #repeater = new Repeater(async () => {
-    const nextAtMs = performance.now() + this.#parts.intervalMs;
+    const nextAtMs = performance.now() + this.#deps.intervalMs;
     await this.#beat();
     return nextAtMs - performance.now();
   });
 
-  constructor(parts: DeadManParts) {
-    this.#parts = parts;
+  constructor(deps: DeadManDeps) {
+    this.#deps = deps;
   }
 
   /** Pings at once, so that a wrong URL shows at startup. */
@@ -47,7 +47,7 @@ export class DeadMan {
   }
 
   async #beat(): Promise<void> {
-    const { whyIdle, log } = this.#parts;
+    const { whyIdle, log } = this.#deps;
     const idle = await whyIdle();
     if (this.#stopped.signal.aborted) return;
     if (idle === null) await this.#send();
@@ -56,7 +56,7 @@ export class DeadMan {
 
   /** The URL may contain a secret, so it is not logged. */
   async #send(): Promise<void> {
-    const { url, authorization, log } = this.#parts;
+    const { url, authorization, log } = this.#deps;
     try {
       const signal = timeLimit(LIMIT_MS, this.#stopped.signal);
       const headers = { ...(authorization !== null && { authorization }) };

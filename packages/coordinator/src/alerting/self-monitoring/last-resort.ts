@@ -14,7 +14,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { unsealChannel } from '../channels/channels.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { selectSealedChannels } from '../../platform/store/channels.ts';
 
@@ -25,13 +25,13 @@ const TURNS = ['sender', 'standby'] as const;
  */
 const MERGING: readonly OpenedChannel['type'][] = ['pagerduty', 'opsgenie', 'jsm'];
 
-interface Parts extends TaskParts {
+interface Deps extends TaskDeps {
   readonly secretBox: SecretBox;
   readonly apiUrl: string;
   readonly roster: { isAlive(agent: string): boolean };
 }
 
-export class LastResortKeeper extends PeriodicTask<Parts> {
+export class LastResortAssigner extends PeriodicTask<Deps> {
   protected readonly schedule = { everyMs: 10_000 };
   protected readonly failure = 'cannot read the channels for the last-resort alert';
   readonly #machine = machineId();

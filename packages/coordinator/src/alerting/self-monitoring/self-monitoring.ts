@@ -7,39 +7,39 @@ import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';
 import type { Machine } from './notices/shortage-notices.ts';
 import type { OwnState } from './notices/urgent-notices.ts';
-import { SelfCheck, type SelfCheckParts, type SelfCheckTimes } from './self-check/self-check.ts';
+import { SelfCheck, type SelfCheckDeps, type SelfCheckTimes } from './self-check/self-check.ts';
 import { StateReporter } from './state-reporter.ts';
-import { UnrecordedOutages, type UnrecordedParts } from './unrecorded/unrecorded-outages.ts';
+import { UnrecordedOutages, type UnrecordedDeps } from './unrecorded/unrecorded-outages.ts';
 
-type Parts = Omit<SelfCheckParts, 'shortages' | 'countFullDisks'> &
-  Omit<UnrecordedParts, 'whyUnrecorded' | 'onVotes'> & {
+type Deps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
+  Omit<UnrecordedDeps, 'whyUnrecorded' | 'onVotes'> & {
     readonly roster: AgentRoster;
     readonly keyRings: KeyRings;
   };
 
 export class SelfMonitoring implements OwnState {
   readonly check: SelfCheck;
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   readonly #shortages: ShortageWatch;
   readonly #times: SelfCheckTimes;
   readonly #startedAt = performance.now();
   readonly #startedAtMs: number;
   #unrecorded: UnrecordedOutages | null = null;
 
-  constructor(parts: Parts, times: SelfCheckTimes, watchedDisk: string | null = null) {
-    this.#parts = parts;
+  constructor(deps: Deps, times: SelfCheckTimes, watchedDisk: string | null = null) {
+    this.#deps = deps;
     this.#times = times;
-    this.#startedAtMs = parts.clock();
+    this.#startedAtMs = deps.clock();
     this.#shortages = new ShortageWatch(watchedDisk);
     const countFullDisks = (): number => this.#countFullDisks();
-    this.check = new SelfCheck({ ...parts, shortages: this.#shortages, countFullDisks }, times);
+    this.check = new SelfCheck({ ...deps, shortages: this.#shortages, countFullDisks }, times);
   }
 
   /** Call once the loop runs. */
   start(closing: Closing): void {
     const whyUnrecorded = (): string | null => this.#whyUnrecorded();
     const onVotes = (): void => this.check.noteSpareVotes();
-    const parts = { ...this.#parts, whyUnrecorded, onVotes };
+    const parts = { ...this.#deps, whyUnrecorded, onVotes };
     const unrecorded = new UnrecordedOutages(parts, this.#times.tickMs);
     this.#unrecorded = unrecorded;
     const reporting = {
@@ -47,7 +47,7 @@ export class SelfMonitoring implements OwnState {
       isUnwritable: () => this.isOutboxUnwritable,
       channels: () => this.channels,
     };
-    const reporter = new StateReporter({ ...this.#parts, ...reporting }, this.#times.tickMs);
+    const reporter = new StateReporter({ ...this.#deps, ...reporting }, this.#times.tickMs);
     for (const part of [this.#shortages, this.check, unrecorded, reporter]) {
       part.start();
       closing.add(() => part.stop());
@@ -71,7 +71,7 @@ export class SelfMonitoring implements OwnState {
   }
 
   get isUnwritable(): boolean {
-    const { cycle, isFresh } = this.#parts.loop();
+    const { cycle, isFresh } = this.#deps.loop();
     return cycle.databaseAway || !isFresh;
   }
 
@@ -80,7 +80,7 @@ export class SelfMonitoring implements OwnState {
   }
 
   get isSettling(): boolean {
-    const { roster, keyRings, clock, bus } = this.#parts;
+    const { roster, keyRings, clock, bus } = this.#deps;
     if (!bus.connected) return false;
     const { startMs } = this.#times;
     const isNew = ({ agent }: { readonly agent: string }): boolean =>
@@ -89,7 +89,7 @@ export class SelfMonitoring implements OwnState {
   }
 
   get machines(): [Machine, ...Machine[]] {
-    const { name, roster, keyRings } = this.#parts;
+    const { name, roster, keyRings } = this.#deps;
     const startedAtMs = this.#startedAtMs;
     return [
       { name: `coordinator ${name}`, startedAtMs, shortages: this.#shortages.current },

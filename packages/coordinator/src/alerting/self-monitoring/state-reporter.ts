@@ -4,16 +4,16 @@
  * this coordinator notifies the channels directly, as the one with the duties does.
  */
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import { upsertCoordinatorState, type CoordinatorState } from './coordinator-state-table.ts';
-import { DirectNotifier, type DirectParts } from './notices/direct.ts';
+import { DirectNotifier, type DirectDeps } from './notices/direct.ts';
 
 /** A slower write counts as failed. */
 const WRITE_MS = 5_000;
 const STOP_MS = 1_000;
 
-export interface StateReporterParts extends TaskParts, DirectParts {
+export interface StateReporterDeps extends TaskDeps, DirectDeps {
   /** Null until it is known. */
   readonly state: () => CoordinatorState | null;
   readonly isUnwritable: () => boolean;
@@ -21,7 +21,7 @@ export interface StateReporterParts extends TaskParts, DirectParts {
   readonly channels: () => readonly StoredChannel[];
 }
 
-export class StateReporter extends PeriodicTask<StateReporterParts> {
+export class StateReporter extends PeriodicTask<StateReporterDeps> {
   protected readonly schedule: { everyMs: number };
   protected readonly failure = 'cannot report the state of this coordinator';
   readonly #direct: DirectNotifier;
@@ -29,10 +29,10 @@ export class StateReporter extends PeriodicTask<StateReporterParts> {
   #writing: Promise<void> | null = null;
   #awaySinceMs: number | null = null;
 
-  constructor(parts: StateReporterParts, everyMs: number) {
-    super(parts);
+  constructor(deps: StateReporterDeps, everyMs: number) {
+    super(deps);
     this.schedule = { everyMs };
-    this.#direct = new DirectNotifier(parts);
+    this.#direct = new DirectNotifier(deps);
   }
 
   async run(): Promise<void> {

@@ -14,14 +14,14 @@ import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from 
 import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { notifyOfBurns } from './notify.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
 /** Scans overlap by this much, to catch late results. */
 const LATE_MS = 10 * 60_000;
 
-export class SloWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
   protected readonly schedule = { everyMs: 60_000 };
   protected readonly failure = 'cannot evaluate burn rates';
   /** The end of the last scan for slow responses. */

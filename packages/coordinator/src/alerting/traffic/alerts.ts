@@ -27,18 +27,18 @@ export interface TrafficNews {
   readonly problem: string | null;
 }
 
-interface NotifyParts {
+interface NotifyDeps {
   readonly database: Database;
   readonly apiUrl: string;
   readonly nowMs: number;
 }
 
 /** Notifies once at the start and once at the end. Returns whether it did. */
-export function notifyOfTraffic(news: TrafficNews, parts: NotifyParts): Promise<boolean> {
-  return parts.database.transaction(async (tx) => {
+export function notifyOfTraffic(news: TrafficNews, deps: NotifyDeps): Promise<boolean> {
+  return deps.database.transaction(async (tx) => {
     const isOpen = await isAlertOpen(tx, anomalyKey(news.kind, news.monitor.id));
     if (isOpen === (news.problem !== null)) return false;
-    await report(tx, news, parts);
+    await report(tx, news, deps);
     return true;
   });
 }
@@ -46,7 +46,7 @@ export function notifyOfTraffic(news: TrafficNews, parts: NotifyParts): Promise<
 function report(
   tx: Queryable,
   { kind, monitor, problem }: TrafficNews,
-  { apiUrl, nowMs }: NotifyParts,
+  { apiUrl, nowMs }: NotifyDeps,
 ): Promise<void> {
   const { id, name, runbook, check } = monitor;
   const at = formatTimestamp(nowMs);
@@ -92,8 +92,8 @@ const QUIET_MS = 15 * 60_000;
 const MAX_NAMED = 10;
 
 /** One alert per service with new bans: updated by each further ban, and resolved when they stop. */
-export function notifyOfBans(parts: NotifyParts): Promise<void> {
-  const { database, nowMs } = parts;
+export function notifyOfBans(deps: NotifyDeps): Promise<void> {
+  const { database, nowMs } = deps;
   return database.transaction(async (tx) => {
     const changed = await markNotified(tx, new Date(nowMs));
     const recent = await selectNotifiedBans(tx, new Date(nowMs - QUIET_MS));
@@ -103,7 +103,7 @@ export function notifyOfBans(parts: NotifyParts): Promise<void> {
       const isOpen = await isAlertOpen(tx, anomalyKey('ban', monitor.id));
       const isNews = problem === null ? isOpen : changed.has(service);
       if (!isNews) continue;
-      await report(tx, { kind: 'ban', monitor, problem }, parts);
+      await report(tx, { kind: 'ban', monitor, problem }, deps);
     }
   });
 }

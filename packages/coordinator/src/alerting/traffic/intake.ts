@@ -19,11 +19,11 @@ import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { firstKeptMs } from '../../history/retention/retention.ts';
 import { isFinal } from '../../core/votes/intake.ts';
-import { BanIntake, type BanIntakeParts } from './bans/intake.ts';
+import { BanIntake, type BanIntakeDeps } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
 import type { Retention } from '../../platform/runtime/settings.ts';
 
-export interface TrafficIntakeParts extends BanIntakeParts {
+export interface TrafficIntakeDeps extends BanIntakeDeps {
   readonly bus: Bus;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly retention: Pick<Retention, 'minuteDays'>;
@@ -34,9 +34,9 @@ const STORED: TrafficReceipt = { v: 1, status: 'stored', reason: '' };
 const MAX_REASON = 300;
 
 /** Returns a function that unsubscribes. */
-export function takeTraffic(parts: TrafficIntakeParts): () => void {
-  const desk = new BanIntake(parts);
-  const taking = onTraffic(parts.bus, (agent, message) => take(agent, message, desk, parts));
+export function takeTraffic(deps: TrafficIntakeDeps): () => void {
+  const desk = new BanIntake(deps);
+  const taking = onTraffic(deps.bus, (agent, message) => take(agent, message, desk, deps));
   return () => taking.unsubscribe();
 }
 
@@ -45,7 +45,7 @@ async function take(
   agent: string,
   message: Uint8Array,
   desk: BanIntake,
-  { database, keyRings, retention, clock, log }: TrafficIntakeParts,
+  { database, keyRings, retention, clock, log }: TrafficIntakeDeps,
 ): Promise<TrafficReceipt | null> {
   let report: TrafficReport;
   try {

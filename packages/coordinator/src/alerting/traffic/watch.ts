@@ -9,7 +9,7 @@ import {
   selectFloods,
   selectTraffic,
 } from './traffic-table.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { sumTraffic, reportedUntilMs } from './figures.ts';
 
 const WINDOW_MS = 60_000;
@@ -18,7 +18,7 @@ const FLOOD_MS = 35_000;
 /** An alert ends after this long healthy, so that an intermittent problem is one alert. */
 const HEALTHY_FOR_MS = 120_000;
 
-export class TrafficWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+export class TrafficWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
   protected readonly schedule = { everyMs: TRAFFIC_STEP_MS, firstInMs: TRAFFIC_STEP_MS };
   protected readonly failure = 'cannot evaluate traffic alerts';
   /** When there was last a problem, by kind and monitor. */

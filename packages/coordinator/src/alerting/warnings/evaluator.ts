@@ -9,12 +9,12 @@ import type { AgentRoster } from '../../core/agents/agents.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import { holdShards, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Decisions } from '../../core/votes/decide.ts';
-import type { Watched, WatchList } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../core/jobs/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { judgeRound, type Known, type Round } from './judge.ts';
-import type { Problem, WarningKind } from './kind.ts';
+import type { WarningDetails, WarningKind } from './kind.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { selectMemories, upsertMemories } from './memories-table.ts';
 import { reportProblems } from './report.ts';
@@ -29,18 +29,18 @@ const MAX_WAITING_ROUNDS = 8;
 const MAX_RESULTS = 512;
 const NOTHING: Known = {};
 
-export interface WarningKeeperParts {
-  readonly watchList: Pick<WatchList, 'get'>;
+export interface WarningEvaluatorDeps {
+  readonly scheduler: Pick<Scheduler, 'get'>;
   readonly roster: Pick<AgentRoster, 'addresses'>;
   readonly database: Database;
   /** Nothing is written for shards that this coordinator does not hold. */
-  readonly tenancy: { readonly held: Epochs };
+  readonly ownership: { readonly held: Epochs };
   readonly me: Pick<Registration, 'id'>;
   readonly links: Pick<LinkSettings, 'apiUrl'>;
   readonly log: Logger;
 }
 
-interface Followed extends Pick<Watched, 'definition' | 'checkDigest' | 'shard'> {
+interface Followed extends Pick<ScheduledMonitor, 'definition' | 'checkDigest' | 'shard'> {
   /** Of rounds that are still open. */
   results: Result[];
   /** Rounds that wait for the stored state; null once it is loaded. */
@@ -55,18 +55,18 @@ interface Change {
   readonly isReported: boolean;
 }
 
-export class WarningKeeper {
-  readonly #parts: WarningKeeperParts;
+export class WarningEvaluator {
+  readonly #deps: WarningEvaluatorDeps;
   /** An edit or a takeover makes a new definition object, so the stored state is read again. */
   readonly #followed = new WeakMap<Monitor, Followed>();
   readonly #unloaded = new Set<Followed>();
   readonly #changes = new Map<string, Change>();
   readonly #repeater = new Repeater(() => this.#work());
-  readonly #addresses = (): string[] => this.#parts.roster.addresses();
+  readonly #addresses = (): string[] => this.#deps.roster.addresses();
   #isIdle = true;
 
-  constructor(parts: WarningKeeperParts) {
-    this.#parts = parts;
+  constructor(deps: WarningEvaluatorDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -79,16 +79,16 @@ export class WarningKeeper {
 
   /** Called by the loop after each commit. Only updates memory. */
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
-    const { watchList } = this.#parts;
+    const { scheduler } = this.#deps;
     for (const { result, counted } of results) {
-      const watched = watchList.get(result.monitor);
+      const watched = scheduler.get(result.monitor);
       if (watched?.checkDigest !== result.check || (result.final && !counted)) continue;
       const followed = this.#follow(watched);
       // Not `push`: the list has grown old, and even as garbage it would keep the result until a full collection.
       if (followed.results.length < MAX_RESULTS) followed.results = [...followed.results, result];
     }
     for (const { watched, effect } of rounds) {
-      const now = watchList.get(watched.definition.id);
+      const now = scheduler.get(watched.definition.id);
       if (now?.definition === watched.definition) this.#close(now, effect.round);
     }
     if (!this.#isIdle || this.#unloaded.size + this.#changes.size === 0) return;
@@ -96,7 +96,7 @@ export class WarningKeeper {
     this.#repeater.wake();
   }
 
-  #follow({ definition, checkDigest, shard }: Watched): Followed {
+  #follow({ definition, checkDigest, shard }: ScheduledMonitor): Followed {
     const known = this.#followed.get(definition);
     if (known !== undefined) return known;
     const followed = { definition, checkDigest, shard, results: [], waiting: [], kinds: {} };
@@ -105,7 +105,7 @@ export class WarningKeeper {
     return followed;
   }
 
-  #close(watched: Watched, round: Round['round']): void {
+  #close(watched: ScheduledMonitor, round: Round['round']): void {
     const followed = this.#follow(watched);
     const results = followed.results.filter((result) => result.round === round.id);
     followed.results = followed.results.filter((result) => result.round > round.id);
@@ -140,7 +140,7 @@ export class WarningKeeper {
       return judgeRound(kind, seen, known);
     } catch (error) {
       const about = { err: error, monitor: seen.monitor.id, kind: kind.name };
-      this.#parts.log.error(about, 'cannot judge a round for warnings');
+      this.#deps.log.error(about, 'cannot judge a round for warnings');
       return known;
     }
   }
@@ -154,7 +154,7 @@ export class WarningKeeper {
       if (this.#unloaded.size > 0) await this.#load();
       return this.#unloaded.size >= LOAD_AT_ONCE ? 0 : GATHER_MS;
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot update warnings; retrying');
+      this.#deps.log.warn({ err: error }, 'cannot update warnings; retrying');
       return RETRY_MS;
     }
   }
@@ -162,7 +162,7 @@ export class WarningKeeper {
   async #load(): Promise<void> {
     const all = [...this.#unloaded].slice(0, LOAD_AT_ONCE);
     const ids = all.map(({ definition }) => definition.id);
-    const [open, memories] = await this.#parts.database.transaction(async (tx) => {
+    const [open, memories] = await this.#deps.database.transaction(async (tx) => {
       // Waits for a review that is resolving one of them.
       await lock(tx, 'warnings');
       return [await selectSeenWarnings(tx, ids), await selectMemories(tx, ids)] as const;
@@ -187,22 +187,22 @@ export class WarningKeeper {
   }
 
   #isCurrent({ definition }: Followed): boolean {
-    return this.#parts.watchList.get(definition.id)?.definition === definition;
+    return this.#deps.scheduler.get(definition.id)?.definition === definition;
   }
 
   async #write(): Promise<void> {
     const entries = [...this.#changes].slice(0, WRITE_AT_ONCE);
     const changes = entries.map(([, change]) => change);
-    await this.#parts.database.transaction((tx) => this.#writeChanges(tx, changes));
+    await this.#deps.database.transaction((tx) => this.#writeChanges(tx, changes));
     for (const [key, change] of entries) {
       if (this.#changes.get(key) === change) this.#changes.delete(key);
     }
   }
 
   async #writeChanges(tx: Queryable, changes: readonly Change[]): Promise<void> {
-    const { me, tenancy, links } = this.#parts;
+    const { me, ownership, links } = this.#deps;
     const shards = new Set(changes.map(({ followed }) => followed.shard));
-    const epochs = new Map([...tenancy.held].filter(([shard]) => shards.has(shard)));
+    const epochs = new Map([...ownership.held].filter(([shard]) => shards.has(shard)));
     const held = await holdShards(tx, me.id, epochs);
     const mine = changes.filter(({ followed }) => held.has(followed.shard));
     await upsertMemories(
@@ -230,7 +230,7 @@ function mustBeStored(kind: WarningKind, before: Known, after: Known): boolean {
   return JSON.stringify(kind.stored(after.memory)) !== JSON.stringify(kind.stored(before.memory));
 }
 
-function problemOf(warning: StoredWarning): Problem {
+function problemOf(warning: StoredWarning): WarningDetails {
   const { summary, reason, advice, regions, stage, subject, isShared } = warning;
   const problem = { summary, reason, advice: advice ?? undefined, regions, stage };
   return isShared ? { ...problem, subject } : problem;

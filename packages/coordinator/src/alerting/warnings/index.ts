@@ -1,5 +1,5 @@
 /** What other features may use of warnings. */
-export type { Problem } from './kind.ts';
+export type { WarningDetails } from './kind.ts';
 export { reportProblems } from './report.ts';
 export { reportAnomaly } from './anomaly.ts';
 export { WARNING_KINDS } from './kinds/index.ts';

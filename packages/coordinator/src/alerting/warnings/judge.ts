@@ -1,6 +1,6 @@
 /** Runs every kind of warning over the rounds of one monitor, and says what must be written. Pure. */
 import { HOUR_MS, warningLimitMs } from '@trustmonitor/protocol';
-import type { Problem, SeenRound, WarningKind } from './kind.ts';
+import type { WarningDetails, SeenRound, WarningKind } from './kind.ts';
 
 /** A problem that opens this often in an hour stays open until it has been away for `CALM_MS`. */
 const RESTLESS_OPENINGS = 3;
@@ -11,7 +11,7 @@ const NONE: readonly never[] = [];
 export interface Known {
   readonly memory?: unknown;
   /** As last reported. */
-  readonly open?: readonly Problem[];
+  readonly open?: readonly WarningDetails[];
   readonly reportedAtMs?: number;
   /** When problems opened, within an hour of the last. */
   readonly openingsMs?: readonly number[];
@@ -48,7 +48,7 @@ function withoutProblems(known: Known, atMs: number): Known {
   return isKept ? { ...known, awaySinceMs } : { ...known, open: [], awaySinceMs: undefined };
 }
 
-function withProblems(known: Known, problems: readonly Problem[], atMs: number): Known {
+function withProblems(known: Known, problems: readonly WarningDetails[], atMs: number): Known {
   const { open = NONE, openingsMs = NONE, reportedAtMs = 0 } = known;
   const now = { ...known, awaySinceMs: undefined };
   // Words that change in every round, such as a latency, are written once an hour.
@@ -59,7 +59,7 @@ function withProblems(known: Known, problems: readonly Problem[], atMs: number):
   return { ...reported, openingsMs: [...openingsMs.filter((ms) => atMs - ms < HOUR_MS), atMs] };
 }
 
-const identityOf = (problems: readonly Problem[]): string =>
+const identityOf = (problems: readonly WarningDetails[]): string =>
   problems
     .map(({ subject, stage, regions }) => JSON.stringify([subject, stage, regions]))
     .toSorted()

@@ -3,7 +3,7 @@ import type { Monitor, Result, WarningName } from '@trustmonitor/protocol';
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
 
 /** What is wrong with a monitor, in the words of its warning. */
-export interface Problem {
+export interface WarningDetails {
   /** One sentence that stands alone: `Shop is slow`. */
   readonly summary: string;
   /** What was seen. */
@@ -26,7 +26,7 @@ export interface SeenRound {
   /** The round's attempts; those that are `final` voted. */
   readonly results: readonly Result[];
   /** This kind's open problems, also from before a restart. */
-  readonly open: readonly Problem[];
+  readonly open: readonly WarningDetails[];
   /** The addresses from which agents check. */
   readonly addresses?: (() => readonly string[]) | undefined;
   /** The monitor's setting for this kind. */
@@ -37,7 +37,7 @@ export interface Judgement<Memory> {
   /** Passed to the next round. Keep none for a healthy monitor: there may be 50,000. */
   readonly memory?: Memory | undefined;
   /** All of the kind's problems now, so an empty list resolves. Absent: the round tells nothing. */
-  readonly problems?: readonly Problem[] | undefined;
+  readonly problems?: readonly WarningDetails[] | undefined;
 }
 
 export interface WarningKind<Memory = unknown> {

@@ -9,13 +9,13 @@
  * Steady rounds ask one region in turn, so a round of another region says little about a problem.
  */
 import { cleanText } from '@trustmonitor/protocol';
-import type { Judgement, Problem, SeenRound, WarningKind } from './kind.ts';
+import type { Judgement, WarningDetails, SeenRound, WarningKind } from './kind.ts';
 
 /** A stored suspicion is dropped if checks resume this long after it could have opened. */
 const STALE_MS = 600_000;
 
 interface Suspect {
-  readonly problem: Problem;
+  readonly problem: WarningDetails;
   readonly sinceMs: number;
   readonly shownRounds: number;
   readonly isOpen: boolean;
@@ -37,7 +37,7 @@ export interface Patience {
 
 interface Lasting extends Pick<WarningKind, 'name' | 'route' | 'appliesTo'>, Patience {
   /** What this round shows; undefined if it tells nothing. */
-  readonly look: (seen: SeenRound) => readonly Problem[] | undefined;
+  readonly look: (seen: SeenRound) => readonly WarningDetails[] | undefined;
 }
 
 export function lasting({ look, ...kind }: Lasting): WarningKind<Suspects> {
@@ -62,7 +62,7 @@ function beginnings(memory: Suspects = []): Suspects | undefined {
 export function judgeLasting(
   seen: SeenRound,
   memory: Suspects | undefined,
-  shown: readonly Problem[] | undefined,
+  shown: readonly WarningDetails[] | undefined,
   patience: Patience,
 ): Judgement<Suspects> {
   if (shown === undefined) return { memory };
@@ -95,14 +95,14 @@ function suspectsBefore({ open, round, monitor, limitMs }: SeenRound, memory: Su
   ];
 }
 
-function begun(problem: Problem, sinceMs: number): Suspect {
+function begun(problem: WarningDetails, sinceMs: number): Suspect {
   const counts = { shownRounds: 0, unseenRounds: 0, clearRounds: 0 };
   return { ...counts, problem, sinceMs, isOpen: false };
 }
 
 function shownAgain(
   known: Suspect,
-  problem: Problem,
+  problem: WarningDetails,
   { round, limitMs }: SeenRound,
   { opensAfterRounds = 2, opensAfterMs = limitMs }: Patience,
 ): Suspect {

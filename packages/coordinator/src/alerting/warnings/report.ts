@@ -16,7 +16,7 @@ import type { AlertMessage } from '../messages/message.ts';
 import { newRoundId } from '../../core/jobs/round-id.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { Problem } from './kind.ts';
+import type { WarningDetails } from './kind.ts';
 import { warningMessage } from './message.ts';
 import {
   isStillSeen,
@@ -31,7 +31,7 @@ export interface Report {
   readonly kind: { readonly name: string; readonly route?: 'outage' };
   readonly monitor: Monitor;
   /** All problems of this kind that the monitor has now. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly WarningDetails[];
   readonly atMs: number;
   /** Why the others are over. */
   readonly resolution?: string;
@@ -59,9 +59,14 @@ export async function reportProblems(tx: Queryable, report: Report, apiUrl: stri
   }
 }
 
-const subjectOf = ({ subject }: Problem, { id }: Monitor): string => cleanText(subject ?? id);
+const subjectOf = ({ subject }: WarningDetails, { id }: Monitor): string =>
+  cleanText(subject ?? id);
 
-async function raise(tx: Queryable, problem: Problem, writing: Writing): Promise<StoredWarning> {
+async function raise(
+  tx: Queryable,
+  problem: WarningDetails,
+  writing: Writing,
+): Promise<StoredWarning> {
   const known = await selectOpenWarning(tx, writing.kind.name, subjectOf(problem, writing.monitor));
   const words = wordsOf(problem);
   if (known === null)
@@ -78,7 +83,7 @@ async function raise(tx: Queryable, problem: Problem, writing: Writing): Promise
 }
 
 /** Targets supply parts of the text, and PostgreSQL refuses some characters. */
-function wordsOf({ summary, reason, advice, regions = [], stage = 0 }: Problem) {
+function wordsOf({ summary, reason, advice, regions = [], stage = 0 }: WarningDetails) {
   return {
     summary: cleanText(summary),
     reason: cleanText(reason),
@@ -88,7 +93,7 @@ function wordsOf({ summary, reason, advice, regions = [], stage = 0 }: Problem) 
   };
 }
 
-function newWarning(problem: Problem, { kind, monitor, atMs, alert }: Writing) {
+function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Writing) {
   const id = newRoundId(atMs);
   return {
     id,

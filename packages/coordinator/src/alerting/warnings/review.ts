@@ -1,6 +1,6 @@
 /** Resolves the warnings that no round will: those of paused or deleted monitors, and of kinds turned off. */
 import { warningLimitMs } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
@@ -14,7 +14,7 @@ import {
 
 const AT_ONCE = 200;
 
-export class WarningReview extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+export class WarningReview extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
   protected readonly schedule = { everyMs: 5_000 };
   protected readonly failure = 'cannot review warnings';
 

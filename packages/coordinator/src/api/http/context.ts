@@ -1,17 +1,17 @@
 /** The parts of the coordinator that routes may use. */
-import type { LastResortKeeper } from '../../alerting/self-monitoring/last-resort.ts';
+import type { LastResortAssigner } from '../../alerting/self-monitoring/last-resort.ts';
 import type { Bus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { AnomalyKeeper } from '../../alerting/anomalies/detector.ts';
+import type { AnomalyDetector } from '../../alerting/anomalies/detector.ts';
 import type { BorrowedPlaces } from '../../fleet/second-opinions/index.ts';
 import type { AgentRoster } from '../../core/agents/agents.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { ApiSettings } from './settings.ts';
 import type { Cycle } from '../../core/loop/cycle.ts';
-import type { DrainKeeper } from '../../fleet/drains/poller.ts';
+import type { DrainPoller } from '../../fleet/drains/poller.ts';
 import type { Credentials } from '../../core/agents/credentials.ts';
 import type { GateStats } from '../../publishing/deploy-gate/stats.ts';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
@@ -43,9 +43,9 @@ export interface ApiContext {
   readonly cycle: Cycle;
   readonly roster: AgentRoster;
   readonly borrowed: BorrowedPlaces;
-  readonly lastResort: Pick<LastResortKeeper, 'agents' | 'machines'>;
+  readonly lastResort: Pick<LastResortAssigner, 'agents' | 'machines'>;
   /** Drained agents and regions. Refresh after a change. */
-  readonly drains: Pick<DrainKeeper, 'look' | 'regions'>;
+  readonly drains: Pick<DrainPoller, 'look' | 'regions'>;
   readonly keyRings: KeyRings;
   readonly secretBox: SecretBox;
   /** The key that records are signed with. */
@@ -63,7 +63,7 @@ export interface ApiContext {
   /** Null in tests that run without it. */
   readonly selfCheck: Pick<SelfCheck, 'health'> | null;
   /** The baselines of monitors. */
-  readonly anomalies: Pick<AnomalyKeeper, 'usualOf' | 'usualFormOf'>;
+  readonly anomalies: Pick<AnomalyDetector, 'usualOf' | 'usualFormOf'>;
   readonly metrics: Pick<Metrics, 'text' | 'probesOf'>;
   /** Status pages by id and domain. Refresh after a change. */
   readonly directory: PageDirectory;

@@ -23,12 +23,12 @@ import type { KeyRings } from '../keys/keyrings.ts';
 import { LOST_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
 import { Revocations } from './revocations.ts';
 import { upsertAgentStatuses, type AgentStatus } from '../../platform/store/agents.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { onTicks, type Ticker } from '../../platform/runtime/tick.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 
-interface RosterParts extends TaskParts {
+interface RosterDeps extends TaskDeps {
   readonly bus: Bus;
   /** Agents measure their clock skew against this coordinator. */
   readonly me: { readonly id: string };
@@ -40,7 +40,7 @@ interface RosterParts extends TaskParts {
 export class AgentRoster {
   readonly #statuses: Map<string, AgentStatus>;
   readonly #unwritten = new Set<string>();
-  readonly #parts: RosterParts;
+  readonly #deps: RosterDeps;
   /** Each agent's latest keepalive, which lists its capabilities. */
   readonly #beats = new Map<string, Beat>();
   /** Agents that lack a check type. Usually empty, which keeps `unable` cheap. */
@@ -63,14 +63,14 @@ export class AgentRoster {
   #subscription: { unsubscribe(): void } | null = null;
   #ticker: Ticker | null = null;
 
-  constructor(known: Map<string, AgentStatus>, parts: RosterParts) {
+  constructor(known: Map<string, AgentStatus>, deps: RosterDeps) {
     this.#statuses = known;
-    this.#parts = parts;
-    this.#revocations = new Revocations(parts);
+    this.#deps = deps;
+    this.#revocations = new Revocations(deps);
   }
 
   start(): void {
-    const { bus, me, credentials, drains, keyRings, clock, log } = this.#parts;
+    const { bus, me, credentials, drains, keyRings, clock, log } = this.#deps;
     this.#subscription = onBeat(
       bus,
       (beat) => {
@@ -108,7 +108,7 @@ export class AgentRoster {
   /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
   #note(beat: Beat, nowMs: number): void {
     const startedAtMs = parseTimestamp(beat.startedAt);
-    if (!this.#parts.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
+    if (!this.#deps.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
     this.#statuses.set(beat.agent, {
       agent: beat.agent,
       region: beat.region,
@@ -142,7 +142,7 @@ export class AgentRoster {
   isAlive(agent: string): boolean {
     const status = this.#statuses.get(agent);
     // A status that was loaded at the start may be from a clock that was ahead.
-    return Math.abs(this.#parts.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
+    return Math.abs(this.#deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
   }
 
   /** Whether the agent is online and has confirmed that it is drained. */
@@ -157,7 +157,7 @@ export class AgentRoster {
   recipientOf({ region, round, issuedAt, check: { definition } }: Job): string | null {
     const isExposed = this.#revocations.isExposed(region);
     if (!isExposed && !needsProgram(definition)) return null;
-    const agents = this.#parts.keyRings.ring
+    const agents = this.#deps.keyRings.ring
       .voters()
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
@@ -265,7 +265,7 @@ export class AgentRoster {
     this.#unwritten.clear();
     const rows = agents.flatMap((agent) => this.#statuses.get(agent) ?? []);
     try {
-      await upsertAgentStatuses(this.#parts.database, rows);
+      await upsertAgentStatuses(this.#deps.database, rows);
     } catch (error) {
       await this.#writeApart(rows, error);
     }
@@ -275,18 +275,18 @@ export class AgentRoster {
   async #writeApart(rows: readonly AgentStatus[], error: unknown): Promise<void> {
     if (isTrustMonitorError(error, 'postgres.unavailable')) {
       for (const { agent } of rows) this.#unwritten.add(agent);
-      this.#parts.log.warn({ err: error }, 'agent statuses are not written yet');
+      this.#deps.log.warn({ err: error }, 'agent statuses are not written yet');
       return;
     }
     if (rows.length === 1) {
-      this.#parts.log.warn(
+      this.#deps.log.warn(
         { err: error, agent: rows[0]?.agent },
         'an agent status cannot be written',
       );
       return;
     }
     for (const row of rows) {
-      await upsertAgentStatuses(this.#parts.database, [row]).catch((cause: unknown) =>
+      await upsertAgentStatuses(this.#deps.database, [row]).catch((cause: unknown) =>
         this.#writeApart([row], cause),
       );
     }

@@ -18,7 +18,7 @@ export const CREDENTIAL_MS = 3_600_000;
 /** Gives an agent half an hour to receive the renewal. */
 const RENEW_BEFORE_MS = CREDENTIAL_MS / 2;
 
-export interface CredentialParts {
+export interface CredentialDeps {
   /** Seed of the network's account at the broker. */
   readonly accountSeed: string;
   readonly keyRings: Pick<KeyRings, 'ring'>;
@@ -29,21 +29,21 @@ export interface CredentialParts {
 }
 
 export class Credentials {
-  readonly #parts: CredentialParts;
+  readonly #deps: CredentialDeps;
   #account: string | undefined;
   /** Issued for the agent's next keepalive, by agent. */
   readonly #ready = new Map<string, { nkey: string; text: string; expiresAtMs: number }>();
 
-  constructor(parts: CredentialParts) {
-    this.#parts = parts;
+  constructor(deps: CredentialDeps) {
+    this.#deps = deps;
   }
 
   get brokerOffsetMs(): number {
-    return this.#parts.broker.offsetMs;
+    return this.#deps.broker.offsetMs;
   }
 
   issue(agent: string, region: string, nkey: string): Promise<string> {
-    const { accountSeed } = this.#parts;
+    const { accountSeed } = this.#deps;
     const user: BrokerUser = {
       nkey,
       name: agent,
@@ -55,13 +55,13 @@ export class Credentials {
 
   /** The name in a credential that this network issued and that has not expired. */
   holderOf(credential: string): string | null {
-    this.#account ??= accountOf(this.#parts.accountSeed);
+    this.#account ??= accountOf(this.#deps.accountSeed);
     return holderOf(credential, this.#account, this.#brokerNowMs());
   }
 
   /** A renewed credential, if one is due. It is issued in the background, for the next keepalive. */
   forBeat({ agent, region, credential }: Beat): string | undefined {
-    const { keyRings } = this.#parts;
+    const { keyRings } = this.#deps;
     if (credential === undefined || !keyRings.ring.hasAgent(agent)) return undefined;
     if (!this.#isDue(parseTimestamp(credential.expiresAt))) {
       this.#ready.delete(agent);
@@ -74,7 +74,7 @@ export class Credentials {
   }
 
   #brokerNowMs(): number {
-    return this.#parts.clock() + this.brokerOffsetMs;
+    return this.#deps.clock() + this.brokerOffsetMs;
   }
 
   /** One that lasts too long was issued while a clock was ahead. */
@@ -84,7 +84,7 @@ export class Credentials {
   }
 
   async #prepare(agent: string, region: string, nkey: string): Promise<void> {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     const expiresAtMs = this.#brokerNowMs() + CREDENTIAL_MS;
     try {
       this.#ready.set(agent, { nkey, expiresAtMs, text: await this.issue(agent, region, nkey) });

@@ -8,12 +8,12 @@ import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
 import { CREDENTIAL_MS } from './credentials.ts';
 import { selectEnrolledNkeys } from './enrolment-table.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** Twice a credential's life: clocks differ, and a key ring can be signed before it is published. */
 export const EXPOSED_MS = 2 * CREDENTIAL_MS;
 
-interface Parts extends TaskParts {
+interface Deps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'ring'>;
 }
 
@@ -25,19 +25,19 @@ interface Removed {
 }
 
 export class Revocations {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   #removed: Removed | null = null;
   /** The broker keys that agents joined with, as of a version of the key ring. */
   #joined = { version: 0, nkeys: new Map<string, string>() };
   #isLoading = false;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
   /** `unknown`: never enrolled, or the key ring has just changed; a later keepalive gets the answer. */
   standingOf({ agent, credential }: Beat): 'enrolled' | 'revoked' | 'unknown' {
-    const { ring } = this.#parts.keyRings;
+    const { ring } = this.#deps.keyRings;
     if (!ring.hasAgent(agent)) return this.#removedNow().agents.has(agent) ? 'revoked' : 'unknown';
     if (credential === undefined) return 'enrolled';
     if (this.#joined.version !== ring.version) {
@@ -49,9 +49,9 @@ export class Revocations {
 
   /** The NKeys of revoked or replaced agents among these connections. */
   async revokedAmong(connections: readonly BrokerConnection[]): Promise<string[]> {
-    const { ring } = this.#parts.keyRings;
+    const { ring } = this.#deps.keyRings;
     const removed = this.#removedNow().agents;
-    const joined = await selectEnrolledNkeys(this.#parts.database);
+    const joined = await selectEnrolledNkeys(this.#deps.database);
     // A machine can join again, also under another name, with the NKey that it had.
     const current = new Set(
       [...joined].filter(([agent]) => ring.hasAgent(agent)).map(([, nkey]) => nkey),
@@ -71,11 +71,11 @@ export class Revocations {
   /** Whether a revoked agent may still be able to read the region's shared jobs. */
   isExposed(region: string): boolean {
     const atMs = this.#removedNow().regionsAtMs.get(region);
-    return atMs !== undefined && this.#parts.clock() < atMs + EXPOSED_MS;
+    return atMs !== undefined && this.#deps.clock() < atMs + EXPOSED_MS;
   }
 
   #removedNow(): Removed {
-    const { ring } = this.#parts.keyRings;
+    const { ring } = this.#deps.keyRings;
     if (this.#removed?.version !== ring.version) this.#removed = removedFrom(ring);
     return this.#removed;
   }
@@ -84,9 +84,9 @@ export class Revocations {
     if (this.#isLoading) return;
     this.#isLoading = true;
     try {
-      this.#joined = { version, nkeys: await selectEnrolledNkeys(this.#parts.database) };
+      this.#joined = { version, nkeys: await selectEnrolledNkeys(this.#deps.database) };
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'the broker keys of agents cannot be read yet');
+      this.#deps.log.warn({ err: error }, 'the broker keys of agents cannot be read yet');
     } finally {
       this.#isLoading = false;
     }

@@ -12,7 +12,7 @@ import type { Logger } from 'pino';
 import type { AgentRoster } from '../agents/agents.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
 import type { About, Ask } from './effects.ts';
-import type { Watched } from './scheduler.ts';
+import type { ScheduledMonitor } from './scheduler.ts';
 
 /** On whose behalf jobs are sent. */
 export interface Sender {
@@ -30,7 +30,7 @@ export interface DispatchContext extends Sender {
   /** Shards whose results reach the sender. */
   readonly held?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
-  readonly knowsCheck?: (region: string, watched: Watched) => boolean;
+  readonly knowsCheck?: (region: string, watched: ScheduledMonitor) => boolean;
   /** This turn's results. Absent for jobs whose failures are not investigated. */
   readonly results?: readonly Pick<ResultRow, 'result'>[];
 }
@@ -145,7 +145,7 @@ function isRoutine({ watched: { state } }: About<Ask>): boolean {
 
 /** Sends the full job to an agent that got a short one, if the round still awaits its region. */
 export function dispatchAgain(
-  watched: Watched,
+  watched: ScheduledMonitor,
   { agent, region }: { readonly agent: string; readonly region: string },
   context: DispatchContext,
 ): void {

@@ -1,6 +1,6 @@
 /** The engine's effects, as the loop hands them to the features that act on them. */
 import type { Effect } from '@trustmonitor/quorum';
-import type { Watched } from './scheduler.ts';
+import type { ScheduledMonitor } from './scheduler.ts';
 
 export type Ask = Extract<Effect, { type: 'ask' }>;
 export type Borrow = Extract<Effect, { type: 'borrow' }>;
@@ -15,6 +15,6 @@ export type MonitoringEffect = Extract<
 
 /** An effect with a snapshot of its monitor at decision time. */
 export interface About<E> {
-  readonly watched: Watched;
+  readonly watched: ScheduledMonitor;
   readonly effect: E;
 }

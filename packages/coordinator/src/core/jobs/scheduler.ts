@@ -47,7 +47,7 @@ const MOST_EARLY_SHARE = 0.01;
 export const NONE_HEARD: ReadonlySet<string> = new Set();
 const NO_SECRETS: Secrets = {};
 
-export interface Watched {
+export interface ScheduledMonitor {
   readonly definition: Monitor;
   readonly revision: number;
   readonly checkDigest: string;
@@ -64,7 +64,7 @@ export interface Watched {
 }
 
 /** The part of a decision that the list keeps; see `Decided`. */
-type Adopted = Pick<Watched, 'state' | 'nextTickAt' | 'heard'>;
+type Adopted = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'heard'>;
 
 export function engineConfigOf(monitor: Monitor): EngineConfig {
   const looks = isProbed(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
@@ -80,10 +80,10 @@ export function engineConfigOf(monitor: Monitor): EngineConfig {
   };
 }
 
-export class WatchList {
+export class Scheduler {
   readonly #secretBox: SecretBox;
   readonly #countRegions: () => number;
-  readonly #watched = new Map<string, Watched>();
+  readonly #watched = new Map<string, ScheduledMonitor>();
   readonly #shared = new SharedValues();
   readonly #census = { settled: 0, failing: 0 };
   readonly #due = new TimerHeap();
@@ -117,11 +117,11 @@ export class WatchList {
     return slotMsAt((this.#roundsPerDay * 1_000) / DAY_MS, this.#countRegions());
   }
 
-  get(id: string): Watched | undefined {
+  get(id: string): ScheduledMonitor | undefined {
     return this.#watched.get(id);
   }
 
-  all(): Iterable<Watched> {
+  all(): Iterable<ScheduledMonitor> {
     return this.#watched.values();
   }
 
@@ -205,7 +205,7 @@ export class WatchList {
   }
 
   /** Makes the monitor due, if its open round still waits for this opinion. */
-  offerOpinion(id: string, opinion: NonNullable<Watched['opinion']>): void {
+  offerOpinion(id: string, opinion: NonNullable<ScheduledMonitor['opinion']>): void {
     const watched = this.#watched.get(id);
     if (watched?.state.round?.id === opinion.round) this.#set(id, { ...watched, opinion });
   }
@@ -235,7 +235,7 @@ export class WatchList {
     }
   }
 
-  #count({ definition, state }: Watched, sign: 1 | -1): void {
+  #count({ definition, state }: ScheduledMonitor, sign: 1 | -1): void {
     if (hasAskedEarly(state)) this.#early += sign;
     this.#roundsPerDay += sign * Math.round(DAY_MS / definition.intervalMs);
     if (!isProbed(definition.check) || state.standing === null) return;
@@ -243,7 +243,7 @@ export class WatchList {
     if (state.streak !== null || state.incident !== null) this.#census.failing += sign;
   }
 
-  #set(id: string, watched: Watched): void {
+  #set(id: string, watched: ScheduledMonitor): void {
     const before = this.#watched.get(id);
     if (before !== undefined) this.#count(before, -1);
     this.#count(watched, 1);
@@ -289,7 +289,7 @@ function isSteady({ verdict, incident, streak, unknown, wantsRoundAt }: MonitorS
  * Watches a monitor or logs why it cannot, and returns how many rounds it missed. A monitor with
  * unreadable secrets does not block the others, and resumes once its secrets are saved again.
  */
-export function takeUp(list: WatchList, stored: StoredMonitor, nowMs: number, log: Logger): number {
+export function takeUp(list: Scheduler, stored: StoredMonitor, nowMs: number, log: Logger): number {
   try {
     return list.watch(stored, nowMs);
   } catch (error) {
@@ -299,7 +299,7 @@ export function takeUp(list: WatchList, stored: StoredMonitor, nowMs: number, lo
 }
 
 /** The earliest of: the next tick, a round the engine asks for, and a deadline it waits for. */
-function dueAt({ nextTickAt, state, opinion }: Watched): number {
+function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor): number {
   const wake = opinion?.at ?? nextWake(state);
   if (state.round !== null) return wake ?? nextTickAt;
   return Math.min(nextTickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);

@@ -10,7 +10,7 @@
  */
 import type { Result } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
-import type { WatchList } from './scheduler.ts';
+import type { Scheduler } from './scheduler.ts';
 
 /** The limit without overload: enough to catch up in seconds after a brief outage. */
 const MOST = 100;
@@ -28,13 +28,13 @@ interface Turn {
 }
 
 export class UnknownLimit {
-  readonly #watchList: Pick<WatchList, 'get' | 'size' | 'reschedule'>;
+  readonly #scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>;
   readonly #open = new Set<string>();
   readonly #waiting = new Set<string>();
   #places = Infinity;
 
-  constructor(watchList: Pick<WatchList, 'get' | 'size' | 'reschedule'>) {
-    this.#watchList = watchList;
+  constructor(scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>) {
+    this.#scheduler = scheduler;
   }
 
   /** Number of due monitors waiting for a slot. */
@@ -46,7 +46,7 @@ export class UnknownLimit {
   admit(due: readonly string[]): string[] {
     let room = Math.min(MOST_PER_TURN, this.#room());
     return due.filter((id) => {
-      const state = this.#watchList.get(id)?.state;
+      const state = this.#scheduler.get(id)?.state;
       if (state === undefined || !isUnjudged(state) || state.round !== null) return true;
       if (room > 0) this.#waiting.delete(id);
       else this.#waiting.add(id);
@@ -80,11 +80,11 @@ export class UnknownLimit {
       next.push(id);
     }
     for (const id of next) this.#waiting.delete(id);
-    this.#watchList.reschedule(next);
+    this.#scheduler.reschedule(next);
   }
 
   get #most(): number {
-    return Math.max(MOST, this.#watchList.size * MOST_SHARE);
+    return Math.max(MOST, this.#scheduler.size * MOST_SHARE);
   }
 
   #room(): number {
@@ -96,7 +96,7 @@ export class UnknownLimit {
   }
 
   #hasPlace(id: string): boolean {
-    const state = this.#watchList.get(id)?.state;
+    const state = this.#scheduler.get(id)?.state;
     return state !== undefined && isUnjudged(state) && state.round !== null;
   }
 }

@@ -6,18 +6,18 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from './report-key.ts';
 import type { KeyRings } from './keyrings.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;
 
-interface KeyRingKeeperParts extends TaskParts {
+interface KeyRingPollerDeps extends TaskDeps {
   readonly keyRings: KeyRings;
   readonly file: string;
   readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
 }
 
-export class KeyRingKeeper extends PeriodicTask<KeyRingKeeperParts> {
+export class KeyRingPoller extends PeriodicTask<KeyRingPollerDeps> {
   /** Bounds how long other coordinators keep counting a revoked agent's votes. */
   protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
   protected readonly failure = 'new key ring versions cannot be read';

@@ -9,7 +9,7 @@ import type { HeartbeatVoter } from './plug-ins.ts';
 import { committed, refused, refusedUnopened } from '../votes/receipts.ts';
 import { refusalOf, type Observation } from '../votes/judge.ts';
 
-export interface BatchAnswersParts {
+export interface BatchAnswersDeps {
   readonly bus: Bus;
   /** The heartbeat voter, which also sends batches; null if unavailable. */
   readonly push: Pick<HeartbeatVoter, 'receive'> | null;
@@ -20,10 +20,10 @@ export interface BatchAnswersParts {
 }
 
 export class BatchAnswers {
-  readonly #parts: BatchAnswersParts;
+  readonly #deps: BatchAnswersDeps;
 
-  constructor(parts: BatchAnswersParts) {
-    this.#parts = parts;
+  constructor(deps: BatchAnswersDeps) {
+    this.#deps = deps;
   }
 
   /** Call after the accepted batches are committed. */
@@ -39,7 +39,7 @@ export class BatchAnswers {
   /** Returns no receipt if the agent should resend the batch. */
   #receiptOf(intake: Intake): Receipt | [] {
     if (intake.accepted) return committed(intake.opened);
-    const { stats, log, onSeen } = this.#parts;
+    const { stats, log, onSeen } = this.#deps;
     const { received, error } = intake;
     stats.refusedBatches += 1;
     log.warn({ agent: received.agent, code: error.code, err: error }, 'batch refused');
@@ -50,7 +50,7 @@ export class BatchAnswers {
 
   /** A lost receipt is harmless: the agent resends the batch. */
   #send(receipt: Receipt): void {
-    const { push, bus, log } = this.#parts;
+    const { push, bus, log } = this.#deps;
     try {
       if (push !== null && receipt.agent === PUSH.agent) push.receive(receipt);
       else sendReceipt(bus, receipt);

@@ -28,12 +28,12 @@ import type { ReportKey } from '../keys/report-key.ts';
 import { RingSuperseded, type KeyRings, type KeyRingSnapshot } from '../keys/keyrings.ts';
 import { takeIn, type ReceivedBatch } from '../votes/intake.ts';
 import { Isolation, isPassing, type Turn } from './isolation.ts';
-import type { Tenancy } from './shard-ownership.ts';
+import type { ShardOwnership } from './shard-ownership.ts';
 import type { Brake, HeartbeatVoter, Quarantine } from './plug-ins.ts';
 import { observationsOf, type Observation } from '../votes/judge.ts';
 import { TurnWriter } from './turn-writer.ts';
 import { UnknownLimit } from '../jobs/unknown-limit.ts';
-import type { WatchList } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../jobs/scheduler.ts';
 import { newRoundId } from '../jobs/round-id.ts';
 import { Wakeup } from '../../platform/runtime/wakeup.ts';
 
@@ -52,10 +52,10 @@ const RETRY_MS = 500;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
 const LONGEST_WAIT_MS = 1_000;
 
-export interface CycleParts {
-  readonly watchList: WatchList;
+export interface CycleDeps {
+  readonly scheduler: Scheduler;
   /** The held shards. Changes are applied between turns. */
-  readonly tenancy: Tenancy;
+  readonly ownership: ShardOwnership;
   /** Whether the leases are known to be valid. The loop pauses while they are not. */
   readonly isFresh: () => boolean;
   readonly stats: CycleStats;
@@ -88,7 +88,7 @@ export interface CycleParts {
 
 export class Cycle {
   readonly stats: CycleStats;
-  readonly #parts: CycleParts;
+  readonly #deps: CycleDeps;
   readonly #backlog = new Backlog<ReceivedBatch>();
   readonly #wakeup = new Wakeup();
   readonly #writer: TurnWriter;
@@ -101,14 +101,14 @@ export class Cycle {
   #stopping = false;
   #running: Promise<void> = Promise.resolve();
 
-  constructor(parts: CycleParts) {
-    this.#parts = parts;
-    this.stats = parts.stats;
-    this.#writer = new TurnWriter(parts);
-    this.#unknownLimit = new UnknownLimit(parts.watchList);
-    this.#answers = new BatchAnswers(parts);
+  constructor(deps: CycleDeps) {
+    this.#deps = deps;
+    this.stats = deps.stats;
+    this.#writer = new TurnWriter(deps);
+    this.#unknownLimit = new UnknownLimit(deps.scheduler);
+    this.#answers = new BatchAnswers(deps);
     this.#isolation = new Isolation({
-      ...parts,
+      ...deps,
       answers: this.#answers,
       isHeld: (batch) => this.#isHeld(batch),
       turn: (turn) => this.#turn(turn),
@@ -116,7 +116,7 @@ export class Cycle {
       carryOut: (decisions) => this.#carryOut(decisions, []),
       refreshedKeys: () => this.#refreshedKeys(),
     });
-    parts.tenancy.onNews = () => this.wake();
+    deps.ownership.onNews = () => this.wake();
   }
 
   /** True while decisions cannot be written. */
@@ -126,14 +126,14 @@ export class Cycle {
 
   /** Age of the current turn or delay of the most overdue monitor, whichever is greater. */
   get lagMs(): number {
-    const { clock, watchList } = this.#parts;
+    const { clock, scheduler } = this.#deps;
     const now = clock();
-    return now - Math.min(now, this.#turnSince ?? now, watchList.nextDueAt ?? now);
+    return now - Math.min(now, this.#turnSince ?? now, scheduler.nextDueAt ?? now);
   }
 
   /** The shard that is handed over last. Results sent there reach this coordinator. */
   get firstShard(): number {
-    return Math.min(...this.#parts.tenancy.held.keys());
+    return Math.min(...this.#deps.ownership.held.keys());
   }
 
   start(): void {
@@ -168,44 +168,44 @@ export class Cycle {
   /** Resolves when a round that is due now would have opened. Replaces an earlier call. */
   queueUp(): Promise<void> {
     return new Promise((resolve) => {
-      this.#queued = { atMs: this.#parts.clock(), resolve };
+      this.#queued = { atMs: this.#deps.clock(), resolve };
       this.#wakeup.wake();
     });
   }
 
   /** Requests the monitor's next round immediately. */
   hasten(id: string): void {
-    if (this.#parts.watchList.get(id) === undefined) this.#parts.onForeign(id);
-    else this.#parts.tenancy.hasten(id);
+    if (this.#deps.scheduler.get(id) === undefined) this.#deps.onForeign(id);
+    else this.#deps.ownership.hasten(id);
   }
 
   /** Reports created, changed or deleted monitors. Their coordinators are notified too. */
   monitorsChanged(ids: Iterable<string>): void {
-    this.#parts.tenancy.monitorsChanged(ids);
+    this.#deps.ownership.monitorsChanged(ids);
   }
 
   async #run(): Promise<void> {
     while (!this.#stopping) {
       await this.#wakeup.wait(this.#waitMs());
-      if (this.#backlog.size === 1 && this.#parts.watchList.slotMs > 0) await sleep(GATHER_MS);
-      await this.#parts.tenancy.settle();
-      if (!this.#parts.isFresh()) continue;
-      this.#turnSince = this.#parts.clock();
+      if (this.#backlog.size === 1 && this.#deps.scheduler.slotMs > 0) await sleep(GATHER_MS);
+      await this.#deps.ownership.settle();
+      if (!this.#deps.isFresh()) continue;
+      this.#turnSince = this.#deps.clock();
       await this.#turn(this.#gather());
       this.#turnSince = null;
-      const nextDueAt = this.#parts.watchList.nextDueAt ?? Infinity;
+      const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
     }
   }
 
   #waitMs(): number {
-    const { tenancy, isFresh, watchList, clock } = this.#parts;
-    if (tenancy.hasNews) return 0;
+    const { ownership, isFresh, scheduler, clock } = this.#deps;
+    if (ownership.hasNews) return 0;
     if (!isFresh()) return LONGEST_WAIT_MS;
     if (this.#backlog.size > 0) return 0;
-    const dueAt = watchList.nextDueAt;
+    const dueAt = scheduler.nextDueAt;
     if (dueAt === null) return LONGEST_WAIT_MS;
-    const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor(watchList.size / 1_000));
+    const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor(scheduler.size / 1_000));
     return Math.min(dueAt + graceMs - clock(), LONGEST_WAIT_MS);
   }
 
@@ -214,12 +214,12 @@ export class Cycle {
    * oldest of them, so a vote that arrived in time is never overtaken by its deadline.
    */
   #gather(): Turn {
-    const { clock, watchList, keyRings } = this.#parts;
+    const { clock, scheduler, keyRings } = this.#deps;
     const keys = keyRings.current;
     const received = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
     const atMs = this.#backlog.oldestAtMs ?? clock();
     this.#unknownLimit.release();
-    const due = this.#unknownLimit.admit(watchList.takeDue(atMs, MAX_DUE_PER_TURN));
+    const due = this.#unknownLimit.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
     this.stats.waitingUnknown = this.#unknownLimit.waiting;
     return {
       keys,
@@ -253,7 +253,7 @@ export class Cycle {
   }
 
   async #refreshedKeys(): Promise<KeyRingSnapshot> {
-    const { keyRings, commit } = this.#parts;
+    const { keyRings, commit } = this.#deps;
     for (;;) {
       try {
         await keyRings.refresh(commit.database);
@@ -282,12 +282,12 @@ export class Cycle {
     { keys }: Pick<Turn, 'keys'>,
     fill: (decisions: Decisions) => number[],
   ): Promise<Decisions> {
-    const { watchList, commit, quarantine, brake, opinions } = this.#parts;
+    const { scheduler, commit, quarantine, brake, opinions } = this.#deps;
     const { version, digest } = keys.ring;
     return this.#writer.write(
       () => {
         const decisions = new Decisions(
-          watchList,
+          scheduler,
           keys.members,
           newRoundId,
           quarantine,
@@ -301,27 +301,27 @@ export class Cycle {
   }
 
   #isHeld({ shard }: { readonly shard: number }): boolean {
-    return this.#parts.tenancy.held.has(shard);
+    return this.#deps.ownership.held.has(shard);
   }
 
   /** Applies committed decisions: first in memory, then on the bus. */
   #carryOut(decisions: Decisions, due: readonly string[]): void {
-    const { watchList, push, clock, onCommitted } = this.#parts;
-    for (const [id, decided] of decisions.states) watchList.adopt(id, decided);
-    watchList.reschedule(due.filter((id) => !decisions.states.has(id)));
+    const { scheduler, push, clock, onCommitted } = this.#deps;
+    for (const [id, decided] of decisions.states) scheduler.adopt(id, decided);
+    scheduler.reschedule(due.filter((id) => !decisions.states.has(id)));
     this.#unknownLimit.note(decisions);
     countTurn(this.stats, decisions);
-    this.#parts.onSeen(observationsOf(decisions));
-    this.#parts.onDecided(decisions);
-    this.#parts.quarantine.observe(decisions.results);
-    this.#parts.brake.observe(decisions.rounds);
+    this.#deps.onSeen(observationsOf(decisions));
+    this.#deps.onDecided(decisions);
+    this.#deps.quarantine.observe(decisions.results);
+    this.#deps.brake.observe(decisions.rounds);
     const now = clock();
     for (const tick of decisions.ticks) this.stats.lateness.observe(now - tick);
-    this.#parts.jobs.send(
+    this.#deps.jobs.send(
       decisions.asks.filter((ask) => !isHeartbeat(ask)),
       decisions,
     );
-    this.#parts.opinions?.observe(decisions);
+    this.#deps.opinions?.observe(decisions);
     push?.ask(decisions.asks.filter(isHeartbeat));
     if (decisions.mustBeWritten) onCommitted(decisions);
   }

@@ -15,7 +15,7 @@ import type { CycleStats } from './cycle-stats.ts';
 import type { BatchPart, Decisions } from '../votes/decide.ts';
 import type { Accepted, Intake } from '../votes/intake.ts';
 import { RingSuperseded, type KeyRingSnapshot } from '../keys/keyrings.ts';
-import type { WatchList } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../jobs/scheduler.ts';
 
 export interface Turn {
   /** The key rings for this turn. A newer version applies from the next turn. */
@@ -25,8 +25,8 @@ export interface Turn {
   readonly atMs: number;
 }
 
-export interface IsolationParts {
-  readonly watchList: Pick<WatchList, 'get' | 'giveUpRound'>;
+export interface IsolationDeps {
+  readonly scheduler: Pick<Scheduler, 'get' | 'giveUpRound'>;
   readonly stats: CycleStats;
   readonly answers: BatchAnswers;
   readonly clock: Clock;
@@ -44,35 +44,35 @@ export interface IsolationParts {
 }
 
 export class Isolation {
-  readonly #parts: IsolationParts;
+  readonly #deps: IsolationDeps;
 
-  constructor(parts: IsolationParts) {
-    this.#parts = parts;
+  constructor(deps: IsolationDeps) {
+    this.#deps = deps;
   }
 
   async isolate(turn: Turn, error: unknown): Promise<void> {
     const isSingle = turn.intakes.length + turn.due.length === 1;
-    if (!isSingle) this.#parts.log.warn({ err: error }, 'a turn is written in parts');
+    if (!isSingle) this.#deps.log.warn({ err: error }, 'a turn is written in parts');
     for (const intake of turn.intakes) {
       if (isSingle && intake.accepted) await this.#storeApart(turn, intake, error);
-      else await this.#parts.turn({ ...turn, intakes: [intake], due: [] });
+      else await this.#deps.turn({ ...turn, intakes: [intake], due: [] });
     }
     for (const id of turn.due) {
       if (isSingle) this.#giveUpRound(id, error);
-      else await this.#parts.turn({ ...turn, intakes: [], due: [id] });
+      else await this.#deps.turn({ ...turn, intakes: [], due: [id] });
     }
   }
 
   #giveUpRound(id: string, error: unknown): void {
-    const { watchList, stats, clock, log } = this.#parts;
+    const { scheduler, stats, clock, log } = this.#deps;
     stats.setAside += 1;
-    const round = watchList.get(id)?.state.round?.id;
+    const round = scheduler.get(id)?.state.round?.id;
     const trace = round === undefined ? {} : { round, traceId: traceIdOf(round) };
     log.error(
       { err: error, monitor: id, ...trace },
       'cannot store a decision; abandoning its round',
     );
-    watchList.giveUpRound(id, clock());
+    scheduler.giveUpRound(id, clock());
   }
 
   /**
@@ -80,7 +80,7 @@ export class Isolation {
    * rejected only if the database accepts it in neither form.
    */
   async #storeApart(turn: Turn, intake: Accepted, error: unknown): Promise<void> {
-    const { log, answers, isHeld } = this.#parts;
+    const { log, answers, isHeld } = this.#deps;
     const { opened } = intake;
     log.error({ err: error, agent: opened.batch.agent }, 'a batch is stored in parts');
     let isStored = true;
@@ -93,7 +93,7 @@ export class Isolation {
   }
 
   async #storePart(turn: Turn, intake: Accepted, part: BatchPart): Promise<boolean> {
-    const { decide, carryOut, isHeld, refreshedKeys, stats, log } = this.#parts;
+    const { decide, carryOut, isHeld, refreshedKeys, stats, log } = this.#deps;
     const { shard, opened, arrivedAtMs } = intake;
     try {
       const decisions = await decide(turn, (empty) => {

@@ -2,37 +2,37 @@
 import type { AgentRoster } from '../agents/agents.ts';
 import type { Brake } from './plug-ins.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
-import type { Tenancy } from './shard-ownership.ts';
+import type { ShardOwnership } from './shard-ownership.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../votes/decide.ts';
 import type { About, Ask } from '../jobs/effects.ts';
 import { dispatch, dispatchAgain, type DispatchContext, type Sender } from '../jobs/dispatch.ts';
-import type { WatchList } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../jobs/scheduler.ts';
 
-export interface JobSenderParts extends Pick<DispatchContext, 'bus' | 'log'> {
+export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log'> {
   readonly sender: Sender;
   readonly roster: Pick<
     AgentRoster,
     'recipientOf' | 'takesWarn' | 'keepsChecksSince' | 'onMissingChecks'
   >;
-  readonly watchList: Pick<WatchList, 'get'>;
-  readonly tenancy: Pick<Tenancy, 'held'>;
+  readonly scheduler: Pick<Scheduler, 'get'>;
+  readonly ownership: Pick<ShardOwnership, 'held'>;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
   readonly brake: Pick<Brake, 'sinceMs'>;
   readonly clock: Clock;
 }
 
 export class JobSender {
-  readonly #parts: JobSenderParts;
+  readonly #deps: JobSenderDeps;
 
-  constructor(parts: JobSenderParts) {
-    this.#parts = parts;
-    parts.roster.onMissingChecks = (agent, monitors) => this.#sendAgain(agent, monitors);
+  constructor(deps: JobSenderDeps) {
+    this.#deps = deps;
+    deps.roster.onMissingChecks = (agent, monitors) => this.#sendAgain(agent, monitors);
   }
 
   send(asks: readonly About<Ask>[], { results, heldSinceMs }: Decisions): void {
     if (asks.length === 0) return;
-    const { roster, keyRings, clock } = this.#parts;
+    const { roster, keyRings, clock } = this.#deps;
     const { members } = keyRings;
     const keptMs = new Map(
       members.map(({ region }) => [region, clock() - roster.keepsChecksSince(region)]),
@@ -47,20 +47,20 @@ export class JobSender {
   }
 
   #sendAgain(agent: string, monitors: readonly string[]): void {
-    const { watchList, keyRings, brake } = this.#parts;
+    const { scheduler, keyRings, brake } = this.#deps;
     // Jobs carry secrets, so take the region from the key ring and not from the agent.
     const voter = keyRings.ring.voters().find((one) => one.agent === agent);
     if (voter === undefined) return;
     const context = this.#context(brake.sinceMs);
     for (const id of new Set(monitors)) {
-      const watched = watchList.get(id);
+      const watched = scheduler.get(id);
       if (watched !== undefined) dispatchAgain(watched, voter, context);
     }
   }
 
   #context(heldSinceMs: number | null): DispatchContext {
-    const { sender, bus, roster, tenancy, log } = this.#parts;
-    const held = [...tenancy.held.keys()];
+    const { sender, bus, roster, ownership, log } = this.#deps;
+    const held = [...ownership.held.keys()];
     return {
       ...sender,
       bus,

@@ -1,7 +1,7 @@
 /** What other parts see of the decision loop. */
 import type { Brake, Quarantine } from './plug-ins.ts';
 import type { Cycle } from './cycle.ts';
-import type { WatchList } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../jobs/scheduler.ts';
 
 export interface DecisionLoop {
   readonly cycle: Cycle;
@@ -9,7 +9,7 @@ export interface DecisionLoop {
   /** Whether incidents are held back. */
   readonly brake: Pick<Brake, 'sinceMs'>;
   /** The monitors of the shards that are held. */
-  readonly monitors: Pick<WatchList, 'all'>;
+  readonly monitors: Pick<Scheduler, 'all'>;
   /** Resolves once the first shards are loaded, or none is available. */
   start(): Promise<void>;
   /** Whether the leases are known to be valid. */

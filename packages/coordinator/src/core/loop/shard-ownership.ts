@@ -16,17 +16,17 @@ import { DUTY_SHARD } from '@trustmonitor/protocol';
 import type { CycleStats } from './cycle-stats.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
-import { takeUp, type WatchList } from '../jobs/scheduler.ts';
-import type { Duties } from '../../platform/leases/leader-tasks.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import { takeUp, type Scheduler } from '../jobs/scheduler.ts';
+import type { LeaderTasks } from '../../platform/leases/leader-tasks.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 const MAX_CHANGES_PER_PASS = 500;
 const RETRY_MS = 500;
 
-export interface TenancyParts extends TaskParts {
-  readonly watchList: WatchList;
+export interface ShardOwnershipDeps extends TaskDeps {
+  readonly scheduler: Scheduler;
   /** Run while the duty shard is held. */
-  readonly duties: Pick<Duties, 'start' | 'stop'>;
+  readonly leaderTasks: Pick<LeaderTasks, 'start' | 'stop'>;
   /** Subscribes to the results of a shard. */
   readonly subscribe: (shard: number) => { unsubscribe(): void };
   readonly stats: CycleStats;
@@ -46,18 +46,18 @@ export interface Lost {
   readonly monitors: readonly string[];
 }
 
-export class Tenancy {
+export class ShardOwnership {
   /** Called when a change is queued. */
   onNews: () => void = () => undefined;
-  readonly #parts: TenancyParts;
+  readonly #deps: ShardOwnershipDeps;
   readonly #held = new Map<number, number>();
   readonly #subscriptions = new Map<number, { unsubscribe(): void }>();
   readonly #changed = new Set<string>();
   readonly #hastened = new Set<string>();
   #handovers: Handover[] = [];
 
-  constructor(parts: TenancyParts) {
-    this.#parts = parts;
+  constructor(deps: ShardOwnershipDeps) {
+    this.#deps = deps;
   }
 
   get held(): Epochs {
@@ -96,10 +96,10 @@ export class Tenancy {
   /** Drops lost shards and monitors immediately, during a turn. */
   shed({ shards, monitors }: Lost): void {
     for (const shard of shards) void this.#forget(shard);
-    for (const id of monitors) this.#parts.watchList.forget(id);
+    for (const id of monitors) this.#deps.scheduler.forget(id);
     // Monitors that are still ours are reloaded after the turn.
     this.monitorsChanged(monitors);
-    this.#parts.log.warn({ shards, monitors }, 'lost shards or monitors during a turn');
+    this.#deps.log.warn({ shards, monitors }, 'lost shards or monitors during a turn');
   }
 
   /** Applies queued changes between turns. Database failures are retried. */
@@ -109,11 +109,11 @@ export class Tenancy {
       await this.#settleHandover();
       await this.#reloadChanged();
     } catch (error) {
-      this.#parts.log.error({ err: error }, 'monitors cannot be read yet');
+      this.#deps.log.error({ err: error }, 'monitors cannot be read yet');
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
-    const { watchList, clock } = this.#parts;
-    for (const id of this.#hastened) watchList.hasten(id, clock());
+    const { scheduler, clock } = this.#deps;
+    for (const id of this.#hastened) scheduler.hasten(id, clock());
     this.#hastened.clear();
   }
 
@@ -142,14 +142,14 @@ export class Tenancy {
   }
 
   async #load(shard: number, epoch: number): Promise<void> {
-    const { watchList, database, duties, subscribe, clock, stats, log } = this.#parts;
+    const { scheduler, database, leaderTasks, subscribe, clock, stats, log } = this.#deps;
     // The heartbeat voter must be running before the first round opens.
-    if (shard === DUTY_SHARD) await duties.start();
+    if (shard === DUTY_SHARD) await leaderTasks.start();
     const stored = await selectShardMonitors(database, shard);
-    watchList.forgetShard(shard);
+    scheduler.forgetShard(shard);
     // After a split they may still be listed under the parent, and would be dropped with it.
-    for (const { definition } of stored) watchList.forget(definition.id);
-    for (const monitor of stored) stats.missedRounds += takeUp(watchList, monitor, clock(), log);
+    for (const { definition } of stored) scheduler.forget(definition.id);
+    for (const monitor of stored) stats.missedRounds += takeUp(scheduler, monitor, clock(), log);
     this.#held.set(shard, epoch);
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.set(shard, subscribe(shard));
@@ -160,13 +160,13 @@ export class Tenancy {
     this.#held.delete(shard);
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.delete(shard);
-    this.#parts.watchList.forgetShard(shard);
-    if (shard === DUTY_SHARD) await this.#parts.duties.stop();
+    this.#deps.scheduler.forgetShard(shard);
+    if (shard === DUTY_SHARD) await this.#deps.leaderTasks.stop();
   }
 
   /** Reloads changed monitors. After a failure they stay marked for a retry. */
   async #reloadChanged(): Promise<void> {
-    const { watchList, database, clock, stats, log } = this.#parts;
+    const { scheduler, database, clock, stats, log } = this.#deps;
     const ids = [...this.#changed].slice(0, MAX_CHANGES_PER_PASS);
     if (ids.length === 0) return;
     // Unmark first: a change during the read needs another one.
@@ -177,7 +177,7 @@ export class Tenancy {
     });
     const ours = stored.filter(({ shard }) => this.#held.has(shard));
     const there = new Set(ours.map(({ definition }) => definition.id));
-    for (const id of ids) if (!there.has(id)) watchList.forget(id);
-    for (const monitor of ours) stats.missedRounds += takeUp(watchList, monitor, clock(), log);
+    for (const id of ids) if (!there.has(id)) scheduler.forget(id);
+    for (const monitor of ours) stats.missedRounds += takeUp(scheduler, monitor, clock(), log);
   }
 }

@@ -11,7 +11,7 @@ import type { Logger } from 'pino';
 import { commitWrites, type CommitContext } from './commit.ts';
 import type { CycleStats } from './cycle-stats.ts';
 import type { Decisions } from '../votes/decide.ts';
-import type { Tenancy } from './shard-ownership.ts';
+import type { ShardOwnership } from './shard-ownership.ts';
 
 const RETRY_MS = 500;
 /** Epochs start at 1, so a shard that is not held is reported as lost. */
@@ -23,20 +23,20 @@ export interface Decided {
   readonly shards: readonly number[];
 }
 
-export interface TurnWriterParts {
-  readonly tenancy: Pick<Tenancy, 'held' | 'shed'>;
+export interface TurnWriterDeps {
+  readonly ownership: Pick<ShardOwnership, 'held' | 'shed'>;
   readonly stats: CycleStats;
   readonly log: Logger;
 }
 
 export class TurnWriter {
-  readonly #parts: TurnWriterParts;
+  readonly #deps: TurnWriterDeps;
   #turns = 0;
   #isAway = false;
   #stopping = false;
 
-  constructor(parts: TurnWriterParts) {
-    this.#parts = parts;
+  constructor(deps: TurnWriterDeps) {
+    this.#deps = deps;
   }
 
   /** True while decisions cannot be written. */
@@ -57,7 +57,7 @@ export class TurnWriter {
     while (decided.decisions.mustBeWritten) {
       const lost = await this.#commit(turn, decided, context);
       if (lost === null) break;
-      this.#parts.tenancy.shed(lost);
+      this.#deps.ownership.shed(lost);
       decided = decide();
     }
     return decided.decisions;
@@ -68,7 +68,7 @@ export class TurnWriter {
     { decisions, shards }: Decided,
     context: CommitContext,
   ): ReturnType<typeof commitWrites> {
-    const { held } = this.#parts.tenancy;
+    const { held } = this.#deps.ownership;
     const concerned = [...new Set([...shards, ...decisions.shards()])];
     const epochs = new Map(concerned.map((shard) => [shard, held.get(shard) ?? NEVER_HELD]));
     for (;;) {
@@ -79,7 +79,7 @@ export class TurnWriter {
       } catch (error) {
         if (!isTrustMonitorError(error, 'postgres.unavailable')) throw error;
         this.#note(true, error);
-        this.#parts.stats.commitRetries += 1;
+        this.#deps.stats.commitRetries += 1;
         if (this.#stopping) throw error;
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       }
@@ -90,7 +90,7 @@ export class TurnWriter {
     if (this.#isAway === isAway) return;
     this.#isAway = isAway;
     if (isAway)
-      this.#parts.log.error({ err: error }, 'database is unavailable; decisions are paused');
-    else this.#parts.log.info('database is back');
+      this.#deps.log.error({ err: error }, 'database is unavailable; decisions are paused');
+    else this.#deps.log.info('database is back');
   }
 }

@@ -9,7 +9,7 @@ import type { Database } from '../../platform/store/database.ts';
 const MAX_LAG_MS = 30_000;
 const DATABASE_LIMIT_MS = 5_000;
 
-export interface DecidingParts {
+export interface DecidingDeps {
   readonly loop: Pick<DecisionLoop, 'isFresh' | 'held'> & {
     readonly cycle: Pick<Cycle, 'databaseAway' | 'lagMs'>;
   };
@@ -18,7 +18,7 @@ export interface DecidingParts {
 }
 
 /** The first reason why the coordinator is not deciding, or null if it is. */
-export async function whyIdle({ loop, bus, database }: DecidingParts): Promise<string | null> {
+export async function whyIdle({ loop, bus, database }: DecidingDeps): Promise<string | null> {
   const { cycle } = loop;
   if (!loop.isFresh) return 'its leases may have expired';
   if (!bus.connected) return 'the broker is unavailable';

@@ -5,7 +5,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
 import type { RingReference } from './record.ts';
 
-interface AmendingParts {
+interface AmendingDeps {
   readonly ring: RingReference;
   readonly signer: Signer | null;
   readonly clock: Clock;
@@ -18,7 +18,7 @@ interface AmendingParts {
 export function amendmentOf(
   previous: StoredRecord | null,
   reason: string,
-  { clock, ring, signer }: AmendingParts,
+  { clock, ring, signer }: AmendingDeps,
 ): StoredRecord | null {
   if (previous === null || signer === null) return null;
   const statement = parseStatement(payloadOf(previous.envelope, PAYLOAD_TYPES.record));

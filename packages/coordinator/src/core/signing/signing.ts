@@ -7,7 +7,7 @@ import type { LogKind } from '../../platform/store/log.ts';
 import { appendToLog, type Loggable } from './append.ts';
 import type { RingReference } from './record.ts';
 
-export interface SigningParts<Ring extends RingReference = RingReference> {
+export interface SigningDeps<Ring extends RingReference = RingReference> {
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'refresh'> & { readonly current: { readonly ring: Ring } };
   readonly signer: Signer;
@@ -18,7 +18,7 @@ export interface SigningParts<Ring extends RingReference = RingReference> {
 
 /** Runs `work` in a transaction, and again if a newer key ring was stored meanwhile. */
 export function signing<Ring extends RingReference, T>(
-  { database, keyRings }: Pick<SigningParts<Ring>, 'database' | 'keyRings'>,
+  { database, keyRings }: Pick<SigningDeps<Ring>, 'database' | 'keyRings'>,
   work: (tx: Queryable, ring: Ring) => Promise<T>,
 ): Promise<T> {
   return underNewestRing(database, keyRings, () =>

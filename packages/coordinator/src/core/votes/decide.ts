@@ -35,7 +35,12 @@ import { refusalOf, withLastRoundOnly } from './past-rounds.ts';
 import { regionsFor, type Guard, type Lender } from '../jobs/round-members.ts';
 import { missedTicks, nextTick } from '../jobs/schedule.ts';
 import type { BatchRow, ResultRow } from '../../platform/store/results.ts';
-import { NONE_HEARD, hasAskedEarly, type Watched, type WatchList } from '../jobs/scheduler.ts';
+import {
+  NONE_HEARD,
+  hasAskedEarly,
+  type ScheduledMonitor,
+  type Scheduler,
+} from '../jobs/scheduler.ts';
 
 export interface DecisionCounts {
   late: number;
@@ -87,7 +92,7 @@ export class Decisions {
     missedRounds: 0,
     skippedRounds: 0,
   };
-  readonly #watchList: Pick<WatchList, 'get' | 'slotMs'>;
+  readonly #scheduler: Pick<Scheduler, 'get' | 'slotMs'>;
   #roomForEarly: number;
   readonly #enrolled: readonly Member[];
   readonly #newRoundId: (atMs: number) => Uuid7;
@@ -97,15 +102,15 @@ export class Decisions {
   readonly heldSinceMs: number | null;
 
   constructor(
-    watchList: Pick<WatchList, 'get' | 'roomForEarly' | 'slotMs'>,
+    scheduler: Pick<Scheduler, 'get' | 'roomForEarly' | 'slotMs'>,
     enrolled: readonly Member[],
     newRoundId: (atMs: number) => Uuid7,
     guard: Guard,
     heldSinceMs: number | null = null,
     lender?: Lender,
   ) {
-    this.#watchList = watchList;
-    this.#roomForEarly = watchList.roomForEarly;
+    this.#scheduler = scheduler;
+    this.#roomForEarly = scheduler.roomForEarly;
     this.#enrolled = enrolled;
     this.#newRoundId = newRoundId;
     this.#guard = guard;
@@ -122,7 +127,7 @@ export class Decisions {
   shards(): Set<number> {
     const shards = new Set<number>();
     for (const id of this.states.keys()) {
-      const shard = this.#watchList.get(id)?.shard;
+      const shard = this.#scheduler.get(id)?.shard;
       if (shard !== undefined) shards.add(shard);
     }
     return shards;
@@ -160,7 +165,7 @@ export class Decisions {
 
   /** Handles a due monitor: deadlines first, then a new round if none is open. */
   takeDue(id: string, nowMs: number): void {
-    const watched = this.#watchList.get(id);
+    const watched = this.#scheduler.get(id);
     if (watched === undefined) return;
     const { opinion } = watched;
     if (opinion !== undefined && opinion.at <= nowMs) this.#apply(watched, opinion);
@@ -174,7 +179,7 @@ export class Decisions {
   }
 
   /** A late round gets an id to ask ahead with, unless too many are late. */
-  #spareFor(watched: Watched, nowMs: number): Excluded & { spare?: Uuid7 } {
+  #spareFor(watched: ScheduledMonitor, nowMs: number): Excluded & { spare?: Uuid7 } {
     const { state } = this.#current(watched);
     const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
     if (idAt === null) return {};
@@ -183,7 +188,7 @@ export class Decisions {
     return { spare: this.#newRoundId(idAt), quarantined, drained };
   }
 
-  #openRound(watched: Watched, nowMs: number): void {
+  #openRound(watched: ScheduledMonitor, nowMs: number): void {
     const { definition } = watched;
     const regions = regionsFor(definition, this.#enrolled, this.#guard);
     // The engine's time may be ahead of a clock that was set back; the id must match it.
@@ -193,12 +198,12 @@ export class Decisions {
     this.#apply(watched, { type: 'round.due', at, round, borrowed, ...regions });
   }
 
-  #advanceTick(watched: Watched, nowMs: number): void {
+  #advanceTick(watched: ScheduledMonitor, nowMs: number): void {
     const { id, intervalMs } = watched.definition;
     const { state, nextTickAt, heard } = this.#current(watched);
     this.ticks.push(nextTickAt);
     this.counts.missedRounds += missedTicks(intervalMs, nextTickAt, nowMs);
-    const next = nextTick(id, intervalMs, nowMs, this.#watchList.slotMs);
+    const next = nextTick(id, intervalMs, nowMs, this.#scheduler.slotMs);
     this.states.set(id, { state, nextTickAt: next, heard });
   }
 
@@ -210,7 +215,7 @@ export class Decisions {
   ): boolean {
     // One-off checks and probation rounds never affect a verdict.
     if (isOneOff(result) || this.#guard.isProbation(result.round)) return false;
-    const watched = this.#watchList.get(result.monitor);
+    const watched = this.#scheduler.get(result.monitor);
     // Every attempt of an open round is noted, whether it votes or not.
     const isNew = watched === undefined || this.#hear(watched, result);
     if (!counts || !result.final) return false;
@@ -244,7 +249,7 @@ export class Decisions {
    * the first, so a conflicting second one must not produce a verdict that no stored result
    * supports.
    */
-  #hear(watched: Watched, { round, agent, attempt }: Result): boolean {
+  #hear(watched: ScheduledMonitor, { round, agent, attempt }: Result): boolean {
     const { state, nextTickAt, heard } = this.#current(watched);
     if (roundOf(state, round) === undefined) return true;
     const name = `${round}/${agent}/${attempt}`;
@@ -253,11 +258,11 @@ export class Decisions {
     return true;
   }
 
-  #current(watched: Watched): Decided {
+  #current(watched: ScheduledMonitor): Decided {
     return this.states.get(watched.definition.id) ?? watched;
   }
 
-  #apply(watched: Watched, event: EngineEvent): readonly Effect[] {
+  #apply(watched: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
     const { state: before, nextTickAt, heard } = this.#current(watched);
     // Agents' canaries are irrelevant to heartbeat monitors.
     const heldSince = isProbed(watched.definition.check) ? this.heldSinceMs : null;
@@ -272,7 +277,7 @@ export class Decisions {
     return effects;
   }
 
-  #collect(watched: Watched, effect: Effect): void {
+  #collect(watched: ScheduledMonitor, effect: Effect): void {
     switch (effect.type) {
       case 'ask':
         this.asks.push({ watched, effect });

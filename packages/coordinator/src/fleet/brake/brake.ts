@@ -3,11 +3,11 @@ import { isProbed } from '@trustmonitor/protocol';
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { About, ClosedRoundEffect } from '../../core/jobs/effects.ts';
-import type { WatchList } from '../../core/jobs/scheduler.ts';
+import type { Scheduler } from '../../core/jobs/scheduler.ts';
 import { countFlip, isFleetWide, nextHold, type Flip } from './flip.ts';
 
-export interface BrakeParts {
-  readonly watchList: Pick<WatchList, 'all' | 'get' | 'census'>;
+export interface BrakeDeps {
+  readonly scheduler: Pick<Scheduler, 'all' | 'get' | 'census'>;
   readonly clock: Clock;
   readonly log: Readonly<Record<'info' | 'warn', (flip: Flip, words: string) => void>>;
 }
@@ -18,11 +18,11 @@ export interface Hold extends Flip {
 }
 
 export class FleetBrake {
-  readonly #parts: BrakeParts;
+  readonly #deps: BrakeDeps;
   #hold: Hold | null = null;
 
-  constructor(parts: BrakeParts) {
-    this.#parts = parts;
+  constructor(deps: BrakeDeps) {
+    this.#deps = deps;
   }
 
   get hold(): Hold | null {
@@ -37,9 +37,9 @@ export class FleetBrake {
   /** Receives committed rounds. Counting visits every monitor, so it runs only if a hold could start. */
   observe(rounds: readonly About<ClosedRoundEffect>[]): void {
     if (this.#hold !== null) return;
-    const { watchList } = this.#parts;
+    const { scheduler } = this.#deps;
     const mayOpen = ({ watched }: About<ClosedRoundEffect>): boolean => {
-      const state = watchList.get(watched.definition.id)?.state;
+      const state = scheduler.get(watched.definition.id)?.state;
       return state !== undefined && wouldOpen(state);
     };
     if (rounds.some(mayOpen)) this.look();
@@ -47,8 +47,8 @@ export class FleetBrake {
 
   /** Starts or ends the hold. */
   look(): void {
-    const { clock, log, watchList } = this.#parts;
-    const { failing, settled } = watchList.census;
+    const { clock, log, scheduler } = this.#deps;
+    const { failing, settled } = scheduler.census;
     if (this.#hold === null && !isFleetWide({ flipped: failing, settled })) return;
     const nowMs = clock();
     const flip = countFlip(this.#states(), nowMs, this.#hold !== null);
@@ -61,7 +61,7 @@ export class FleetBrake {
 
   /** Skips heartbeat monitors, which do not depend on the agents' network. */
   *#states(): Iterable<MonitorState> {
-    for (const { definition, state } of this.#parts.watchList.all()) {
+    for (const { definition, state } of this.#deps.scheduler.all()) {
       if (isProbed(definition.check)) yield state;
     }
   }

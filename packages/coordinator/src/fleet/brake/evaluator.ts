@@ -2,18 +2,18 @@
 import { deleteHeldFleets, upsertHeldFleet } from './brake-table.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import type { FleetBrake } from './brake.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** Other coordinators ignore a hold that is not refreshed for 30 s. */
 const NOTE_EVERY_MS = 10_000;
 const FORGET_AFTER_MS = 3_600_000;
 
-export interface BrakeKeeperParts extends TaskParts {
+export interface BrakeEvaluatorDeps extends TaskDeps {
   readonly brake: Pick<FleetBrake, 'hold' | 'look'>;
   readonly me: Pick<Registration, 'id'>;
 }
 
-export class BrakeKeeper extends PeriodicTask<BrakeKeeperParts> {
+export class BrakeEvaluator extends PeriodicTask<BrakeEvaluatorDeps> {
   protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
   /** The brake still holds; only its notification is delayed. */
   protected readonly failure = 'cannot store the state of the fleet brake';

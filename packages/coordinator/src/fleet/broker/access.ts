@@ -11,14 +11,14 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../../core/agents/revocations.ts';
 import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 30_000;
 const NO_KEYS =
   'nats-operator.nk and nats-system.nk are not beside TM_NATS_ACCOUNT_SEED_FILE (see docs/keys.md)';
 
-interface Parts extends TaskParts {
+interface Deps extends TaskDeps {
   readonly bus: Bus;
   /** This coordinator's name at the broker. */
   readonly client: string;
@@ -27,7 +27,7 @@ interface Parts extends TaskParts {
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
 }
 
-export class BrokerAccess extends PeriodicTask<Parts> {
+export class BrokerAccess extends PeriodicTask<Deps> {
   protected readonly schedule = { everyMs: 1_000 };
   protected readonly failure = 'revoked agents cannot be disconnected from the broker';
   readonly connections = new BrokerConnections();
@@ -41,12 +41,12 @@ export class BrokerAccess extends PeriodicTask<Parts> {
   /** The last problem logged. */
   #problem: string | null = null;
 
-  constructor(parts: Parts) {
-    super(parts);
-    this.#revocations = new Revocations(parts);
-    this.#askServers = connectionLister(parts.bus, parts.client, (listed, brokerMs) => {
+  constructor(deps: Deps) {
+    super(deps);
+    this.#revocations = new Revocations(deps);
+    this.#askServers = connectionLister(deps.bus, deps.client, (listed, brokerMs) => {
       this.connections.note(listed);
-      const offsetMs = brokerMs - parts.clock();
+      const offsetMs = brokerMs - deps.clock();
       if (!Number.isNaN(offsetMs)) this.offsetMs = clocksAgree(offsetMs, 0) ? 0 : offsetMs;
     });
   }

@@ -10,7 +10,7 @@
  * monitoring. For what cannot be undone it counts only when it is confirmed: see `Clocks.settled`.
  */
 export { selectAnchors } from './anchors-table.ts';
-export { ClockKeeper } from './skew-detector.ts';
+export { ClockSkewDetector } from './skew-detector.ts';
 export { NetworkTime } from './network-time.ts';
 export { runAcrossSteps, type Run } from './restart.ts';
 export { readConfirmedDate } from './settings.ts';

@@ -30,7 +30,7 @@ export interface WrongClock {
   readonly isSilenced?: boolean;
 }
 
-interface KeeperParts extends Pick<Run, 'time' | 'restart'> {
+interface KeeperDeps extends Pick<Run, 'time' | 'restart'> {
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'ring' | 'voters'>;
   readonly me: { readonly name: string };
@@ -39,8 +39,8 @@ interface KeeperParts extends Pick<Run, 'time' | 'restart'> {
   readonly log: Logger;
 }
 
-export class ClockKeeper {
-  readonly #parts: KeeperParts;
+export class ClockSkewDetector {
+  readonly #deps: KeeperDeps;
   /** `heardAt` is by the monotonic clock. */
   readonly #readings = new Map<string, Reading & { readonly heardAt: number }>();
   readonly #judging = new Repeater(() => {
@@ -48,20 +48,20 @@ export class ClockKeeper {
     return Promise.resolve(JUDGE_EVERY_MS);
   });
   readonly #storing = new Repeater(async () => {
-    await this.#store().catch((err: unknown) => this.#parts.log.debug({ err }, 'time not stored'));
+    await this.#store().catch((err: unknown) => this.#deps.log.debug({ err }, 'time not stored'));
     return STORE_EVERY_MS;
   });
   #others: readonly WrongClock[] = [];
   #proposed: { readonly byMs: number; readonly since: number } | null = null;
   #judgedAt = 0;
 
-  constructor(parts: KeeperParts) {
-    this.#parts = parts;
+  constructor(deps: KeeperDeps) {
+    this.#deps = deps;
   }
 
   /** Call before anything is scheduled. After a gap, the agents are asked what time it is. */
   async start(): Promise<void> {
-    const { time, database, log } = this.#parts;
+    const { time, database, log } = this.#deps;
     if (time.hasSkipped) {
       time.hasSkipped = false;
       await this.#awaitReadings();
@@ -91,7 +91,7 @@ export class ClockKeeper {
 
   /** The system clocks that disagree with the network's time. */
   get wrong(): WrongClock[] {
-    const { time, me, credentials } = this.#parts;
+    const { time, me, credentials } = this.#deps;
     const agents = this.#online().map(([name, { wallMs, steadyMs }]): WrongClock => ({
       kind: 'agent',
       name,
@@ -108,11 +108,11 @@ export class ClockKeeper {
   }
 
   get unconfirmedMs(): number {
-    return this.#parts.time.unconfirmedMs;
+    return this.#deps.time.unconfirmedMs;
   }
 
   async #awaitReadings(): Promise<void> {
-    const enrolled = this.#parts.keyRings.voters.length;
+    const enrolled = this.#deps.keyRings.voters.length;
     const endsAt = performance.now() + FIRST_READINGS_MS;
     while (this.#readings.size < enrolled && performance.now() < endsAt) await sleep(100);
   }
@@ -123,7 +123,7 @@ export class ClockKeeper {
   }
 
   #move(): Move | null {
-    const { time, keyRings } = this.#parts;
+    const { time, keyRings } = this.#deps;
     const starts = keyRings.ring.document.keys.map(({ validFor }) =>
       parseTimestamp(validFor.start),
     );
@@ -137,7 +137,7 @@ export class ClockKeeper {
   }
 
   #judge(): void {
-    const { time, restart, log } = this.#parts;
+    const { time, restart, log } = this.#deps;
     const now = performance.now();
     const readings = this.#online().map(([, reading]) => reading);
     if (isBacked(readings, 0)) time.hold(now - this.#judgedAt);
@@ -151,7 +151,7 @@ export class ClockKeeper {
   }
 
   async #store(): Promise<void> {
-    const { time, database, me, log } = this.#parts;
+    const { time, database, me, log } = this.#deps;
     const askedAtMs = time.clock();
     const { databaseMs, steps } = await upsertAnchor(database, me.name, time.anchor());
     // The database read its clock at some time during the statement.

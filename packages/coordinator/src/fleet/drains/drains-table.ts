@@ -1,7 +1,7 @@
 /** Regions and agents that operators have taken out for planned work. */
 import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { Jury } from './rule.ts';
+import type { QuorumGroup } from './rule.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface Drain {
@@ -58,8 +58,8 @@ export async function deleteDrain(tx: Queryable, kind: DrainKind, name: string):
 }
 
 /** Groups all enabled, probed monitors by their regions and quorum. */
-export async function selectJuries(db: Queryable): Promise<Jury[]> {
-  const { rows } = await db.query<Jury>(
+export async function selectQuorumGroups(db: Queryable): Promise<QuorumGroup[]> {
+  const { rows } = await db.query<QuorumGroup>(
     `select r.definition -> 'regions' as regions, r.definition -> 'policy' ->> 'quorum' as quorum,
             count(*)::int as monitors, min(m.id) as example
        from monitor m

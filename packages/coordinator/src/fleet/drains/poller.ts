@@ -2,7 +2,7 @@
 import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
 import { hasDrains, selectDrains } from './drains-table.ts';
 
-export class DrainKeeper extends PeriodicTask {
+export class DrainPoller extends PeriodicTask {
   protected readonly schedule = { everyMs: 2_000, firstInMs: 2_000 };
   protected readonly failure = 'cannot read the drained regions and agents';
   regions: ReadonlySet<string> = new Set();

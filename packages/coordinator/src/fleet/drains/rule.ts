@@ -7,7 +7,7 @@
 import { isPush, matchRegions, requiredVotes, type Member } from '@trustmonitor/protocol';
 
 /** Probed monitors with the same regions and quorum. */
-export interface Jury {
+export interface QuorumGroup {
   readonly regions: readonly string[];
   readonly quorum: string;
   readonly monitors: number;
@@ -15,35 +15,35 @@ export interface Jury {
   readonly example: string;
 }
 
-export interface Undecided extends Jury {
+export interface Undecided extends QuorumGroup {
   readonly required: number;
   /** Voting groups that are left. */
   readonly left: number;
 }
 
 /**
- * The juries that would lose their quorum without `region`. `enrolled`: all regions; `silent`:
+ * The quorum groups that would lose their quorum without `region`. `enrolled`: all regions; `silent`:
  * those that already have no vote.
  */
 export function undecidedWithout(
   region: string,
-  juries: readonly Jury[],
+  quorumGroups: readonly QuorumGroup[],
   enrolled: readonly Member[],
   silent: ReadonlySet<string>,
 ): Undecided[] {
   const probing = enrolled.filter((member) => !isPush(member));
-  return juries.flatMap((jury): Undecided[] => {
-    const members = matchRegions(jury.regions, probing);
+  return quorumGroups.flatMap((quorumGroup): Undecided[] => {
+    const members = matchRegions(quorumGroup.regions, probing);
     if (members.every((member) => member.region !== region)) return [];
-    const required = requiredOf(jury, countGroups(members));
+    const required = requiredOf(quorumGroup, countGroups(members));
     const others = members.filter((one) => one.region !== region && !silent.has(one.region));
     const left = countGroups(others);
-    return left < required ? [{ ...jury, required, left }] : [];
+    return left < required ? [{ ...quorumGroup, required, left }] : [];
   });
 }
 
 /** An unreachable quorum does not block a drain. */
-function requiredOf({ quorum }: Jury, groups: number): number {
+function requiredOf({ quorum }: QuorumGroup, groups: number): number {
   try {
     return requiredVotes(quorum, groups);
   } catch {

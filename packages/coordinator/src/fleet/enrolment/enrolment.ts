@@ -41,7 +41,7 @@ import { appendToLog, loggableRing } from '../../core/signing/append.ts';
 import { insertKeyRings } from '../../platform/store/keyrings.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
 
-export interface EnrolmentParts {
+export interface EnrolmentDeps {
   readonly database: Database;
   readonly keyRings: KeyRings;
   /** The enrolment key; null where this coordinator has none. */
@@ -60,21 +60,21 @@ export interface Enrolled {
 }
 
 export class Enrolment {
-  readonly #parts: EnrolmentParts;
+  readonly #deps: EnrolmentDeps;
 
-  constructor(parts: EnrolmentParts) {
-    this.#parts = parts;
+  constructor(deps: EnrolmentDeps) {
+    this.#deps = deps;
   }
 
   get regions(): readonly string[] {
-    return (this.#parts.keyRings.ring.document.delegation?.regions ?? []).map(
+    return (this.#deps.keyRings.ring.document.delegation?.regions ?? []).map(
       ({ region }) => region,
     );
   }
 
   /** Throws `enrolment.unavailable` or `monitor.unknown_region`. */
   requireRegion(region: string): void {
-    this.#requireSigner(this.#parts.keyRings.ring);
+    this.#requireSigner(this.#deps.keyRings.ring);
     if (this.regions.includes(region)) return;
     throw new TrustMonitorError('monitor.unknown_region', `agents cannot join "${region}"`, {
       where: '/region',
@@ -90,7 +90,7 @@ export class Enrolment {
    */
   async join({ token, envelope, nkeySignature }: JoinRequest, actor: Actor): Promise<Enrolled> {
     const statement = this.#open(envelope, nkeySignature, token);
-    const { database, keyRings } = this.#parts;
+    const { database, keyRings } = this.#deps;
     const enrolled = await database.transaction(async (tx) => {
       const grant = await useJoinToken(tx, statement.token, statement.agent);
       if (grant === null) throw refused('the join token is unknown, was used or has expired');
@@ -102,7 +102,7 @@ export class Enrolment {
 
   /** Adds the witness key that an agent joined with, unless the key ring has it. */
   async addWitness(agent: string): Promise<void> {
-    const { database, keyRings, clock } = this.#parts;
+    const { database, keyRings, clock } = this.#deps;
     await database.transaction(async (tx) => {
       const { ring, logSize } = await lockKeyRings(tx, keyRings);
       const witnessKey = await selectWaitingWitnessKey(tx, agent);
@@ -120,7 +120,7 @@ export class Enrolment {
 
   /** The agent's signatures are rejected from now on. Throws `not_found`. */
   async revoke(agent: string, actor: Actor): Promise<number> {
-    const { database, keyRings, clock } = this.#parts;
+    const { database, keyRings, clock } = this.#deps;
     const version = await database.transaction(async (tx) => {
       const { ring, logSize } = await lockKeyRings(tx, keyRings);
       if (agent === PUSH.agent || !ring.hasAgent(agent)) {
@@ -144,7 +144,7 @@ export class Enrolment {
    * lacks this coordinator's report key.
    */
   async publish(envelopes: readonly Envelope[], actor: Actor): Promise<number> {
-    const { database, keyRings, reportKey } = this.#parts;
+    const { database, keyRings, reportKey } = this.#deps;
     const version = await database.transaction(async (tx) => {
       let { ring } = await lockKeyRings(tx, keyRings);
       for (const envelope of envelopes) ring = await storeNextRing(tx, envelope, ring, keyRings);
@@ -175,7 +175,7 @@ export class Enrolment {
     grant: JoinGrant,
     actor: Actor,
   ): Promise<Enrolled> {
-    const { keyRings, clock } = this.#parts;
+    const { keyRings, clock } = this.#deps;
     const { agent, nkey } = statement;
     const { ring, logSize } = await lockKeyRings(tx, keyRings);
     requireName(agent, grant, ring);
@@ -199,11 +199,11 @@ export class Enrolment {
 
   async #revokeBrokerKey(tx: Queryable, agent: string): Promise<void> {
     const nkey = await selectEnrolledNkey(tx, agent);
-    if (nkey !== null) await upsertRevokedKeys(tx, [nkey], this.#parts.clock() + EXPOSED_MS);
+    if (nkey !== null) await upsertRevokedKeys(tx, [nkey], this.#deps.clock() + EXPOSED_MS);
   }
 
   #requireSigner({ ring: { delegation } }: TrustedKeyRing): Signer {
-    const { signer } = this.#parts;
+    const { signer } = this.#deps;
     if (signer !== null && delegation?.key.kid === signer.kid) return signer;
     const why =
       signer === null ? 'it has no enrolment key' : 'the key ring does not name its enrolment key';

@@ -17,7 +17,7 @@ const MAX_STRANGERS = 1_000;
 
 const keepsRings = ({ laterChecks = [] }: Beat): boolean => laterChecks.includes(RINGS_ABILITY);
 
-interface Parts {
+interface Deps {
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly enrolment: Pick<Enrolment, 'addWitness'>;
   readonly roster: Pick<AgentRoster, 'announces'>;
@@ -27,7 +27,7 @@ interface Parts {
 }
 
 export class NewWitnesses {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   #ring: TrustedKeyRing | null = null;
   /** Agents of that key ring without a witness key, each with the time of its next attempt. */
   #waiting = new Map<string, number>();
@@ -36,9 +36,9 @@ export class NewWitnesses {
   /** Strangers that were asked for key rings, each with the time of its next attempt. */
   readonly #strangers = new Map<string, number>();
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.#ringAtStart = parts.keyRings.ring;
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#ringAtStart = deps.keyRings.ring;
   }
 
   /** It may have joined after a restored backup, and be the only one that knows. */
@@ -47,13 +47,13 @@ export class NewWitnesses {
     if (!keepsRings(beat) || performance.now() < (this.#strangers.get(agent) ?? 0)) return;
     if (this.#strangers.size >= MAX_STRANGERS) this.#strangers.clear();
     this.#strangers.set(agent, performance.now() + RETRY_MS);
-    this.#parts.recoverRings(agent).catch((error: unknown) => {
-      this.#parts.log.warn({ err: error, agent }, 'an unknown agent’s key rings cannot be read');
+    this.#deps.recoverRings(agent).catch((error: unknown) => {
+      this.#deps.log.warn({ err: error, agent }, 'an unknown agent’s key rings cannot be read');
     });
   }
 
   noteConnected(agent: string): void {
-    const { keyRings, log } = this.#parts;
+    const { keyRings, log } = this.#deps;
     if (this.#ring !== keyRings.ring) {
       this.#ring = keyRings.ring;
       this.#waiting = new Map(this.#ring.voters().map((voter) => [voter.agent, 0]));
@@ -77,15 +77,15 @@ export class NewWitnesses {
     // After a restored backup it may have become a witness, or been revoked: a version of our own would fork the key ring.
     if (this.#ringAtStart.hasAgent(agent) && !(await this.#recoverFromAll(agent))) {
       if (performance.now() - this.#startedAt < PATIENCE_MS) return false;
-      this.#parts.log.warn({ agent }, 'adding a witness although not all witnesses have answered');
+      this.#deps.log.warn({ agent }, 'adding a witness although not all witnesses have answered');
     }
-    await this.#parts.enrolment.addWitness(agent);
+    await this.#deps.enrolment.addWitness(agent);
     return true;
   }
 
   /** Whether the agent and all witnesses have given back what they keep. */
   async #recoverFromAll(agent: string): Promise<boolean> {
-    const { roster, recoverRings } = this.#parts;
+    const { roster, recoverRings } = this.#deps;
     const witnesses = this.#ringAtStart
       .standingKeysOf('agent-witness')
       .flatMap((key) => key.agent ?? []);

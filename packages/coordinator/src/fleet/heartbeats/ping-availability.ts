@@ -10,7 +10,7 @@
  * the next comes a day later.
  */
 import { extendListening, postponeDeadlines, noteListening } from './heartbeats-table.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { onTicks, type Ticker } from '../../platform/runtime/tick.ts';
 
 const NOTE_EVERY_MS = 5_000;
@@ -19,12 +19,12 @@ const GAP_MS = NOTE_EVERY_MS + 2_000;
 const LONG_GAP_MS = 240_000;
 
 export class PingAvailability {
-  readonly #parts: TaskParts;
+  readonly #deps: TaskDeps;
   #ticker: Ticker | null = null;
   #noting: Promise<void> = Promise.resolve();
 
-  constructor(parts: TaskParts) {
-    this.#parts = parts;
+  constructor(deps: TaskDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
@@ -42,7 +42,7 @@ export class PingAvailability {
 
   /** Also called before each vote, so that none misses a gap. */
   async note(): Promise<void> {
-    const { database, clock, log } = this.#parts;
+    const { database, clock, log } = this.#deps;
     const toMs = clock();
     if (await extendListening(database, toMs - GAP_MS, toMs)) return;
     const gapMs = await database.transaction(async (tx) => {

@@ -36,12 +36,12 @@ import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { selectNewestBatch } from '../../platform/store/results.ts';
 import { judge } from './judge.ts';
 import type { PingAvailability } from './ping-availability.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 /** Well below the count and size limits of a batch. */
 const MAX_RESULTS = 500;
 
-export interface PushVoterParts extends TaskParts {
+export interface PushVoterDeps extends TaskDeps {
   readonly listening: PingAvailability;
   readonly signer: Signer;
   readonly network: string;
@@ -56,15 +56,15 @@ interface Head {
 }
 
 export class PushVoter {
-  readonly #parts: PushVoterParts;
+  readonly #deps: PushVoterDeps;
   #head: Head = { seq: 0, digest: null };
   #asked: About<Ask>[] = [];
   #waiting: ((receipt: Receipt | null) => void) | null = null;
   #running: Promise<void> | null = null;
   #stopping = true;
 
-  constructor(parts: PushVoterParts) {
-    this.#parts = parts;
+  constructor(deps: PushVoterDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -72,7 +72,7 @@ export class PushVoter {
    * longer write, so the chain cannot fork.
    */
   async start(): Promise<void> {
-    const newest = await selectNewestBatch(this.#parts.database, PUSH.agent);
+    const newest = await selectNewestBatch(this.#deps.database, PUSH.agent);
     this.#head = newest ?? { seq: 0, digest: null };
     this.#stopping = false;
   }
@@ -100,18 +100,18 @@ export class PushVoter {
       try {
         await this.#answer(asks.filter((ask) => this.#isInTime(ask)));
       } catch (error) {
-        this.#parts.log.warn({ err: error }, 'cannot evaluate heartbeat monitors');
+        this.#deps.log.warn({ err: error }, 'cannot evaluate heartbeat monitors');
       }
     }
     this.#running = null;
   }
 
   #isInTime({ effect }: About<Ask>): boolean {
-    return this.#parts.clock() <= effect.at + effect.expiresInMs;
+    return this.#deps.clock() <= effect.at + effect.expiresInMs;
   }
 
   async #answer(asks: readonly About<Ask>[]): Promise<void> {
-    const { database, listening, clock, offer } = this.#parts;
+    const { database, listening, clock, offer } = this.#deps;
     const monitors = asks.map(({ watched }) => watched.definition.id);
     if (monitors.length === 0) return;
     await listening.note();
@@ -135,7 +135,7 @@ export class PushVoter {
   }
 
   #seal(results: readonly ResultV1[], seen: SeenCheckpoint | null): ReturnType<typeof sealBatch> {
-    const { network, clock, signer } = this.#parts;
+    const { network, clock, signer } = this.#deps;
     const header = {
       network,
       agent: PUSH.agent,
@@ -154,10 +154,10 @@ export class PushVoter {
     const { id, check } = watched.definition;
     const heartbeat = heartbeats.get(id);
     if (check.type !== 'heartbeat' || heartbeat === undefined) return null;
-    const now = this.#parts.clock();
+    const now = this.#deps.clock();
     return {
       v: 1,
-      network: this.#parts.network,
+      network: this.#deps.network,
       agent: PUSH.agent,
       region: PUSH.region,
       monitor: id,

@@ -26,7 +26,7 @@ import { mostlyEmpty } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
 import type { Observation } from '../../core/votes/judge.ts';
-import type { WatchList } from '../../core/jobs/scheduler.ts';
+import type { Scheduler } from '../../core/jobs/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
@@ -39,15 +39,15 @@ import {
 } from './plan.ts';
 import { ASK_EARLY_MS, ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
 import { CanaryWatch, candidatesOf } from './symptoms.ts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
 const POLL_EVERY_MS = 2_000;
 
-export interface QuarantineParts extends TaskParts {
+export interface QuarantineDeps extends TaskDeps {
   readonly bus: Bus;
   readonly sender: Sender;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring' | 'voters'>;
-  readonly watchList: Pick<WatchList, 'all' | 'get'>;
+  readonly scheduler: Pick<Scheduler, 'all' | 'get'>;
   /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
   /** The agents' capabilities. */
@@ -64,8 +64,8 @@ interface Polled {
   readonly mayHaveLost: boolean;
 }
 
-export class QuarantineKeeper {
-  readonly #parts: QuarantineParts;
+export class QuarantineManager {
+  readonly #deps: QuarantineDeps;
   readonly #canaries = new CanaryWatch();
   readonly #probation = new Probation((region, check) => !this.unable(check).has(region));
   readonly #repeater = new Repeater(async () => {
@@ -82,8 +82,8 @@ export class QuarantineKeeper {
   /** Regions with failing canaries at the last commit. */
   #offline: readonly string[] = [];
 
-  constructor(parts: QuarantineParts) {
-    this.#parts = parts;
+  constructor(deps: QuarantineDeps) {
+    this.#deps = deps;
   }
 
   /** Quarantined regions, which rounds skip if they can. */
@@ -93,17 +93,17 @@ export class QuarantineKeeper {
 
   /** Drained regions, which rounds always skip. */
   get drained(): ReadonlySet<string> {
-    return this.#parts.drains.regions;
+    return this.#deps.drains.regions;
   }
 
   /** Regions that cannot run this check, and are not members of its rounds. */
   unable(check: CheckDefinition): ReadonlySet<string> {
-    return this.#parts.roster.unable(check);
+    return this.#deps.roster.unable(check);
   }
 
   /** Regions with agents too old for this check type. */
   unaware(check: CheckDefinition): ReadonlySet<string> {
-    return this.#parts.roster.unaware(check);
+    return this.#deps.roster.unaware(check);
   }
 
   /** Probation rounds belong to no monitor's state, and their votes do not count. */
@@ -123,10 +123,10 @@ export class QuarantineKeeper {
 
   /** Receives committed results. */
   observe(results: readonly ResultRow[]): void {
-    const { clock, watchList } = this.#parts;
+    const { clock, scheduler } = this.#deps;
     const now = clock();
     this.#canaries.note(results, now);
-    this.#take(this.#probation.take(results, watchList, now));
+    this.#take(this.#probation.take(results, scheduler, now));
     const offline = this.#canaries.offline(now);
     const isNew = offline.some((region) => !this.#offline.includes(region));
     this.#offline = offline;
@@ -134,9 +134,9 @@ export class QuarantineKeeper {
   }
 
   #take(answers: readonly ProbationAnswer[]): void {
-    const atMs = this.#parts.clock();
+    const atMs = this.#deps.clock();
     this.#answers.push(...answers);
-    this.#parts.onSeen(
+    this.#deps.onSeen(
       answers.flatMap(({ agent, monitor, stance }): Observation[] =>
         agent === null ? [] : [{ type: 'vote', agent, monitor, atMs, stance }],
       ),
@@ -145,7 +145,7 @@ export class QuarantineKeeper {
 
   /** Never rejects. Keeps the last known state while the database is down. */
   async #poll(): Promise<void> {
-    const { database, keyRings, bus, isFresh, clock, log } = this.#parts;
+    const { database, keyRings, bus, isFresh, clock, log } = this.#deps;
     const now = clock();
     try {
       const polled = mostlyEmpty(database);
@@ -168,8 +168,8 @@ export class QuarantineKeeper {
   }
 
   async #judge(nowMs: number, polled: Polled): Promise<void> {
-    const { database, watchList } = this.#parts;
-    this.#take(this.#probation.take([], watchList, nowMs));
+    const { database, scheduler } = this.#deps;
+    this.#take(this.#probation.take([], scheduler, nowMs));
     const looked = settled(await this.#candidates(nowMs, polled), this.#regions, this.#suspected);
     const { candidates } = looked;
     this.#suspected = looked.suspected;
@@ -183,7 +183,7 @@ export class QuarantineKeeper {
   }
 
   async #candidates(nowMs: number, { flagged, mayHaveLost }: Polled): Promise<Candidate[]> {
-    const { database, keyRings } = this.#parts;
+    const { database, keyRings } = this.#deps;
     const isConnectionStable = nowMs - (this.#connectedSinceMs ?? nowMs) >= NO_VOTE_AFTER_MS;
     const aliveSince = new Date(nowMs - NO_VOTE_AFTER_MS);
     const signs = {
@@ -199,7 +199,7 @@ export class QuarantineKeeper {
   }
 
   #members(): Member[] {
-    return this.#parts.keyRings.members.filter((member) => !isPush(member));
+    return this.#deps.keyRings.members.filter((member) => !isPush(member));
   }
 
   async #write(
@@ -233,7 +233,7 @@ export class QuarantineKeeper {
       if (isOut === wasOut) continue;
       const type = isOut ? 'region.quarantined' : 'region.released';
       const detail = { reason, offence };
-      this.#parts.log.warn({ region, ...detail }, type);
+      this.#deps.log.warn({ region, ...detail }, type);
       await insertAudit(tx, { actor: SYSTEM, action: type, subject: region, detail });
       if (!isOut && reason === 'flagged') {
         events.push(...(await resetTrust(tx, this.#agentsOf(region), nowMs)));
@@ -244,7 +244,7 @@ export class QuarantineKeeper {
   }
 
   #agentsOf(region: string): string[] {
-    const keys = this.#parts.keyRings.ring.keysOf('agent-vote');
+    const keys = this.#deps.keyRings.ring.keysOf('agent-vote');
     return keys.flatMap((key) => (key.region === region && key.agent !== null ? [key.agent] : []));
   }
 
@@ -256,11 +256,11 @@ export class QuarantineKeeper {
 
   #ask(nowMs: number): void {
     if (nowMs < this.#askAtMs || this.#regions.size === 0) return;
-    const { bus, sender, watchList, newRoundId, log } = this.#parts;
+    const { bus, sender, scheduler, newRoundId, log } = this.#deps;
     this.#askAtMs = nowMs + ASK_EVERY_MS - ASK_EARLY_MS;
     const members = this.#members();
     const regions = new Set([...this.#regions].filter((region) => !this.drained.has(region)));
-    const asks = this.#probation.ask(regions, watchList, members, nowMs, newRoundId);
-    dispatch(asks, { bus, log, roster: this.#parts.roster, ...sender });
+    const asks = this.#probation.ask(regions, scheduler, members, nowMs, newRoundId);
+    dispatch(asks, { bus, log, roster: this.#deps.roster, ...sender });
   }
 }

@@ -11,7 +11,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../core/jobs/effects.ts';
-import { membersOf, type Watched, type WatchList } from '../../core/jobs/scheduler.ts';
+import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/jobs/scheduler.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
 
 /** The number of monitors per region in each batch. */
@@ -55,13 +55,13 @@ export class Probation {
   /** The jobs that are due for these regions. */
   ask(
     regions: ReadonlySet<string>,
-    watchList: Pick<WatchList, 'all'>,
+    scheduler: Pick<Scheduler, 'all'>,
     members: readonly Member[],
     nowMs: number,
     newRoundId: (atMs: number) => Uuid7,
   ): About<Ask>[] {
     if (regions.size === 0) return [];
-    const sure = [...watchList.all()].filter((watched) => stableVerdictOf(watched) !== null);
+    const sure = [...scheduler.all()].filter((watched) => stableVerdictOf(watched) !== null);
     return [...regions].flatMap((region) =>
       this.#choose(sure, region, members, nowMs).map((watched) => {
         const round = newRoundId(nowMs);
@@ -76,14 +76,14 @@ export class Probation {
 
   /** Picks the least recently used monitors. */
   #choose(
-    sure: readonly Watched[],
+    sure: readonly ScheduledMonitor[],
     region: string,
     members: readonly Member[],
     nowMs: number,
-  ): Watched[] {
-    const lastAt = ({ definition }: Watched): number =>
+  ): ScheduledMonitor[] {
+    const lastAt = ({ definition }: ScheduledMonitor): number =>
       this.#askedAt.get(`${region}/${definition.id}`) ?? 0;
-    const chosen: Watched[] = [];
+    const chosen: ScheduledMonitor[] = [];
     for (const watched of sure.toSorted((a, b) => lastAt(a) - lastAt(b))) {
       if (chosen.length === MONITORS_AT_ONCE) break;
       if (nowMs - lastAt(watched) < pauseOf(watched)) continue;
@@ -100,7 +100,7 @@ export class Probation {
   /** Evaluates these results, and expires overdue jobs. */
   take(
     results: readonly Pick<ResultRow, 'result'>[],
-    watchList: Pick<WatchList, 'get'>,
+    scheduler: Pick<Scheduler, 'get'>,
     nowMs: number,
   ): ProbationAnswer[] {
     const answers: ProbationAnswer[] = [];
@@ -109,7 +109,7 @@ export class Probation {
       if (question === undefined || !result.final || result.region !== question.region) continue;
       this.#open.delete(result.round);
       const { region, monitor, expected } = question;
-      const watched = watchList.get(monitor);
+      const watched = scheduler.get(monitor);
       // The result proves nothing if the monitor's verdict has changed meanwhile.
       if (watched === undefined || stableVerdictOf(watched) !== expected) continue;
       // Nor does it if the target turned the region away.
@@ -140,7 +140,7 @@ export class Probation {
 }
 
 /** The monitor's verdict, if it is stable. */
-function stableVerdictOf({ definition, state }: Watched): StableVerdict {
+function stableVerdictOf({ definition, state }: ScheduledMonitor): StableVerdict {
   const kind = checkKindOf(definition.check);
   // Steps have side effects, and old agents do not support them.
   if (kind.isPushed === true || kind.stepsOf !== undefined) return null;
@@ -149,11 +149,15 @@ function stableVerdictOf({ definition, state }: Watched): StableVerdict {
   return verdict === 'up' || verdict === 'down' ? verdict : null;
 }
 
-function pauseOf({ definition: { intervalMs } }: Watched): number {
+function pauseOf({ definition: { intervalMs } }: ScheduledMonitor): number {
   return Math.max(ASK_EVERY_MS, Math.min(intervalMs, MONITOR_EVERY_MS)) - ASK_EARLY_MS;
 }
 
-function isMember({ definition }: Watched, region: string, members: readonly Member[]): boolean {
+function isMember(
+  { definition }: ScheduledMonitor,
+  region: string,
+  members: readonly Member[],
+): boolean {
   return membersOf(definition, members).some((one) => one.region === region && !isPush(one));
 }
 

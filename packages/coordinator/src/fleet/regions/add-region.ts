@@ -26,7 +26,7 @@ import type { Database } from '../../platform/store/database.ts';
 import type { Enrolment } from '../enrolment/enrolment.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly keyRings: KeyRings;
   readonly enrolment: Pick<Enrolment, 'publish'>;
@@ -35,23 +35,23 @@ interface Parts {
   readonly settled: Clock;
 }
 
-export function rootKeyState({ settings: { rootKeyFile }, keyRings }: Parts): RootKeyState {
+export function rootKeyState({ settings: { rootKeyFile }, keyRings }: Deps): RootKeyState {
   const isEnough = keyRings.ring.document.root.threshold === 1;
   if (!rootKeyFile || !isEnough || !existsSync(rootKeyFile)) return 'offline';
   return isEncrypted(rootKeyFile) ? 'locked' : 'here';
 }
 
 /** Returns the key ring's version. Throws `enrolment.unavailable` or `input.invalid`. */
-export async function addRegion(input: RegionInput, actor: Actor, parts: Parts): Promise<number> {
-  const { database, keyRings, enrolment, settled } = parts;
+export async function addRegion(input: RegionInput, actor: Actor, deps: Deps): Promise<number> {
+  const { database, keyRings, enrolment, settled } = deps;
   await keyRings.refresh(database);
-  const root = openRootKey(input, parts);
+  const root = openRootKey(input, deps);
   const next = withRegion(keyRings.ring, input, settled());
   return enrolment.publish([signKeyRing(next, [root])], actor);
 }
 
-function openRootKey({ region, passphrase }: RegionInput, parts: Parts): Signer {
-  const state = rootKeyState(parts);
+function openRootKey({ region, passphrase }: RegionInput, deps: Deps): Signer {
+  const state = rootKeyState(deps);
   const offline = (why: string) =>
     new TrustMonitorError('enrolment.unavailable', `the root must sign a new region, and ${why}`, {
       hint: `Run "trustmonitor regions add ${region} --root-key FILE".`,
@@ -59,16 +59,13 @@ function openRootKey({ region, passphrase }: RegionInput, parts: Parts): Signer 
   if (state === 'offline') throw offline('its key is not on this server');
   let root: Signer;
   try {
-    root = loadSigner(
-      parts.settings.rootKeyFile ?? '',
-      state === 'locked' ? passphrase : undefined,
-    );
+    root = loadSigner(deps.settings.rootKeyFile ?? '', state === 'locked' ? passphrase : undefined);
   } catch (cause) {
     if (state !== 'locked') throw cause;
     const message = 'the passphrase of the root key is wrong or missing';
     throw new TrustMonitorError('input.invalid', message, { where: '/passphrase', cause });
   }
-  if (parts.keyRings.ring.document.root.keys.some(({ kid }) => kid === root.kid)) return root;
+  if (deps.keyRings.ring.document.root.keys.some(({ kid }) => kid === root.kid)) return root;
   throw offline('the key on this server has been replaced');
 }
 

@@ -27,7 +27,7 @@ import {
   deleteDrain,
   selectDrains,
   upsertDrain,
-  selectJuries,
+  selectQuorumGroups,
   type Drain,
   type DrainKind,
   type Drains,
@@ -36,7 +36,7 @@ import { insertEvents } from '../../platform/store/events.ts';
 import { lockQuarantine } from '../quarantine/quarantine-table.ts';
 import { undecidedWithout, type Undecided } from '../drains/rule.ts';
 
-export interface DrainParts {
+export interface DrainDeps {
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
 }
@@ -55,11 +55,11 @@ export async function drain(
   what: Drainable,
   { reason = '', force = false }: DrainInput,
   actor: Actor,
-  parts: DrainParts,
+  deps: DrainDeps,
   nowMs: number,
 ): Promise<Drain> {
   const { kind, name } = what;
-  return parts.database.transaction(async (tx) => {
+  return deps.database.transaction(async (tx) => {
     // Shares the quarantine's lock: together they could remove too many regions.
     const quarantine = await lockQuarantine(tx);
     const drains = await selectDrains(tx);
@@ -68,7 +68,7 @@ export async function drain(
     if (before === undefined && !force) {
       const state = { drains, quarantine, nowMs };
       if (kind === 'agent') await requireOther(tx, what, state);
-      else await requireQuorums(tx, name, parts, state);
+      else await requireQuorums(tx, name, deps, state);
     }
     const now: Drain = { sinceMs: nowMs, by: actor.name, ...before, reason };
     await upsertDrain(tx, kind, name, now);
@@ -83,7 +83,7 @@ export async function drain(
 export async function undrain(
   what: Drainable,
   actor: Actor,
-  { database }: Pick<DrainParts, 'database'>,
+  { database }: Pick<DrainDeps, 'database'>,
   nowMs: number,
 ): Promise<void> {
   const { kind, name } = what;
@@ -119,13 +119,18 @@ interface FleetState {
 async function requireQuorums(
   tx: Queryable,
   region: string,
-  { keyRings }: DrainParts,
+  { keyRings }: DrainDeps,
   { drains, quarantine, nowMs }: FleetState,
 ): Promise<void> {
   const lost = await findLostRegions(tx, keyRings, NO_VOTE_AFTER_MS, nowMs);
   const quarantined = quarantinedIn(quarantine).map((record) => record.region);
   const silent = new Set([...drains.region.keys(), ...quarantined, ...lost]);
-  const undecided = undecidedWithout(region, await selectJuries(tx), keyRings.members, silent);
+  const undecided = undecidedWithout(
+    region,
+    await selectQuorumGroups(tx),
+    keyRings.members,
+    silent,
+  );
   if (undecided.length === 0) return;
   const count = undecided.reduce((sum, { monitors }) => sum + monitors, 0);
   const what = count === 1 ? '1 monitor' : `${count} monitors`;

@@ -13,7 +13,7 @@ import {
   jsonOf,
   type Answer,
   type Answered,
-  type PlaceParts,
+  type PlaceDeps,
   type Question,
 } from './place.ts';
 
@@ -23,7 +23,7 @@ const CALLS_PER_HOUR = 1_200;
 const Identity = Type.Object({ kid: Type.String(), jobKid: Type.String() });
 const Refused = Type.Object({ error: Type.String() });
 
-export interface FunctionParts extends PlaceParts {
+export interface FunctionDeps extends PlaceDeps {
   readonly sender: Sender;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly jobKey: () => Signer;
@@ -36,12 +36,12 @@ export interface FunctionKey extends Member {
   readonly kid: string;
 }
 
-export class FunctionAgent extends Place<FunctionParts> {
+export class FunctionAgent extends Place<FunctionDeps> {
   readonly key: FunctionKey;
   readonly url: string;
 
-  constructor(key: FunctionKey, url: string, parts: FunctionParts) {
-    super({ kind: 'function', name: key.agent }, CALLS_PER_HOUR, parts);
+  constructor(key: FunctionKey, url: string, deps: FunctionDeps) {
+    super({ kind: 'function', name: key.agent }, CALLS_PER_HOUR, deps);
     this.key = key;
     this.url = url;
   }

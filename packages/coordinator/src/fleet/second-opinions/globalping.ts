@@ -17,7 +17,7 @@ import {
   jsonOf,
   type Answer,
   type Answered,
-  type PlaceParts,
+  type PlaceDeps,
   type Question,
 } from './place.ts';
 import type { BorrowedSettings } from './settings.ts';
@@ -33,14 +33,14 @@ const Created = Type.Object({ id: RelayedVote.properties.measurement });
 const Progress = Type.Object({ status: Type.String(), results: Type.Array(Type.Unknown()) });
 const Refused = Type.Object({ error: Type.Object({ message: Type.String() }) });
 
-interface GlobalpingParts extends PlaceParts {
+interface GlobalpingDeps extends PlaceDeps {
   readonly settings: BorrowedSettings;
   readonly guard: () => Promise<Guard>;
 }
 
-export class Globalping extends Place<GlobalpingParts> {
-  constructor(parts: GlobalpingParts) {
-    super({ kind: 'relay', name: GLOBALPING }, TESTS_PER_HOUR, parts);
+export class Globalping extends Place<GlobalpingDeps> {
+  constructor(deps: GlobalpingDeps) {
+    super({ kind: 'relay', name: GLOBALPING }, TESTS_PER_HOUR, deps);
   }
 
   async ask({ watched, own, isFirstLook, signal }: Question): Promise<Answer> {

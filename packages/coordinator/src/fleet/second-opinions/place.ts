@@ -3,7 +3,7 @@ import { OutboundError, outbound, type OutboundRequest, type Reply } from '@trus
 import { cleanText, formatTimestamp, type OwnView, type Uuid7 } from '@trustmonitor/protocol';
 import type { Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import type { Watched } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { PlaceId } from './borrowed-table.ts';
 import { Budget } from './budget.ts';
@@ -14,7 +14,7 @@ const REACH_MS = 3_000;
 const ANSWERED = /^(?:ECONNREFUSED$|ERR_SSL_)|CERT|SIGNATURE/;
 
 export interface Question {
-  readonly watched: Watched;
+  readonly watched: ScheduledMonitor;
   readonly round: Uuid7;
   readonly own: OwnView;
   /** A failure that no place has looked at lately. */
@@ -29,7 +29,7 @@ export interface Answer {
   readonly why: string | null;
 }
 
-export interface PlaceParts {
+export interface PlaceDeps {
   readonly clock: Clock;
   /** Called whenever the place has answered, with any status. */
   readonly onReached: (id: PlaceId) => void;
@@ -41,17 +41,17 @@ export interface Answered {
   readonly body: Buffer;
 }
 
-export abstract class Place<Parts extends PlaceParts = PlaceParts> {
+export abstract class Place<Deps extends PlaceDeps = PlaceDeps> {
   readonly id: PlaceId;
-  protected readonly parts: Parts;
+  protected readonly parts: Deps;
   protected readonly budget: Budget;
   #last: { readonly atMs: number; readonly problem: string | null } | null = null;
   #reaching: Promise<boolean> | null = null;
 
-  constructor(id: PlaceId, perHour: number, parts: Parts) {
+  constructor(id: PlaceId, perHour: number, deps: Deps) {
     this.id = id;
-    this.parts = parts;
-    this.budget = new Budget(perHour, parts.clock);
+    this.parts = deps;
+    this.budget = new Budget(perHour, deps.clock);
   }
 
   /** Rejects with the reason why there is no answer. */

@@ -10,7 +10,7 @@ import {
   type Monitor,
 } from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import {
   notePlaceReached,
@@ -18,7 +18,7 @@ import {
   type PlaceId,
   type StoredPlace,
 } from './borrowed-table.ts';
-import { FunctionAgent, type FunctionKey, type FunctionParts } from './function-agent.ts';
+import { FunctionAgent, type FunctionKey, type FunctionDeps } from './function-agent.ts';
 import { Globalping } from './globalping.ts';
 import type { Place } from './place.ts';
 import type { BorrowedSettings } from './settings.ts';
@@ -29,15 +29,14 @@ const OVERHEAD_MS = 15_000;
 /** Another coordinator may have changed them. */
 const STALE_MS = 10_000;
 
-export interface PlacesParts
-  extends TaskParts, Pick<FunctionParts, 'sender' | 'keyRings' | 'offer'> {
+export interface PlacesDeps extends TaskDeps, Pick<FunctionDeps, 'sender' | 'keyRings' | 'offer'> {
   readonly secretBox: Pick<SecretBox, 'deriveKey'>;
   readonly settings: BorrowedSettings;
 }
 
 export class BorrowedPlaces {
   readonly globalping: Globalping;
-  readonly #parts: PlacesParts & FunctionParts;
+  readonly #deps: PlacesDeps & FunctionDeps;
   readonly #stopping = new AbortController();
   #stored: readonly StoredPlace[] = [];
   #functions: readonly FunctionAgent[] = [];
@@ -45,14 +44,14 @@ export class BorrowedPlaces {
   #guard: Promise<Guard> | undefined;
   #jobKey: Signer | undefined;
 
-  constructor(parts: PlacesParts) {
-    this.#parts = {
-      ...parts,
+  constructor(deps: PlacesDeps) {
+    this.#deps = {
+      ...deps,
       onReached: (id) => this.#noteReached(id),
       // Not the report key: a deployed function must outlast its rotation.
-      jobKey: () => (this.#jobKey ??= signerFromSeed(parts.secretBox.deriveKey('function jobs'))),
+      jobKey: () => (this.#jobKey ??= signerFromSeed(deps.secretBox.deriveKey('function jobs'))),
     };
-    this.globalping = new Globalping({ ...this.#parts, guard: () => this.guard() });
+    this.globalping = new Globalping({ ...this.#deps, guard: () => this.guard() });
   }
 
   async start(): Promise<void> {
@@ -70,16 +69,16 @@ export class BorrowedPlaces {
   }
 
   get isFixed(): boolean {
-    return this.#parts.settings.globalping !== null;
+    return this.#deps.settings.globalping !== null;
   }
 
   get isRelaying(): boolean {
-    return this.#parts.settings.globalping ?? this.#storedOf(this.globalping.id)?.enabled ?? false;
+    return this.#deps.settings.globalping ?? this.#storedOf(this.globalping.id)?.enabled ?? false;
   }
 
   /** Those that are connected, and not revoked. */
   get functions(): FunctionAgent[] {
-    const { ring } = this.#parts.keyRings;
+    const { ring } = this.#deps.keyRings;
     return this.#functions.filter(({ key }) => ring.hasAgent(key.agent));
   }
 
@@ -89,7 +88,7 @@ export class BorrowedPlaces {
 
   /** The functions of the key ring, connected or not. */
   get enrolled(): FunctionKey[] {
-    const keys = this.#parts.keyRings.ring.standingKeysOf('agent-vote').filter(isFunction);
+    const keys = this.#deps.keyRings.ring.standingKeysOf('agent-vote').filter(isFunction);
     return keys.flatMap(({ agent, region, group, kid }) =>
       agent === null || region === null || group === null ? [] : [{ agent, region, group, kid }],
     );
@@ -97,7 +96,7 @@ export class BorrowedPlaces {
 
   /** Allows public addresses, and those of `TM_BORROWED_TARGETS`. */
   guard(): Promise<Guard> {
-    const allow = this.#parts.settings.targets;
+    const allow = this.#deps.settings.targets;
     this.#guard ??= import('@trustmonitor/probes/borrowed').then((it) => it.createGuard({ allow }));
     return this.#guard;
   }
@@ -122,12 +121,12 @@ export class BorrowedPlaces {
 
   functionAt(key: FunctionKey, url: string): FunctionAgent {
     const known = this.#functions.find((one) => one.key.kid === key.kid && one.url === url);
-    return known ?? new FunctionAgent(key, url, this.#parts);
+    return known ?? new FunctionAgent(key, url, this.#deps);
   }
 
   async refresh(): Promise<void> {
-    this.#readAtMs = this.#parts.clock();
-    this.#stored = await selectPlaces(this.#parts.database);
+    this.#readAtMs = this.#deps.clock();
+    this.#stored = await selectPlaces(this.#deps.database);
     this.#functions = this.enrolled.flatMap((key) => {
       const url = this.#storedOf({ kind: 'function', name: key.agent })?.url ?? null;
       return url === null ? [] : [this.functionAt(key, url)];
@@ -135,7 +134,7 @@ export class BorrowedPlaces {
   }
 
   refreshIfStale(): void {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#deps;
     if (Math.abs(clock() - this.#readAtMs) < STALE_MS) return;
     this.refresh().catch((error: unknown) =>
       log.warn({ err: error }, 'cannot read the borrowed places'),
@@ -150,7 +149,7 @@ export class BorrowedPlaces {
         const connected = this.#functions.find(({ key }) => key.agent === agent);
         return { agent, region, group, url: connected?.url ?? null, ...(connected?.use ?? unused) };
       }),
-      jobKey: jwkOf(this.#parts.jobKey().publicKey),
+      jobKey: jwkOf(this.#deps.jobKey().publicKey),
     };
   }
 
@@ -159,7 +158,7 @@ export class BorrowedPlaces {
   }
 
   #noteReached(id: PlaceId): void {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     if (this.#storedOf(id)?.wasReached === true) return;
     notePlaceReached(database, id)
       .then(() => this.refresh())

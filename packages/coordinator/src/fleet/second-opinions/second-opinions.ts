@@ -5,7 +5,7 @@
 import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@trustmonitor/protocol';
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import type { TaskParts } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { Decisions } from '../../core/votes/decide.ts';
 import type { About, Borrow } from '../../core/jobs/effects.ts';
 import { selectLastGood } from '../../platform/store/last-good.ts';
@@ -24,27 +24,27 @@ const FIRST_LOOKS = 2;
 /** A link may fail for one target first, and for all later. Less than the time for which an opinion stands. */
 const ANSWERS_COUNT_MS = 600_000;
 
-interface Parts extends TaskParts {
+interface Deps extends TaskDeps {
   readonly places: BorrowedPlaces;
   readonly onOpinion: (monitor: string, round: Uuid7, opinion: Opinion) => void;
 }
 
 export class SecondOpinions {
-  readonly #parts: Parts;
+  readonly #deps: Deps;
   /** When places last voted on each monitor. */
   readonly #looks = new WeakMap<Monitor, number[]>();
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Deps) {
+    this.#deps = deps;
   }
 
   borrowedFor(monitor: Monitor): Borrowed | undefined {
-    return this.#parts.places.borrowedFor(monitor);
+    return this.#deps.places.borrowedFor(monitor);
   }
 
   /** Called by the loop with each turn that it has applied. */
   observe({ borrows, votes }: Pick<Decisions, 'borrows' | 'votes'>): void {
-    const { places, onOpinion, log } = this.#parts;
+    const { places, onOpinion, log } = this.#deps;
     if (votes.some(({ effect }) => effect.vote === 'down')) places.refreshIfStale();
     for (const borrow of borrows) {
       const monitor = borrow.watched.definition.id;
@@ -60,7 +60,7 @@ export class SecondOpinions {
 
   async #gather(borrow: About<Borrow>): Promise<Opinion> {
     const { watched, effect } = borrow;
-    const { places, database, clock } = this.#parts;
+    const { places, database, clock } = this.#deps;
     const { round, expiresInMs } = effect;
     const isFailure = effect.own === 'down';
     await places.refresh();
@@ -98,7 +98,7 @@ export class SecondOpinions {
   }
 
   async #ownSide({ watched: { definition }, effect }: About<Borrow>) {
-    const { database, places } = this.#parts;
+    const { database, places } = this.#deps;
     const { round } = effect;
     const stored = await selectResults(database, [round]);
     const results = stored.flatMap(({ result, counted }) => (counted ? [result] : []));
@@ -112,7 +112,7 @@ export class SecondOpinions {
   }
 
   #placesOf({ members, relays }: Borrow): Place[] {
-    const { places } = this.#parts;
+    const { places } = this.#deps;
     return [
       ...places.functions.filter(({ key }) => members.some(({ region }) => region === key.region)),
       ...(relays && places.isRelaying ? [places.globalping] : []),

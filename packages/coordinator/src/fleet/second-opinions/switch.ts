@@ -13,18 +13,14 @@ import type { BorrowedPlaces } from './places.ts';
 /** Allows for a cold start. */
 const GREETING_MS = 10_000;
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'refresh'>;
   readonly borrowed: BorrowedPlaces;
 }
 
-export async function switchGlobalping(
-  parts: Parts,
-  enabled: boolean,
-  actor: Actor,
-): Promise<void> {
-  const { borrowed } = parts;
+export async function switchGlobalping(deps: Deps, enabled: boolean, actor: Actor): Promise<void> {
+  const { borrowed } = deps;
   if (borrowed.isFixed && enabled !== borrowed.isRelaying) {
     throw new TrustMonitorError('input.invalid', `TM_GLOBALPING is ${enabled ? 'off' : 'on'}`, {
       where: '/enabled',
@@ -32,18 +28,18 @@ export async function switchGlobalping(
     });
   }
   const action = enabled ? 'globalping.enabled' : 'globalping.disabled';
-  await store(parts, { ...borrowed.globalping.id, enabled, url: null }, action, actor);
+  await store(deps, { ...borrowed.globalping.id, enabled, url: null }, action, actor);
   if (enabled) await borrowed.globalping.reach(borrowed.stopping);
 }
 
 /** Throws `input.invalid` unless that very function answers at the URL. */
 export async function connectFunction(
-  parts: Parts,
+  deps: Deps,
   { agent, url }: { readonly agent: string; readonly url: string },
   actor: Actor,
 ): Promise<void> {
-  const { borrowed } = parts;
-  const place = borrowed.functionAt(await requireFunction(parts, agent), requireSecure(url));
+  const { borrowed } = deps;
+  const place = borrowed.functionAt(await requireFunction(deps, agent), requireSecure(url));
   await withTimeLimit(GREETING_MS, borrowed.stopping, (signal) => place.greet(signal)).catch(
     (error: unknown) => {
       throw new TrustMonitorError(
@@ -56,17 +52,17 @@ export async function connectFunction(
       );
     },
   );
-  await store(parts, { ...place.id, enabled: true, url }, 'function.connected', actor);
+  await store(deps, { ...place.id, enabled: true, url }, 'function.connected', actor);
 }
 
-export async function disconnectFunction(parts: Parts, agent: string, actor: Actor): Promise<void> {
-  await requireFunction(parts, agent);
+export async function disconnectFunction(deps: Deps, agent: string, actor: Actor): Promise<void> {
+  await requireFunction(deps, agent);
   const place = { kind: 'function', name: agent, enabled: false, url: null } as const;
-  await store(parts, place, 'function.disconnected', actor);
+  await store(deps, place, 'function.disconnected', actor);
 }
 
 async function store(
-  { database, borrowed }: Parts,
+  { database, borrowed }: Deps,
   place: Omit<StoredPlace, 'wasReached'>,
   action: string,
   actor: Actor,
@@ -80,7 +76,7 @@ async function store(
 }
 
 async function requireFunction(
-  { borrowed, keyRings, database }: Parts,
+  { borrowed, keyRings, database }: Deps,
   agent: string,
 ): Promise<FunctionKey> {
   await keyRings.refresh(database);

@@ -6,17 +6,17 @@ import type { ReportKey } from '../../core/keys/report-key.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
-import { signing, type SigningParts } from '../../core/signing/signing.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import { signing, type SigningDeps } from '../../core/signing/signing.ts';
 
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;
 
-interface PlannerParts extends Omit<SigningParts, 'signer'>, TaskParts {
+interface PlannerDeps extends Omit<SigningDeps, 'signer'>, TaskDeps {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
 }
 
-export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
+export class MaintenancePlanner extends PeriodicTask<PlannerDeps> {
   protected readonly schedule = { everyMs: 60_000 };
   protected readonly failure = 'cannot announce maintenance';
 

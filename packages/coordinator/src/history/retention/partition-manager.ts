@@ -28,24 +28,24 @@ export const PACKED_AFTER_MS = [
   ['verdict_hour', IN_ROWS_MS.hour + DAY_MS],
 ] as const;
 
-export interface PartitionKeeperParts extends Clocks {
+export interface PartitionManagerDeps extends Clocks {
   readonly database: Database;
   readonly log: Logger;
   readonly retention: Retention;
 }
 
-export class PartitionKeeper {
-  readonly #parts: PartitionKeeperParts;
+export class PartitionManager {
+  readonly #deps: PartitionManagerDeps;
   #timer: NodeJS.Timeout | null = null;
   #dropping: Promise<void> = Promise.resolve();
 
-  constructor(parts: PartitionKeeperParts) {
-    this.#parts = parts;
+  constructor(deps: PartitionManagerDeps) {
+    this.#deps = deps;
   }
 
   /** A failure at startup is fatal. Later failures are logged, and leave days to fix the cause. */
   async start(): Promise<void> {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     await this.#makeAhead();
     this.#dropping = this.#drop();
     this.#timer = setInterval(() => {
@@ -58,7 +58,7 @@ export class PartitionKeeper {
   }
 
   async #makeAhead(): Promise<void> {
-    const { database, clock, log } = this.#parts;
+    const { database, clock, log } = this.#deps;
     const waiting = await ensurePartitions(database, clock());
     if (waiting > 0) log.warn({ waiting }, 'partitions wait for a backup or a long query to end');
   }
@@ -70,7 +70,7 @@ export class PartitionKeeper {
 
   /** Never at the start: a failed upgrade may still roll back to a release that cannot read the archive. */
   async #archive(): Promise<void> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     await archiveLog(database).catch((error: unknown) => {
       log.warn({ err: error }, 'cannot archive the log; retrying in an hour');
     });
@@ -81,7 +81,7 @@ export class PartitionKeeper {
    * for them are in the default partition, so their day gets its own before older ones go. False if it is locked.
    */
   async #markPending(sinceMs = Infinity): Promise<boolean> {
-    const { database, settled } = this.#parts;
+    const { database, settled } = this.#deps;
     if (sinceMs >= settled() - DAY_MS) return true;
     const day = Math.floor(sinceMs / DAY_MS);
     return (await ensurePartitionsBetween(database, day - 1, day)) === 0;
@@ -89,7 +89,7 @@ export class PartitionKeeper {
 
   /** Partitions that are in use are retried in an hour. */
   async #drop(): Promise<void> {
-    const { database, settled, log, retention } = this.#parts;
+    const { database, settled, log, retention } = this.#deps;
     try {
       const pending = await selectOldestPending(database, await selectWholeSince(database));
       if (!(await this.#markPending(pending.round))) return;

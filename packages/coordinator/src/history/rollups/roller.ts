@@ -26,7 +26,7 @@ const LONGEST_YIELD_MS = 500;
  */
 const PROBATION_MS = HOUR_MS;
 
-interface RollerParts extends Clocks {
+interface RollerDeps extends Clocks {
   readonly database: Database;
   readonly log: Logger;
   readonly retention: Retention;
@@ -36,7 +36,7 @@ interface RollerParts extends Clocks {
 }
 
 export class Roller {
-  readonly #parts: RollerParts;
+  readonly #deps: RollerDeps;
   #probationFromMs: number;
   readonly #repeater = new Repeater(async () =>
     (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS,
@@ -45,9 +45,9 @@ export class Roller {
   /** The latest sweep of rollups: its hour, and the monitor after which it goes on, if it has not ended. */
   #sweep: { hour: number; after: string | null } = { hour: 0, after: null };
 
-  constructor(parts: RollerParts) {
-    this.#parts = parts;
-    this.#probationFromMs = parts.settled();
+  constructor(deps: RollerDeps) {
+    this.#deps = deps;
+    this.#probationFromMs = deps.settled();
   }
 
   start(): void {
@@ -61,7 +61,7 @@ export class Roller {
 
   /** One pass. Work that fails stays queued for the next. Returns whether the slice was too short. */
   async roll(): Promise<boolean> {
-    const { database, clock, settled, log, retention, heldShards } = this.#parts;
+    const { database, clock, settled, log, retention, heldShards } = this.#deps;
     try {
       const held = heldShards();
       if (held.length === 0) return false;
@@ -83,7 +83,7 @@ export class Roller {
 
   /** Rollups become old enough on the hour. */
   async #packRollups(pace: Pace, shards: Shards): Promise<void> {
-    const { database, settled } = this.#parts;
+    const { database, settled } = this.#deps;
     const nowMs = settled();
     const hour = Math.floor(nowMs / HOUR_MS);
     if (this.#sweep.after === null && this.#sweep.hour !== hour) this.#sweep = { hour, after: '' };
@@ -93,7 +93,7 @@ export class Roller {
   }
 
   async #yield(): Promise<boolean> {
-    await yieldToChecks(this.#parts.lagMs, LONGEST_YIELD_MS);
+    await yieldToChecks(this.#deps.lagMs, LONGEST_YIELD_MS);
     return !this.#isStopping;
   }
 }

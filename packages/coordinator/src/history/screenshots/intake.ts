@@ -9,14 +9,14 @@ import { deleteCapturesBefore, deleteSurplus, insertCapture } from './captures-t
 const KEPT_ROUNDS = 4;
 const KEPT_DAYS = 30;
 
-interface IntakeParts {
+interface IntakeDeps {
   readonly bus: Bus;
   readonly database: Database;
   readonly log: Logger;
 }
 
 /** Returns a function that unsubscribes. */
-export function takeCaptures({ bus, database, log }: IntakeParts): () => void {
+export function takeCaptures({ bus, database, log }: IntakeDeps): () => void {
   const take = async (agent: string, capture: Capture): Promise<boolean> => {
     const screenshot =
       capture.screenshot === null ? null : Buffer.from(capture.screenshot, 'base64');

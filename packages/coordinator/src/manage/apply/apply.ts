@@ -2,13 +2,13 @@
 import type { PlanResult } from '@trustmonitor/protocol';
 import { changeSigned } from '../../alerting/incidents/signed-change.ts';
 import { runningAfter } from '../../history/maintenance/running.ts';
-import type { MonitorChangeParts } from '../monitors/change.ts';
+import type { MonitorChangeDeps } from '../monitors/change.ts';
 import type { Applying } from '../../platform/resources/index.ts';
 import type { PageDirectory } from '../../publishing/status-pages/definitions/directory.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { Plan } from './plan.ts';
 
-interface ApplyParts extends MonitorChangeParts {
+interface ApplyDeps extends MonitorChangeDeps {
   readonly directory: Pick<PageDirectory, 'refresh'>;
 }
 
@@ -20,16 +20,16 @@ interface Applier extends Applying {
   readonly confirm: () => Promise<void> | undefined;
 }
 
-export async function applyPlan(parts: ApplyParts, plan: Plan, by: Applier): Promise<PlanResult> {
+export async function applyPlan(deps: ApplyDeps, plan: Plan, by: Applier): Promise<PlanResult> {
   const { actor, reach, requireScope, onWritten, confirm } = by;
-  const result = await changeSigned(parts, actor, async (tx, change) => {
+  const result = await changeSigned(deps, actor, async (tx, change) => {
     const applied = await plan.apply(tx, { ...change, requireScope }, onWritten);
     const running = await runningAfter(tx, applied, change.nowMs, reach);
     await confirm();
     return { ...applied, ...running };
   });
   const written = result.changes.filter(({ action }) => action !== 'unchanged');
-  parts.cycle.monitorsChanged(written.map(({ id }) => id));
-  if (plan.body.statusPages !== undefined) await parts.directory.refresh();
+  deps.cycle.monitorsChanged(written.map(({ id }) => id));
+  if (plan.body.statusPages !== undefined) await deps.directory.refresh();
   return result;
 }

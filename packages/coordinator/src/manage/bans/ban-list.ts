@@ -9,7 +9,7 @@ import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
 import { hasActiveBans, insertBan, selectActiveBans, selectLastBan } from './bans-table.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 
-export interface BanListParts {
+export interface BanListDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly policy: CallerPolicy;
@@ -25,13 +25,13 @@ interface OwnBan {
 }
 
 export class BanList {
-  readonly #parts: BanListParts;
+  readonly #deps: BanListDeps;
   /** The end of each stored ban by subject, as of the last refresh. */
   #read = new Map<string, number>();
   readonly #own = new Map<string, OwnBan>();
 
-  constructor(parts: BanListParts) {
-    this.#parts = parts;
+  constructor(deps: BanListDeps) {
+    this.#deps = deps;
   }
 
   /** The ban's end as Unix time in ms; 0 if not banned. */
@@ -41,7 +41,7 @@ export class BanList {
 
   /** Reloads active bans. Returns the callers whose bans were lifted early. */
   async refresh(): Promise<string[]> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     if (this.#read.size + this.#own.size === 0 && !(await hasActiveBans(database))) return [];
     const written = [...this.#own].filter(([, { isWritten }]) => isWritten);
     const active = await selectActiveBans(database);
@@ -52,7 +52,7 @@ export class BanList {
       if (this.#own.get(subject) === ban) this.#own.delete(subject);
     }
     this.#read = new Map(active.map(({ subject, until }) => [subject, until.getTime()]));
-    const nowMs = this.#parts.clock();
+    const nowMs = this.#deps.clock();
     this.#settle(nowMs);
     const wereBanned = [...before].filter(([, until]) => until > nowMs);
     return wereBanned.map(([subject]) => subject).filter((subject) => this.until(subject) <= nowMs);
@@ -65,7 +65,7 @@ export class BanList {
   async start(subject: string, ban: Ban): Promise<Ban> {
     const own: OwnBan = { until: ban.until, isWritten: false };
     this.#own.set(subject, own);
-    const held = await this.#parts.database.transaction((tx) => this.#write(tx, subject, ban));
+    const held = await this.#deps.database.transaction((tx) => this.#write(tx, subject, ban));
     own.until = held.until;
     own.isWritten = true;
     return held;
@@ -83,7 +83,7 @@ export class BanList {
   }
 
   async #write(tx: Queryable, subject: string, ban: Ban): Promise<Ban> {
-    const { clock, policy } = this.#parts;
+    const { clock, policy } = this.#deps;
     await lockById(tx, 'ban', subject);
     const newest = await selectLastBan(tx, subject);
     const last =

@@ -19,7 +19,7 @@ import { selectChannels } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { lockMonitors, selectMonitors, type StoredMonitor } from '../../platform/store/monitors.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
-import type { Editor, MonitorChangeParts } from './change.ts';
+import type { Editor, MonitorChangeDeps } from './change.ts';
 import { removeMonitors, writeLocked, type Writer } from './monitors.ts';
 import { requireWritable, type Reach } from '../../platform/teams/index.ts';
 
@@ -112,17 +112,17 @@ export async function previewBulk(
 
 /** `confirm` is asked last before the commit: a long change may outlive its permission. */
 export async function changeMonitors(
-  parts: MonitorChangeParts,
+  deps: MonitorChangeDeps,
   input: BulkInput,
   { actor, reach }: Editor,
   confirm: () => Promise<void> | undefined,
 ): Promise<Changes> {
-  const changes = await changeSigned(parts, actor, async (tx, by) => {
-    const made = await applyBulk(tx, input, parts.secretBox, { ...by, reach });
+  const changes = await changeSigned(deps, actor, async (tx, by) => {
+    const made = await applyBulk(tx, input, deps.secretBox, { ...by, reach });
     await confirm();
     return made;
   });
-  parts.cycle.monitorsChanged(changes.map(({ id }) => id));
+  deps.cycle.monitorsChanged(changes.map(({ id }) => id));
   return changes;
 }
 

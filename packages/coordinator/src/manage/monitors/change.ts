@@ -1,7 +1,7 @@
 /** Creates, replaces, edits or deletes one monitor: one transaction each, with its audit entry. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { requireDependencies } from '../../alerting/routing/dependencies.ts';
-import { changeSigned, type SignedChangeParts } from '../../alerting/incidents/signed-change.ts';
+import { changeSigned, type SignedChangeDeps } from '../../alerting/incidents/signed-change.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
@@ -14,7 +14,7 @@ import { removeMonitors, requireChannels, writeMonitor } from './monitors.ts';
 import { requireWritable, takenId, type Reach } from '../../platform/teams/index.ts';
 import { requireCallees } from '../../alerting/on-call/own-alerts.ts';
 
-export interface MonitorChangeParts extends SignedChangeParts {
+export interface MonitorChangeDeps extends SignedChangeDeps {
   readonly secretBox: SecretBox;
   readonly cycle: { monitorsChanged(ids: readonly string[]): void };
 }
@@ -34,12 +34,12 @@ export async function requireMonitor(db: Queryable, id: string): Promise<StoredM
 
 /** Throws `monitor.exists`. */
 export function createMonitor(
-  parts: MonitorChangeParts,
+  deps: MonitorChangeDeps,
   prepared: PreparedMonitor,
   by: Editor,
 ): Promise<void> {
   const { id } = prepared.definition;
-  return replaceMonitor(parts, prepared, by, (stored) => {
+  return replaceMonitor(deps, prepared, by, (stored) => {
     if (stored === null) return;
     throw new TrustMonitorError('monitor.exists', `there is a monitor ${id} already`, {
       where: '/id',
@@ -50,13 +50,13 @@ export function createMonitor(
 
 /** Creates it if it does not exist. */
 export async function replaceMonitor(
-  parts: MonitorChangeParts,
+  deps: MonitorChangeDeps,
   prepared: PreparedMonitor,
   { actor, reach }: Editor,
   precondition: Precondition,
 ): Promise<void> {
   const { id, enabled } = prepared.definition;
-  await changeSigned(parts, actor, async (tx, { closings }) => {
+  await changeSigned(deps, actor, async (tx, { closings }) => {
     await shareLock(tx, 'telling');
     await requireReferences(tx, prepared, reach);
     if (!enabled) await closings.expect([id]);
@@ -64,37 +64,37 @@ export async function replaceMonitor(
     // Another team may have taken the id before it was locked.
     await requireWritable(tx, reach, prepared.definition);
     precondition(await selectMonitor(tx, id));
-    await writeMonitor(tx, prepared, parts.secretBox, { actor, closings });
+    await writeMonitor(tx, prepared, deps.secretBox, { actor, closings });
   });
-  parts.cycle.monitorsChanged([id]);
+  deps.cycle.monitorsChanged([id]);
 }
 
 /** `edit` makes the new revision from the locked one. Throws `not_found`. */
 export async function editMonitor(
-  parts: MonitorChangeParts,
+  deps: MonitorChangeDeps,
   id: string,
   { actor, reach }: Editor,
   edit: (stored: StoredMonitor) => PreparedMonitor,
 ): Promise<void> {
-  await changeSigned(parts, actor, async (tx, { closings }) => {
+  await changeSigned(deps, actor, async (tx, { closings }) => {
     await shareLock(tx, 'telling');
     await closings.expect([id]);
     await lockMonitor(tx, id);
     const prepared = edit(await requireMonitor(tx, id));
     await requireReferences(tx, prepared, reach);
-    await writeMonitor(tx, prepared, parts.secretBox, { actor, closings });
+    await writeMonitor(tx, prepared, deps.secretBox, { actor, closings });
   });
-  parts.cycle.monitorsChanged([id]);
+  deps.cycle.monitorsChanged([id]);
 }
 
 /** Also closes its open incident. Throws `not_found`. */
 export async function deleteMonitor(
-  parts: MonitorChangeParts,
+  deps: MonitorChangeDeps,
   id: string,
   { actor, reach }: Editor,
   precondition: Precondition,
 ): Promise<void> {
-  await changeSigned(parts, actor, async (tx, change) => {
+  await changeSigned(deps, actor, async (tx, change) => {
     await requireDependencies(tx, { written: [], removed: [id], reach });
     await change.closings.expect([id]);
     // Serialises the deletion with the opening of an incident.
@@ -104,7 +104,7 @@ export async function deleteMonitor(
     precondition(stored);
     await removeMonitors(tx, [stored], change);
   });
-  parts.cycle.monitorsChanged([id]);
+  deps.cycle.monitorsChanged([id]);
 }
 
 /** Checks that the monitor's channels and dependencies exist, and are within reach. */

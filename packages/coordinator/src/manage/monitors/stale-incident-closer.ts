@@ -5,17 +5,17 @@ import type { ReportKey } from '../../core/keys/report-key.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import { selectPausedIncidents } from '../../platform/store/incidents.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { signing } from '../../core/signing/signing.ts';
 
-interface StaleIncidentCloserParts extends TaskParts {
+interface StaleIncidentCloserDeps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
   readonly reportKey: Pick<ReportKey, 'forRecords'>;
   readonly isLogged: boolean;
   readonly apiUrl: string;
 }
 
-export class StaleIncidentCloser extends PeriodicTask<StaleIncidentCloserParts> {
+export class StaleIncidentCloser extends PeriodicTask<StaleIncidentCloserDeps> {
   protected readonly schedule = { everyMs: DAY_MS, retryMs: 60_000 };
   protected readonly failure = 'cannot close the incidents of paused monitors';
 

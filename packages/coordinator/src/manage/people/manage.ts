@@ -9,7 +9,7 @@ import { hashToken, newSecret } from '../../platform/runtime/token.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { deleteCredentials, deleteLinks } from '../../platform/accounts/credentials-table.ts';
 import { makeLink, type NewLink } from '../sign-in/accounts/links.ts';
-import type { AccountParts } from '../sign-in/accounts/parts.ts';
+import type { AccountDeps } from '../sign-in/accounts/parts.ts';
 import { deleteSessionsOf } from '../sign-in/sessions-table.ts';
 import { insertToken, revokeToken } from '../../platform/accounts/tokens-table.ts';
 import { revoke, revokeMadeBy } from '../sign-in/tokens.ts';
@@ -36,11 +36,11 @@ export interface Admin extends Asker {
   readonly actor: Actor;
 }
 
-export function invite(parts: AccountParts, input: InvitationInput, by: Admin): Promise<NewLink> {
+export function invite(deps: AccountDeps, input: InvitationInput, by: Admin): Promise<NewLink> {
   const email = input.email.toLowerCase();
   const { name = email.slice(0, email.indexOf('@')).slice(0, 100), roles } = input;
   const { actor } = by;
-  return parts.database.transaction(async (tx) => {
+  return deps.database.transaction(async (tx) => {
     await requireValidRoles(tx, roles, by);
     await lockById(tx, 'person', email);
     if ((await findAccount(tx, email)) !== null) {
@@ -56,22 +56,22 @@ export function invite(parts: AccountParts, input: InvitationInput, by: Admin): 
     await replaceRoles(tx, token, roles);
     await insertAudit(tx, { actor, action: 'user.invited', subject: email, detail: { roles } });
     const account = found(await findAccount(tx, email), `user ${email}`);
-    return makeLink(tx, parts, { account, purpose: 'invitation', madeBy: by.token.id }, actor);
+    return makeLink(tx, deps, { account, purpose: 'invitation', madeBy: by.token.id }, actor);
   });
 }
 
 /** A new invitation for somebody who has not joined yet, or else a link that replaces their sign-in. */
-export function renewLink(parts: AccountParts, named: string, by: Admin): Promise<NewLink> {
-  return parts.database.transaction(async (tx) => {
+export function renewLink(deps: AccountDeps, named: string, by: Admin): Promise<NewLink> {
+  return deps.database.transaction(async (tx) => {
     const account = requireInvited(await lockManaged(tx, named, by), 'is reset');
     const purpose = account.lastSeenAt === null ? 'invitation' : 'recovery';
-    return makeLink(tx, parts, { account, purpose, madeBy: by.token.id }, by.actor);
+    return makeLink(tx, deps, { account, purpose, madeBy: by.token.id }, by.actor);
   });
 }
 
 /** Applies from the next request. Their API tokens that can do more than the new roles are revoked. */
 export function changeRoles(
-  { database }: AccountParts,
+  { database }: AccountDeps,
   named: string,
   roles: readonly RoleGrant[],
   by: Admin,
@@ -94,7 +94,7 @@ export function changeRoles(
 }
 
 /** Ends their sessions, streams, links and passkeys, and the API tokens that they created. */
-export async function removeUser({ database }: AccountParts, named: string, by: Admin) {
+export async function removeUser({ database }: AccountDeps, named: string, by: Admin) {
   const { actor } = by;
   const listed = await requireManaged(database, named, by);
   if (listed.kind === 'token') return revoke(database, listed.token, by.token.scopes, actor);

@@ -33,7 +33,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 /** How long a finished job may take to come back, as in rounds. */
 const SETTLE_MS = 1_000;
 
-interface CheckParts {
+interface CheckDeps {
   readonly bus: Bus;
   readonly roster: AgentRoster;
   readonly keyRings: KeyRings;
@@ -67,7 +67,7 @@ export function auditCheck(
 
 export class CheckRun {
   readonly #check: OneOffCheck;
-  readonly #parts: CheckParts;
+  readonly #deps: CheckDeps;
   readonly #emit: (event: CheckEvent) => void;
   readonly #digest: string;
   readonly #shard: number;
@@ -76,18 +76,18 @@ export class CheckRun {
   readonly #startedAt: number;
   #done: () => void = () => undefined;
 
-  constructor(check: OneOffCheck, parts: CheckParts, emit: (event: CheckEvent) => void) {
+  constructor(check: OneOffCheck, deps: CheckDeps, emit: (event: CheckEvent) => void) {
     this.#check = check;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#emit = emit;
     this.#digest = checkDigest(check.definition.check);
     this.#shard = fnv1a(check.id) % SHARD_COUNT;
-    this.#startedAt = parts.clock();
+    this.#startedAt = deps.clock();
   }
 
   /** Resolves when every region has voted, the timeout expires, or `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { bus, roster } = this.#parts;
+    const { bus, roster } = this.#deps;
     const { timeoutMs } = this.#check.definition.check;
     const results = onBatch(bus, this.#shard, (agent, message) => this.#receive(agent, message));
     const timer = setTimeout(() => this.#done(), timeoutMs + SETTLE_MS);
@@ -133,7 +133,7 @@ export class CheckRun {
     const { warn } = definition;
     return asked.map(({ region }) => ({
       v: 1,
-      network: this.#parts.keyRings.ring.network,
+      network: this.#deps.keyRings.ring.network,
       round: id,
       monitor: ONE_OFF,
       region,
@@ -143,7 +143,7 @@ export class CheckRun {
       expiresInMs: definition.check.timeoutMs,
       check: { digest: this.#digest, definition: definition.check },
       secrets,
-      ...(warn !== undefined && this.#parts.roster.takesWarn(region) ? { warn } : {}),
+      ...(warn !== undefined && this.#deps.roster.takesWarn(region) ? { warn } : {}),
       resultFormat: RESULT_FORMAT,
     }));
   }
@@ -153,10 +153,10 @@ export class CheckRun {
     if (!Buffer.from(message.buffer, message.byteOffset, message.length).includes(this.#check.id)) {
       return;
     }
-    const arrivedAtMs = this.#parts.clock();
+    const arrivedAtMs = this.#deps.clock();
     const intake = takeIn(
       { agent, message, shard: this.#shard, arrivedAtMs },
-      this.#parts.keyRings.ring,
+      this.#deps.keyRings.ring,
     );
     if (!intake.accepted) return;
     for (const leaf of intake.opened.leaves) this.#take(leaf, intake.opened, arrivedAtMs);
@@ -197,7 +197,7 @@ export class CheckRun {
     this.#emit({
       type: 'check.verdict',
       id,
-      at: formatTimestamp(this.#parts.clock()),
+      at: formatTimestamp(this.#deps.clock()),
       verdict: verdict === 'pending' ? 'unknown' : verdict,
       required,
       up: regions('up'),

@@ -7,20 +7,20 @@
  */
 import type { Logger } from 'pino';
 
-export interface Duty {
+export interface LeaderTask {
   /** May be called again after `stop`. */
   start(): Promise<void> | void;
   stop(): Promise<void> | void;
 }
 
-export class Duties {
-  readonly #duties: readonly Duty[];
+export class LeaderTasks {
+  readonly #duties: readonly LeaderTask[];
   readonly #log: Logger;
-  #started: Duty[] = [];
+  #started: LeaderTask[] = [];
   #last: Promise<void> = Promise.resolve();
 
-  constructor(duties: readonly Duty[], log: Logger) {
-    this.#duties = duties;
+  constructor(leaderTasks: readonly LeaderTask[], log: Logger) {
+    this.#duties = leaderTasks;
     this.#log = log;
   }
 

@@ -51,7 +51,7 @@ const MARGIN = 0.1;
 /** A coordinator that is silent for this fraction of a lease gets no shards. */
 const LIVE = 0.5;
 
-export interface KeeperParts {
+export interface KeeperDeps {
   /** Its own connection: a renewal must not wait for decisions. */
   readonly database: Database;
   readonly me: Registration;
@@ -67,14 +67,14 @@ export interface KeeperParts {
   readonly times?: LeaseTimes | undefined;
 }
 
-export class LeaseKeeper {
-  readonly #parts: KeeperParts;
+export class LeaseManager {
+  readonly #deps: KeeperDeps;
   readonly #times: LeaseTimes;
   readonly #repeater = new Repeater(async () => {
     try {
       return (await this.#step()).nextInMs;
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot renew leases');
+      this.#deps.log.warn({ err: error }, 'cannot renew leases');
       return this.#times.stepMs;
     }
   });
@@ -84,9 +84,9 @@ export class LeaseKeeper {
   #freshUntil = -Infinity;
   #shardCount = SHARD_COUNT;
 
-  constructor(parts: KeeperParts) {
-    this.#parts = parts;
-    this.#times = parts.times ?? TIMES;
+  constructor(deps: KeeperDeps) {
+    this.#deps = deps;
+    this.#times = deps.times ?? TIMES;
   }
 
   /** Whether its leases are known to be valid. */
@@ -101,7 +101,7 @@ export class LeaseKeeper {
 
   /** Takes its share of the free shards, and resolves once they are loaded. */
   async start(): Promise<void> {
-    const { database, me } = this.#parts;
+    const { database, me } = this.#deps;
     await forgetDeadCoordinators(database);
     await evictNamesakes(database, me);
     const { watched, nextInMs } = await this.#step();
@@ -118,7 +118,7 @@ export class LeaseKeeper {
   /** Releases all shards for immediate takeover. Call only after the loop has stopped. */
   async stop(): Promise<void> {
     await this.#repeater.stop();
-    const { database, me, log } = this.#parts;
+    const { database, me, log } = this.#deps;
     try {
       await releaseShards(database, me.id, null);
       await deregister(database, me.id);
@@ -130,7 +130,7 @@ export class LeaseKeeper {
 
   /** `watched` resolves once new shards are loaded; renewals do not wait for it. */
   async #step(): Promise<{ watched: Promise<unknown>; nextInMs: number }> {
-    const { database, me, brokerLink } = this.#parts;
+    const { database, me, brokerLink } = this.#deps;
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
     const broker = brokerLink.at(askedAt);
@@ -152,12 +152,12 @@ export class LeaseKeeper {
   #renewed(askedAt: number): void {
     const wasFresh = this.isFresh;
     this.#freshUntil = askedAt + this.#times.ttlMs * (1 - MARGIN);
-    if (!wasFresh) this.#parts.onFresh();
+    if (!wasFresh) this.#deps.onFresh();
   }
 
   /** Syncs the tenant with the leases in the database. */
   #follow(owned: Epochs): Promise<unknown>[] {
-    const { tenant, log } = this.#parts;
+    const { tenant, log } = this.#deps;
     for (const [shard, epoch] of this.#mine) {
       if (owned.get(shard) === epoch) continue;
       if (owned.has(shard)) log.info({ shard, epoch }, 'shard has a new epoch; reloading it');
@@ -175,7 +175,7 @@ export class LeaseKeeper {
   /** The turn in progress ends first; meanwhile the lease is renewed as before. */
   async #release(shard: number): Promise<void> {
     if (this.#releasing.has(shard)) return;
-    const { database, me, tenant, log } = this.#parts;
+    const { database, me, tenant, log } = this.#deps;
     this.#releasing.add(shard);
     this.#mine.delete(shard);
     try {

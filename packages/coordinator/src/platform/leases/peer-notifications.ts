@@ -20,7 +20,7 @@ const POLL_EVERY_MS = 5_000;
 const REACH_BACK_MS = 60_000;
 const RECONNECT_MS = 1_000;
 
-export interface PeerNotificationParts {
+export interface PeerNotificationDeps {
   readonly database: Database;
   readonly databaseUrl: string;
   readonly held: () => Epochs;
@@ -31,7 +31,7 @@ export interface PeerNotificationParts {
 }
 
 export class PeerNotifications {
-  readonly #parts: PeerNotificationParts;
+  readonly #deps: PeerNotificationDeps;
   #listener: Listener | null = null;
   #polledAtMs: number | null = null;
   #ticker: Ticker | null = null;
@@ -40,8 +40,8 @@ export class PeerNotifications {
   #connecting: Promise<void> = Promise.resolve();
   #stopping = false;
 
-  constructor(parts: PeerNotificationParts) {
-    this.#parts = parts;
+  constructor(deps: PeerNotificationDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
@@ -62,7 +62,7 @@ export class PeerNotifications {
   }
 
   async #connect(): Promise<void> {
-    const { databaseUrl, on, log } = this.#parts;
+    const { databaseUrl, on, log } = this.#deps;
     try {
       this.#listener = await openListener(databaseUrl, {
         onNotice: (channel, payload) => on[channel](payload),
@@ -84,7 +84,7 @@ export class PeerNotifications {
 
   /** Finds monitors whose loaded revision is outdated. */
   async #poll(): Promise<void> {
-    const { database, held, revisionOf, on, log } = this.#parts;
+    const { database, held, revisionOf, on, log } = this.#deps;
     try {
       const sinceMs = (this.#polledAtMs ?? Date.now()) - REACH_BACK_MS;
       const found = await selectChangedMonitors(database, [...held().keys()], sinceMs);

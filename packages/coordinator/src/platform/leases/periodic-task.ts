@@ -3,20 +3,20 @@ import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import type { Database } from '../store/database.ts';
-import type { Duty } from './leader-tasks.ts';
+import type { LeaderTask } from './leader-tasks.ts';
 
-export interface TaskParts {
+export interface TaskDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-export abstract class PeriodicTask<Parts extends TaskParts = TaskParts> implements Duty {
+export abstract class PeriodicTask<Deps extends TaskDeps = TaskDeps> implements LeaderTask {
   /** By default the first run starts at once, and a retry waits `everyMs`. */
   protected abstract readonly schedule: { everyMs: number; firstInMs?: number; retryMs?: number };
   /** The log message for a failed run. */
   protected abstract readonly failure: string;
-  protected readonly parts: Parts;
+  protected readonly parts: Deps;
   /** Lets a long run end early. */
   protected isStopping = false;
   readonly #repeater = new Repeater(async () => {
@@ -30,8 +30,8 @@ export abstract class PeriodicTask<Parts extends TaskParts = TaskParts> implemen
     }
   });
 
-  constructor(parts: Parts) {
-    this.parts = parts;
+  constructor(deps: Deps) {
+    this.parts = deps;
   }
 
   abstract run(): Promise<void>;

@@ -9,7 +9,7 @@ import { Repeater } from '../runtime/repeater.ts';
 import { openDatabase, type Database, type Queryable } from './database.ts';
 import { onNetworkTime } from './network-time.ts';
 
-export interface ReplicaParts {
+export interface ReplicaDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Logger;
@@ -19,18 +19,18 @@ const CHECK_EVERY_MS = 2_000;
 const MAX_LAG_MS = 10_000;
 
 /** Returns the primary if no replica is configured. Transactions always run on the primary. */
-export function openReader(url: string | null, parts: ReplicaParts, closing: Closing): Database {
-  if (url === null) return parts.database;
-  const replica = new ReadReplica(url, parts);
+export function openReader(url: string | null, deps: ReplicaDeps, closing: Closing): Database {
+  if (url === null) return deps.database;
+  const replica = new ReadReplica(url, deps);
   const checks = new Repeater(() => replica.check().then(() => CHECK_EVERY_MS));
   checks.start();
   closing.add(() => checks.stop().then(() => replica.close()));
-  return { ...parts.database, query: replica.query };
+  return { ...deps.database, query: replica.query };
 }
 
 export class ReadReplica implements Queryable {
   readonly #url: string;
-  readonly #parts: ReplicaParts;
+  readonly #deps: ReplicaDeps;
   #replica: Database | null = null;
   /** Recent positions of the primary's write-ahead log. */
   #marks: { readonly atMs: number; readonly lsn: bigint }[] = [];
@@ -38,13 +38,13 @@ export class ReadReplica implements Queryable {
   #currentAtMs = -Infinity;
   #problem: string | null | undefined;
 
-  constructor(url: string, parts: ReplicaParts) {
+  constructor(url: string, deps: ReplicaDeps) {
     this.#url = url;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   readonly query: Queryable['query'] = async (text, values) => {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     if (this.#replica !== null && clock() - this.#currentAtMs <= MAX_LAG_MS) {
       try {
         return await this.#replica.query(text, values);
@@ -65,7 +65,7 @@ export class ReadReplica implements Queryable {
   }
 
   async #findProblem(): Promise<string | null> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     const time = { clock, settled: clock, isDatabaseOff: false };
     this.#replica ??= onNetworkTime(await openDatabase({ url: this.#url }), time);
     const atMs = clock();
@@ -85,7 +85,7 @@ export class ReadReplica implements Queryable {
   }
 
   #note(problem: string | null): void {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     if (problem !== null) this.#currentAtMs = -Infinity;
     if (problem === this.#problem) return;
     this.#problem = problem;

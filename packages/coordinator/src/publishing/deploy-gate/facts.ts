@@ -33,7 +33,7 @@ const WINDOWS_MS: readonly number[] = [30_000, 120_000, 600_000, 3_600_000];
 /** A live coordinator refreshes its hold regularly; a dead one does not. */
 const HELD_NOTED_MS = 60_000;
 
-export interface FactsParts {
+export interface FactsDeps {
   readonly database: Queryable;
   readonly isLogged: boolean;
   readonly fleet: Fleet;
@@ -49,7 +49,7 @@ export interface GateQuestion extends Pick<GateFacts, 'service' | 'stage' | 'ver
 export async function collectFacts(
   question: GateQuestion,
   nowMs: number,
-  { database, isLogged, fleet }: FactsParts,
+  { database, isLogged, fleet }: FactsDeps,
 ): Promise<GateFacts> {
   const { service, stage, version } = question;
   const traffic = await stageTraffic(database, question, nowMs);

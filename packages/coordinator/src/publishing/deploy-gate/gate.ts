@@ -23,7 +23,7 @@ import type { Fleet } from './objectives.ts';
 import type { OpaSettings } from './opa.ts';
 import { judgeFacts, type Judgement } from './policy.ts';
 import type { GateStats } from './stats.ts';
-import { logSigned, signing, type SigningParts } from '../../core/signing/signing.ts';
+import { logSigned, signing, type SigningDeps } from '../../core/signing/signing.ts';
 
 export interface GateSettings {
   /** The thresholds of each stage. */
@@ -32,7 +32,7 @@ export interface GateSettings {
   readonly opa: OpaSettings | null;
 }
 
-export interface GateParts extends SigningParts {
+export interface GateDeps extends SigningDeps {
   readonly gate: GateSettings;
   readonly fleet: Fleet;
   readonly stats: GateStats;
@@ -42,9 +42,9 @@ export interface GateParts extends SigningParts {
 export async function askGate(
   input: GateInput,
   actor: Actor,
-  parts: GateParts,
+  deps: GateDeps,
 ): Promise<StoredDecision> {
-  const { stages, opa } = parts.gate;
+  const { stages, opa } = deps.gate;
   const stage = input.stage ?? DEFAULT_STAGE;
   const thresholds = thresholdsOf(stage, stages);
   const question: GateQuestion = {
@@ -54,11 +54,11 @@ export async function askGate(
     windowMs: input.windowMs ?? null,
     maxP99Us: thresholds.maxP99Us,
   };
-  const facts = await collectFacts(question, parts.clock(), parts);
+  const facts = await collectFacts(question, deps.clock(), deps);
   const { judgement, fault } = await judgeFacts(facts, thresholds, opa);
   const decided = { facts, thresholds, ...judgement };
-  const decision = await signing(parts, (tx, ring) => write(tx, ring, decided, actor, parts));
-  parts.stats.count(decision.outcome, fault);
+  const decision = await signing(deps, (tx, ring) => write(tx, ring, decided, actor, deps));
+  deps.stats.count(decision.outcome, fault);
   return decision;
 }
 
@@ -79,7 +79,7 @@ async function write(
   ring: RingReference,
   decided: Decided,
   actor: Actor,
-  { clock, network, signer, isLogged }: GateParts,
+  { clock, network, signer, isLogged }: GateDeps,
 ): Promise<StoredDecision> {
   const { facts, outcome, reasons, policy } = decided;
   const nowMs = clock();

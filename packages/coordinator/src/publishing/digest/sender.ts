@@ -4,15 +4,15 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';
 import { digestMail } from './mail.ts';
 import { dueWeekEndMs, readWeek, type Week } from './week.ts';
-import { PeriodicTask, type TaskParts } from '../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 
-interface DigestParts extends TaskParts {
+interface DigestDeps extends TaskDeps {
   readonly secretBox: SecretBox;
   readonly publicUrl: string;
 }
 
-export class DigestSender extends PeriodicTask<DigestParts> {
+export class DigestSender extends PeriodicTask<DigestDeps> {
   protected readonly schedule = { everyMs: 60_000, firstInMs: 60_000 };
   protected readonly failure = 'cannot send the weekly digest';
 

@@ -5,7 +5,7 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { AgentStatus } from '../../platform/store/agents.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 
-export interface FleetParts {
+export interface FleetDeps {
   readonly keyRings: Pick<KeyRings, 'ring' | 'members'>;
   readonly roster: Pick<AgentRoster, 'status' | 'isAlive'>;
   readonly quarantine: { readonly regions: ReadonlySet<string> };
@@ -19,8 +19,8 @@ interface Enrolled {
   readonly status: AgentStatus | undefined;
 }
 
-export function agentFamilies(parts: FleetParts): Family[] {
-  const agents = enrolledOf(parts);
+export function agentFamilies(deps: FleetDeps): Family[] {
+  const agents = enrolledOf(deps);
   const regions = [...new Set(agents.map(({ region }) => region))];
   const membersOf = (some: ReadonlySet<string>): Sample[] =>
     regions.map((region) => ({ labels: { region }, value: Number(some.has(region)) }));
@@ -28,17 +28,17 @@ export function agentFamilies(parts: FleetParts): Family[] {
     gauge(
       'trustmonitor_region_quarantined',
       'Whether a region is in quarantine: it is not asked in rounds.',
-      membersOf(parts.quarantine.regions),
+      membersOf(deps.quarantine.regions),
     ),
     gauge(
       'trustmonitor_region_drained',
       'Whether an operator has taken a region out of the rounds.',
-      membersOf(parts.drains.regions),
+      membersOf(deps.drains.regions),
     ),
     gauge(
       'trustmonitor_agents_drained',
       'Enrolled agents that an operator has drained, by region.',
-      countByRegion(agents, ({ agent }) => Number(parts.drains.agents.has(agent))),
+      countByRegion(agents, ({ agent }) => Number(deps.drains.agents.has(agent))),
     ),
     gauge(
       'trustmonitor_agents_enrolled',
@@ -64,7 +64,7 @@ export function agentFamilies(parts: FleetParts): Family[] {
 }
 
 /** Excludes the coordinator's own vote key, and counts an agent with several keys once. */
-function enrolledOf({ keyRings, roster }: FleetParts): Enrolled[] {
+function enrolledOf({ keyRings, roster }: FleetDeps): Enrolled[] {
   const agents = new Map<string, Enrolled>();
   for (const key of keyRings.ring.standingKeysOf('agent-vote')) {
     const { agent, region } = key;

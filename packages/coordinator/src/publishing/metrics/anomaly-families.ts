@@ -1,7 +1,7 @@
 /** Anomaly metrics for this coordinator's monitors. */
 import { summariesOf, type LatencyState, type ShapeState } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
-import type { Watched } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
 import { gauge, sampleOf, type Family } from './exposition.ts';
 
 export interface Followed {
@@ -10,7 +10,7 @@ export interface Followed {
   shapeOf(id: string): ShapeState | null;
 }
 
-export function anomalyFamilies(shown: readonly Watched[], followed: Followed): Family[] {
+export function anomalyFamilies(shown: readonly ScheduledMonitor[], followed: Followed): Family[] {
   const monitors = shown.map(({ definition }) => definition.id);
   const anomalous = (
     kind: AnomalyKind,

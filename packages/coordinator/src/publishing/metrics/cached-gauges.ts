@@ -11,7 +11,7 @@ const KEPT_MS = 60_000;
 const SHOWN_MS = 300_000;
 const LONGEST_WAIT_MS = 600_000;
 
-export interface GaugesParts {
+export interface GaugesDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Logger;
@@ -20,7 +20,7 @@ export interface GaugesParts {
 }
 
 export class CachedGauges<T> {
-  readonly #parts: GaugesParts;
+  readonly #deps: GaugesDeps;
   readonly #subject: string;
   readonly #load: (nowMs: number) => Promise<readonly T[]>;
   #known: readonly T[] = [];
@@ -29,26 +29,26 @@ export class CachedGauges<T> {
   #failures = 0;
   #reading: Promise<void> | null = null;
 
-  constructor(parts: GaugesParts, subject: string, load: (nowMs: number) => Promise<readonly T[]>) {
-    this.#parts = parts;
+  constructor(deps: GaugesDeps, subject: string, load: (nowMs: number) => Promise<readonly T[]>) {
+    this.#deps = deps;
     this.#subject = subject;
     this.#load = load;
   }
 
   /** The cached values, or none if they are stale. */
   get known(): readonly T[] {
-    return this.#parts.clock() - this.#readAtMs < SHOWN_MS ? this.#known : [];
+    return this.#deps.clock() - this.#readAtMs < SHOWN_MS ? this.#known : [];
   }
 
   /** Refreshes the cache if due; never rejects. */
   refresh(): Promise<void> {
-    if (this.#parts.clock() < this.#nextAtMs) return Promise.resolve();
+    if (this.#deps.clock() < this.#nextAtMs) return Promise.resolve();
     this.#reading ??= this.#read().finally(() => (this.#reading = null));
     return this.#reading;
   }
 
   async #read(): Promise<void> {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#deps;
     const nowMs = clock();
     try {
       this.#known = await this.#load(nowMs);

@@ -2,7 +2,7 @@
 import { isTrustMonitorError, DAY_MS, HOUR_MS, type DoraMetrics } from '@trustmonitor/protocol';
 import { selectDeployedServices } from '../../history/deployments/deployments-table.ts';
 import { doraMetricsOf } from '../../history/deployments/metrics.ts';
-import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
+import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { gauge, sampleOf, type Family } from './exposition.ts';
 
 const PERIOD_MS = 30 * DAY_MS;
@@ -10,9 +10,9 @@ const WINDOW_MS = HOUR_MS;
 /** Callers choose the names, and each costs three queries a minute. */
 const MAX_SERVICES = 200;
 
-export function doraGauges(parts: GaugesParts): CachedGauges<DoraMetrics> {
-  const { database } = parts;
-  return new CachedGauges(parts, 'deployments', async (nowMs) => {
+export function doraGauges(deps: GaugesDeps): CachedGauges<DoraMetrics> {
+  const { database } = deps;
+  return new CachedGauges(deps, 'deployments', async (nowMs) => {
     const period = { fromMs: nowMs - PERIOD_MS, toMs: nowMs, windowMs: WINDOW_MS };
     const all: DoraMetrics[] = [];
     const services = await selectDeployedServices(database, new Date(period.fromMs), MAX_SERVICES);

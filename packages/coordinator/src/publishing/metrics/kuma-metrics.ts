@@ -2,7 +2,7 @@
 import { runningWindows, shownMaintenance } from '../../history/maintenance/running.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectDependents, selectMonitors } from '../../platform/store/monitors.ts';
-import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
+import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { expose, gauge } from './exposition.ts';
 import { kumaFamilies } from './kuma-families.ts';
 import { kumaWindows } from './kuma-windows.ts';
@@ -11,12 +11,12 @@ import type { Reach } from '../../platform/teams/index.ts';
 
 /** Returns what writes the text. The windows read a year of rollups, so they are cached. */
 export function kumaMetrics(
-  parts: GaugesParts & { readonly reader: Queryable },
+  deps: GaugesDeps & { readonly reader: Queryable },
   metrics: Pick<Metrics, 'probesOf'>,
 ): (reach: Reach) => Promise<string> {
-  const { database, reader, clock, limit } = parts;
+  const { database, reader, clock, limit } = deps;
   const allIds = async () => (await selectDependents(database)).map(({ id }) => id).toSorted();
-  const windows = new CachedGauges(parts, 'uptime', async (nowMs) =>
+  const windows = new CachedGauges(deps, 'uptime', async (nowMs) =>
     kumaWindows(reader, (await allIds()).slice(0, limit), nowMs),
   );
   return async (reach) => {

@@ -5,9 +5,9 @@ import type { CycleStats } from '../../core/loop/cycle-stats.ts';
 import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../deploy-gate/stats.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
-import { membersOf, type Watched, type WatchList } from '../../core/jobs/scheduler.ts';
+import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/jobs/scheduler.ts';
 import { anomalyFamilies, type Followed } from './anomaly-families.ts';
-import { agentFamilies, type FleetParts } from './agent-families.ts';
+import { agentFamilies, type FleetDeps } from './agent-families.ts';
 import { doraFamilies, doraGauges } from './dora-families.ts';
 import { expose, byLabel, counter, gauge, type Family } from './exposition.ts';
 import { loopFamilies } from './loop-families.ts';
@@ -17,13 +17,13 @@ import { probeFamilies, type ShownProbe } from './probe-families.ts';
 import { exposeProcess } from './process-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-families.ts';
 import { storedFamilies } from './stored-families.ts';
-import type { GaugesParts } from './cached-gauges.ts';
+import type { GaugesDeps } from './cached-gauges.ts';
 import { selectSlos } from '../../alerting/slo/slos-table.ts';
 import { Reach } from '../../platform/teams/index.ts';
 
-export interface MetricsParts extends FleetParts, GaugesParts {
+export interface MetricsDeps extends FleetDeps, GaugesDeps {
   readonly stats: CycleStats;
-  readonly monitors: Pick<WatchList, 'all'>;
+  readonly monitors: Pick<Scheduler, 'all'>;
   readonly newest: NewestResults;
   /** Anomaly baselines. */
   readonly anomalies: Followed & { readonly loading: number };
@@ -35,7 +35,7 @@ export interface MetricsParts extends FleetParts, GaugesParts {
   readonly gateStats: GateStats;
   /** Certificates and keys that expire. */
   readonly expiries: { readonly known: readonly Ending[] };
-  readonly courier: { readonly givenUp: number };
+  readonly outboxSender: { readonly givenUp: number };
   readonly isLogged: boolean;
 }
 
@@ -46,15 +46,15 @@ const STALE_TURNS = 3;
 const STALE_AFTER_MS = 5 * 60_000;
 
 export class Metrics {
-  readonly #parts: MetricsParts;
+  readonly #deps: MetricsDeps;
   readonly #slos: ReturnType<typeof sloGauges>;
   readonly #dora: ReturnType<typeof doraGauges>;
   #underWay: Promise<string> | null = null;
 
-  constructor(parts: MetricsParts) {
-    this.#parts = parts;
-    this.#slos = sloGauges(parts);
-    this.#dora = doraGauges(parts);
+  constructor(deps: MetricsDeps) {
+    this.#deps = deps;
+    this.#slos = sloGauges(deps);
+    this.#dora = doraGauges(deps);
   }
 
   /** Renders the metrics. Concurrent scrapes share one response. */
@@ -65,9 +65,9 @@ export class Metrics {
   }
 
   async #exposeWithin(reach: Reach): Promise<string> {
-    const { database, anomalies } = this.#parts;
+    const { database, anomalies } = this.#deps;
     await within(DATABASE_LIMIT_MS, this.#slos.refresh(), () => undefined);
-    const isOwn = ({ definition }: Watched) => reach.has(definition);
+    const isOwn = ({ definition }: ScheduledMonitor) => reach.has(definition);
     const watched = this.#monitors();
     const shown = watched.shown.filter(isOwn);
     const contains = await reach.containing(database);
@@ -98,12 +98,12 @@ export class Metrics {
   }
 
   *#families(stored: StoredGauges | null): Iterable<Family> {
-    const { stats, gateStats, leases, brake, isLogged } = this.#parts;
+    const { stats, gateStats, leases, brake, isLogged } = this.#deps;
     yield* loopFamilies(stats);
     yield gauge(
       'trustmonitor_baselines_loading',
       'Monitors whose anomaly baselines are not loaded yet.',
-      this.#parts.anomalies.loading,
+      this.#deps.anomalies.loading,
     );
     // Not labelled by service, since callers choose the names.
     yield counter(
@@ -116,11 +116,11 @@ export class Metrics {
       'Gate requests without a usable response from Open Policy Agent.',
       byLabel('fault', gateStats.faults),
     );
-    yield* this.#parts.remoteWrite.families();
+    yield* this.#deps.remoteWrite.families();
     yield counter(
       'trustmonitor_messages_given_up_total',
       'Messages given up after failed deliveries.',
-      this.#parts.courier.givenUp,
+      this.#deps.outboxSender.givenUp,
     );
     yield gauge('trustmonitor_shards_held', 'Shards held by this coordinator.', leases.held);
     yield gauge(
@@ -141,11 +141,11 @@ export class Metrics {
     if (stored !== null) yield* storedFamilies(stored, isLogged);
     yield* sloFamilies(this.#slos.known);
     yield* doraFamilies(this.#dora.known);
-    yield* agentFamilies(this.#parts);
+    yield* agentFamilies(this.#deps);
     yield gauge(
       'trustmonitor_expiry_timestamp_seconds',
       'When a certificate or key expires, in seconds since the epoch.',
-      this.#parts.expiries.known.map(({ name, endsAtMs }) => ({
+      this.#deps.expiries.known.map(({ name, endsAtMs }) => ({
         labels: { name },
         value: endsAtMs / 1_000,
       })),
@@ -153,7 +153,7 @@ export class Metrics {
 
     const { all, shown } = this.#monitors();
     yield* monitorFamilies(all, shown);
-    yield* anomalyFamilies(shown, this.#parts.anomalies);
+    yield* anomalyFamilies(shown, this.#deps.anomalies);
     yield* probeFamilies(shown.flatMap((watched) => this.probesOf(watched)));
   }
 
@@ -162,8 +162,8 @@ export class Metrics {
     return probeFamilies(this.#monitors().shown.flatMap((watched) => this.probesOf(watched)));
   }
 
-  #monitors(): { readonly all: Watched[]; readonly shown: Watched[] } {
-    const { monitors, newest, limit } = this.#parts;
+  #monitors(): { readonly all: ScheduledMonitor[]; readonly shown: ScheduledMonitor[] } {
+    const { monitors, newest, limit } = this.#deps;
     const all = [...monitors.all()].toSorted(byId);
     const shown = all.slice(0, limit);
     newest.retain(new Set(shown.map(({ definition }) => definition.id)));
@@ -171,8 +171,8 @@ export class Metrics {
   }
 
   /** Recent results from the regions that currently check this monitor. */
-  probesOf({ definition }: Pick<Watched, 'definition'>): ShownProbe[] {
-    const { newest, keyRings, clock } = this.#parts;
+  probesOf({ definition }: Pick<ScheduledMonitor, 'definition'>): ShownProbe[] {
+    const { newest, keyRings, clock } = this.#deps;
     const regions = newest.of(definition.id);
     if (regions === undefined) return [];
     const members = membersOf(definition, keyRings.members);
@@ -186,7 +186,7 @@ export class Metrics {
   }
 
   async #stored(): Promise<StoredGauges | null> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     const answer = selectGauges(database).catch((error: unknown) => {
       log.warn({ err: error }, 'cannot read metrics from the database');
       return null;
@@ -195,6 +195,6 @@ export class Metrics {
   }
 }
 
-function byId(a: Watched, b: Watched): number {
+function byId(a: ScheduledMonitor, b: ScheduledMonitor): number {
   return a.definition.id < b.definition.id ? -1 : 1;
 }

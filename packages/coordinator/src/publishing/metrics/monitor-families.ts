@@ -1,10 +1,13 @@
 /** Verdict metrics for this coordinator's monitors. */
 import type { Verdict } from '@trustmonitor/protocol';
-import type { Watched } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
 import { byLabel, gauge, type Family } from './exposition.ts';
 
 /** `shown` is the part of `all` that gets per-monitor series. */
-export function monitorFamilies(all: readonly Watched[], shown: readonly Watched[]): Family[] {
+export function monitorFamilies(
+  all: readonly ScheduledMonitor[],
+  shown: readonly ScheduledMonitor[],
+): Family[] {
   const byVerdict = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0, pending: 0 };
   for (const watched of all) byVerdict[verdictOf(watched)] += 1;
   return [
@@ -30,6 +33,6 @@ export function monitorFamilies(all: readonly Watched[], shown: readonly Watched
 }
 
 /** `pending` until the first verdict. */
-function verdictOf({ state }: Watched): Verdict | 'pending' {
+function verdictOf({ state }: ScheduledMonitor): Verdict | 'pending' {
   return state.verdict ?? 'pending';
 }

@@ -2,12 +2,12 @@
 import { formatDuration, type SliStatus, type SloResource } from '@trustmonitor/protocol';
 import { loadObjectives } from '../../alerting/slo/objectives.ts';
 import { statusesOf } from '../../alerting/slo/status.ts';
-import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
+import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 
-export function sloGauges(parts: GaugesParts): CachedGauges<SloResource> {
-  const { database, limit } = parts;
-  return new CachedGauges(parts, 'SLOs', async (nowMs) => {
+export function sloGauges(deps: GaugesDeps): CachedGauges<SloResource> {
+  const { database, limit } = deps;
+  return new CachedGauges(deps, 'SLOs', async (nowMs) => {
     const objectives = await loadObjectives(database, {});
     return statusesOf(database, objectives.slice(0, limit), nowMs);
   });

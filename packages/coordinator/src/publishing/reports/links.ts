@@ -4,18 +4,18 @@ import { formatTimestamp, TrustMonitorError } from '@trustmonitor/protocol';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { deleteReportLink, insertReportLink, type ReportLink } from './links-table.ts';
-import { signAll, type Selection, type SelectionParts } from './selection.ts';
+import { signAll, type Selection, type SelectionDeps } from './selection.ts';
 
 /** Signs the reports that are not signed yet. Sharing the same again gives the same link. */
 export async function shareReports(
   selection: Selection,
   actor: Actor,
-  parts: SelectionParts,
+  deps: SelectionDeps,
 ): Promise<ReportLink> {
-  await signAll(selection, actor, parts);
+  await signAll(selection, actor, deps);
   const { group, monitors, period } = selection;
   const id = randomBytes(16).toString('base64url');
-  return parts.database.transaction(async (tx) => {
+  return deps.database.transaction(async (tx) => {
     const link = await insertReportLink(tx, {
       id,
       group,

@@ -48,17 +48,17 @@ import {
   type StoredReport,
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
-import { logSigned, signing, type SigningParts } from '../../core/signing/signing.ts';
+import { logSigned, signing, type SigningDeps } from '../../core/signing/signing.ts';
 import type { Retention } from '../../platform/runtime/settings.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;
 
-export interface ReportingParts extends SigningParts<TrustedKeyRing> {
+export interface ReportingDeps extends SigningDeps<TrustedKeyRing> {
   readonly retention: Pick<Retention, 'rawDays'>;
 }
 
-export type DraftingParts = Omit<ReportingParts, 'signer'>;
+export type DraftingDeps = Omit<ReportingDeps, 'signer'>;
 
 export interface ReportRequest {
   readonly monitor: string;
@@ -69,26 +69,26 @@ export interface ReportRequest {
 /** Returns the existing report if there is one. Throws `input.too_large` for too many incidents. */
 export async function makeReport(
   request: ReportRequest,
-  parts: ReportingParts,
+  deps: ReportingDeps,
 ): Promise<StoredReport> {
   // This data is final, so read it before taking the log's lock, which blocks all decisions.
-  const measured = await measure(request.monitor, request.period, parts);
-  return signing(parts, (tx, ring) => writeReport(tx, ring, request, measured, parts));
+  const measured = await measure(request.monitor, request.period, deps);
+  return signing(deps, (tx, ring) => writeReport(tx, ring, request, measured, deps));
 }
 
 /** The statement that `makeReport` would sign now. */
 export async function draftReport(
   monitor: string,
   period: Span,
-  parts: DraftingParts,
+  deps: DraftingDeps,
 ): Promise<UptimeStatement> {
-  const measured = await measure(monitor, period, parts);
-  const { database, keyRings } = parts;
-  return statementOf(database, keyRings.current.ring, { monitor, period }, measured, parts);
+  const measured = await measure(monitor, period, deps);
+  const { database, keyRings } = deps;
+  return statementOf(database, keyRings.current.ring, { monitor, period }, measured, deps);
 }
 
-async function measure(monitor: string, period: Span, parts: DraftingParts): Promise<Measured> {
-  const { database, keyRings, clock, retention } = parts;
+async function measure(monitor: string, period: Span, deps: DraftingDeps): Promise<Measured> {
+  const { database, keyRings, clock, retention } = deps;
   return {
     ...(await readVerdicts(database, monitor, period, firstKeptMs(clock(), retention.rawDays))),
     ...(await historyOfPeriod(database, monitor, period, keyRings.current.ring)),
@@ -105,7 +105,7 @@ async function writeReport(
   ring: TrustedKeyRing,
   request: ReportRequest,
   measured: Measured,
-  parts: ReportingParts,
+  deps: ReportingDeps,
 ): Promise<StoredReport> {
   const { monitor, period, actor } = request;
   await lockLogTree(tx);
@@ -118,8 +118,8 @@ async function writeReport(
   const earlier = await selectReport(tx, monitor, period);
   if (earlier !== null) return earlier;
   await requireNewestRing(tx, ring);
-  const statement = await statementOf(tx, ring, request, measured, parts);
-  const { envelope, digest } = signUptime(statement, parts.signer);
+  const statement = await statementOf(tx, ring, request, measured, deps);
+  const { envelope, digest } = signUptime(statement, deps.signer);
   const report = { digest, monitor, period, envelope };
   await insertReport(tx, report);
   await insertAudit(tx, {
@@ -129,7 +129,7 @@ async function writeReport(
     detail: { from: statement.predicate.from, to: statement.predicate.to },
     after: digest,
   });
-  if (parts.isLogged) await logSigned(tx, 'report', [report], parts.signer);
+  if (deps.isLogged) await logSigned(tx, 'report', [report], deps.signer);
   return report;
 }
 
@@ -138,7 +138,7 @@ async function statementOf(
   ring: TrustedKeyRing,
   { monitor, period }: Pick<ReportRequest, 'monitor' | 'period'>,
   measured: Measured,
-  parts: DraftingParts,
+  deps: DraftingDeps,
 ): Promise<UptimeStatement> {
   const incidents = await incidentsOf(db, monitor, period);
   const steps = incidents.map((incident) => incident.steps);
@@ -148,9 +148,9 @@ async function statementOf(
     subject: subjectsOf(measured),
     predicateType: UPTIME_PREDICATE_TYPE,
     predicate: {
-      network: parts.network,
+      network: deps.network,
       monitor,
-      recordedAt: formatTimestamp(recordingTime(incidents, parts.clock())),
+      recordedAt: formatTimestamp(recordingTime(incidents, deps.clock())),
       keyring: { version: ring.version, digest: ring.digest },
       rounds: measured.count,
       ...accounted(period, incidents, measured, maintenance),

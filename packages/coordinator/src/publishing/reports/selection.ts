@@ -19,7 +19,7 @@ import { tooLarge } from '../../platform/runtime/errors.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
-import { draftReport, incidentsOf, makeReport, type DraftingParts } from './make-report.ts';
+import { draftReport, incidentsOf, makeReport, type DraftingDeps } from './make-report.ts';
 import { requirePeriod } from './period.ts';
 import {
   selectReport,
@@ -70,7 +70,7 @@ export async function selectionOf(
   return { group: group ?? null, monitors, period };
 }
 
-export interface SelectionParts extends DraftingParts {
+export interface SelectionDeps extends DraftingDeps {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
 }
 
@@ -78,15 +78,15 @@ export interface SelectionParts extends DraftingParts {
 export async function signAll(
   { monitors, period }: Selection,
   actor: Actor,
-  parts: SelectionParts,
+  deps: SelectionDeps,
 ): Promise<StoredReport[]> {
   const reports: StoredReport[] = [];
   for (const { monitor, createdAtMs } of monitors) {
-    let report = await selectReport(parts.database, monitor, period);
+    let report = await selectReport(deps.database, monitor, period);
     if (report === null) {
-      requirePeriod(period, { ...parts.retention, nowMs: parts.clock(), createdAtMs });
-      const signer = parts.reportKey.inForce();
-      report = await makeReport({ monitor, period, actor }, { ...parts, signer });
+      requirePeriod(period, { ...deps.retention, nowMs: deps.clock(), createdAtMs });
+      const signer = deps.reportKey.inForce();
+      report = await makeReport({ monitor, period, actor }, { ...deps, signer });
     }
     reports.push(report);
   }
@@ -96,27 +96,27 @@ export async function signAll(
 /** Signs nothing. */
 export async function summariesOf(
   { monitors, period }: Selection,
-  parts: DraftingParts,
+  deps: DraftingDeps,
 ): Promise<ReportSummary[]> {
   const summaries: ReportSummary[] = [];
-  for (const one of monitors) summaries.push(await summaryOf(one, period, parts));
+  for (const one of monitors) summaries.push(await summaryOf(one, period, deps));
   return summaries;
 }
 
 async function summaryOf(
   { monitor, name, createdAtMs }: ReportedMonitor,
   period: Span,
-  parts: DraftingParts,
+  deps: DraftingDeps,
 ): Promise<ReportSummary> {
-  const stored = await selectReport(parts.database, monitor, period);
+  const stored = await selectReport(deps.database, monitor, period);
   if (stored === null)
-    requirePeriod(period, { ...parts.retention, nowMs: parts.clock(), createdAtMs });
+    requirePeriod(period, { ...deps.retention, nowMs: deps.clock(), createdAtMs });
   const { subject, predicate } =
     stored === null
-      ? await draftReport(monitor, period, parts)
+      ? await draftReport(monitor, period, deps)
       : parseUptimeStatement(payloadOf(stored.envelope, PAYLOAD_TYPES.record));
   const isOlder = predicate.history === undefined;
-  const incidents = isOlder ? await incidentsOf(parts.database, monitor, period) : [];
+  const incidents = isOlder ? await incidentsOf(deps.database, monitor, period) : [];
   const { uncountedMs } = shortfallOf(
     predicate,
     incidents.map(({ steps }) => steps),

@@ -11,7 +11,7 @@ import { selectReport } from '../reports/reports-table.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
 import { sendMail } from '../../alerting/channels/send-mail.ts';
 
-interface EmailParts {
+interface EmailDeps {
   readonly database: Queryable;
   readonly keyRings: KeyRings;
   readonly secretBox: SecretBox;
@@ -20,7 +20,7 @@ interface EmailParts {
 /** Throws unless the server accepts the mail. The error message is safe to show. */
 export async function emailReport(
   { monitor, from, to, recipient, channel: id }: ReportDelivery,
-  { database, keyRings, secretBox }: EmailParts,
+  { database, keyRings, secretBox }: EmailDeps,
 ): Promise<void> {
   const report = await selectReport(database, monitor, {
     fromMs: from.getTime(),

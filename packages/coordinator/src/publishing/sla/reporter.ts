@@ -12,7 +12,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
-import { makeReport, type ReportingParts } from '../reports/make-report.ts';
+import { makeReport, type ReportingDeps } from '../reports/make-report.ts';
 import { claimDelivery, updateDelivery } from './deliveries-table.ts';
 import { emailReport } from './email.ts';
 import {
@@ -29,7 +29,7 @@ const SETTLE_MS = 3_600_000;
 /** Time for witnesses and time-stamping authorities, whose signatures go into the file. */
 const SEND_AFTER_MS = 120_000;
 
-interface ReporterParts extends Omit<ReportingParts, 'signer'> {
+interface ReporterDeps extends Omit<ReportingDeps, 'signer'> {
   readonly keyRings: KeyRings;
   readonly reportKey: Pick<ReportKey, 'inForce'>;
   readonly secretBox: SecretBox;
@@ -37,7 +37,7 @@ interface ReporterParts extends Omit<ReportingParts, 'signer'> {
   readonly settled: Clock;
 }
 
-export class MonthlyReporter extends PeriodicTask<ReporterParts> {
+export class MonthlyReporter extends PeriodicTask<ReporterDeps> {
   protected readonly schedule = { everyMs: 60_000 };
   protected readonly failure = 'cannot check for due monthly reports';
 

@@ -5,7 +5,7 @@ import {
   type StatusPage,
   type StatusPageFiles,
 } from '@trustmonitor/protocol';
-import { loadSite, type LoadParts } from './load.ts';
+import { loadSite, type LoadDeps } from './load.ts';
 import { isPrivate } from './definitions/passwords.ts';
 import type { Content, Site } from './render/site.ts';
 import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
@@ -13,7 +13,7 @@ import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
 export async function filesToExport(
   page: StatusPage,
   base: string,
-  parts: LoadParts,
+  deps: LoadDeps,
 ): Promise<StatusPageFiles> {
   if (isPrivate(page)) {
     throw new TrustMonitorError(
@@ -27,9 +27,9 @@ export async function filesToExport(
       hint: 'Publish it first: remove draft: true.',
     });
   }
-  const site = await loadSite(page, base, parts);
+  const site = await loadSite(page, base, deps);
   const files = await filesOf(site, (path, err) => {
-    parts.log.error({ err, page: page.id, path }, 'a status page is exported without this file');
+    deps.log.error({ err, page: page.id, path }, 'a status page is exported without this file');
   });
   return { base, files };
 }

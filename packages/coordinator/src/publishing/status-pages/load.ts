@@ -20,7 +20,7 @@ import { pageView, type PageView } from './view/view.ts';
 const MAX_PAST_WINDOWS = 500;
 const SCRIPT = new URL('../../../pages/status-live.js', import.meta.url);
 
-export interface LoadParts {
+export interface LoadDeps {
   readonly database: Database;
   readonly keyRings: KeyRings;
   readonly clock: Clock;
@@ -32,7 +32,7 @@ export interface LoadParts {
 export async function loadSite(
   page: StatusPage,
   base: string,
-  { database, keyRings, clock, settings }: LoadParts,
+  { database, keyRings, clock, settings }: LoadDeps,
 ): Promise<Site> {
   const view = {
     ...(await loadView(database, page, clock())),

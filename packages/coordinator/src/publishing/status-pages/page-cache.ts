@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
 import { addressOf } from './definitions/address.ts';
-import { loadSite, type LoadParts } from './load.ts';
+import { loadSite, type LoadDeps } from './load.ts';
 import { servedPolicyOf } from './render/document.ts';
 import type { Site } from './render/site.ts';
 import type { StoredPage } from './tables/status-pages-table.ts';
@@ -27,14 +27,14 @@ export interface RenderedFile {
 }
 
 export class PageCache {
-  readonly #parts: LoadParts;
+  readonly #deps: LoadDeps;
   readonly #pages = new PromiseCache<{ site: Site; files: PromiseCache<RenderedFile> }>(
     MAX_PAGES,
     TTL_MS,
   );
 
-  constructor(parts: LoadParts) {
-    this.#parts = parts;
+  constructor(deps: LoadDeps) {
+    this.#deps = deps;
   }
 
   /** Null if the page has no such file. Another `generation` renders the page again. */
@@ -43,12 +43,12 @@ export class PageCache {
     path: string,
     generation: number,
   ): Promise<RenderedFile | null> {
-    const { clock, settings } = this.#parts;
+    const { clock, settings } = this.#deps;
     const { site, files } = await this.#pages.get(
       `${page.id} ${version} ${generation}`,
       clock(),
       async () => ({
-        site: await loadSite(page, addressOf(page, settings.publicUrl), this.#parts),
+        site: await loadSite(page, addressOf(page, settings.publicUrl), this.#deps),
         files: new PromiseCache(MAX_FILES),
       }),
     );

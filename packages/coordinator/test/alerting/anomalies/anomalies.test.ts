@@ -12,12 +12,12 @@ import {
 import { randomBytes } from 'node:crypto';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { AnomalyKeeper } from '../../../src/alerting/anomalies/detector.ts';
+import { AnomalyDetector } from '../../../src/alerting/anomalies/detector.ts';
 import { ending } from '../../../src/alerting/anomalies/changes.ts';
 import { AnomalyTracker } from '../../../src/alerting/anomalies/tracker.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
-import type { Watched } from '../../../src/core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../../src/core/jobs/scheduler.ts';
 import { freezeLeasesOf } from '../../support/freeze-lease.ts';
 import {
   HOUR,
@@ -78,26 +78,26 @@ async function followed(id: string, anomalies: unknown = 'alert') {
   const stored = await selectMonitor(database, id);
   if (stored === null) throw new Error('not stored');
   const { definition, checkDigest: digest, shard } = stored;
-  const watched: Watched = { ...watchedOf(id), definition, checkDigest: digest, shard };
+  const watched: ScheduledMonitor = { ...watchedOf(id), definition, checkDigest: digest, shard };
   return { id, watched, ...coordinatorOf(watched) };
 }
 
 /** A fresh tracker and keeper, as in a newly started coordinator. */
-function coordinatorOf(watched: Watched, id = OWNER) {
+function coordinatorOf(watched: ScheduledMonitor, id = OWNER) {
   const list = new Map([[watched.definition.id, watched]]);
   const tracker = new AnomalyTracker(list);
   const parts = {
-    watchList: list,
+    scheduler: list,
     database,
     keyRings: { members: THREE },
     me: { id },
-    tenancy: { held: new Map([[SHARD, EPOCH]]) },
+    ownership: { held: new Map([[SHARD, EPOCH]]) },
     clock: () => nowMs,
     lagMs: () => 0,
     links: { apiUrl: 'https://tm.example' },
     log: network.log(),
   };
-  return { list, tracker, keeper: new AnomalyKeeper(parts, tracker) };
+  return { list, tracker, keeper: new AnomalyDetector(parts, tracker) };
 }
 
 let nowMs = NOW;
@@ -105,7 +105,12 @@ let rounds = 0;
 const FORM = { status: 200, headers: {}, redirects: [], bodyBytes: 1_000, bodySha256: null };
 
 /** Closes a round in which every region had this latency. */
-function round(watched: Watched, tracker: AnomalyTracker, us: number, response: object = {}) {
+function round(
+  watched: ScheduledMonitor,
+  tracker: AnomalyTracker,
+  us: number,
+  response: object = {},
+) {
   const at = NOW + rounds++ * 30_000;
   const id = makeUuid7(at, randomBytes(10));
   const { definition } = watched;

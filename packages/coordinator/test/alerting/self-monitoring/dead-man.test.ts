@@ -6,7 +6,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DeadMan } from '../../../src/alerting/self-monitoring/dead-man.ts';
-import { whyIdle, type DecidingParts } from '../../../src/core/loop/whether-deciding.ts';
+import { whyIdle, type DecidingDeps } from '../../../src/core/loop/whether-deciding.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { until } from '../../support/until.ts';
@@ -85,12 +85,12 @@ test('a failed ping is logged with its cause, but without the secrets of its URL
 
 describe('a coordinator does not decide', () => {
   const parts = (changes: {
-    loop?: Partial<DecidingParts['loop']>;
+    loop?: Partial<DecidingDeps['loop']>;
     connected?: boolean;
     databaseAway?: boolean;
     lagMs?: number;
     fails?: boolean;
-  }): DecidingParts => ({
+  }): DecidingDeps => ({
     loop: {
       isFresh: true,
       held: 4,

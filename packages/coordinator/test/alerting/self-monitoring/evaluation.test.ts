@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { evaluate, type Trouble } from '../../../src/alerting/self-monitoring/notices/notices.ts';
-import { unknownTroubles as unknown } from '../../../src/alerting/self-monitoring/notices/unknown-table.ts';
+import { evaluate, type Notice } from '../../../src/alerting/self-monitoring/notices/notices.ts';
+import { unknownNotices as unknown } from '../../../src/alerting/self-monitoring/notices/unknown-table.ts';
 
-const BROKER: Trouble = {
+const BROKER: Notice = {
   topic: 'broker.away',
   subject: '',
   detail: '',
@@ -11,7 +11,7 @@ const BROKER: Trouble = {
 };
 
 /** What each check notifies (+) and ends (-), with `stepMs` between checks. */
-function run(stepMs: number, ...checks: Trouble[][]): string[] {
+function run(stepMs: number, ...checks: Notice[][]): string[] {
   let state = evaluate([], { pending: [], failing: [] }, 0);
   return checks.map((troubles, i) => {
     state = evaluate(troubles, state, i * stepMs);

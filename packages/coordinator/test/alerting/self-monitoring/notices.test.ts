@@ -18,7 +18,7 @@ import { hasBlindingNotice, insertUnknownMonitor, takeMessages } from '../../sup
 import { startReceiver } from '../../support/receiver.ts';
 import { MEMBERS, T0 } from '../../support/watched.ts';
 import { evaluate } from '../../../src/alerting/self-monitoring/notices/notices.ts';
-import { findTroubles } from '../../../src/alerting/self-monitoring/notices/urgent-notices.ts';
+import { findNotices } from '../../../src/alerting/self-monitoring/notices/urgent-notices.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();
@@ -349,7 +349,7 @@ test.each([true, false])(
       bus: { connected: true },
       keyRings: { members: [], voters: [] },
     };
-    const failing = (await findTroubles(parts, [], T0)).filter(
+    const failing = (await findNotices(parts, [], T0)).filter(
       ({ topic }) => topic === 'selfcheck.failing',
     );
     const unknown = { topic: 'monitoring.unknown', subject: '', detail: '', blinds: true } as const;

@@ -4,7 +4,7 @@ import {
   evaluate,
   type Evaluation,
 } from '../../../src/alerting/self-monitoring/notices/notices.ts';
-import { shortageTroubles } from '../../../src/alerting/self-monitoring/notices/shortage-notices.ts';
+import { shortageNotices } from '../../../src/alerting/self-monitoring/notices/shortage-notices.ts';
 
 test('a disk is notified once at each step, and recovers only when there is room', () => {
   let state: Evaluation = { pending: [], failing: [], notify: [], ended: [] };
@@ -17,7 +17,7 @@ test('a disk is notified once at each step, and recovers only when there is room
     ];
     return [0, 1].flatMap(() => {
       nowMs += 60_000;
-      state = evaluate(shortageTroubles(machines, state.failing, nowMs), state, nowMs);
+      state = evaluate(shortageNotices(machines, state.failing, nowMs), state, nowMs);
       const ended = state.ended.map(({ subject }) => `over: ${subject}`);
       return [...state.notify.map(({ topic, subject }) => `${topic}: ${subject}`), ...ended];
     });
@@ -45,7 +45,7 @@ test('a full disk that the coordinator reports too raises no notice, and ends no
     sinceMs: 1,
     isNotified: true,
   } as const;
-  expect(shortageTroubles([agent], [], 2)).toEqual([]);
-  expect(shortageTroubles([agent], [notice], 2)).toEqual([notice]);
-  expect(shortageTroubles([{ ...agent, covered: [] }], [notice], 2)).toEqual([]);
+  expect(shortageNotices([agent], [], 2)).toEqual([]);
+  expect(shortageNotices([agent], [notice], 2)).toEqual([notice]);
+  expect(shortageNotices([{ ...agent, covered: [] }], [notice], 2)).toEqual([]);
 });

@@ -2,12 +2,12 @@
 import type { Job } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import type { Watched } from '../../../src/core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../../src/core/jobs/scheduler.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../../../src/alerting/self-monitoring/notices/direct-notices.ts';
 import {
   UnrecordedOutages,
-  type UnrecordedParts,
+  type UnrecordedDeps,
 } from '../../../src/alerting/self-monitoring/unrecorded/unrecorded-outages.ts';
 import { createSilence } from '../../../src/alerting/routing/silences.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
@@ -30,11 +30,11 @@ const setChannel = (path: string) =>
 await setChannel('/hook');
 
 const QUICK = { interval: '1s', timeout: '200ms', confirm: { rounds: 1, after: '0s' } };
-const watched = new Map<string, Watched>();
+const watched = new Map<string, ScheduledMonitor>();
 const asked: Job[] = [];
 const log = pino({ level: 'silent' });
 const voters = MEMBERS.map(({ region }) => ({ agent: region, region }));
-const roster: UnrecordedParts['roster'] = {
+const roster: UnrecordedDeps['roster'] = {
   onUnrecordedVotes: null,
   takesUnrecordedJobs: () => true,
   unable: () => new Set(),
@@ -71,7 +71,7 @@ const parts = {
   whyUnrecorded: () => 'a disk is full',
   onVotes: () => undefined,
 };
-const outages = new UnrecordedOutages(parts as unknown as UnrecordedParts, 50);
+const outages = new UnrecordedOutages(parts as unknown as UnrecordedDeps, 50);
 outages.start();
 afterAll(async () => {
   await outages.stop();

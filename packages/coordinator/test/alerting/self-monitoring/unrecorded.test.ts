@@ -6,8 +6,11 @@ import {
   messagesOf,
   monitoringMessageOf,
 } from '../../../src/alerting/self-monitoring/notices/message.ts';
-import { evaluate, type Failing } from '../../../src/alerting/self-monitoring/notices/notices.ts';
-import { SpareRouter } from '../../../src/alerting/self-monitoring/unrecorded/fallback-router.ts';
+import {
+  evaluate,
+  type FiringNotice,
+} from '../../../src/alerting/self-monitoring/notices/notices.ts';
+import { FallbackRouter } from '../../../src/alerting/self-monitoring/unrecorded/fallback-router.ts';
 import { MEMBERS, T0, monitorOf } from '../../support/watched.ts';
 
 const MONITORS = [
@@ -28,7 +31,7 @@ function routerFor(tree: Routing, silences: RoutingConfig['silences'] = []) {
     regionsOut: new Map(),
     mutesOf: () => [],
   };
-  const router = new SpareRouter();
+  const router = new FallbackRouter();
   return (seconds: number, ...down: string[]): string[] => {
     const outages = MONITORS.filter(({ id }) => down.includes(id)).map((monitor) => ({
       monitor,
@@ -93,7 +96,9 @@ test.each([
 
 test('a recovery says that all clocks agree only if they do', () => {
   const wrong = { topic: 'clock.wrong', detail: '', blinds: false } as const;
-  const failing: Failing[] = [{ ...wrong, subject: 'PostgreSQL', sinceMs: T0, isNotified: true }];
+  const failing: FiringNotice[] = [
+    { ...wrong, subject: 'PostgreSQL', sinceMs: T0, isNotified: true },
+  ];
   const unknown = { count: 0, sinceMs: null, monitors: [], silentRegions: [] };
   const after = (...subjects: string[]): string[] => {
     const troubles = subjects.map((subject) => ({ ...wrong, subject }));

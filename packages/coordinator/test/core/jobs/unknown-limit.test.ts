@@ -1,12 +1,12 @@
 import { beforeEach, expect, test } from 'vitest';
 import { UnknownLimit } from '../../../src/core/jobs/unknown-limit.ts';
-import type { Watched } from '../../../src/core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../../src/core/jobs/scheduler.ts';
 import { T0, roundOf, watchedOf } from '../../support/watched.ts';
 
 const NAMES = Array.from({ length: 300 }, (_, i) => `m${i}`);
 const LEAST = 100;
 
-let watched: Map<string, Watched>;
+let watched: Map<string, ScheduledMonitor>;
 let due: string[];
 let limit: UnknownLimit;
 
@@ -26,7 +26,7 @@ beforeEach(() => {
   for (const id of NAMES) set(id, { verdict: 'up', unknown });
 });
 
-function set(id: string, changes: Partial<Watched['state']>): void {
+function set(id: string, changes: Partial<ScheduledMonitor['state']>): void {
   const before = watched.get(id)!;
   watched.set(id, { ...before, state: { ...before.state, ...changes } });
 }

@@ -1,8 +1,8 @@
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
-import { KeyRingKeeper } from '../../../src/core/keys/keyring-poller.ts';
+import { KeyRingPoller } from '../../../src/core/keys/keyring-poller.ts';
 
-type Parts = ConstructorParameters<typeof KeyRingKeeper>[0];
+type Deps = ConstructorParameters<typeof KeyRingPoller>[0];
 
 test('a poll that never returns does not stop the next ones', async () => {
   let polls = 0;
@@ -12,7 +12,7 @@ test('a poll that never returns does not stop the next ones', async () => {
   };
   const reportKey = { refresh: () => undefined, state: () => ({ kid: 'key' }) };
   const log = pino({ level: 'silent' });
-  const keeper = new KeyRingKeeper({ keyRings, reportKey, log } as unknown as Parts);
+  const keeper = new KeyRingPoller({ keyRings, reportKey, log } as unknown as Deps);
   keeper.start();
   onTestFinished(() => keeper.stop());
   await expect.poll(() => polls).toBeGreaterThan(1);

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { expect, test, vi } from 'vitest';
-import { Tenancy, type TenancyParts } from '../../../src/core/loop/shard-ownership.ts';
+import { ShardOwnership, type ShardOwnershipDeps } from '../../../src/core/loop/shard-ownership.ts';
 
 test.each(['changes again', 'fails to load'])(
   'a monitor that %s during a reload is reloaded again',
@@ -8,20 +8,20 @@ test.each(['changes again', 'fails to load'])(
     const query = vi.fn(() => Promise.resolve({ rows: [] }));
     const parts = {
       database: { query },
-      watchList: { forget: vi.fn() },
+      scheduler: { forget: vi.fn() },
       log: pino({ level: 'silent' }),
     };
-    const tenancy = new Tenancy(parts as unknown as TenancyParts);
+    const ownership = new ShardOwnership(parts as unknown as ShardOwnershipDeps);
     query.mockImplementationOnce(() => {
       if (event === 'fails to load') return Promise.reject(new Error('no database'));
-      tenancy.monitorsChanged(['shop']);
+      ownership.monitorsChanged(['shop']);
       return Promise.resolve({ rows: [] });
     });
-    tenancy.monitorsChanged(['shop']);
-    await tenancy.settle();
-    expect(tenancy.hasNews).toBe(true);
-    await tenancy.settle();
+    ownership.monitorsChanged(['shop']);
+    await ownership.settle();
+    expect(ownership.hasNews).toBe(true);
+    await ownership.settle();
     expect(query).toHaveBeenCalledTimes(2);
-    expect(tenancy.hasNews).toBe(false);
+    expect(ownership.hasNews).toBe(false);
   },
 );

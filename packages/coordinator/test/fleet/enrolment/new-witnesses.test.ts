@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { NewWitnesses } from '../../../src/fleet/enrolment/new-witnesses.ts';
 
-type Parts = ConstructorParameters<typeof NewWitnesses>[0];
+type Deps = ConstructorParameters<typeof NewWitnesses>[0];
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -25,7 +25,7 @@ function started() {
       steps.push(`ask ${agent}`);
       return Promise.resolve(agent === 'new' || state.answers);
     },
-  } as unknown as Parts);
+  } as unknown as Deps);
   async function keepalive(): Promise<string[]> {
     steps = [];
     witnesses.noteConnected('new');

@@ -133,11 +133,11 @@ test('probation uses a few stable monitors at a time, and accepts only matching 
   });
   const doubtful = watchedOf('unjudged');
   const list = new Map([...stable, doubtful].map((one) => [one.definition.id, one]));
-  const watchList = { all: () => list.values(), get: (id: string) => list.get(id) };
+  const scheduler = { all: () => list.values(), get: (id: string) => list.get(id) };
   const probation = new Probation();
   let made = 0;
   const ask = (nowMs: number) =>
-    probation.ask(new Set(['eu']), watchList, MEMBERS, nowMs, () => `round-${(made += 1)}`);
+    probation.ask(new Set(['eu']), scheduler, MEMBERS, nowMs, () => `round-${(made += 1)}`);
   const first = ask(T0);
   expect(first.map(({ watched, effect }) => [watched.definition.id, effect.regions])).toEqual(
     ['a', 'b', 'c'].map((id) => [id, ['eu']]),
@@ -151,7 +151,7 @@ test('probation uses a few stable monitors at a time, and accepts only matching 
     const place = { agent: 'eu-1', region: 'eu', round, monitor: watched.definition.id };
     const result = { ...place, check: watched.checkDigest, final: true, outcome: 'up', ...changes };
     return probation
-      .take([{ result: result as Result }], watchList, T0 + 1)
+      .take([{ result: result as Result }], scheduler, T0 + 1)
       .map(({ stance }) => stance);
   };
   expect(probation.has(first[0]!.effect.round)).toBe(true);
@@ -160,6 +160,6 @@ test('probation uses a few stable monitors at a time, and accepts only matching 
   expect(answer(0, {})).toEqual([]);
   expect(answer(1, { outcome: 'down' })).toEqual(['disagrees']);
   expect(answer(2, { check: 'of another revision' })).toEqual(['abstains']);
-  const silent = probation.take([], watchList, T0 + 60_000);
+  const silent = probation.take([], scheduler, T0 + 60_000);
   expect(silent).toEqual([{ region: 'eu', monitor: 'd', agent: null, stance: 'abstains' }]);
 });

@@ -10,7 +10,7 @@ import {
 } from '../../../../evidence/test/fixture/authority.ts';
 import { Timestamper } from '../../../src/history/evidence/timestamps/timestamper.ts';
 import { selectTimestampsOver } from '../../../src/history/evidence/timestamps/timestamps-table.ts';
-import { findEvidenceTroubles } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
+import { findEvidenceNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
 import { insertCheckpoint } from '../../../src/platform/store/checkpoints.ts';
 import { insertLogEntries, type LogKind } from '../../../src/platform/store/log.ts';
 import { testStore } from '../../support/database.ts';
@@ -58,7 +58,7 @@ test('each authority stamps hourly and after each record; an invalid token is ne
     await expect(first.stampIfDue()).rejects.toThrow(why);
   }
   expect(await selectTimestampsOver(database, 2)).toEqual([]);
-  const troubles = (urls = [url]) => findEvidenceTroubles(database, urls);
+  const troubles = (urls = [url]) => findEvidenceNotices(database, urls);
   for (let failures = 3; failures < 15; failures++) {
     expect(await troubles()).toEqual([]);
     await expect(first.stampIfDue()).rejects.toThrow('over 32768 bytes');

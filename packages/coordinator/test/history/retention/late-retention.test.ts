@@ -2,7 +2,7 @@
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import { PartitionKeeper } from '../../../src/history/retention/partition-manager.ts';
+import { PartitionManager } from '../../../src/history/retention/partition-manager.ts';
 import { applyRetention } from '../../../src/history/retention/retention.ts';
 import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
 import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
@@ -25,7 +25,7 @@ const insertRoundAt = (atMs: number) =>
 
 async function startAt(nowMs: number): Promise<void> {
   const [clock, log] = [() => nowMs, pino({ level: 'silent' })];
-  const keeper = new PartitionKeeper({ database, clock, settled: clock, log, retention });
+  const keeper = new PartitionManager({ database, clock, settled: clock, log, retention });
   await keeper.start();
   await keeper.stop();
 }

@@ -3,7 +3,7 @@ import { SHARD_COUNT } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
 import { BrokerLink } from '../../../src/platform/leases/broker-link.ts';
-import { LeaseKeeper } from '../../../src/platform/leases/lease-manager.ts';
+import { LeaseManager } from '../../../src/platform/leases/lease-manager.ts';
 import { testStore } from '../../support/database.ts';
 
 const { database } = await testStore();
@@ -11,7 +11,7 @@ const HOUR_MS = 3_600_000;
 
 test('a dead coordinator’s shards are taken when their leases expire, before the next renewal', async () => {
   const taken = new Set<number>();
-  const keeper = new LeaseKeeper({
+  const keeper = new LeaseManager({
     database,
     me: { id: 'survivor', name: 'survivor' },
     brokerLink: new BrokerLink(true, 0),

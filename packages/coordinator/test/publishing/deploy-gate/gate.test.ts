@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { askGate, type GateParts } from '../../../src/publishing/deploy-gate/gate.ts';
+import { askGate, type GateDeps } from '../../../src/publishing/deploy-gate/gate.ts';
 import { FLEET_KEPT_MS, objectivesOf } from '../../../src/publishing/deploy-gate/objectives.ts';
 import { PromiseCache } from '../../../src/platform/runtime/promise-cache.ts';
 import { objectivesAbout } from '../../../src/alerting/slo/objectives.ts';
@@ -282,7 +282,7 @@ describe('its data', () => {
   });
 
   test('a decision is a leaf of the log, served by its digest, and never changed', async () => {
-    const parts: GateParts = {
+    const parts: GateDeps = {
       database,
       network: 'test',
       isLogged: true,

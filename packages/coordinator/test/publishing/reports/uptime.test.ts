@@ -23,7 +23,7 @@ import {
 } from '../../../src/platform/store/log.ts';
 import { selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
-import { makeReport, type ReportingParts } from '../../../src/publishing/reports/make-report.ts';
+import { makeReport, type ReportingDeps } from '../../../src/publishing/reports/make-report.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import type { List } from '../../support/api-client.ts';
@@ -233,7 +233,7 @@ describe('report storage', () => {
       digest: '00'.repeat(32),
       document: { keys: [] },
     } as unknown as TrustedKeyRing;
-    const parts: ReportingParts = {
+    const parts: ReportingDeps = {
       database,
       keyRings: { current: { ring }, refresh: () => Promise.resolve(false) },
       signer: generateSigner(),

@@ -14,7 +14,7 @@ import { KeyRings } from '../../../src/core/keys/keyrings.ts';
 import { applyRetention } from '../../../src/history/retention/retention.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
-import { findEvidenceTroubles } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
+import { findEvidenceNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
@@ -93,7 +93,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   const failing = [
     { topic: 'report.failing', detail: expect.stringContaining('sla show checkout') },
   ];
-  expect(await findEvidenceTroubles(database)).toMatchObject(failing);
+  expect(await findEvidenceNotices(database)).toMatchObject(failing);
   await workAt(MARCH + 2 * HOUR_MS);
   expect(await selectSla(database, 'checkout')).toMatchObject({
     next: { fromMs: MARCH },
@@ -105,12 +105,12 @@ test('the report covers days whose rounds have expired, and each recipient gets 
     { sentAt: null, error: expect.stringContaining('451 no: [secret]') },
   ]);
   await workAt(MARCH + 4 * HOUR_MS);
-  expect(await findEvidenceTroubles(database)).toEqual([]);
+  expect(await findEvidenceNotices(database)).toEqual([]);
   await workAt(MARCH + 5 * HOUR_MS);
-  expect(await findEvidenceTroubles(database)).toMatchObject(failing);
+  expect(await findEvidenceNotices(database)).toMatchObject(failing);
   onRecipient = accept;
   await workAt(MARCH + 6 * HOUR_MS);
-  expect(await findEvidenceTroubles(database)).toEqual([]);
+  expect(await findEvidenceNotices(database)).toEqual([]);
   await workAt(MARCH + 48 * HOUR_MS);
   expect(smtp.mails.map(({ to }) => to)).toEqual([['a@example.com'], ['b@example.com']]);
 

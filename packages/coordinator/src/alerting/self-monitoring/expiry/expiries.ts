@@ -29,7 +29,7 @@ export function stepsPassed({ endsAtMs, issuedAtMs = -Infinity }: Ending, nowMs:
   );
 }
 
-export interface ExpiriesParts {
+export interface ExpiriesDeps {
   readonly settings: Readonly<
     Record<'natsUrl' | 'natsAdvertise' | 'databaseUrl' | 'publicUrl', string>
   >;
@@ -44,7 +44,7 @@ export interface ExpiriesParts {
 }
 
 export class Expiries {
-  readonly #parts: ExpiriesParts;
+  readonly #deps: ExpiriesDeps;
   /** The last known expiries, kept while a server is unreachable. */
   readonly #certificates = new Map<string, number>();
   readonly #chains = new Map<string, readonly X509Certificate[]>();
@@ -58,8 +58,8 @@ export class Expiries {
     return TOKENS_EVERY_MS;
   });
 
-  constructor(parts: ExpiriesParts) {
-    this.#parts = parts;
+  constructor(deps: ExpiriesDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -74,7 +74,7 @@ export class Expiries {
   /** Sorted by expiry. */
   get known(): readonly Ending[] {
     const certificates = [...this.#certificates].map(([name, endsAtMs]) => ({ name, endsAtMs }));
-    const leaves = [...this.#parts.leaves].map(([name, { expiresAtMs }]) => ({
+    const leaves = [...this.#deps.leaves].map(([name, { expiresAtMs }]) => ({
       name: `credential of ${name}`,
       endsAtMs: expiresAtMs,
     }));
@@ -85,7 +85,7 @@ export class Expiries {
 
   /** Checks all certificates. Never rejects. */
   async look(): Promise<void> {
-    const { settings, authoritiesFile, log } = this.#parts;
+    const { settings, authoritiesFile, log } = this.#deps;
     await Promise.all(
       peersOf(settings).map(async (peer) => {
         const name = `certificate of ${peer.host}:${peer.port}`;
@@ -113,18 +113,18 @@ export class Expiries {
 
   async #readTokens(): Promise<void> {
     try {
-      this.#tokens = (await selectExpiringTokens(this.#parts.database)).map((token) => ({
+      this.#tokens = (await selectExpiringTokens(this.#deps.database)).map((token) => ({
         name: `API token ${token.name} (${token.id})`,
         endsAtMs: token.expiresAt.getTime(),
         issuedAtMs: token.createdAt.getTime(),
       }));
     } catch (error) {
-      this.#parts.log.debug({ err: error }, 'the expiry of API tokens cannot be read');
+      this.#deps.log.debug({ err: error }, 'the expiry of API tokens cannot be read');
     }
   }
 
   #keys(): Ending[] {
-    const { keyRings, reportKey } = this.#parts;
+    const { keyRings, reportKey } = this.#deps;
     const { expires, delegation } = keyRings.ring.document;
     const reportEnd = reportKey.state().endsAt;
     return [
@@ -145,7 +145,7 @@ const USUAL_PORTS: Readonly<Record<string, [number, Greeting]>> = {
   'postgresql:': [5432, 'postgres'],
 };
 
-function peersOf(settings: ExpiriesParts['settings']): Peer[] {
+function peersOf(settings: ExpiriesDeps['settings']): Peer[] {
   const { natsUrl, natsAdvertise, databaseUrl, publicUrl } = settings;
   const urls = [...natsUrl.split(','), ...natsAdvertise.split(','), databaseUrl, publicUrl];
   const peers = urls.flatMap((text): Peer[] => {

@@ -8,11 +8,11 @@
 import { constants } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import type { Duty } from '../../../platform/leases/leader-tasks.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { lockNotices, upsertNotices } from './notices-table.ts';
-import type { Failing } from './notices.ts';
+import type { FiringNotice } from './notices.ts';
 
 /** Room for about a thousand notices. */
 const RESERVED_BYTES = 256 * 1024;
@@ -20,26 +20,26 @@ const RETRY_MS = 2_000;
 const IDLE_MS = 3_600_000;
 const STOP_MS = 1_000;
 
-const keyOf = ({ topic, subject }: Failing): string => `${topic} ${subject}`;
+const keyOf = ({ topic, subject }: FiringNotice): string => `${topic} ${subject}`;
 
-export class DirectNotices implements Duty {
+export class DirectNotices implements LeaderTask {
   /** While spare rounds run, they send the recoveries of their outages themselves. */
   keepsOutages = false;
   /** Whether `watch.ts` runs on this coordinator, and so notifies of its database. */
   hasWatch = false;
-  readonly #parts: Pick<TaskParts, 'database' | 'log'>;
+  readonly #deps: Pick<TaskDeps, 'database' | 'log'>;
   readonly #file: string | null;
-  readonly #open = new Map<string, Failing>();
+  readonly #open = new Map<string, FiringNotice>();
   readonly #repeater = new Repeater(async () => {
-    await this.store().catch((err: unknown) => this.#parts.log.debug({ err }, 'notices wait'));
+    await this.store().catch((err: unknown) => this.#deps.log.debug({ err }, 'notices wait'));
     return this.#open.size === 0 ? IDLE_MS : RETRY_MS;
   });
   #storing: Promise<void> | null = null;
   #saving: Promise<void> = Promise.resolve();
 
   /** Without a `file`, a restart forgets them. */
-  constructor(parts: Pick<TaskParts, 'database' | 'log'>, file: string | null = null) {
-    this.#parts = parts;
+  constructor(deps: Pick<TaskDeps, 'database' | 'log'>, file: string | null = null) {
+    this.#deps = deps;
     this.#file = file;
   }
 
@@ -58,7 +58,7 @@ export class DirectNotices implements Duty {
   }
 
   /** The channel has got these notices. */
-  add(notices: readonly Failing[], channel: string): void {
+  add(notices: readonly FiringNotice[], channel: string): void {
     for (const notice of notices) {
       const channels = new Set([...(this.#open.get(keyOf(notice))?.channels ?? []), channel]);
       this.#open.set(keyOf(notice), { ...notice, isNotified: true, channels: [...channels] });
@@ -68,7 +68,7 @@ export class DirectNotices implements Duty {
   }
 
   /** The channel has got their recovery. */
-  remove(notices: readonly Failing[], channel: string): void {
+  remove(notices: readonly FiringNotice[], channel: string): void {
     for (const key of notices.map(keyOf)) {
       const known = this.#open.get(key);
       const channels = known?.channels?.filter((one) => one !== channel) ?? [];
@@ -88,7 +88,7 @@ export class DirectNotices implements Duty {
       ({ topic }) => topic !== 'outage.unrecorded' || !this.keepsOutages,
     );
     if (due.length === 0) return;
-    await this.#parts.database.transaction(async (tx) => {
+    await this.#deps.database.transaction(async (tx) => {
       await lockNotices(tx);
       await upsertNotices(tx, due);
     });
@@ -111,18 +111,18 @@ export class DirectNotices implements Duty {
       }
     };
     this.#saving = this.#saving.then(write).catch((err: unknown) => {
-      this.#parts.log.warn({ err }, 'cannot write TM_STATE_FILE: a restart may lose recoveries');
+      this.#deps.log.warn({ err }, 'cannot write TM_STATE_FILE: a restart may lose recoveries');
     });
     return this.#saving;
   }
 }
 
 /** Stops at the first line that is no notice, such as one that a crash has cut short. */
-function parseNotices(text: string): Failing[] {
-  const notices: Failing[] = [];
+function parseNotices(text: string): FiringNotice[] {
+  const notices: FiringNotice[] = [];
   for (const line of text.split('\n')) {
     try {
-      const { topic, subject, detail, sinceMs, channels } = JSON.parse(line) as Failing;
+      const { topic, subject, detail, sinceMs, channels } = JSON.parse(line) as FiringNotice;
       if (![topic, subject, detail, ...(channels ?? [0])].every((one) => typeof one === 'string'))
         break;
       if (!Number.isFinite(sinceMs) || channels === undefined) break;

@@ -14,7 +14,7 @@ import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { channelIdOf, type StoredChannel } from '../../../platform/store/channels.ts';
 import type { DirectNotices } from './direct-notices.ts';
 import { failingMessages } from './message.ts';
-import { HOLD_MS, type Failing } from './notices.ts';
+import { HOLD_MS, type FiringNotice } from './notices.ts';
 import type { NoticeMessage } from '../../messages/payloads.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
@@ -22,7 +22,7 @@ const RETRY_MS = 30_000;
 /** The longest delay that a receiver may ask for. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
 
-export interface DirectParts {
+export interface DirectDeps {
   /** This coordinator's name. */
   readonly name: string;
   readonly apiUrl: string;
@@ -47,7 +47,7 @@ interface Outage {
 export async function sendDirectly(
   channel: StoredChannel,
   message: Message,
-  { secretBox, log }: DirectParts,
+  { secretBox, log }: DirectDeps,
 ): Promise<FailedDelivery | null> {
   let delivery: Delivery;
   try {
@@ -68,13 +68,13 @@ export const retryAfterMs = ({ retryAfterSeconds }: FailedDelivery): number =>
   Math.min((retryAfterSeconds ?? 0) * 1_000, MAX_RETRY_AFTER_MS);
 
 export class DirectNotifier {
-  readonly #parts: DirectParts;
+  readonly #deps: DirectDeps;
   /** The channels as last read from the database. */
   channels: readonly StoredChannel[] = [];
   #outage: Outage | null = null;
 
-  constructor(parts: DirectParts) {
-    this.#parts = parts;
+  constructor(deps: DirectDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -94,7 +94,7 @@ export class DirectNotifier {
     const isHeld = disk === undefined && nowMs - outage.sinceMs < HOLD_MS;
     if (isHeld || nowMs - outage.triedAtMs < RETRY_MS) return;
     outage.triedAtMs = nowMs;
-    const [payload] = failingMessages([this.#troubleOf(outage)], nowMs, this.#parts.apiUrl);
+    const [payload] = failingMessages([this.#troubleOf(outage)], nowMs, this.#deps.apiUrl);
     if (payload === undefined) return;
     const remaining = this.channels.filter((channel) => {
       const id = channelIdOf(channel);
@@ -110,17 +110,17 @@ export class DirectNotifier {
 
   async #send(channel: StoredChannel, outage: Outage, payload: NoticeMessage): Promise<void> {
     const message = { id: outage.id, payload, createdAt: new Date(outage.sinceMs) };
-    const failure = await sendDirectly(channel, message, this.#parts);
+    const failure = await sendDirectly(channel, message, this.#deps);
     if (failure !== null) {
       outage.notBeforeMs.set(channelIdOf(channel), outage.triedAtMs + retryAfterMs(failure));
       return;
     }
     outage.notified.add(channelIdOf(channel));
-    this.#parts.direct.add([this.#troubleOf(outage)], channelIdOf(channel));
+    this.#deps.direct.add([this.#troubleOf(outage)], channelIdOf(channel));
   }
 
-  #troubleOf({ sinceMs, notified, disk }: Outage): Failing {
-    const { name } = this.#parts;
+  #troubleOf({ sinceMs, notified, disk }: Outage): FiringNotice {
+    const { name } = this.#deps;
     const cause = disk === undefined ? 'reach the database' : `write to the database, and ${disk}`;
     const detail =
       `The coordinator ${name} cannot ${cause}. Unless another coordinator takes over, ` +

@@ -3,16 +3,16 @@ import { DAY_MS, formatTimestamp } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
 import { selectDiscards } from '../../../core/signing/held-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import type { Failing, Trouble } from './notices.ts';
+import type { FiringNotice, Notice } from './notices.ts';
 
 const topic = 'evidence.discarded';
 
 /** It stays open for a day. Its subject is the minute of the last discard, so that a later one is notified too. */
-export async function findDiscardTroubles(
+export async function findDiscardNotices(
   database: Queryable,
-  open: readonly Failing[],
+  open: readonly FiringNotice[],
   nowMs: number,
-): Promise<Trouble[]> {
+): Promise<Notice[]> {
   const discards = await selectDiscards(database, nowMs - DAY_MS, nowMs + DAY_MS);
   const last = discards.at(-1);
   if (last === undefined) return [];

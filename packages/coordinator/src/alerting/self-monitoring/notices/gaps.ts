@@ -1,13 +1,13 @@
 /** Finds the rotations and the routed people that alerts would not reach. */
 import { selectRouting } from '../../messages/alerts-table.ts';
-import type { Trouble } from './notices.ts';
+import type { Notice } from './notices.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { calleesIn } from '../../on-call/callees.ts';
 import { findPerson, loadPeople, whyUnreachable } from '../../on-call/people.ts';
 import { selectRotations } from '../../on-call/rotations-table.ts';
 import { warningOf } from '../../on-call/schedule.ts';
 
-export async function findOnCallGaps(db: Queryable, nowMs: number): Promise<Trouble[]> {
+export async function findOnCallGaps(db: Queryable, nowMs: number): Promise<Notice[]> {
   const rotations = await selectRotations(db);
   const named = calleesIn((await selectRouting(db)) ?? {}).filter(({ kind }) => kind === 'person');
   if (rotations.length + named.length === 0) return [];
@@ -19,7 +19,7 @@ export async function findOnCallGaps(db: Queryable, nowMs: number): Promise<Trou
     const why = whyUnreachable(findPerson(people, id));
     details.set(id, why && `A routing rule names ${id}, who ${why}. Alerts go to the team instead`);
   }
-  return [...details].flatMap(([subject, detail]): Trouble[] =>
+  return [...details].flatMap(([subject, detail]): Notice[] =>
     detail === null ? [] : [{ topic: 'oncall.gap', subject, detail, blinds: false }],
   );
 }

@@ -3,7 +3,7 @@ import { formatTimestamp, isPush, type Member, type NoticeTopic } from '@trustmo
 import { listSome } from '../../../platform/runtime/text.ts';
 import { pagesOf } from '../../messages/links.ts';
 import { runbookUrl } from '../../messages/runbooks.ts';
-import { UNKNOWN_MONITORS, type Evaluation, type Failing } from './notices.ts';
+import { UNKNOWN_MONITORS, type Evaluation, type FiringNotice } from './notices.ts';
 import type { Unknown, UnknownDetail } from './unknown-table.ts';
 import type { MonitoringMessage, NoticeMessage } from '../../messages/payloads.ts';
 
@@ -63,7 +63,7 @@ export function messagesOf(
 /** The recoveries of the notices that the channel got past the outbox. */
 export function recoveriesFor(
   channel: string,
-  ended: readonly Failing[],
+  ended: readonly FiringNotice[],
   nowMs: number,
   apiUrl: string,
 ): NoticeMessage[] {
@@ -117,7 +117,7 @@ function outlook(silentRegions: readonly string[], members: readonly Member[]): 
 }
 
 export function failingMessages(
-  some: readonly Failing[],
+  some: readonly FiringNotice[],
   nowMs: number,
   apiUrl: string,
 ): NoticeMessage[] {
@@ -129,7 +129,7 @@ export function failingMessages(
 }
 
 export function recoveredMessages(
-  some: readonly Failing[],
+  some: readonly FiringNotice[],
   nowMs: number,
   apiUrl: string,
 ): NoticeMessage[] {
@@ -142,7 +142,7 @@ export function recoveredMessages(
   });
 }
 
-function common(topic: NoticeTopic, some: readonly Failing[], nowMs: number, apiUrl: string) {
+function common(topic: NoticeTopic, some: readonly FiringNotice[], nowMs: number, apiUrl: string) {
   return {
     at: formatTimestamp(nowMs),
     since: formatTimestamp(Math.min(...some.map(({ sinceMs }) => sinceMs))),
@@ -152,7 +152,7 @@ function common(topic: NoticeTopic, some: readonly Failing[], nowMs: number, api
   };
 }
 
-function byTopic(some: readonly Failing[]): [NoticeTopic, Failing[]][] {
+function byTopic(some: readonly FiringNotice[]): [NoticeTopic, FiringNotice[]][] {
   const topics = [...new Set(some.map(({ topic }) => topic))];
   return topics
     .filter((topic) => topic !== UNKNOWN_MONITORS)

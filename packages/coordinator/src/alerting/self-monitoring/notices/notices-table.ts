@@ -3,14 +3,14 @@
  * coordinators of earlier releases expect it during a rolling upgrade.
  */
 import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
-import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
-import { unknownTroubles } from './unknown-table.ts';
+import { UNKNOWN_MONITORS, isSame, type FiringNotice } from './notices.ts';
+import { unknownNotices } from './unknown-table.ts';
 import { OVERDUE } from '../../../core/jobs/punctuality.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
 import { WITHHELD } from '../../channels/outbox-table.ts';
 
-export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blinds'> {
+export interface StoredNotice extends Pick<FiringNotice, 'subject' | 'detail' | 'blinds'> {
   readonly id: Uuid7;
   readonly topic: NoticeTopic;
   readonly told: boolean;
@@ -19,19 +19,19 @@ export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blin
 }
 
 /** Locked until the end of the transaction, so that two coordinators cannot both notify. */
-export async function lockNotices(tx: Queryable): Promise<Failing[]> {
+export async function lockNotices(tx: Queryable): Promise<FiringNotice[]> {
   await tx.query('lock table notice in share row exclusive mode');
   await tx.query('select from self_alert for update');
   return [...(await selectOpenNotices(tx)), ...(await selectUnknownNotice(tx))];
 }
 
 /** Not for a transaction, whose statements cannot overlap. */
-export async function selectFailing(db: Queryable): Promise<Failing[]> {
+export async function selectFailing(db: Queryable): Promise<FiringNotice[]> {
   return (await Promise.all([selectOpenNotices(db), selectUnknownNotice(db)])).flat();
 }
 
-async function selectOpenNotices(db: Queryable): Promise<Failing[]> {
-  const { rows } = await db.query<Omit<Failing, 'channels'> & { channels: string[] | null }>(
+async function selectOpenNotices(db: Queryable): Promise<FiringNotice[]> {
+  const { rows } = await db.query<Omit<FiringNotice, 'channels'> & { channels: string[] | null }>(
     `select topic, subject, detail, blinds, told as "isNotified", channels,
             ${epochMs('began_at')} as "sinceMs"
        from notice where ended_at is null order by topic, subject`,
@@ -39,13 +39,13 @@ async function selectOpenNotices(db: Queryable): Promise<Failing[]> {
   return rows.map(({ channels, ...row }) => ({ ...row, ...(channels && { channels }) }));
 }
 
-async function selectUnknownNotice(db: Queryable): Promise<Failing[]> {
+async function selectUnknownNotice(db: Queryable): Promise<FiringNotice[]> {
   const { rows } = await db.query<{ unknown: number; at: Date }>(
     'select unknown, at from self_alert where unknown > 0',
   );
   const size = rows[0]?.unknown ?? 0;
   const atMs = rows[0]?.at.getTime() ?? 0;
-  return unknownTroubles(size).map((trouble) => ({
+  return unknownNotices(size).map((trouble) => ({
     ...trouble,
     sinceMs: atMs,
     isNotified: true,
@@ -58,14 +58,17 @@ async function updateUnknownNotice(tx: Queryable, size: number, at: Date): Promi
 }
 
 /** Whether a notice needs no write unless it is notified. */
-export function isStored(notice: Failing, stored: readonly Failing[]): boolean {
+export function isStored(notice: FiringNotice, stored: readonly FiringNotice[]): boolean {
   if (notice.topic === UNKNOWN_MONITORS) return true;
   const row = stored.find((one) => isSame(one, notice));
   return row?.detail === notice.detail && row.blinds === notice.blinds;
 }
 
 /** Inserts new notices and updates open ones. */
-export async function upsertNotices(tx: Queryable, notices: readonly Failing[]): Promise<void> {
+export async function upsertNotices(
+  tx: Queryable,
+  notices: readonly FiringNotice[],
+): Promise<void> {
   const last = notices.find(({ topic }) => topic === UNKNOWN_MONITORS)?.lastNotified;
   if (last !== undefined) await updateUnknownNotice(tx, last.size, new Date(last.atMs));
   const some = notices.filter(({ topic }) => topic !== UNKNOWN_MONITORS);
@@ -92,7 +95,7 @@ export async function upsertNotices(tx: Queryable, notices: readonly Failing[]):
 
 export async function endNotices(
   tx: Queryable,
-  some: readonly Pick<Failing, 'topic' | 'subject'>[],
+  some: readonly Pick<FiringNotice, 'topic' | 'subject'>[],
   at: Date,
 ): Promise<void> {
   if (some.some(({ topic }) => topic === UNKNOWN_MONITORS)) await updateUnknownNotice(tx, 0, at);

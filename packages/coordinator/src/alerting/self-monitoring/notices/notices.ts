@@ -27,7 +27,7 @@ interface Key {
 }
 
 /** A problem that the current check found. */
-export interface Trouble extends Key {
+export interface Notice extends Key {
   /** Its current state, in one sentence. */
   readonly detail: string;
   /** Whether it is enough to stop monitors from being decided. */
@@ -48,7 +48,7 @@ export interface Pending extends Key {
 }
 
 /** A confirmed problem, as it is stored. */
-export interface Failing extends Trouble {
+export interface FiringNotice extends Notice {
   readonly sinceMs: number;
   readonly isNotified: boolean;
   /** Those that were notified past the outbox, and so get the recovery. Absent: all. */
@@ -59,18 +59,18 @@ export interface Failing extends Trouble {
 
 interface NoticeState {
   readonly pending: readonly Pending[];
-  readonly failing: readonly Failing[];
+  readonly failing: readonly FiringNotice[];
 }
 
 export interface Evaluation extends NoticeState {
   /** The part of `failing` to notify now. */
-  readonly notify: readonly Failing[];
-  readonly ended: readonly Failing[];
+  readonly notify: readonly FiringNotice[];
+  readonly ended: readonly FiringNotice[];
 }
 
 /** `troubles` lists causes before their consequences. */
 export function evaluate(
-  troubles: readonly Trouble[],
+  troubles: readonly Notice[],
   before: NoticeState,
   nowMs: number,
 ): Evaluation {
@@ -78,7 +78,7 @@ export function evaluate(
     const earlier = before.pending.find((one) => isSame(one, { topic, subject }));
     return { topic, subject, sinceMs: Math.min(nowMs, earlier?.sinceMs ?? nowMs) };
   });
-  const confirmed = troubles.flatMap((trouble, i): Failing[] => {
+  const confirmed = troubles.flatMap((trouble, i): FiringNotice[] => {
     const stored = before.failing.find((one) => isSame(one, trouble));
     if (stored !== undefined) return [{ ...stored, ...trouble }];
     if (trouble.isConfirmed === true) return [{ ...trouble, sinceMs: nowMs, isNotified: false }];
@@ -93,19 +93,19 @@ export function evaluate(
   return { pending, failing, notify, ended };
 }
 
-function isDue({ isNotified, lastNotified, size = 0 }: Failing, nowMs: number): boolean {
+function isDue({ isNotified, lastNotified, size = 0 }: FiringNotice, nowMs: number): boolean {
   if (lastNotified === undefined) return !isNotified;
   return nowMs - lastNotified.atMs >= REPEAT_AFTER_MS && size >= 2 * lastNotified.size;
 }
 
-function asNotified(notice: Failing, atMs: number): Failing {
+function asNotified(notice: FiringNotice, atMs: number): FiringNotice {
   const { size } = notice;
   if (size === undefined) return { ...notice, isNotified: true };
   return { ...notice, isNotified: true, lastNotified: { size, atMs } };
 }
 
 /** If several start together, the first topic is notified: it explains the others. */
-function isInhibited(notice: Failing, all: readonly Failing[]): boolean {
+function isInhibited(notice: FiringNotice, all: readonly FiringNotice[]): boolean {
   if (notice.isQuiet === true) return true;
   if (!notice.blinds) return false;
   const rankOf = ({ topic }: Key): number => all.findIndex((one) => one.topic === topic);

@@ -1,6 +1,6 @@
 /** Turns what coordinators and agents run out of into notices that name the machine. */
 import { HOUR_MS, isForecast, type Shortage } from '@trustmonitor/protocol';
-import { isSame, type Failing, type Trouble } from './notices.ts';
+import { isSame, type FiringNotice, type Notice } from './notices.ts';
 
 /** A coordinator or an agent. */
 export interface Machine {
@@ -20,12 +20,12 @@ const LABELS: Readonly<Record<string, string>> = { 'disk-week': '7 days', 'disk-
 /** A process forecasts a week only once it has watched the disk for two hours. */
 const FORECAST_AFTER_MS = 2.25 * HOUR_MS;
 
-export function shortageTroubles(
+export function shortageNotices(
   machines: readonly Machine[],
-  open: readonly Failing[],
+  open: readonly FiringNotice[],
   nowMs: number,
 ) {
-  return machines.flatMap(({ name, startedAtMs, shortages, covered = [] }): Trouble[] => {
+  return machines.flatMap(({ name, startedAtMs, shortages, covered = [] }): Notice[] => {
     const own = open.filter(({ subject }) => subject.startsWith(`${name}, `));
     if (shortages === null) return own;
     // An earlier warning stays open as the disk gets fuller: ending it would announce a recovery.
@@ -34,7 +34,7 @@ export function shortageTroubles(
     const lasting = DISK_KINDS.slice(0, worst + 1)
       .filter((kind) => !shortages.some((one) => one.kind === kind))
       .map((kind) => keyOf(name, kind));
-    const isUnjudged = (notice: Failing): boolean =>
+    const isUnjudged = (notice: FiringNotice): boolean =>
       notice.topic === 'disk.filling' &&
       notice.sinceMs < startedAtMs &&
       nowMs - startedAtMs < FORECAST_AFTER_MS &&
@@ -52,7 +52,7 @@ export function shortageTroubles(
   });
 }
 
-function keyOf(name: string, kind: string): Pick<Trouble, 'topic' | 'subject'> {
+function keyOf(name: string, kind: string): Pick<Notice, 'topic' | 'subject'> {
   const topic = isForecast({ kind }) ? 'disk.filling' : 'resource.exhausted';
   return { topic, subject: `${name}, ${LABELS[kind] ?? kind}` };
 }

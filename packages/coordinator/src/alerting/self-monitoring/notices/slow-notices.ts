@@ -3,15 +3,15 @@ import { listSome } from '../../../platform/runtime/text.ts';
 import { selectFailingAuthorities } from '../../../history/evidence/timestamps/timestamps-table.ts';
 import { findOnCallGaps } from './gaps.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { findBackupTroubles } from './backup-notices.ts';
-import { findDiscardTroubles } from './discard-notices.ts';
+import { findBackupNotices } from './backup-notices.ts';
+import { findDiscardNotices } from './discard-notices.ts';
 import {
   selectGivenUp,
   selectStuckChannels,
   type GivenUp,
   selectUnreportedMonitors,
 } from './notices-table.ts';
-import type { Failing, Trouble } from './notices.ts';
+import type { FiringNotice, Notice } from './notices.ts';
 import { findFailingPages } from './subscribers-table.ts';
 
 /** A message that waits this long was tried several times. */
@@ -19,35 +19,35 @@ const STUCK_AFTER_MS = 300_000;
 /** How long the notice stays open after the last message was given up. */
 const GIVEN_UP_FOR_MS = 86_400_000;
 
-export interface SlowTroubleParts {
+export interface SlowNoticeDeps {
   readonly database: Queryable;
   readonly timestampUrls?: readonly string[];
 }
 
 /** `known`: the open notices. */
-export async function findSlowTroubles(
-  { database, timestampUrls }: SlowTroubleParts,
-  known: readonly Failing[],
+export async function findSlowNotices(
+  { database, timestampUrls }: SlowNoticeDeps,
+  known: readonly FiringNotice[],
   nowMs: number,
-): Promise<Trouble[]> {
+): Promise<Notice[]> {
   return [
-    ...(await findEvidenceTroubles(database, timestampUrls)),
+    ...(await findEvidenceNotices(database, timestampUrls)),
     ...(await findFailingPages(database)),
-    ...(await findDiscardTroubles(database, known, nowMs)),
-    ...(await findBackupTroubles(database)),
+    ...(await findDiscardNotices(database, known, nowMs)),
+    ...(await findBackupNotices(database)),
     ...(await findOnCallGaps(database, nowMs)),
     ...(await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS))).map(lostMessages),
     ...(await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS))).map(stuckChannel),
   ];
 }
 
-function stuckChannel({ channel, waiting }: { channel: string; waiting: number }): Trouble {
+function stuckChannel({ channel, waiting }: { channel: string; waiting: number }): Notice {
   const what = waiting === 1 ? '1 message waits' : `${waiting} messages wait`;
   const detail = `${what} for more than 5 minutes for the channel ${channel}`;
   return { topic: 'outbox.growing', subject: channel, detail, blinds: false };
 }
 
-function lostMessages({ channel, messages, error }: GivenUp): Trouble {
+function lostMessages({ channel, messages, error }: GivenUp): Notice {
   const what = messages === 1 ? '1 message' : `${messages} messages`;
   const detail = `${what} to the channel ${channel} given up within a day, the last as ${error}`;
   return { topic: 'outbox.given_up', subject: channel, detail, blinds: false };
@@ -58,15 +58,15 @@ const TIMESTAMP_ATTEMPTS = 15;
 const EMAIL_ATTEMPTS = 3;
 
 /** Failing time-stamps and monthly reports, which would otherwise go unnoticed until a dispute. */
-export async function findEvidenceTroubles(
+export async function findEvidenceNotices(
   database: Queryable,
   timestampUrls: readonly string[] = [],
-): Promise<Trouble[]> {
+): Promise<Notice[]> {
   const failing = await selectFailingAuthorities(database, timestampUrls, TIMESTAMP_ATTEMPTS);
   // By host: the rest of a URL may hold an access key.
   const errors = new Map(failing.map(({ authority, error }) => [new URL(authority).host, error]));
   return [
-    ...[...errors].map(([subject, error]): Trouble => {
+    ...[...errors].map(([subject, error]): Notice => {
       const detail = `The time-stamping authority ${subject} keeps failing: ${error}`;
       return { topic: 'timestamp.failing', subject, detail, blinds: false };
     }),
@@ -75,7 +75,7 @@ export async function findEvidenceTroubles(
 }
 
 /** One notice for all: a mail server fails for every monitor at once. */
-function failingReports(monitors: readonly string[]): Trouble[] {
+function failingReports(monitors: readonly string[]): Notice[] {
   const [first] = monitors;
   if (first === undefined) return [];
   const detail =

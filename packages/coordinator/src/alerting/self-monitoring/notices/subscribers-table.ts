@@ -1,11 +1,11 @@
 import type { Queryable } from '../../../platform/store/database.ts';
-import type { Trouble } from './notices.ts';
+import type { Notice } from './notices.ts';
 
 /**
  * Pages whose mail has failed for five minutes, through no fault of the recipients and for all of
  * them. A subscriber's cursor lags two minutes behind its last mail.
  */
-export async function findFailingPages(db: Queryable): Promise<Trouble[]> {
+export async function findFailingPages(db: Queryable): Promise<Notice[]> {
   const { rows } = await db.query<{ page: string; error: string }>(
     `select page, error
        from (select page, min(failing_since) as since, max(last_error) as error

@@ -1,6 +1,6 @@
 /** Monitors without a verdict, across all coordinators. */
 import type { Queryable } from '../../../platform/store/database.ts';
-import { UNKNOWN_MONITORS, type Trouble } from './notices.ts';
+import { UNKNOWN_MONITORS, type Notice } from './notices.ts';
 import { hasRows } from '../../../platform/store/has-rows.ts';
 
 /** How many monitors are searched for regions that did not answer. */
@@ -75,7 +75,7 @@ export async function hasUnknown(db: Queryable): Promise<boolean> {
  * One problem for all of them. The engine has waited already before it marks a monitor, but
  * not long enough for processes that have just started (`isSettling`).
  */
-export function unknownTroubles(size: number, isSettling = false): Trouble[] {
+export function unknownNotices(size: number, isSettling = false): Notice[] {
   if (size === 0) return [];
   return [
     {

@@ -1,6 +1,6 @@
 /** Outages that were notified before they could be recorded. */
 import type { Queryable } from '../../../platform/store/database.ts';
-import type { Failing } from './notices.ts';
+import type { FiringNotice } from './notices.ts';
 
 /**
  * Those of the `open` notices whose outage may last: only a later round in which the monitor is not
@@ -8,8 +8,8 @@ import type { Failing } from './notices.ts';
  */
 export async function findLastingOutages(
   db: Queryable,
-  open: readonly Failing[],
-): Promise<Failing[]> {
+  open: readonly FiringNotice[],
+): Promise<FiringNotice[]> {
   const outages = open.filter(({ topic }) => topic === 'outage.unrecorded');
   if (outages.length === 0) return [];
   const { rows } = await db.query<{ id: string }>(

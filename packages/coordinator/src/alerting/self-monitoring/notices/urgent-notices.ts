@@ -20,8 +20,8 @@ import {
   type StoredCoordinatorState,
 } from '../coordinator-state-table.ts';
 import { stepsPassed, type Ending } from '../expiry/expiries.ts';
-import { isSame, type Failing, type Trouble } from './notices.ts';
-import { shortageTroubles, type Machine } from './shortage-notices.ts';
+import { isSame, type FiringNotice, type Notice } from './notices.ts';
+import { shortageNotices, type Machine } from './shortage-notices.ts';
 import { listSome } from '../../../platform/runtime/text.ts';
 
 /** A withheld quarantine is refreshed every 10 s. */
@@ -30,7 +30,7 @@ const WITHHELD_FOR_MS = 30_000;
 const HELD_FOR_MS = 30_000;
 /** A witness that refuses for this long will not recover unaided. */
 const REFUSED_FOR_MS = 15_000;
-const ABOUT_REGIONS: readonly Trouble['topic'][] = ['region.lost', 'region.quarantined'];
+const ABOUT_REGIONS: readonly Notice['topic'][] = ['region.lost', 'region.quarantined'];
 
 /** What this coordinator knows about itself and the agents without the database. */
 export interface OwnState {
@@ -49,7 +49,7 @@ export interface OwnState {
   readonly machines: readonly [Machine, ...Machine[]];
 }
 
-export interface TroubleParts {
+export interface NoticeDeps {
   /** This coordinator's name. */
   readonly name: string;
   readonly own?: OwnState | null;
@@ -64,19 +64,19 @@ export interface TroubleParts {
 }
 
 /** Lists causes before their consequences. `known`: the open notices. */
-export async function findTroubles(
-  parts: TroubleParts,
-  known: readonly Failing[],
+export async function findNotices(
+  deps: NoticeDeps,
+  known: readonly FiringNotice[],
   nowMs: number,
-): Promise<Trouble[]> {
-  const { database, keyRings } = parts;
+): Promise<Notice[]> {
+  const { database, keyRings } = deps;
   const polled = mostlyEmpty(database);
   const [mayHaveLost, { region: drained }, quarantine, held, others, refused] = await Promise.all([
     mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
     selectDrains(polled),
     selectQuarantine(polled),
     selectHeldFleets(polled, new Date(nowMs - HELD_FOR_MS)),
-    selectCoordinatorStates(polled, parts.name),
+    selectCoordinatorStates(polled, deps.name),
     selectRefused(polled, new Date(nowMs - REFUSED_FOR_MS)),
   ]);
   const lost = mayHaveLost
@@ -84,26 +84,26 @@ export async function findTroubles(
     : [];
   const overdue = await countOverdue(database, nowMs);
   // Drained regions raise no new notices. An open one stays open, since ending it would announce a recovery.
-  const isNews = ({ topic, subject }: Trouble): boolean =>
+  const isNews = ({ topic, subject }: Notice): boolean =>
     !ABOUT_REGIONS.includes(topic) ||
     !drained.has(subject) ||
     known.some((one) => isSame(one, { topic, subject }));
   return [
-    ...(await brokerTroubles(parts, known, lost, drained)).filter(isNews),
-    ...wrongClocks(parts, nowMs),
+    ...(await brokerNotices(deps, known, lost, drained)).filter(isNews),
+    ...wrongClocks(deps, nowMs),
     ...withheldRegions([...quarantine.values()], lost, nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
-    ...shortageTroubles(machinesOf(parts, others), known, nowMs),
-    ...failingSelfCheck(parts.own ?? null),
-    ...failingSigners(parts, others),
+    ...shortageNotices(machinesOf(deps, others), known, nowMs),
+    ...failingSelfCheck(deps.own ?? null),
+    ...failingSigners(deps, others),
     ...heldFleet(held),
-    ...endingSoon(parts.expiries?.known ?? [], nowMs - (parts.clocks?.unconfirmedMs ?? 0)),
+    ...endingSoon(deps.expiries?.known ?? [], nowMs - (deps.clocks?.unconfirmedMs ?? 0)),
     ...refusedLog(refused),
     ...(overdue === 0 ? [] : [overdueRounds(overdue)]),
   ];
 }
 
-function wrongClocks({ clocks }: TroubleParts, nowMs: number): Trouble[] {
+function wrongClocks({ clocks }: NoticeDeps, nowMs: number): Notice[] {
   const found = clocks === undefined ? [] : clockSentences(clocks, nowMs);
   return found.map((one) => ({ topic: 'clock.wrong', ...one, blinds: false }));
 }
@@ -112,14 +112,14 @@ function wrongClocks({ clocks }: TroubleParts, nowMs: number): Trouble[] {
  * While no coordinator reaches the broker, the regions' state is unknown and stays as it was. If only
  * one is cut off, the others take over its monitors.
  */
-async function brokerTroubles(
-  parts: TroubleParts,
-  known: readonly Failing[],
+async function brokerNotices(
+  deps: NoticeDeps,
+  known: readonly FiringNotice[],
   silent: readonly string[],
   drained: ReadonlyMap<string, unknown>,
-): Promise<Trouble[]> {
-  const states = await selectBrokerStates(parts.database);
-  if (!parts.bus.connected && !states.some(({ broker }) => broker === 'there')) {
+): Promise<Notice[]> {
+  const states = await selectBrokerStates(deps.database);
+  if (!deps.bus.connected && !states.some(({ broker }) => broker === 'there')) {
     const detail = 'No coordinator reaches the broker: no checks are running';
     return [
       { topic: 'broker.away', subject: '', detail, blinds: true },
@@ -128,19 +128,19 @@ async function brokerTroubles(
   }
   const away = states.filter(({ broker }) => broker === 'away');
   return [
-    ...away.map(({ name: subject }): Trouble => {
+    ...away.map(({ name: subject }): Notice => {
       const detail = `The coordinator ${subject} does not reach the broker: others check its monitors`;
       return { topic: 'broker.away', subject, detail, blinds: false };
     }),
-    ...lostRegions(parts, silent, drained),
+    ...lostRegions(deps, silent, drained),
   ];
 }
 
 function lostRegions(
-  { keyRings }: TroubleParts,
+  { keyRings }: NoticeDeps,
   silent: readonly string[],
   drained: ReadonlyMap<string, unknown>,
-): Trouble[] {
+): Notice[] {
   const regions = new Set(keyRings.members.filter((m) => !isPush(m)).map((m) => m.region));
   const lost = silent.filter((region) => regions.has(region));
   const blinds = [...regions].every((region) => lost.includes(region) || drained.has(region));
@@ -157,7 +157,7 @@ const REASONS: Readonly<Record<QuarantineReason, string>> = {
 };
 
 /** A lost region is notified as `region.lost` instead. */
-function quarantinedRegion({ region: subject, reason }: RegionRecord): Trouble {
+function quarantinedRegion({ region: subject, reason }: RegionRecord): Notice {
   const detail = `${subject} is in quarantine and has no vote: ${REASONS[reason]}`;
   const isQuiet = reason === 'lost';
   return {
@@ -175,7 +175,7 @@ function withheldRegions(
   records: readonly RegionRecord[],
   lost: readonly string[],
   nowMs: number,
-): Trouble[] {
+): Notice[] {
   const regions = records
     .filter(({ withheldAtMs: at }) => at !== null && nowMs - at < WITHHELD_FOR_MS)
     .filter(({ region, reason }) => reason !== 'lost' || lost.includes(region))
@@ -188,7 +188,7 @@ function withheldRegions(
 }
 
 /** Uses the counts from the start of the hold, and is notified once. */
-function heldFleet(held: readonly HeldFleet[]): Trouble[] {
+function heldFleet(held: readonly HeldFleet[]): Notice[] {
   if (held.length === 0) return [];
   const total = (of: (one: HeldFleet) => number): number => held.reduce((n, one) => n + of(one), 0);
   const changed = total(({ flipped }) => flipped);
@@ -200,8 +200,8 @@ function heldFleet(held: readonly HeldFleet[]): Trouble[] {
 }
 
 /** The notice of each threshold replaces that of the one before, so that each is notified. */
-function endingSoon(expiries: readonly Ending[], nowMs: number): Trouble[] {
-  return expiries.flatMap((ending): Trouble[] => {
+function endingSoon(expiries: readonly Ending[], nowMs: number): Notice[] {
+  return expiries.flatMap((ending): Notice[] => {
     const at = new Date(ending.endsAtMs).toISOString().slice(0, 10);
     const advice = ending.name === 'key ring' ? `: ${RENEW_ADVICE}` : '';
     const detail = `The ${ending.name} ${ending.endsAtMs <= nowMs ? 'expired' : 'expires'} on ${at}${advice}`;
@@ -215,14 +215,14 @@ function endingSoon(expiries: readonly Ending[], nowMs: number): Trouble[] {
   });
 }
 
-function refusedLog(refused: string | null): Trouble[] {
+function refusedLog(refused: string | null): Notice[] {
   if (refused === null) return [];
   const detail = `Witnesses refuse the transparency log, so new incidents have no evidence: ${refused}`;
   return [{ topic: 'log.refused', subject: '', detail, blinds: false, isConfirmed: true }];
 }
 
 function machinesOf(
-  { own, isStale }: TroubleParts,
+  { own, isStale }: NoticeDeps,
   others: readonly StoredCoordinatorState[],
 ): Machine[] {
   const coordinators = others
@@ -236,7 +236,7 @@ function machinesOf(
 }
 
 /** It waits `HOLD_MS` like the causes that have notices of their own, so that those come first. */
-function failingSelfCheck(own: OwnState | null): Trouble[] {
+function failingSelfCheck(own: OwnState | null): Notice[] {
   if (own === null || own.failing === null || own.isOnlyUnsigned) return [];
   const detail = `The self-check fails, so outages go unnoticed: ${own.failing}`;
   return [{ topic: 'selfcheck.failing', subject: '', detail, blinds: !own.isUnrouted }];
@@ -244,9 +244,9 @@ function failingSelfCheck(own: OwnState | null): Trouble[] {
 
 /** One notice for all: coordinators mostly lack the same key. */
 function failingSigners(
-  { own, name, isStale }: TroubleParts,
+  { own, name, isStale }: NoticeDeps,
   others: readonly StoredCoordinatorState[],
-): Trouble[] {
+): Notice[] {
   const all = [
     { name, unsigned: own?.isOnlyUnsigned === true ? own.failing : null },
     ...others.filter(({ isGone }) => !isGone || isStale === true),
@@ -259,7 +259,7 @@ function failingSigners(
   return [{ topic: 'selfcheck.failing', subject: 'signing', detail, blinds: false }];
 }
 
-function overdueRounds(overdue: number): Trouble {
+function overdueRounds(overdue: number): Notice {
   const what = overdue === 1 ? '1 monitor was' : `${overdue} monitors were`;
   const detail = `${what} not checked for two intervals`;
   return { topic: 'rounds.overdue', subject: '', detail, blinds: false };

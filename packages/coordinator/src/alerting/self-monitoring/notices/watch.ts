@@ -7,13 +7,13 @@
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
-import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { mostlyEmpty } from '../../../platform/store/has-rows.ts';
-import { DirectNotifier, type DirectParts } from './direct.ts';
+import { DirectNotifier, type DirectDeps } from './direct.ts';
 import { messagesOf, recoveriesFor } from './message.ts';
 import {
   endNotices,
@@ -22,15 +22,16 @@ import {
   selectFailing,
   upsertNotices,
 } from './notices-table.ts';
-import { evaluate, type Evaluation, type Failing, type Pending, type Trouble } from './notices.ts';
-import { findSlowTroubles, type SlowTroubleParts } from './slow-notices.ts';
-import { findTroubles, type TroubleParts } from './urgent-notices.ts';
 import {
-  hasUnknown,
-  selectUnknown,
-  selectUnknownDetail,
-  unknownTroubles,
-} from './unknown-table.ts';
+  evaluate,
+  type Evaluation,
+  type FiringNotice,
+  type Pending,
+  type Notice,
+} from './notices.ts';
+import { findSlowNotices, type SlowNoticeDeps } from './slow-notices.ts';
+import { findNotices, type NoticeDeps } from './urgent-notices.ts';
+import { hasUnknown, selectUnknown, selectUnknownDetail, unknownNotices } from './unknown-table.ts';
 import { findLastingOutages } from './unrecorded-table.ts';
 
 const CHECK_EVERY_MS = 5_000;
@@ -43,15 +44,15 @@ const STALE_FOR_MS = 15_000;
 /** A slower database counts as unreachable. */
 const DATABASE_TIMEOUT_MS = 10_000;
 
-export interface NoticeWatchParts extends TroubleParts, SlowTroubleParts, DirectParts {
+export interface NoticeWatchDeps extends NoticeDeps, SlowNoticeDeps, DirectDeps {
   readonly database: Database;
   readonly clock: Clock;
   /** Called when there is a message to send. */
   readonly onQueued: () => void;
 }
 
-export class NoticeWatch implements Duty {
-  readonly #parts: NoticeWatchParts;
+export class NoticeWatch implements LeaderTask {
+  readonly #deps: NoticeWatchDeps;
   readonly #direct: DirectNotifier;
   readonly #repeater = new Repeater(async () => {
     if (await this.#isCheckDue()) await this.look({ isRoutine: true });
@@ -65,9 +66,9 @@ export class NoticeWatch implements Duty {
   #staleUntilMs = 0;
   #inFlight: Promise<void> | null = null;
 
-  constructor(parts: NoticeWatchParts) {
-    this.#parts = parts;
-    this.#direct = new DirectNotifier(parts);
+  constructor(deps: NoticeWatchDeps) {
+    this.#deps = deps;
+    this.#direct = new DirectNotifier(deps);
   }
 
   /** Forgets pending problems: another coordinator may have had the duty in between. */
@@ -75,20 +76,20 @@ export class NoticeWatch implements Duty {
     this.#pending = [];
     this.#nextCheckAt = 0;
     this.#slowAtMs = -Infinity;
-    this.#parts.direct.hasWatch = true;
+    this.#deps.direct.hasWatch = true;
     this.#repeater.start();
   }
 
   async stop(): Promise<void> {
     await this.#repeater.stop();
-    this.#parts.direct.hasWatch = false;
+    this.#deps.direct.hasWatch = false;
     this.#awaySinceMs = null;
     this.#direct.reset();
   }
 
   /** Runs one check. Never rejects. */
   async look({ isRoutine = false } = {}): Promise<void> {
-    const { clock, log, own } = this.#parts;
+    const { clock, log, own } = this.#deps;
     const nowMs = clock();
     try {
       // A database on a full disk can still answer reads.
@@ -113,7 +114,7 @@ export class NoticeWatch implements Duty {
   async #isCheckDue(): Promise<boolean> {
     if (performance.now() >= this.#nextCheckAt) return true;
     if (this.#awaySinceMs !== null) return false;
-    const hasChanged = hasUnknown(this.#parts.database).then((has) => has !== this.#hadUnknown);
+    const hasChanged = hasUnknown(this.#deps.database).then((has) => has !== this.#hadUnknown);
     // The next regular check reports a database that fails or hangs.
     return within(CHECK_EVERY_MS, hasChanged, () => false).catch(() => false);
   }
@@ -129,7 +130,7 @@ export class NoticeWatch implements Duty {
   }
 
   async #check(nowMs: number, isRoutine: boolean): Promise<void> {
-    const { database, direct, own, onQueued, log } = this.#parts;
+    const { database, direct, own, onQueued, log } = this.#deps;
     await direct.store();
     this.#direct.channels = own?.channels ?? (await readNoticeChannels(database, nowMs));
     const [stored, isAnyUnknown] = await Promise.all([
@@ -157,29 +158,29 @@ export class NoticeWatch implements Duty {
   }
 
   async #troubles(
-    stored: readonly Failing[],
+    stored: readonly FiringNotice[],
     nowMs: number,
     isRoutine: boolean,
-  ): Promise<Trouble[]> {
+  ): Promise<Notice[]> {
     const isStale = nowMs < this.#staleUntilMs;
-    const troubles = (await findTroubles({ ...this.#parts, isStale }, stored, nowMs)).map((one) =>
+    const troubles = (await findNotices({ ...this.#deps, isStale }, stored, nowMs)).map((one) =>
       isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
     );
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
     if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return troubles;
-    const slow = await findSlowTroubles(this.#parts, stored, nowMs);
+    const slow = await findSlowNotices(this.#deps, stored, nowMs);
     this.#slowAtMs = nowMs;
     return [...troubles, ...slow];
   }
 
-  #unknown(count: number, nowMs: number): Trouble[] {
-    const isSettling = this.#parts.own?.isSettling === true || nowMs < this.#staleUntilMs;
-    return unknownTroubles(count, isSettling);
+  #unknown(count: number, nowMs: number): Notice[] {
+    const isSettling = this.#deps.own?.isSettling === true || nowMs < this.#staleUntilMs;
+    return unknownNotices(count, isSettling);
   }
 
   /** Evaluates again under the lock, then stores the state with its notifications. */
-  async #commit(tx: Queryable, troubles: readonly Trouble[], nowMs: number) {
-    const { apiUrl, keyRings } = this.#parts;
+  async #commit(tx: Queryable, troubles: readonly Notice[], nowMs: number) {
+    const { apiUrl, keyRings } = this.#deps;
     const before = { pending: this.#pending, failing: await lockNotices(tx) };
     const unknown = { ...(await selectUnknown(tx)), ...(await selectUnknownDetail(tx)) };
     const all = [
@@ -202,7 +203,10 @@ export class NoticeWatch implements Duty {
   }
 }
 
-function hasChanges({ failing, notify, ended }: Evaluation, stored: readonly Failing[]): boolean {
+function hasChanges(
+  { failing, notify, ended }: Evaluation,
+  stored: readonly FiringNotice[],
+): boolean {
   return notify.length + ended.length > 0 || !failing.every((one) => isStored(one, stored));
 }
 

@@ -18,7 +18,7 @@ import type { Decisions } from '../../../core/votes/decide.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { recordWatching } from './gaps.ts';
 import { updateGapReason } from './self-check-table.ts';
-import { Stages, type Failure, type StageParts } from './stages.ts';
+import { Stages, type Failure, type StageDeps } from './stages.ts';
 
 export const SELF_CHECK_TIMES = {
   /** Between runs that pass. */
@@ -37,7 +37,7 @@ export type SelfCheckTimes = typeof SELF_CHECK_TIMES;
 /** A shutdown waits this long to store its reason. */
 const STOP_MS = 1_000;
 
-export interface SelfCheckParts extends StageParts {
+export interface SelfCheckDeps extends StageDeps {
   readonly apiUrl: string;
   readonly shortages: { readonly current: readonly Shortage[] };
   /** Of this coordinator and the agents. */
@@ -45,7 +45,7 @@ export interface SelfCheckParts extends StageParts {
 }
 
 export class SelfCheck {
-  readonly #parts: SelfCheckParts;
+  readonly #deps: SelfCheckDeps;
   readonly #times: SelfCheckTimes;
   readonly #stages: Stages;
   readonly #repeater = new Repeater(async () => {
@@ -67,10 +67,10 @@ export class SelfCheck {
   /** Called once, when the first run passes. */
   onFirstPass: () => void = () => undefined;
 
-  constructor(parts: SelfCheckParts, times: SelfCheckTimes) {
-    this.#parts = parts;
+  constructor(deps: SelfCheckDeps, times: SelfCheckTimes) {
+    this.#deps = deps;
     this.#times = times;
-    this.#stages = new Stages(parts, times.stageMs);
+    this.#stages = new Stages(deps, times.stageMs);
   }
 
   get isStarting(): boolean {
@@ -133,7 +133,7 @@ export class SelfCheck {
     this.#stages.stop();
     const stored = async (): Promise<void> => {
       if (this.#passedAt !== null && this.#failure === null) await this.#record();
-      await updateGapReason(this.#parts.database, 'the coordinator was stopped');
+      await updateGapReason(this.#deps.database, 'the coordinator was stopped');
     };
     const ended = Promise.allSettled([this.#repeater.stop(), stored()]);
     await finishesWithin(STOP_MS, ended);
@@ -151,7 +151,7 @@ export class SelfCheck {
 
   async #tick(): Promise<void> {
     const isFresh = performance.now() - (this.#passedAt ?? -Infinity) < this.#times.everyMs;
-    const fullDisks = this.#parts.countFullDisks();
+    const fullDisks = this.#deps.countFullDisks();
     const isDue = !isFresh || this.#failure !== null || fullDisks > this.#fullDisks;
     this.#fullDisks = fullDisks;
     const failure = isDue ? await this.#stages.run() : null;
@@ -165,14 +165,14 @@ export class SelfCheck {
 
   async #pass(): Promise<void> {
     await this.#record();
-    if (this.failing !== null) this.#parts.log.info('the self-check passes again');
+    if (this.failing !== null) this.#deps.log.info('the self-check passes again');
     if (this.#passedAt === null && !this.#isStopped) this.onFirstPass();
     this.#passedAt = performance.now();
     this.#failure = null;
   }
 
   async #fail(failure: Failure, hasNewVerdict: boolean): Promise<void> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     const now = performance.now();
     // An overloaded loop is late but gives verdicts, and a restart would make it later.
     const isLate = failure.stage === 'schedule' && hasNewVerdict;
@@ -190,7 +190,7 @@ export class SelfCheck {
 
   /** A failed write is repeated by the next tick. */
   async #record(): Promise<void> {
-    const { database, clock, apiUrl, onQueued, log } = this.#parts;
+    const { database, clock, apiUrl, onQueued, log } = this.#deps;
     const now = { nowMs: clock(), gapMs: this.#times.gapMs, failure: this.#cause, apiUrl };
     const hadSpareRounds = this.#hasSpareVotes;
     const recorded = recordWatching(database, { ...now, hadSpareRounds }).then(
@@ -207,7 +207,7 @@ export class SelfCheck {
   }
 
   #explain({ stage, detail }: Failure): string {
-    const full = this.#parts.shortages.current.find(({ kind }) => kind === 'disk');
+    const full = this.#deps.shortages.current.find(({ kind }) => kind === 'disk');
     return full === undefined || stage === 'broker' ? detail : `${detail}; ${full.detail}`;
   }
 }

@@ -15,7 +15,7 @@ import { listSome } from '../../../platform/runtime/text.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { AgentRoster } from '../../../core/agents/agents.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
 import { newRoundId } from '../../../core/jobs/round-id.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
@@ -50,7 +50,7 @@ export interface Failure {
   readonly detail: string;
 }
 
-export interface StageParts extends TaskParts {
+export interface StageDeps extends TaskDeps {
   readonly bus: Bus;
   readonly network: string;
   readonly me: { readonly id: string };
@@ -63,14 +63,14 @@ export interface StageParts extends TaskParts {
 }
 
 export class Stages {
-  readonly #parts: StageParts;
+  readonly #deps: StageDeps;
   readonly #limitMs: number;
   #onResult: ((result: Result) => void) | null = null;
   #isStopped = false;
 
   /** Each stage may take `limitMs`. */
-  constructor(parts: StageParts, limitMs: number) {
-    this.#parts = parts;
+  constructor(deps: StageDeps, limitMs: number) {
+    this.#deps = deps;
     this.#limitMs = limitMs;
   }
 
@@ -109,22 +109,22 @@ export class Stages {
   }
 
   #knownCause(): Failure | null {
-    const { cycle, isFresh } = this.#parts.loop();
+    const { cycle, isFresh } = this.#deps.loop();
     if (cycle.databaseAway || !isFresh) {
       return { stage: 'database', detail: 'the database cannot be written' };
     }
     const detail = 'the broker cannot be reached';
-    return this.#parts.bus.connected ? null : { stage: 'broker', detail };
+    return this.#deps.bus.connected ? null : { stage: 'broker', detail };
   }
 
   async #schedule(): Promise<Failure | null> {
-    const isInTime = await finishesWithin(this.#limitMs, this.#parts.loop().cycle.queueUp());
+    const isInTime = await finishesWithin(this.#limitMs, this.#deps.loop().cycle.queueUp());
     return isInTime ? null : { stage: 'schedule', detail: 'the schedule starts no checks in time' };
   }
 
   /** Broker, agents, verification, commit and quorum. */
   async #quorum(): Promise<Failure | null> {
-    const { loop, keyRings, clock, bus, roster, network, me } = this.#parts;
+    const { loop, keyRings, clock, bus, roster, network, me } = this.#deps;
     const monitors = sampleOf(loop());
     if (monitors.length === 0) return null;
     if (keyRings.members.every((member) => isPush(member))) {
@@ -147,7 +147,7 @@ export class Stages {
 
   /** A router that works through a backlog passes. */
   async #router(): Promise<Failure | null> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     const id = await insertStagedEvent(database);
     try {
       const first = await selectFirstUnrouted(database, id);
@@ -160,7 +160,7 @@ export class Stages {
   }
 
   async #outbox(): Promise<Failure | null> {
-    const { database, onQueued } = this.#parts;
+    const { database, onQueued } = this.#deps;
     const id = await insertStagedMessage(database, { type: 'channel.test', summary: 'Self-check' });
     try {
       onQueued();
@@ -181,7 +181,7 @@ export class Stages {
 
   /** Signs with the key for incidents, and verifies by the key ring. */
   #signing(): Failure | null {
-    const { reportKey, keyRings } = this.#parts;
+    const { reportKey, keyRings } = this.#deps;
     try {
       const envelope = signEnvelope(STAGED_TYPE, Buffer.from('{}'), reportKey.inForce());
       verifySoleSignature(envelope, STAGED_TYPE, (kid) => keyRings.ring.find(kid), nodeVerifier);
@@ -193,7 +193,7 @@ export class Stages {
 
   /** A few monitors without a verdict have notices of their own. */
   async #verdicts(): Promise<Failure | null> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     const { count: unknown } = await selectUnknown(database);
     const lacking = Math.max(unknown, await countOverdue(database, clock()));
     if (lacking === 0) return null;

@@ -11,11 +11,11 @@ import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
 import { jobsOf } from '../../../core/jobs/dispatch.ts';
 import { newRoundId } from '../../../core/jobs/round-id.ts';
-import { membersOf, type Watched } from '../../../core/jobs/scheduler.ts';
+import { membersOf, type ScheduledMonitor } from '../../../core/jobs/scheduler.ts';
 
 const MAX_ROUNDS_PER_TICK = 500;
 
-export interface SpareRoundParts {
+export interface SpareRoundDeps {
   readonly bus: Bus;
   readonly network: string;
   readonly me: { readonly id: string };
@@ -31,26 +31,26 @@ export interface SpareOutage {
 }
 
 interface Spare {
-  watched: Watched;
+  watched: ScheduledMonitor;
   state: MonitorState;
   nextAtMs: number;
   reason: string;
 }
 
-export class SpareRounds {
-  readonly #parts: SpareRoundParts;
+export class FallbackRounds {
+  readonly #deps: SpareRoundDeps;
   readonly #spares = new Map<string, Spare>();
   #stopped: ReadonlySet<string> = new Set();
 
-  constructor(parts: SpareRoundParts) {
-    this.#parts = parts;
+  constructor(deps: SpareRoundDeps) {
+    this.#deps = deps;
     this.follow();
   }
 
   /** Of the monitors that it checks or could check, by id. */
   get revisions(): Map<string, number> {
     const own = [...this.#spares.values()].map(({ watched }) => watched);
-    const all = [...own, ...this.#parts.loop().monitors.all()];
+    const all = [...own, ...this.#deps.loop().monitors.all()];
     return new Map(all.map(({ definition, revision }) => [definition.id, revision]));
   }
 
@@ -62,7 +62,7 @@ export class SpareRounds {
   follow(stopped = this.#stopped): void {
     this.#stopped = stopped;
     const wanted = new Set<string>();
-    for (const watched of this.#parts.loop().monitors.all()) {
+    for (const watched of this.#deps.loop().monitors.all()) {
       const { id, check } = watched.definition;
       if (!isProbed(check) || stopped.has(id)) continue;
       wanted.add(id);
@@ -74,7 +74,7 @@ export class SpareRounds {
     }
   }
 
-  #takeUp(watched: Watched): void {
+  #takeUp(watched: ScheduledMonitor): void {
     const { definition, revision, state, nextTickAt: nextAtMs } = watched;
     const spare = this.#spares.get(definition.id);
     if (spare === undefined) {
@@ -113,7 +113,7 @@ export class SpareRounds {
 
   take(agent: string, votes: readonly UnrecordedVote[], at: number): void {
     // The key ring says where an agent votes.
-    const region = this.#parts.keyRings.ring.voters().find((one) => one.agent === agent)?.region;
+    const region = this.#deps.keyRings.ring.voters().find((one) => one.agent === agent)?.region;
     for (const { monitor, round, vote, reason } of votes) {
       const spare = this.#spares.get(monitor);
       if (region === undefined || spare === undefined || spare.state.round?.id !== round) continue;
@@ -123,7 +123,7 @@ export class SpareRounds {
   }
 
   #open(spare: Spare, nowMs: number): void {
-    const { keyRings, roster, drains, loop } = this.#parts;
+    const { keyRings, roster, drains, loop } = this.#deps;
     const { definition } = spare.watched;
     const { check } = definition;
     const unable = new Set([...roster.unable(check), ...roster.unaware(check)]);
@@ -139,7 +139,7 @@ export class SpareRounds {
   }
 
   #apply(spare: Spare, event: EngineEvent): void {
-    const { bus, roster, network, me } = this.#parts;
+    const { bus, roster, network, me } = this.#deps;
     const { state, effects } = step(spare.state, event);
     spare.state = state;
     for (const effect of effects) {

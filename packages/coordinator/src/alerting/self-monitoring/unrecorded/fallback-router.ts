@@ -12,7 +12,7 @@ import {
 import type { RoutingConfig, RoutingState, Send } from '@trustmonitor/alerting';
 import { incidentFacts } from '../../messages/facts.ts';
 import { newRoundId } from '../../../core/jobs/round-id.ts';
-import type { Failing } from '../notices/notices.ts';
+import type { FiringNotice } from '../notices/notices.ts';
 import type { SpareOutage } from './fallback-rounds.ts';
 
 /** One message to one channel. */
@@ -21,18 +21,18 @@ export interface SpareMessage {
   readonly isOver: boolean;
   /** The channel belongs to teams that do not have these monitors. */
   readonly isWithheld: boolean;
-  readonly notices: Failing[];
+  readonly notices: FiringNotice[];
   /** Those of `notices` whose recovery the channel wants. */
-  readonly awaited: Failing[];
+  readonly awaited: FiringNotice[];
 }
 
-export class SpareRouter {
+export class FallbackRouter {
   #state: RoutingState = NO_ALERTS;
   #lastNews = 0;
   /** By monitor. */
   readonly #down = new Map<string, AlertFacts>();
   /** By the key of their alert. */
-  readonly #notices = new Map<string, { notice: Failing; facts: AlertFacts }>();
+  readonly #notices = new Map<string, { notice: FiringNotice; facts: AlertFacts }>();
 
   /** `outages`: all that last now. Returns the messages that are due, in order. */
   step(outages: readonly SpareOutage[], config: RoutingConfig, atMs: number): SpareMessage[] {
@@ -58,7 +58,7 @@ export class SpareRouter {
       regionsDown: [],
     });
     this.#down.set(monitor.id, facts);
-    const notice: Failing = {
+    const notice: FiringNotice = {
       topic: 'outage.unrecorded',
       subject: monitor.id,
       detail: `${monitor.name} is down${reason === '' ? '' : ` (${reason})`}`,

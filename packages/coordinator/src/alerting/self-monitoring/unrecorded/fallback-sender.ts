@@ -2,24 +2,24 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '../../channels/registry.ts';
 import { channelIdOf, type StoredChannel } from '../../../platform/store/channels.ts';
-import { retryAfterMs, sendDirectly, type DirectParts } from '../notices/direct.ts';
+import { retryAfterMs, sendDirectly, type DirectDeps } from '../notices/direct.ts';
 
 /** Retries begin after two ticks, and slow down to one in twelve. */
 const RETRY_TICKS = { first: 2, most: 12 };
 /** About an hour. */
 const MAX_ATTEMPTS = 62;
 
-export class SpareSender {
+export class FallbackSender {
   /** As last read. Each attempt takes the newest definition. */
   channels: readonly StoredChannel[] = [];
-  readonly #parts: DirectParts;
+  readonly #deps: DirectDeps;
   readonly #tickMs: number;
   readonly #sending = new Map<string, Promise<void>>();
   readonly #failing = new Set<string>();
   #isStopped = false;
 
-  constructor(parts: DirectParts, tickMs: number) {
-    this.#parts = parts;
+  constructor(deps: DirectDeps, tickMs: number) {
+    this.#deps = deps;
     this.#tickMs = tickMs;
   }
 
@@ -49,7 +49,7 @@ export class SpareSender {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const channel = this.channels.find((one) => channelIdOf(one) === id);
       if (channel === undefined || this.#isStopped) return false;
-      const failure = await sendDirectly(channel, message, this.#parts);
+      const failure = await sendDirectly(channel, message, this.#deps);
       if (failure === null) {
         this.#failing.delete(id);
         return true;
@@ -59,7 +59,7 @@ export class SpareSender {
       const ticks = Math.min(RETRY_TICKS.first * 2 ** attempt, RETRY_TICKS.most);
       await sleep(Math.max(ticks * this.#tickMs, retryAfterMs(failure)), null, { ref: false });
     }
-    this.#parts.log.error({ channel: id, message: message.id }, 'message given up');
+    this.#deps.log.error({ channel: id, message: message.id }, 'message given up');
     return false;
   }
 }

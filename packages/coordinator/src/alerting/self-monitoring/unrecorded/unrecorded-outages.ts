@@ -11,15 +11,15 @@ import { randomUUID } from 'node:crypto';
 import { listSome } from '../../../platform/runtime/text.ts';
 import { readRouting, type ReadRouting } from '../../routing/config.ts';
 import type { AgentRoster } from '../../../core/agents/agents.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
-import type { DirectParts } from '../notices/direct.ts';
+import type { DirectDeps } from '../notices/direct.ts';
 import { failingMessages, recoveredMessages } from '../notices/message.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
-import { SpareRounds, type SpareRoundParts } from './fallback-rounds.ts';
-import { SpareRouter, type SpareMessage } from './fallback-router.ts';
-import { SpareSender } from './fallback-sender.ts';
+import { FallbackRounds, type SpareRoundDeps } from './fallback-rounds.ts';
+import { FallbackRouter, type SpareMessage } from './fallback-router.ts';
+import { FallbackSender } from './fallback-sender.ts';
 import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../messages/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
@@ -30,8 +30,8 @@ const ROUNDS_EVERY_MS = 500;
 const READ_EVERY_TICKS = 6;
 const MAX_DESCRIBED = 5;
 
-export interface UnrecordedParts extends SpareRoundParts, DirectParts, TaskParts {
-  readonly roster: SpareRoundParts['roster'] & Pick<AgentRoster, 'onUnrecordedVotes'>;
+export interface UnrecordedDeps extends SpareRoundDeps, DirectDeps, TaskDeps {
+  readonly roster: SpareRoundDeps['roster'] & Pick<AgentRoster, 'onUnrecordedVotes'>;
   /** Why an outage could not be recorded now, or null. */
   readonly whyUnrecorded: () => string | null;
   /** Called when agents vote in spare rounds. */
@@ -39,14 +39,14 @@ export interface UnrecordedParts extends SpareRoundParts, DirectParts, TaskParts
 }
 
 export class UnrecordedOutages {
-  readonly #parts: UnrecordedParts;
+  readonly #deps: UnrecordedDeps;
   readonly #tickMs: number;
-  readonly #sender: SpareSender;
+  readonly #sender: FallbackSender;
   readonly #repeater = new Repeater(() => {
     try {
       this.#step();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot watch for outages without the database');
+      this.#deps.log.warn({ err: error }, 'cannot watch for outages without the database');
     }
     const checkingMs = Math.min(this.#tickMs, ROUNDS_EVERY_MS);
     return Promise.resolve(this.#awaySince === null ? this.#tickMs : checkingMs);
@@ -55,19 +55,19 @@ export class UnrecordedOutages {
   channels: readonly StoredChannel[] = [];
   #routing: ReadRouting | null = null;
   #awaySince: number | null = null;
-  #spare: { readonly rounds: SpareRounds; readonly router: SpareRouter } | null = null;
+  #spare: { readonly rounds: FallbackRounds; readonly router: FallbackRouter } | null = null;
   #groupedAt = -Infinity;
   #isReading = false;
   #read: ReadMark | null = null;
 
-  constructor(parts: UnrecordedParts, tickMs: number) {
-    this.#parts = parts;
+  constructor(deps: UnrecordedDeps, tickMs: number) {
+    this.#deps = deps;
     this.#tickMs = tickMs;
-    this.#sender = new SpareSender(parts, tickMs);
-    parts.roster.onUnrecordedVotes = (agent, votes) => {
+    this.#sender = new FallbackSender(deps, tickMs);
+    deps.roster.onUnrecordedVotes = (agent, votes) => {
       if (this.#spare === null || votes.length === 0) return;
-      this.#spare.rounds.take(agent, votes, parts.clock());
-      parts.onVotes();
+      this.#spare.rounds.take(agent, votes, deps.clock());
+      deps.onVotes();
     };
   }
 
@@ -81,7 +81,7 @@ export class UnrecordedOutages {
   }
 
   #step(): void {
-    const { whyUnrecorded, direct, clock } = this.#parts;
+    const { whyUnrecorded, direct, clock } = this.#deps;
     const why = whyUnrecorded();
     if (why === null) {
       this.#awaySince = null;
@@ -95,7 +95,7 @@ export class UnrecordedOutages {
     this.#awaySince ??= now;
     if (now - this.#awaySince < this.#tickMs) return;
     direct.keepsOutages = true;
-    this.#spare ??= { rounds: new SpareRounds(this.#parts), router: new SpareRouter() };
+    this.#spare ??= { rounds: new FallbackRounds(this.#deps), router: new FallbackRouter() };
     const { rounds, router } = this.#spare;
     rounds.tick(clock());
     // Outages that begin within a tick share a message.
@@ -114,7 +114,7 @@ export class UnrecordedOutages {
   async #refresh(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const { database, clock, log } = this.#parts;
+    const { database, clock, log } = this.#deps;
     try {
       if (await this.#isCurrent()) return;
       const mark = await markRead(database, clock());
@@ -132,14 +132,14 @@ export class UnrecordedOutages {
   }
 
   async #isCurrent(): Promise<boolean> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     if (this.#read === null || this.#awaySince !== null) return false;
     if (Math.abs(clock() - this.#read.atMs) >= READ_EVERY_TICKS * this.#tickMs) return false;
     return !(await hasRoutingChanged(database, this.#read, clock()));
   }
 
   #describe({ isOver, notices }: SpareMessage, why: string): NoticeMessage[] {
-    const { clock, apiUrl } = this.#parts;
+    const { clock, apiUrl } = this.#deps;
     if (isOver) return recoveredMessages(notices, clock(), apiUrl);
     return failingMessages(notices, clock(), apiUrl).map((message) => {
       const what =
@@ -151,7 +151,7 @@ export class UnrecordedOutages {
   }
 
   #send(due: SpareMessage, why: string): void {
-    const { direct, log, apiUrl } = this.#parts;
+    const { direct, log, apiUrl } = this.#deps;
     const [whole] = this.#describe(due, why);
     if (whole === undefined) return;
     const payload = due.isWithheld ? withhold(whole, apiUrl) : whole;

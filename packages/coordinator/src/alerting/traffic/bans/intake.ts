@@ -18,7 +18,7 @@ import {
   upsertBans,
 } from './bans-table.ts';
 
-export interface BanIntakeParts {
+export interface BanIntakeDeps {
   readonly database: Database;
   readonly roster: Pick<AgentRoster, 'addresses'>;
   readonly clock: Clock;
@@ -28,17 +28,17 @@ const OPERATOR_MS = 30 * 86_400_000;
 const CACHED_MS = 30_000;
 
 export class BanIntake {
-  readonly #parts: BanIntakeParts;
+  readonly #deps: BanIntakeDeps;
   #audited: readonly string[] = [];
   #readAtMs = -Infinity;
 
-  constructor(parts: BanIntakeParts) {
-    this.#parts = parts;
+  constructor(deps: BanIntakeDeps) {
+    this.#deps = deps;
   }
 
   /** Idempotent. */
   async take(report: Pick<TrafficReport, 'id' | 'agent'>, news: BanNews): Promise<BanOrders> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     if (news.changed.length + news.lifted.length > 0) {
       await database.transaction((tx) => store(tx, report, news));
     }
@@ -49,7 +49,7 @@ export class BanIntake {
   }
 
   async #protected(): Promise<string[]> {
-    const { database, roster, clock } = this.#parts;
+    const { database, roster, clock } = this.#deps;
     if (clock() - this.#readAtMs >= CACHED_MS) {
       const since = makeUuid7(Math.floor(clock() - OPERATOR_MS), new Uint8Array(10));
       this.#audited = await selectOwnAddresses(database, since, MAX_PROTECTED_ADDRESSES);

@@ -1,6 +1,6 @@
 /** A certificate expires soon, or is revoked. All monitors that see it share one warning. */
 import { DAY_MS, targetOf, warningsOf, type Result } from '@trustmonitor/protocol';
-import type { Problem, SeenRound } from '../kind.ts';
+import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
 
 /** Clients renew when a third of the lifetime is left, so a quarter means that renewal has failed. */
@@ -33,7 +33,7 @@ export const CERTIFICATE = lasting({
   },
 });
 
-export function worstOfEach(found: readonly Problem[]): Problem[] {
+export function worstOfEach(found: readonly WarningDetails[]): WarningDetails[] {
   const ordered = found.toSorted((a, b) => (a.stage ?? 0) - (b.stage ?? 0));
   return [...new Map(ordered.map((one) => [one.subject, one])).values()].map((worst) => ({
     ...worst,
@@ -43,7 +43,7 @@ export function worstOfEach(found: readonly Problem[]): Problem[] {
   }));
 }
 
-function expiring(result: Result, seen: SeenRound): Problem[] {
+function expiring(result: Result, seen: SeenRound): WarningDetails[] {
   const { monitor, round, open } = seen;
   return certificatesIn(result).flatMap((certificate) => {
     const { sha256, notAfterMs, name = targetOf(monitor.check) } = certificate;
@@ -103,7 +103,7 @@ function certificatesIn(result: Result): Certificate[] {
   return [...described, ...others];
 }
 
-function revoked(result: Result, { monitor, open }: SeenRound): Problem[] {
+function revoked(result: Result, { monitor, open }: SeenRound): WarningDetails[] {
   const warning = warningsOf(result).find(({ code }) => code === 'cert_revoked');
   const leaf = result.response?.certificates[0]?.sha256;
   // An agent that has not got the issuer's list yet says nothing, and a revocation is final.

@@ -1,6 +1,6 @@
 /** A zone's signatures expire soon, so its signer has stopped. All monitors of the zone share one warning. */
 import { checkKindOf, DAY_MS, type Finding } from '@trustmonitor/protocol';
-import type { Problem, SeenRound } from '../kind.ts';
+import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
 import { describeEnd, worstOfEach } from './certificate.ts';
 
@@ -27,7 +27,7 @@ export const DNSSEC = lasting({
   },
 });
 
-function expiring({ values, detail }: Finding, region: string, seen: SeenRound): Problem[] {
+function expiring({ values, detail }: Finding, region: string, seen: SeenRound): WarningDetails[] {
   const { zone = [], from = [], until = [], cached_seconds: cached = [] } = values;
   const endsAtMs = Date.parse(until.join());
   const leftMs = endsAtMs - seen.round.closedAt;

@@ -1,6 +1,6 @@
 /** Redirects end on another site than they did in the check's first answered round. */
 import { targetOf, type Result } from '@trustmonitor/protocol';
-import { warningKind, type Problem, type SeenRound } from '../kind.ts';
+import { warningKind, type WarningDetails, type SeenRound } from '../kind.ts';
 import { judgeLasting, type Suspects } from '../lasting.ts';
 
 interface Memory {
@@ -49,7 +49,7 @@ function siteOf(url: string): string {
   return host.replace(/^www\d*\./, '').replace(/^([a-z-]+)\d+(?=\..+\.)/, '$1');
 }
 
-function problemsOf(moved: readonly Result[], { monitor }: SeenRound): Problem[] {
+function problemsOf(moved: readonly Result[], { monitor }: SeenRound): WarningDetails[] {
   const [first] = moved;
   if (first === undefined) return [];
   return [

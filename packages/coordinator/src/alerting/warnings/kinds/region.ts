@@ -1,6 +1,6 @@
 /** The monitor stays `partial` without an incident: too few regions fail for a quorum, or only some addresses do. Or a second opinion blames the own link. */
 import { isHeldBack } from '@trustmonitor/quorum';
-import type { Problem, SeenRound } from '../kind.ts';
+import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
 import { describeFailures, failedVotes } from './failures.ts';
 
@@ -19,7 +19,7 @@ export const REGION = lastingAcrossRestarts({
 });
 
 /** One warning for all monitors that fail from the same regions. */
-function ownLink({ monitor, round, results }: SeenRound): Problem {
+function ownLink({ monitor, round, results }: SeenRound): WarningDetails {
   const failed = failedVotes(results);
   const regions = round.votes
     .flatMap(({ region, vote }) => (vote === 'down' ? [region] : []))
@@ -37,7 +37,7 @@ function ownLink({ monitor, round, results }: SeenRound): Problem {
   };
 }
 
-function problemsOf({ monitor, state, round, results }: SeenRound): Problem[] | undefined {
+function problemsOf({ monitor, state, round, results }: SeenRound): WarningDetails[] | undefined {
   const lasts = round.members.filter(({ group }) => state.upheldBy.includes(group));
   const failed = failedVotes(results).filter((one) =>
     lasts.some(({ region }) => region === one.region),

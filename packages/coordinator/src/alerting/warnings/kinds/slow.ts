@@ -1,6 +1,6 @@
 /** The monitor stays degraded: most regions need longer than `degradedAfter`, or a plugin warns. */
 import { formatDuration, warningsOf, type Result } from '@trustmonitor/protocol';
-import type { Problem, SeenRound } from '../kind.ts';
+import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
 
 export const SLOW = lastingAcrossRestarts({
@@ -14,7 +14,7 @@ export const SLOW = lastingAcrossRestarts({
   },
 });
 
-function problemOf({ monitor, round, results }: SeenRound): Problem {
+function problemOf({ monitor, round, results }: SeenRound): WarningDetails {
   const regions = round.votes.filter(({ slow }) => slow).map(({ region }) => region);
   const slow = results.filter(({ final, region }) => final && regions.includes(region));
   const plugin = slow.flatMap(warningsOf).find(({ code }) => code === 'plugin_warning');

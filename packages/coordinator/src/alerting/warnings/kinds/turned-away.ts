@@ -1,7 +1,7 @@
 /** The target refuses to be measured: it answers with a bot challenge, or with 429. */
 import type { Result } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
-import type { Problem, SeenRound } from '../kind.ts';
+import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
 
 export const BLOCKED = lasting({
@@ -38,8 +38,8 @@ function agentsIn({ addresses }: SeenRound): string {
 function lookFor(
   failureClass: string,
   { results }: SeenRound,
-  words: (checks: string) => Pick<Problem, 'summary' | 'advice'>,
-): Problem[] | undefined {
+  words: (checks: string) => Pick<WarningDetails, 'summary' | 'advice'>,
+): WarningDetails[] | undefined {
   const refused = results.filter((result) => isRefused(result, failureClass));
   const reason = refused[0]?.failure?.detail;
   const isMeasured = results.some(({ outcome }) => outcome !== 'abstain');

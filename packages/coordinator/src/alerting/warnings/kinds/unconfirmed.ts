@@ -1,6 +1,6 @@
 /** A region sees a failure, and too few others can answer to decide. It may be an outage, so it is routed as one. */
 import { isHeldBack } from '@trustmonitor/quorum';
-import type { Problem, SeenRound } from '../kind.ts';
+import type { WarningDetails, SeenRound } from '../kind.ts';
 import { warningKind } from '../kind.ts';
 import { judgeLasting, type Suspects } from '../lasting.ts';
 import { describeFailures, failedVotes } from './failures.ts';
@@ -17,7 +17,7 @@ export const UNCONFIRMED = warningKind<Suspects>({
   },
 });
 
-function look(seen: SeenRound): Problem[] | undefined {
+function look(seen: SeenRound): WarningDetails[] | undefined {
   const { state, round } = seen;
   if (state.incident !== null || isHeldBack(round)) return [];
   // Regions are back and are confirming it.
@@ -28,7 +28,7 @@ function look(seen: SeenRound): Problem[] | undefined {
   return round.votes.some(({ vote }) => vote === 'up') ? [] : undefined;
 }
 
-function problemOf({ monitor, round, results }: SeenRound): Problem {
+function problemOf({ monitor, round, results }: SeenRound): WarningDetails {
   const cast = round.votes.filter(({ vote }) => vote !== 'abstain');
   const regions = cast
     .filter(({ vote }) => vote === 'down')

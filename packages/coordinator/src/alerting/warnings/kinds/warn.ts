@@ -1,6 +1,6 @@
 /** A line of the monitor's `warn` fails. Each line has its own warning. */
 import { warningsOf } from '@trustmonitor/protocol';
-import type { Problem } from '../kind.ts';
+import type { WarningDetails } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
 
 export const WARN = lastingAcrossRestarts({
@@ -8,7 +8,7 @@ export const WARN = lastingAcrossRestarts({
   look: ({ monitor, results }) => {
     const answers = results.filter(({ final, outcome }) => final && outcome === 'up');
     if (answers.length === 0) return undefined;
-    const problems = new Map<string, Problem>();
+    const problems = new Map<string, WarningDetails>();
     for (const result of answers) {
       for (const { code, detail } of warningsOf(result)) {
         if (code !== 'warn_failed') continue;

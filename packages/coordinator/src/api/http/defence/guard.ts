@@ -9,26 +9,26 @@ import {
   type CallerFault,
 } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
-import { BanList, type BanListParts } from '../../../manage/bans/ban-list.ts';
+import { BanList, type BanListDeps } from '../../../manage/bans/ban-list.ts';
 import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;
 const REFRESH_MS = 2_000;
 
-export interface GuardParts extends BanListParts {
+export interface GuardDeps extends BanListDeps {
   readonly log: Logger;
 }
 
 export class Guard {
-  readonly #parts: GuardParts;
+  readonly #deps: GuardDeps;
   readonly #callers = new Map<string, CallerState>();
   readonly #bans: BanList;
   readonly #ticker: Ticker;
 
-  constructor(parts: GuardParts) {
-    this.#parts = parts;
-    this.#bans = new BanList(parts);
+  constructor(deps: GuardDeps) {
+    this.#deps = deps;
+    this.#bans = new BanList(deps);
     this.#ticker = onTicks(REFRESH_MS, () => void this.refresh());
   }
 
@@ -44,26 +44,26 @@ export class Guard {
         if (state !== undefined) this.#callers.set(subject, forgiven(state));
       }
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'bans cannot be read');
+      this.#deps.log.warn({ err: error }, 'bans cannot be read');
     }
   }
 
   /** Seconds until the ban ends; null if the subject is not banned. */
   bannedFor(subject: string): number | null {
-    const left = this.#bans.until(subject) - this.#parts.clock();
+    const left = this.#bans.until(subject) - this.#deps.clock();
     return left > 0 ? Math.ceil(left / 1_000) : null;
   }
 
   /** Records a fault, and bans the subject after too many. */
   blame(subject: string, fault: CallerFault): void {
-    const { clock, policy } = this.#parts;
+    const { clock, policy } = this.#deps;
     const { state, ban } = blame(this.#of(subject), clock(), fault, policy);
     this.#remember(subject, state);
     if (ban !== null) this.#ban(subject, ban);
   }
 
   #of(subject: string): CallerState {
-    return this.#callers.get(subject) ?? newCaller(this.#parts.clock());
+    return this.#callers.get(subject) ?? newCaller(this.#deps.clock());
   }
 
   #remember(subject: string, state: CallerState): void {
@@ -75,7 +75,7 @@ export class Guard {
   }
 
   #ban(subject: string, ban: Ban): void {
-    const { log } = this.#parts;
+    const { log } = this.#deps;
     this.#bans
       .start(subject, ban)
       .then((held) => {

@@ -23,7 +23,7 @@ import {
   signAll,
   summariesOf,
   type Selection,
-  type SelectionParts,
+  type SelectionDeps,
 } from '../../../publishing/reports/selection.ts';
 import {
   evidenceResponse,
@@ -81,7 +81,7 @@ export async function selectionToSign(
   return selection;
 }
 
-export function reportingParts(context: ApiContext): SelectionParts {
+export function reportingParts(context: ApiContext): SelectionDeps {
   const { network, retention } = context.settings;
   return { ...context, network, retention, isLogged: context.transparency !== null };
 }

@@ -1,6 +1,6 @@
 /** Schedules, changes, ends or deletes one window: one transaction each, with its announcements. */
 import type { MaintenanceInput, MaintenanceWindow } from '@trustmonitor/protocol';
-import { changeSigned, type SignedChangeParts } from '../../../alerting/incidents/signed-change.ts';
+import { changeSigned, type SignedChangeDeps } from '../../../alerting/incidents/signed-change.ts';
 import { found, invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { lockById } from '../../../platform/store/advisory-locks.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
@@ -23,13 +23,13 @@ export async function requireWindow(db: Queryable, id: string): Promise<StoredWi
 
 /** Throws `maintenance.exists`. */
 export function scheduleMaintenance(
-  parts: SignedChangeParts,
+  deps: SignedChangeDeps,
   input: MaintenanceInput,
   actor: Actor,
   reach: Reach,
 ): Promise<void> {
-  const window = prepareUpcoming(input, parts.clock());
-  return changeSigned(parts, actor, async (tx, change) => {
+  const window = prepareUpcoming(input, deps.clock());
+  return changeSigned(deps, actor, async (tx, change) => {
     await reach.requireContains(tx, window.selector, '/selector');
     await lockById(tx, 'window', window.id);
     const stored = await selectWindow(tx, window.id);
@@ -39,37 +39,33 @@ export function scheduleMaintenance(
 }
 
 export function changeMaintenance(
-  parts: SignedChangeParts,
+  deps: SignedChangeDeps,
   input: MaintenanceInput,
   actor: Actor,
   reach: Reach,
 ): Promise<void> {
-  const window = prepareUpcoming(input, parts.clock());
-  return changeLocked(parts, window.id, actor, async (tx, stored, change) => {
+  const window = prepareUpcoming(input, deps.clock());
+  return changeLocked(deps, window.id, actor, async (tx, stored, change) => {
     await reach.requireContains(tx, window.selector, '/selector');
     await writeWindow(tx, window, stored, stored.owner, change);
   });
 }
 
-export function endMaintenance(parts: SignedChangeParts, id: string, actor: Actor): Promise<void> {
-  return changeLocked(parts, id, actor, endWindow);
+export function endMaintenance(deps: SignedChangeDeps, id: string, actor: Actor): Promise<void> {
+  return changeLocked(deps, id, actor, endWindow);
 }
 
-export function deleteMaintenance(
-  parts: SignedChangeParts,
-  id: string,
-  actor: Actor,
-): Promise<void> {
-  return changeLocked(parts, id, actor, removeWindow);
+export function deleteMaintenance(deps: SignedChangeDeps, id: string, actor: Actor): Promise<void> {
+  return changeLocked(deps, id, actor, removeWindow);
 }
 
 function changeLocked(
-  parts: SignedChangeParts,
+  deps: SignedChangeDeps,
   id: string,
   actor: Actor,
   work: (tx: Queryable, stored: StoredWindow, change: Change) => Promise<void>,
 ): Promise<void> {
-  return changeSigned(parts, actor, async (tx, change) => {
+  return changeSigned(deps, actor, async (tx, change) => {
     await lockById(tx, 'window', id);
     await work(tx, await requireWindow(tx, id), change);
   });

@@ -31,7 +31,7 @@ const BEGIN = '/v1/session/oidc';
 /** Registered with the provider, below `TM_PUBLIC_URL`. */
 const CALLBACK = '/v1/session/oidc/callback';
 
-interface Parts {
+interface Deps {
   readonly context: ApiContext;
   readonly oidc: OidcSettings;
   readonly provider: OidcProvider;
@@ -73,7 +73,7 @@ async function accountWays({ database }: ApiContext): Promise<Pick<SignInWays, '
 /** Redirects to the URL that `work` returns, or to the console with the error code. */
 async function onConsole(
   reply: FastifyReply,
-  { context }: Parts,
+  { context }: Deps,
   work: () => Promise<string>,
 ): Promise<FastifyReply> {
   reply.header('cache-control', 'no-store').header('referrer-policy', 'no-referrer');
@@ -89,7 +89,7 @@ async function onConsole(
 async function begin(
   request: FastifyRequest<{ Querystring: { next?: unknown } }>,
   reply: FastifyReply,
-  { context, provider }: Parts,
+  { context, provider }: Deps,
 ): Promise<string> {
   const { secretBox, clock, settings } = context;
   const { url, ...begun } = await provider.begin();
@@ -104,7 +104,7 @@ async function begin(
 async function finish(
   request: FastifyRequest,
   reply: FastifyReply,
-  { context, oidc, provider }: Parts,
+  { context, oidc, provider }: Deps,
 ): Promise<string> {
   const { secretBox, clock, settings } = context;
   const isSecure = isOverHttps(request, settings.publicUrl);

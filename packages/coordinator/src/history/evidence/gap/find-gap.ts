@@ -37,21 +37,18 @@ import { recoverIncidents, type GivenBack } from './recover-incidents.ts';
 import { recoverRings } from './recover-rings.ts';
 import { describeRecovered } from './recovered-rings.ts';
 import { openRecord } from './sealed-record.ts';
-import { declaringRing, type TailParts } from './tail-sender.ts';
+import { declaringRing, type TailDeps } from './tail-sender.ts';
 
 /** More than an honest witness keeps. */
 const MAX_RECORDS_OF_ONE = 2_000;
 
-export async function findGap(
-  parts: TailParts,
-  transparency: Transparency,
-): Promise<LogGapResource> {
-  const { bus, database, roster, keyRings } = parts;
+export async function findGap(deps: TailDeps, transparency: Transparency): Promise<LogGapResource> {
+  const { bus, database, roster, keyRings } = deps;
   // First, since they may name other witnesses.
   const keepers = keyRings.ring
     .voters()
     .filter(({ agent }) => roster.isAlive(agent) && roster.announces(agent, RINGS_ABILITY));
-  await Promise.all(keepers.map(({ agent }) => recoverRings(agent, parts)));
+  await Promise.all(keepers.map(({ agent }) => recoverRings(agent, deps)));
   const { witnesses, others, policy } = transparency.identity;
   const alive = witnesses.map(({ agent }) => agent).filter((agent) => roster.isAlive(agent));
   const able = alive.filter((agent) => roster.announces(agent, TAIL_ABILITY));
@@ -77,9 +74,9 @@ export async function findGap(
     { policies: [policy] },
     new Set(signers.map(({ key }) => nameOfKey(key))),
   );
-  const recalled = await recallMembers(members, parts);
+  const recalled = await recallMembers(members, deps);
   const seenUntilMs = witnessedUntilMs(ahead, witnesses.length);
-  const { records, ...drafted } = await draftGap({ ahead, restored, seenUntilMs }, parts);
+  const { records, ...drafted } = await draftGap({ ahead, restored, seenUntilMs }, deps);
   // Fewer witnesses may lack the end of an incident.
   if (hasQuorum) await recoverIncidents(database, records);
   return {
@@ -134,9 +131,9 @@ interface Heard {
 
 async function draftGap(
   { ahead, restored, seenUntilMs }: Heard,
-  parts: TailParts,
+  deps: TailDeps,
 ): Promise<Pick<LogGapResource, 'gap' | 'recovered'> & { records: GivenBack[] }> {
-  const { database, clock, keyRings } = parts;
+  const { database, clock, keyRings } = deps;
   const tails = [...ahead, ...restored];
   if (tails.length === 0) return { gap: null, records: [] };
   const { ring } = keyRings;
@@ -146,7 +143,7 @@ async function draftGap(
   const nowMs = clock();
   const named = new Set(ring.document.gaps?.flatMap(({ records }) => records));
   const held = tails.flatMap(({ records }) => records);
-  const { digests, opened } = await recover(held, kept.size, parts);
+  const { digests, opened } = await recover(held, kept.size, deps);
   const recovered = await describeRecovered(database, ring, kept.size);
   // A log that went on before its key rings came back had lost them by then, as late agents know.
   const firstLost = recovered === null ? undefined : ring.at(recovered.from)?.ring;
@@ -184,7 +181,7 @@ async function newestCosigned(
 async function recover(
   held: readonly SealedRecord[],
   keptSize: number,
-  { database, secretBox }: TailParts,
+  { database, secretBox }: TailDeps,
 ): Promise<{ digests: string[]; opened: Map<string, Envelope> }> {
   const logged = await selectLogIndexes(database, [...new Set(held.map(({ digest }) => digest))]);
   const after = held

@@ -14,7 +14,7 @@ import {
 import Type, { type Static } from 'typebox';
 import type { Enrolment } from '../../../fleet/enrolment/enrolment.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
 
@@ -32,7 +32,7 @@ const Members = Strict({
 type Members = Static<typeof Members>;
 const parser = parserOf(Members, 'message.malformed');
 
-export interface MembersParts extends TaskParts {
+export interface MembersDeps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'current'>;
   readonly secretBox: SecretBox;
   readonly enrolment: Pick<Enrolment, 'revoke'>;
@@ -63,9 +63,9 @@ function openMembers(box: SecretBox, sealed: string | null): Members[] {
 /** Revokes the agents that were revoked after the backup, and returns what is left to the operator. */
 export async function recallMembers(
   sealed: readonly (string | null)[],
-  parts: MembersParts,
+  deps: MembersDeps,
 ): Promise<Pick<LogGapResource, 'unknownAgents' | 'revokedKeys'>> {
-  const { keyRings, secretBox } = parts;
+  const { keyRings, secretBox } = deps;
   const recalled = sealed.flatMap((one) => openMembers(secretBox, one));
   const revoked = new Set(recalled.flatMap((members) => members.revoked));
   const wronglyStanding = ({ document }: TrustedKeyRing) =>
@@ -73,7 +73,7 @@ export async function recallMembers(
       (key) => revoked.has(shortId(key)) && keyRings.current.ring.isStanding(key),
     );
   for (const { role, agent } of wronglyStanding(keyRings.current.ring)) {
-    if (role === 'agent-vote' && agent !== null) await revokeAgain(agent, parts);
+    if (role === 'agent-vote' && agent !== null) await revokeAgain(agent, deps);
   }
   const { ring } = keyRings.current;
   const known = new Set(ring.document.keys.map(shortId));
@@ -88,7 +88,7 @@ export async function recallMembers(
   };
 }
 
-async function revokeAgain(agent: string, { enrolment, log }: MembersParts): Promise<void> {
+async function revokeAgain(agent: string, { enrolment, log }: MembersDeps): Promise<void> {
   try {
     await enrolment.revoke(agent, SYSTEM);
     log.warn({ agent }, 'an agent that was revoked after the backup is revoked again');

@@ -12,7 +12,7 @@ import { selectEnrolledNkeys, upsertEnrolledAgent } from '../../../core/agents/e
 import { lockKeyRings, storeNextRing } from '../../../fleet/enrolment/enrolment.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import { EXPOSED_MS } from '../../../core/agents/revocations.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { SYSTEM, insertAudit } from '../../../platform/store/audit.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -20,7 +20,7 @@ import { askForRing } from './ask-witness.ts';
 import { insertRecoveredRing } from '../log/gap-table.ts';
 import { openRing, type RingCopy } from './sealed-ring.ts';
 
-export interface RecoveryParts extends TaskParts {
+export interface RecoveryDeps extends TaskDeps {
   readonly bus: Bus;
   readonly keyRings: KeyRings;
   readonly secretBox: SecretBox;
@@ -31,8 +31,8 @@ interface Recovered extends RingCopy {
 }
 
 /** Only for an agent that announces `RINGS_ABILITY`. Returns whether it answered. */
-export async function recoverRings(agent: string, parts: RecoveryParts): Promise<boolean> {
-  const { bus, database, keyRings, secretBox } = parts;
+export async function recoverRings(agent: string, deps: RecoveryDeps): Promise<boolean> {
+  const { bus, database, keyRings, secretBox } = deps;
   const own = keyRings.ring;
   const found: Recovered[] = [];
   for (;;) {
@@ -40,12 +40,12 @@ export async function recoverRings(agent: string, parts: RecoveryParts): Promise
     const answer = await askForRing(bus, agent, previous.version + 1);
     if (answer === null) return false;
     const copy = openRing(secretBox, answer.version, answer.sealed);
-    const ring = copy && successor(copy, previous, own, parts);
+    const ring = copy && successor(copy, previous, own, deps);
     if (copy === null || ring === null) break;
     found.push({ ...copy, ring });
   }
   if (found.length === 0) return true;
-  await database.transaction((tx) => adopt(tx, found, parts));
+  await database.transaction((tx) => adopt(tx, found, deps));
   await keyRings.refresh(database);
   return true;
 }
@@ -55,7 +55,7 @@ function successor(
   { envelope }: RingCopy,
   previous: TrustedKeyRing,
   own: TrustedKeyRing,
-  { keyRings, clock, log }: RecoveryParts,
+  { keyRings, clock, log }: RecoveryDeps,
 ): TrustedKeyRing | null {
   let why = 'it ends a key of the backup, whose successor is lost';
   try {
@@ -82,8 +82,8 @@ function keepsOwnKeys(own: TrustedKeyRing, next: TrustedKeyRing, now: string): b
 }
 
 /** Another witness may have given some of them meanwhile. */
-async function adopt(tx: Queryable, found: readonly Recovered[], parts: RecoveryParts) {
-  const { keyRings, clock, log } = parts;
+async function adopt(tx: Queryable, found: readonly Recovered[], deps: RecoveryDeps) {
+  const { keyRings, clock, log } = deps;
   const { ring: before } = await lockKeyRings(tx, keyRings);
   const lacking = found.filter(({ ring }) => ring.version > before.version);
   if (lacking[0]?.ring.document.prev !== before.digest) return;

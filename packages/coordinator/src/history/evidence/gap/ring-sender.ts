@@ -4,22 +4,22 @@ import { isTrustMonitorError, ringsKept, type SealedRing } from '@trustmonitor/p
 import type { KeyRingSnapshot } from '../../../core/keys/keyrings.ts';
 import { keyRingEvidenceOf } from '../evidence.ts';
 import { askForRing } from './ask-witness.ts';
-import { recoverRings, type RecoveryParts } from './recover-rings.ts';
+import { recoverRings, type RecoveryDeps } from './recover-rings.ts';
 import { sealRing } from './sealed-ring.ts';
 
 export class RingSender {
-  readonly #parts: RecoveryParts;
+  readonly #deps: RecoveryDeps;
   /** The newest version that each witness says it has. */
   readonly #confirmed = new Map<string, number>();
   #isBusy = false;
 
-  constructor(parts: RecoveryParts) {
-    this.#parts = parts;
+  constructor(deps: RecoveryDeps) {
+    this.#deps = deps;
   }
 
   /** Call after each cosigned checkpoint. Does not wait for the witnesses. */
   handTo(agents: readonly string[]): void {
-    const { keyRings, log } = this.#parts;
+    const { keyRings, log } = this.#deps;
     const { current } = keyRings;
     const behind = agents.filter((agent) => this.#confirmed.get(agent) !== current.ring.version);
     if (behind.length === 0 || this.#isBusy) return;
@@ -33,7 +33,7 @@ export class RingSender {
   }
 
   async #send(agents: readonly string[], current: KeyRingSnapshot): Promise<void> {
-    const { bus, database, keyRings, secretBox } = this.#parts;
+    const { bus, database, keyRings, secretBox } = this.#deps;
     const { ring } = current;
     const held = await Promise.all(agents.map((agent) => this.#heldBy(agent, current)));
     const first = Math.min(...held) + 1;
@@ -56,12 +56,12 @@ export class RingSender {
 
   /** The newest of our versions that it has; Infinity if it does not answer. */
   async #heldBy(agent: string, { ring }: KeyRingSnapshot): Promise<number> {
-    const answer = await askForRing(this.#parts.bus, agent, ring.version + 1);
+    const answer = await askForRing(this.#deps.bus, agent, ring.version + 1);
     if (answer === null) return Infinity;
     if (answer.newest === null) return 0;
     const { version, digest } = answer.newest;
     // Its later versions are overwritten only if they cannot be ours.
-    if (version > ring.version && !(await recoverRings(agent, this.#parts))) return Infinity;
+    if (version > ring.version && !(await recoverRings(agent, this.#deps))) return Infinity;
     if (ring.at(version)?.digest !== digest) return 0;
     this.#confirmed.set(agent, version);
     return version;

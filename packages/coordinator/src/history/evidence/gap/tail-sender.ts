@@ -22,8 +22,8 @@ import { consistencyPath, placesOf } from '../log/proofs.ts';
 import type { Witness } from '../log/witnesses.ts';
 import { askForPage } from './ask-witness.ts';
 import { selectNoteCosignedBy, selectRecordsBetween } from '../log/gap-table.ts';
-import { recallMembers, sealMembers, type MembersParts } from './members.ts';
-import { recoverRings, type RecoveryParts } from './recover-rings.ts';
+import { recallMembers, sealMembers, type MembersDeps } from './members.ts';
+import { recoverRings, type RecoveryDeps } from './recover-rings.ts';
 import { RingSender } from './ring-sender.ts';
 import { sealRecord } from './sealed-record.ts';
 
@@ -33,14 +33,14 @@ const SHOW_EVERY_MS = 10_000;
 /** Half of the broker's limit. */
 const RINGS_MESSAGE_BYTES = 512 * 1_024;
 
-export interface TailParts extends RecoveryParts, Pick<MembersParts, 'enrolment'> {
+export interface TailDeps extends RecoveryDeps, Pick<MembersDeps, 'enrolment'> {
   readonly roster: Pick<AgentRoster, 'announces' | 'isAlive'>;
 }
 
 const sizeOf = (note: string): number => parseCheckpoint(parseNote(note).text).size;
 
 export class TailSender {
-  readonly #parts: TailParts;
+  readonly #deps: TailDeps;
   readonly #rings: RingSender;
   readonly #shownAtMs = new Map<string, number>();
   /** The version of the key ring whose members each witness was given. */
@@ -48,14 +48,14 @@ export class TailSender {
   /** Witnesses that were asked for the members, and have answered or may yet. */
   readonly #asked = new Set<string>();
 
-  constructor(parts: TailParts) {
-    this.#parts = parts;
-    this.#rings = new RingSender(parts);
+  constructor(deps: TailDeps) {
+    this.#deps = deps;
+    this.#rings = new RingSender(deps);
   }
 
   /** Call when the leaves from `from` up to `to` have been cosigned. */
   async handOver(witnesses: readonly Witness[], from: number, to: number): Promise<void> {
-    const { bus, database, roster, secretBox } = this.#parts;
+    const { bus, database, roster, secretBox } = this.#deps;
     const able = witnesses.filter(({ agent }) => roster.announces(agent, TAIL_ABILITY));
     if (able.length === 0) return;
     this.#handMembers(able);
@@ -81,7 +81,7 @@ export class TailSender {
   }
 
   #handMembers(witnesses: readonly Witness[]): void {
-    const { bus, keyRings, roster, secretBox } = this.#parts;
+    const { bus, keyRings, roster, secretBox } = this.#deps;
     const { ring } = keyRings.current;
     let sealed: string | undefined;
     for (const { agent } of witnesses) {
@@ -94,16 +94,16 @@ export class TailSender {
 
   /** Does not wait for the root: until then, a revoked agent would vote and read secrets. */
   async #recallMembers({ agent }: Witness): Promise<void> {
-    const { bus, roster } = this.#parts;
+    const { bus, roster } = this.#deps;
     if (this.#asked.has(agent) || !roster.announces(agent, TAIL_ABILITY)) return;
     this.#asked.add(agent);
     try {
       // Revoking an agent again would fork the key ring, so its versions come first.
       const isSilent =
-        roster.announces(agent, RINGS_ABILITY) && !(await recoverRings(agent, this.#parts));
+        roster.announces(agent, RINGS_ABILITY) && !(await recoverRings(agent, this.#deps));
       const page = isSilent ? null : await askForPage(bus, agent, 0);
       if (page === null) this.#asked.delete(agent);
-      else await recallMembers([page.members], this.#parts);
+      else await recallMembers([page.members], this.#deps);
     } catch (error) {
       this.#asked.delete(agent);
       throw error;
@@ -112,7 +112,7 @@ export class TailSender {
 
   /** Does nothing unless the root has declared a gap. */
   async #showGap(witness: Witness, note: string): Promise<void> {
-    const { bus, keyRings, roster, clock } = this.#parts;
+    const { bus, keyRings, roster, clock } = this.#deps;
     const { agent } = witness;
     const { ring: newest, envelopes } = keyRings.current;
     const ring = declaringRing(newest);
@@ -133,7 +133,7 @@ export class TailSender {
     ring: TrustedKeyRing,
     head: string,
   ): Promise<GapCrossing | null> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     const keptSize = ring.document.gaps?.at(-1)?.kept.size ?? 0;
     const place = (await selectCosignedPlaces(database, [ring.digest])).get(ring.digest);
     const target = place?.checkpoint?.cosigned ?? head;

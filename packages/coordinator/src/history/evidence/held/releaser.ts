@@ -18,7 +18,7 @@ import {
 } from '@trustmonitor/evidence';
 import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
 import { requireNewestRing, type KeyRings } from '../../../core/keys/keyrings.ts';
-import { PeriodicTask, type TaskParts } from '../../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { lockIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
 import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
@@ -38,13 +38,13 @@ import {
 /** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
 const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;
 
-interface ReleaserParts extends TaskParts {
+interface ReleaserDeps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh' | 'rereadRoot'>;
   readonly reportKey: Pick<ReportKey, 'isDateDoubtful' | 'forRecords'>;
   readonly isLogged: boolean;
 }
 
-export class Releaser extends PeriodicTask<ReleaserParts> {
+export class Releaser extends PeriodicTask<ReleaserDeps> {
   protected readonly schedule = { everyMs: 10_000 };
   protected readonly failure = 'cannot log the records that waited for the date to be confirmed';
 

@@ -33,7 +33,7 @@ import { isCheckpointDue } from './pace.ts';
 import { consistencyPath, batchProofsFor, proofsOfBatches } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type WitnessSet, type Witness } from './witnesses.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 
 /** A busy log gets one head a second at most (`pace.ts`). */
 const HEAD_EVERY_MS = 1_000;
@@ -47,7 +47,7 @@ const NOT_CONSISTENT = 422;
 const AFTER_A_LOSS =
   '. If a newer copy of the database exists, restore it; otherwise run "trustmonitor log continue --root-key FILE"';
 
-export interface CheckpointerParts extends TaskParts {
+export interface CheckpointerDeps extends TaskDeps {
   readonly bus: Bus;
   readonly transparency: Pick<Transparency, 'signer' | 'witnessSet'>;
   /** Overrides the policy's URLs of public witnesses, by name. */
@@ -76,7 +76,7 @@ interface PendingHead {
 }
 
 export class Checkpointer {
-  readonly #parts: CheckpointerParts;
+  readonly #deps: CheckpointerDeps;
   readonly #repeater = new Repeater(() => this.#turn());
   #public: HttpWitnesses;
   /** Size of the newest tree that each witness is known to have cosigned. */
@@ -86,17 +86,17 @@ export class Checkpointer {
   #publishedAtMs = -Infinity;
   #subscription: { unsubscribe(): void } | null = null;
 
-  constructor(parts: CheckpointerParts) {
-    this.#parts = parts;
-    this.#public = new HttpWitnesses(parts);
+  constructor(deps: CheckpointerDeps) {
+    this.#deps = deps;
+    this.#public = new HttpWitnesses(deps);
   }
 
   async start(): Promise<void> {
-    const { bus, database, log } = this.#parts;
+    const { bus, database, log } = this.#deps;
     const newest = await selectNewestCheckpoint(database, { cosigned: true });
     this.#newestSize = newest?.size ?? 0;
     this.#pending = null;
-    this.#public = new HttpWitnesses(this.#parts);
+    this.#public = new HttpWitnesses(this.#deps);
     this.#subscription = onWitnessReply(
       bus,
       (reply) => this.#take(reply),
@@ -124,16 +124,16 @@ export class Checkpointer {
       if (head !== null && this.#isDone(head)) await this.#publish(head);
       if (this.#pending === null) await this.#askAboutNewest();
     } catch (error) {
-      this.#parts.log.error({ err: error }, 'cannot create a checkpoint');
+      this.#deps.log.error({ err: error }, 'cannot create a checkpoint');
     }
     return this.#pending === null ? HEAD_EVERY_MS : LINGER_MS;
   }
 
   #isDone(head: PendingHead): boolean {
-    const now = this.#parts.clock();
+    const now = this.#deps.clock();
     if (head.enoughAtMs === null) {
       if (now - head.askedAtMs < COSIGN_TIMEOUT_MS) return false;
-      this.#parts.log.warn({ size: head.size }, 'too few witnesses answered; asking again');
+      this.#deps.log.warn({ size: head.size }, 'too few witnesses answered; asking again');
       this.#pending = null;
       return false;
     }
@@ -142,7 +142,7 @@ export class Checkpointer {
   }
 
   async #askAboutNewest(): Promise<void> {
-    const { database, clock, transparency } = this.#parts;
+    const { database, clock, transparency } = this.#deps;
     const elapsedMs = Math.abs(clock() - this.#publishedAtMs);
     if (!(await isCheckpointDue(database, this.#newestSize, elapsedMs))) return;
     const tree = await selectLogTree(database);
@@ -168,7 +168,7 @@ export class Checkpointer {
   }
 
   #askPublic(head: PendingHead): void {
-    const { witnessUrls } = this.#parts;
+    const { witnessUrls } = this.#deps;
     for (const { name, url: stated } of head.witnessSet.others) {
       const url = witnessUrls.get(name) ?? stated?.replace(/\/+$/, '');
       if (url === undefined) continue;
@@ -186,7 +186,7 @@ export class Checkpointer {
     { agent }: Witness,
     missing: readonly string[] = [],
   ): Promise<void> {
-    const { bus, database } = this.#parts;
+    const { bus, database } = this.#deps;
     const oldSize = Math.min(this.#known.get(agent) ?? this.#newestSize, size);
     const proof = await consistencyPath(database, oldSize, size);
     sendWitnessRequest(bus, agent, {
@@ -228,8 +228,8 @@ export class Checkpointer {
   }
 
   #noteRefusal({ note }: PendingHead, witness: Witness): void {
-    this.#parts.tail?.noteRefusal(witness, note).catch((error: unknown) => {
-      this.#parts.log.error({ err: error, witness: witness.name }, 'cannot answer a refusal');
+    this.#deps.tail?.noteRefusal(witness, note).catch((error: unknown) => {
+      this.#deps.log.error({ err: error, witness: witness.name }, 'cannot answer a refusal');
     });
   }
 
@@ -245,13 +245,13 @@ export class Checkpointer {
 
   #resend(head: PendingHead, witness: Witness, missing: readonly string[]): void {
     this.#ask(head, witness, missing).catch((error: unknown) => {
-      this.#parts.log.error({ err: error, witness: witness.name }, 'cannot contact a witness');
+      this.#deps.log.error({ err: error, witness: witness.name }, 'cannot contact a witness');
     });
   }
 
   /** Ignores lines that no known witness signed. */
   #takeLines(head: PendingHead, witness: string, lines: readonly string[]): void {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#deps;
     const { witnessSet, note } = head;
     const signed = lines.flatMap((line) => {
       const key = signerOf(note, line, witnessSet);
@@ -267,7 +267,7 @@ export class Checkpointer {
     witness: Witness,
     { status, reason, checkpoint, size }: WitnessReply,
   ): Promise<void> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     if (status === WITNESS_FAILED && size <= checkpoint) {
       log.warn({ witness: witness.name, reason }, 'a witness cannot cosign: see its log');
       return;
@@ -289,7 +289,7 @@ export class Checkpointer {
   }
 
   async #publish(head: PendingHead): Promise<void> {
-    const { database, bus, clock } = this.#parts;
+    const { database, bus, clock } = this.#deps;
     const note = addSignatureLines(head.note, [...head.lines.values()]);
     const isFirst = await updateCosigned(database, {
       size: head.size,
@@ -303,6 +303,6 @@ export class Checkpointer {
     this.#pending = null;
     // Otherwise another coordinator has already sent its checkpoint.
     if (isFirst) sendSeen(bus, { v: 1, note });
-    await this.#parts.tail?.handOver(head.witnessSet.witnesses, from, head.size);
+    await this.#deps.tail?.handOver(head.witnessSet.witnesses, from, head.size);
   }
 }

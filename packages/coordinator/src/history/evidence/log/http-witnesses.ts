@@ -12,7 +12,7 @@ import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 
 /** A witness that is not an agent. */
 export interface HttpWitness {
@@ -47,12 +47,12 @@ interface Reply {
 }
 
 export class HttpWitnesses {
-  readonly #parts: TaskParts;
+  readonly #deps: TaskDeps;
   readonly #states = new Map<string, WitnessState>();
   readonly #stop = new AbortController();
 
-  constructor(parts: TaskParts) {
-    this.#parts = parts;
+  constructor(deps: TaskDeps) {
+    this.#deps = deps;
   }
 
   stop(): void {
@@ -62,7 +62,7 @@ export class HttpWitnesses {
   /** Skips a witness that is busy or backing off. `onLines` receives its cosignatures. */
   async ask(witness: HttpWitness, head: Head, onLines: (lines: string[]) => void): Promise<void> {
     const state = this.#stateOf(witness);
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#deps;
     if (state.busy || clock() < state.notBeforeMs) return;
     state.busy = true;
     try {
@@ -105,7 +105,7 @@ export class HttpWitnesses {
   }
 
   async #post({ url }: HttpWitness, oldSize: number, { size, note }: Head): Promise<Reply> {
-    const proof = await consistencyPath(this.#parts.database, oldSize, size);
+    const proof = await consistencyPath(this.#deps.database, oldSize, size);
     const response = await outbound.request(`${url}/add-checkpoint`, {
       method: 'POST',
       headers: { 'content-type': 'text/plain; charset=utf-8' },
@@ -124,7 +124,7 @@ export class HttpWitnesses {
 
   #pause(state: WitnessState): void {
     state.pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(FIRST_PAUSE_MS, state.pauseMs * 2));
-    state.notBeforeMs = this.#parts.clock() + state.pauseMs;
+    state.notBeforeMs = this.#deps.clock() + state.pauseMs;
   }
 }
 

@@ -24,18 +24,18 @@ import {
   type StoredRule,
   type UnloggedRevision,
 } from './rules-table.ts';
-import { PeriodicTask, type TaskParts } from '../../../platform/leases/periodic-task.ts';
+import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { logSigned } from '../../../core/signing/signing.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;
 
-interface RegistrarParts extends TaskParts {
+interface RegistrarDeps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
   readonly reportKey: Pick<ReportKey, 'current'>;
 }
 
-export class Registrar extends PeriodicTask<RegistrarParts> {
+export class Registrar extends PeriodicTask<RegistrarDeps> {
   protected readonly schedule = { everyMs: 1_000, retryMs: 10_000 };
   protected readonly failure = 'cannot log the rules and markers of monitors';
 

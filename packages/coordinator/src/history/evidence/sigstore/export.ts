@@ -13,7 +13,7 @@ import { proofOf, noLog } from '../evidence.ts';
 import type { Transparency } from '../log/transparency.ts';
 import { insertEntry, lockEntries, selectExported, selectLeafHashes } from './entries-table.ts';
 
-interface ExportParts {
+interface ExportDeps {
   readonly database: Database;
   readonly transparency: Transparency | null;
   readonly keyRings: Pick<KeyRings, 'ring'>;
@@ -21,7 +21,7 @@ interface ExportParts {
 }
 
 /** Throws `not_found` without a log. */
-export function sigstoreOf({ transparency }: ExportParts): Promise<SigstoreInstance> {
+export function sigstoreOf({ transparency }: ExportDeps): Promise<SigstoreInstance> {
   if (transparency !== null) return transparency.sigstore();
   throw noLog();
 }
@@ -29,13 +29,13 @@ export function sigstoreOf({ transparency }: ExportParts): Promise<SigstoreInsta
 /** The bundle's JSON. Throws `evidence.pending` until the witnesses have cosigned the original. */
 export async function cosignBundleOf(
   { envelope }: { readonly envelope: Envelope },
-  parts: ExportParts,
+  deps: ExportDeps,
 ): Promise<string> {
-  const { database, clock } = parts;
-  const sigstore = await sigstoreOf(parts);
+  const { database, clock } = deps;
+  const sigstore = await sigstoreOf(deps);
   // Access to the database must not be enough to have a statement signed.
   const reportKey = (kid: string) => {
-    const key = parts.keyRings.ring.find(kid);
+    const key = deps.keyRings.ring.find(kid);
     return key?.role === 'coordinator-report' ? key : undefined;
   };
   const { digest } = verifySoleSignature(envelope, PAYLOAD_TYPES.record, reportKey, nodeVerifier);

@@ -7,12 +7,12 @@ import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
 import { timeLimit } from '@trustmonitor/timeouts';
-import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { selectNewestCheckpoint } from '../../../platform/store/checkpoints.ts';
 import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
-import type { TaskParts } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
 
 const POLL_EVERY_MS = 1_000;
@@ -22,23 +22,23 @@ const RETRY_MS = 60_000;
 const TIMEOUT_MS = 30_000;
 const MAX_ANSWER_BYTES = 32 * 1024;
 
-export class Timestamper implements Duty {
+export class Timestamper implements LeaderTask {
   readonly #url: string;
-  readonly #parts: TaskParts;
+  readonly #deps: TaskDeps;
   #stopping = new AbortController();
   readonly #repeater = new Repeater(async () => {
     try {
       return (await this.stampIfDue()) ? PAUSE_MS : POLL_EVERY_MS;
     } catch (error) {
       const fields = { err: error, authority: new URL(this.#url).host };
-      if (!this.#stopping.signal.aborted) this.#parts.log.warn(fields, 'cannot get a time-stamp');
+      if (!this.#stopping.signal.aborted) this.#deps.log.warn(fields, 'cannot get a time-stamp');
       return RETRY_MS;
     }
   });
 
-  constructor(url: string, parts: TaskParts) {
+  constructor(url: string, deps: TaskDeps) {
     this.#url = url;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   start(): void {
@@ -53,7 +53,7 @@ export class Timestamper implements Duty {
 
   /** Returns whether it was due. Stores only a token that verifies. */
   async stampIfDue(): Promise<boolean> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.#deps;
     // Includes checkpoints without cosignatures: an external clock matters most while witnesses are
     // offline.
     const newest = await selectNewestCheckpoint(database, { cosigned: false });

@@ -18,7 +18,7 @@ import {
   selectLink,
   updatePassword,
 } from '../../../platform/accounts/credentials-table.ts';
-import type { AccountParts } from './parts.ts';
+import type { AccountDeps } from './parts.ts';
 import { creationOptions, registerPasskey } from './passkeys.ts';
 import { hashPassword } from './passwords.ts';
 import { passesTotp, wrongCode } from './totp.ts';
@@ -43,27 +43,27 @@ async function requireLink(db: Queryable, secret: string) {
 
 /** Changes nothing, so a mail scanner that opens the link does not use it up. */
 export async function describeLink(
-  parts: AccountParts,
+  deps: AccountDeps,
   secret: string,
   visitor: Visitor,
 ): Promise<LinkResource> {
-  const { account, purpose, needsTotp } = await requireLink(parts.database, secret);
+  const { account, purpose, needsTotp } = await requireLink(deps.database, secret);
   return {
     email: account.actorName,
     name: account.name,
     isInvitation: purpose === 'invitation',
     needsTotp,
-    passkeyOptions: await creationOptions(parts, account, [], visitor),
+    passkeyOptions: await creationOptions(deps, account, [], visitor),
   };
 }
 
 /** Ends the person's other sessions and links. */
 export async function join(
-  parts: AccountParts,
+  deps: AccountDeps,
   { link, name, password, passkey, totp, trusted }: JoinInput,
   visitor: Visitor,
 ): Promise<NewSession> {
-  const { database } = parts;
+  const { database } = deps;
   if ((password === undefined) === (passkey === undefined)) {
     throw invalidInput('/password', 'send either a password or a passkey');
   }
@@ -75,10 +75,10 @@ export async function join(
   return database.transaction(async (tx) => {
     await lockAccount(tx, id);
     const { purpose, needsTotp } = await requireLink(tx, link);
-    if (needsTotp && !(await passesTotp(tx, parts, id, totp))) throw wrongCode();
+    if (needsTotp && !(await passesTotp(tx, deps, id, totp))) throw wrongCode();
     await (purpose === 'reset' ? deleteLinks : deleteCredentials)(tx, id);
     await updatePassword(tx, id, hash);
-    if (passkey !== undefined) await registerPasskey(tx, parts, { account: id, passkey }, visitor);
+    if (passkey !== undefined) await registerPasskey(tx, deps, { account: id, passkey }, visitor);
     if (name !== undefined) await updateAccountName(tx, id, name);
     await deleteSessionsOf(tx, account.token, null);
     await forgetGuesses(tx, email);

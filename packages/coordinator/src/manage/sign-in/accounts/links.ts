@@ -11,7 +11,7 @@ import type { Visitor } from '../visitor.ts';
 import { countOrRefuse } from './attempts.ts';
 import { upsertLink, type LinkPurpose } from '../../../platform/accounts/credentials-table.ts';
 import { findMailChannel } from './mail-channel.ts';
-import type { AccountParts } from './parts.ts';
+import type { AccountDeps } from './parts.ts';
 
 const LIFETIMES: Readonly<Record<LinkPurpose, readonly [hours: number, words: string]>> = {
   invitation: [7 * 24, '7 days'],
@@ -31,7 +31,7 @@ export interface NewLink {
 /** The secret is in the fragment, which browsers send to no server and no log. */
 export async function makeLink(
   tx: Queryable,
-  { settings }: AccountParts,
+  { settings }: AccountDeps,
   { account, purpose, madeBy }: Pick<NewLink, 'account' | 'purpose'> & { readonly madeBy: Uuid7 },
   actor: Actor,
 ): Promise<NewLink> {
@@ -53,24 +53,24 @@ export interface Mailed {
 export const NOT_MAILED: Mailed = { isMailed: false, mailError: null };
 
 /** A failure is returned: the link works anyway. */
-export async function mailLink(parts: AccountParts, link: NewLink): Promise<Mailed> {
-  const found = await findMailChannel(parts.database);
+export async function mailLink(deps: AccountDeps, link: NewLink): Promise<Mailed> {
+  const found = await findMailChannel(deps.database);
   if (found.channel === null) return { isMailed: false, mailError: found.refusal };
-  return send(parts, found.channel, link);
+  return send(deps, found.channel, link);
 }
 
-async function send(parts: AccountParts, stored: StoredChannel, link: NewLink): Promise<Mailed> {
+async function send(deps: AccountDeps, stored: StoredChannel, link: NewLink): Promise<Mailed> {
   const channel = stored.definition.id;
   const { email: to } = link.account;
   if (to === null) return NOT_MAILED;
-  const mail = { senderName: 'TrustMonitor', to, ...wordsOf(link, parts.settings.network) };
+  const mail = { senderName: 'TrustMonitor', to, ...wordsOf(link, deps.settings.network) };
   try {
-    await within(MAIL_WAIT_MS, sendMailThrough(stored, parts.secretBox, mail), () => {
+    await within(MAIL_WAIT_MS, sendMailThrough(stored, deps.secretBox, mail), () => {
       throw new Error(`the mail server of ${channel} has not answered yet`);
     });
     return { isMailed: true, mailError: null };
   } catch (error) {
-    parts.log.warn({ err: error, channel }, 'a sign-in link was not mailed');
+    deps.log.warn({ err: error, channel }, 'a sign-in link was not mailed');
     return { isMailed: false, mailError: (error as Error).message };
   }
 }
@@ -90,18 +90,18 @@ function wordsOf({ purpose, by, url }: NewLink, network: string) {
 
 /** Returns before it looks for the account, so that nothing reveals whether there is one. */
 export async function requestReset(
-  parts: AccountParts,
+  deps: AccountDeps,
   email: string,
   visitor: Visitor,
 ): Promise<void> {
-  await countOrRefuse(parts.database, { kind: 'reset', email, client: visitor.client });
-  mailReset(parts, email, visitor.actorNamed('anonymous')).catch((error: unknown) =>
-    parts.log.warn({ err: error }, 'a reset link was not created'),
+  await countOrRefuse(deps.database, { kind: 'reset', email, client: visitor.client });
+  mailReset(deps, email, visitor.actorNamed('anonymous')).catch((error: unknown) =>
+    deps.log.warn({ err: error }, 'a reset link was not created'),
   );
 }
 
-async function mailReset(parts: AccountParts, email: string, actor: Actor): Promise<void> {
-  const { database } = parts;
+async function mailReset(deps: AccountDeps, email: string, actor: Actor): Promise<void> {
+  const { database } = deps;
   const account = await findAccount(database, email);
   // An invitation that has expired is renewed only by an admin.
   if (account?.kind !== 'account' || account.lastSeenAt === null) return;
@@ -109,12 +109,12 @@ async function mailReset(parts: AccountParts, email: string, actor: Actor): Prom
   if (found.channel === null) {
     if (found.refusal === null) return;
     const [subject, detail] = [account.actorName, { why: found.refusal }];
-    parts.log.warn(detail, 'a reset link was not mailed');
+    deps.log.warn(detail, 'a reset link was not mailed');
     return insertAudit(database, { actor, action: 'user.link_withheld', subject, detail });
   }
   const { channel, approvedBy: madeBy } = found;
   const link = await database.transaction((tx) =>
-    makeLink(tx, parts, { account, purpose: 'reset', madeBy }, actor),
+    makeLink(tx, deps, { account, purpose: 'reset', madeBy }, actor),
   );
-  await send(parts, channel, link);
+  await send(deps, channel, link);
 }

@@ -20,7 +20,7 @@ import {
   updatePassword,
   updateTotp,
 } from '../../../platform/accounts/credentials-table.ts';
-import type { AccountParts } from './parts.ts';
+import type { AccountDeps } from './parts.ts';
 import { creationOptions, registerPasskey } from './passkeys.ts';
 import { hashPassword } from './passwords.ts';
 import { offerTotp, passesTotp, sealTotp } from './totp.ts';
@@ -53,7 +53,7 @@ async function changeableUntilMs(db: Queryable, account: Account, { session }: C
   return (own?.createdAt.getTime() ?? 0) + RECENT_MS;
 }
 
-async function requireRecent({ database, clock }: AccountParts, caller: Caller): Promise<Account> {
+async function requireRecent({ database, clock }: AccountDeps, caller: Caller): Promise<Account> {
   const account = await requireOwn(database, caller);
   if (clock() < (await changeableUntilMs(database, account, caller))) return account;
   throw new TrustMonitorError('auth.stale', 'sign in again to change how you sign in', {
@@ -63,13 +63,13 @@ async function requireRecent({ database, clock }: AccountParts, caller: Caller):
 
 /** Runs one audited change, which must leave a way to sign in. */
 async function change(
-  parts: AccountParts,
+  deps: AccountDeps,
   caller: Caller,
   action: string,
   work: (tx: Queryable, account: Account) => Promise<void>,
 ): Promise<void> {
-  const account = await requireRecent(parts, caller);
-  await parts.database.transaction(async (tx) => {
+  const account = await requireRecent(deps, caller);
+  await deps.database.transaction(async (tx) => {
     await lockAccount(tx, account.id);
     await work(tx, account);
     const { hasPassword, passkeys } = await describeAccount(tx, caller);
@@ -98,31 +98,31 @@ export async function describeAccount(db: Queryable, caller: Caller): Promise<Ac
 }
 
 /** Ends the person's other sessions. */
-export async function setPassword(parts: AccountParts, caller: Caller, password: string) {
-  await requireRecent(parts, caller);
+export async function setPassword(deps: AccountDeps, caller: Caller, password: string) {
+  await requireRecent(deps, caller);
   const hash = await hashPassword(password);
-  await change(parts, caller, 'user.password_set', async (tx, { id, token }) => {
+  await change(deps, caller, 'user.password_set', async (tx, { id, token }) => {
     await updatePassword(tx, id, hash);
     await deleteLinks(tx, id);
     await deleteSessionsOf(tx, token, caller.session);
   });
 }
 
-export const removePassword = (parts: AccountParts, caller: Caller): Promise<void> =>
-  change(parts, caller, 'user.password_removed', async (tx, { id }) => {
+export const removePassword = (deps: AccountDeps, caller: Caller): Promise<void> =>
+  change(deps, caller, 'user.password_removed', async (tx, { id }) => {
     await updatePassword(tx, id, null);
     await updateTotp(tx, id, null);
   });
 
-export async function beginTotp(parts: AccountParts, caller: Caller) {
-  return offerTotp((await requireRecent(parts, caller)).actorName, parts.settings.network);
+export async function beginTotp(deps: AccountDeps, caller: Caller) {
+  return offerTotp((await requireRecent(deps, caller)).actorName, deps.settings.network);
 }
 
 /** The code shows that the app has the secret. */
-export const enableTotp = (parts: AccountParts, caller: Caller, { secret, totp }: TotpInput) =>
-  change(parts, caller, 'user.totp_enabled', async (tx, { id }) => {
-    await updateTotp(tx, id, sealTotp(parts, id, secret));
-    if (await passesTotp(tx, parts, id, totp)) return;
+export const enableTotp = (deps: AccountDeps, caller: Caller, { secret, totp }: TotpInput) =>
+  change(deps, caller, 'user.totp_enabled', async (tx, { id }) => {
+    await updateTotp(tx, id, sealTotp(deps, id, secret));
+    if (await passesTotp(tx, deps, id, totp)) return;
     throw invalidInput(
       '/totp',
       'the code is wrong',
@@ -130,29 +130,29 @@ export const enableTotp = (parts: AccountParts, caller: Caller, { secret, totp }
     );
   });
 
-export const disableTotp = (parts: AccountParts, caller: Caller): Promise<void> =>
-  change(parts, caller, 'user.totp_disabled', (tx, { id }) => updateTotp(tx, id, null));
+export const disableTotp = (deps: AccountDeps, caller: Caller): Promise<void> =>
+  change(deps, caller, 'user.totp_disabled', (tx, { id }) => updateTotp(tx, id, null));
 
-export async function beginPasskey(parts: AccountParts, caller: Caller, visitor: Visitor) {
-  const account = await requireRecent(parts, caller);
-  return creationOptions(parts, account, await selectPasskeys(parts.database, account.id), visitor);
+export async function beginPasskey(deps: AccountDeps, caller: Caller, visitor: Visitor) {
+  const account = await requireRecent(deps, caller);
+  return creationOptions(deps, account, await selectPasskeys(deps.database, account.id), visitor);
 }
 
 export const addPasskey = (
-  parts: AccountParts,
+  deps: AccountDeps,
   caller: Caller,
   passkey: Record<string, unknown>,
   visitor: Visitor,
 ): Promise<void> =>
-  change(parts, caller, 'user.passkey_added', async (tx, { id }) => {
+  change(deps, caller, 'user.passkey_added', async (tx, { id }) => {
     if ((await selectPasskeys(tx, id)).length >= MAX_PASSKEYS) {
       throw invalidInput('/passkey', `you have ${MAX_PASSKEYS} passkeys`, 'Remove one first.');
     }
-    await registerPasskey(tx, parts, { account: id, passkey }, visitor);
+    await registerPasskey(tx, deps, { account: id, passkey }, visitor);
   });
 
-export const removePasskey = (parts: AccountParts, caller: Caller, id: Uuid7): Promise<void> =>
-  change(parts, caller, 'user.passkey_removed', async (tx, account) => {
+export const removePasskey = (deps: AccountDeps, caller: Caller, id: Uuid7): Promise<void> =>
+  change(deps, caller, 'user.passkey_removed', async (tx, account) => {
     const own = (await selectPasskeys(tx, account.id)).find((key) => key.id === id);
     await deletePasskey(tx, found(own, `passkey ${id}`).id);
   });

@@ -4,7 +4,7 @@ import type { Clock } from '../../../platform/runtime/clock.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Database } from '../../../platform/store/database.ts';
 
-export interface AccountParts {
+export interface AccountDeps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly clock: Clock;

@@ -16,7 +16,7 @@ import {
   touchPasskey,
   type Passkey,
 } from '../../../platform/accounts/credentials-table.ts';
-import type { AccountParts } from './parts.ts';
+import type { AccountDeps } from './parts.ts';
 
 type Json = Record<string, unknown>;
 
@@ -30,7 +30,7 @@ const hostOf = (origin: string): string => new URL(origin).hostname;
 
 /** `existing` are not created again on the same device. */
 export async function creationOptions(
-  parts: AccountParts,
+  deps: AccountDeps,
   account: Account,
   existing: readonly Passkey[],
   { origin }: Visitor,
@@ -38,12 +38,12 @@ export async function creationOptions(
   const options = await (
     await library()
   ).generateRegistrationOptions({
-    rpName: `TrustMonitor ${parts.settings.network}`,
+    rpName: `TrustMonitor ${deps.settings.network}`,
     rpID: hostOf(origin),
     userID: new TextEncoder().encode(account.id),
     userName: account.email ?? account.name,
     userDisplayName: account.name,
-    challenge: newChallenge(parts, account.id),
+    challenge: newChallenge(deps, account.id),
     timeout: CHALLENGE_MS,
     excludeCredentials: existing.map(({ credentialId }) => ({ id: credentialId })),
     authenticatorSelection: { residentKey: 'required', userVerification: 'required' },
@@ -54,7 +54,7 @@ export async function creationOptions(
 /** Verifies and stores a new passkey. Throws `input.invalid`. */
 export async function registerPasskey(
   tx: Queryable,
-  parts: AccountParts,
+  deps: AccountDeps,
   { account, passkey }: { readonly account: Uuid7; readonly passkey: Json },
   { origin, device }: Visitor,
 ): Promise<void> {
@@ -62,7 +62,7 @@ export async function registerPasskey(
   let challenge = '';
   const result = await verifyRegistrationResponse({
     response: passkey as unknown as RegistrationResponseJSON,
-    expectedChallenge: (given) => isChallenge(parts, account, (challenge = given)),
+    expectedChallenge: (given) => isChallenge(deps, account, (challenge = given)),
     expectedOrigin: origin,
     expectedRPID: hostOf(origin),
   }).catch(() => null);
@@ -81,12 +81,12 @@ export async function registerPasskey(
 }
 
 /** Lists no credentials, so it is the same for everybody. */
-export async function requestOptions(parts: AccountParts, { origin }: Visitor): Promise<Json> {
+export async function requestOptions(deps: AccountDeps, { origin }: Visitor): Promise<Json> {
   const options = await (
     await library()
   ).generateAuthenticationOptions({
     rpID: hostOf(origin),
-    challenge: newChallenge(parts, SIGN_IN),
+    challenge: newChallenge(deps, SIGN_IN),
     timeout: CHALLENGE_MS,
     userVerification: 'required',
   });
@@ -96,7 +96,7 @@ export async function requestOptions(parts: AccountParts, { origin }: Visitor): 
 /** The account whose passkey answered a challenge; null if none did. */
 export async function ownerOfPasskey(
   tx: Queryable,
-  parts: AccountParts,
+  deps: AccountDeps,
   passkey: Json,
 ): Promise<Uuid7 | null> {
   const { verifyAuthenticationResponse } = await library();
@@ -107,9 +107,9 @@ export async function ownerOfPasskey(
   let challenge = '';
   const result = await verifyAuthenticationResponse({
     response: passkey as unknown as AuthenticationResponseJSON,
-    expectedChallenge: (given) => isChallenge(parts, SIGN_IN, (challenge = given)),
+    expectedChallenge: (given) => isChallenge(deps, SIGN_IN, (challenge = given)),
     // The console may have moved to another port since.
-    expectedOrigin: [origin, new URL(parts.settings.publicUrl).origin],
+    expectedOrigin: [origin, new URL(deps.settings.publicUrl).origin],
     expectedRPID: hostOf(origin),
     credential: { id: credentialId, publicKey: new Uint8Array(publicKey), counter },
   }).catch(() => null);
@@ -118,24 +118,24 @@ export async function ownerOfPasskey(
   return isKept ? stored.account : null;
 }
 
-function newChallenge(parts: AccountParts, purpose: string): Uint8Array<ArrayBuffer> {
+function newChallenge(deps: AccountDeps, purpose: string): Uint8Array<ArrayBuffer> {
   const head = randomBytes(HEAD_BYTES);
-  head.writeDoubleBE(parts.clock() + CHALLENGE_MS);
-  return new Uint8Array(signed(parts, purpose, head));
+  head.writeDoubleBE(deps.clock() + CHALLENGE_MS);
+  return new Uint8Array(signed(deps, purpose, head));
 }
 
-function isChallenge(parts: AccountParts, purpose: string, text: string): boolean {
+function isChallenge(deps: AccountDeps, purpose: string, text: string): boolean {
   const given = Buffer.from(text, 'base64url');
-  const expected = signed(parts, purpose, given.subarray(0, HEAD_BYTES));
+  const expected = signed(deps, purpose, given.subarray(0, HEAD_BYTES));
   return (
     given.length === expected.length &&
     timingSafeEqual(given, expected) &&
     given.toString('base64url') === text &&
-    given.readDoubleBE() > parts.clock()
+    given.readDoubleBE() > deps.clock()
   );
 }
 
-function signed({ secretBox }: AccountParts, purpose: string, head: Buffer): Buffer {
+function signed({ secretBox }: AccountDeps, purpose: string, head: Buffer): Buffer {
   const mac = createHmac('sha256', secretBox.deriveKey('passkey challenge'));
   return Buffer.concat([head, mac.update(head).update(purpose).digest()]);
 }

@@ -11,7 +11,7 @@ import { beginSession, type NewSession } from '../sessions.ts';
 import type { Visitor } from '../visitor.ts';
 import { countOrRefuse, uncount, type Attempt } from './attempts.ts';
 import { selectCredentials } from '../../../platform/accounts/credentials-table.ts';
-import type { AccountParts } from './parts.ts';
+import type { AccountDeps } from './parts.ts';
 import { ownerOfPasskey } from './passkeys.ts';
 import { isPassword } from './passwords.ts';
 import { passesTotp, wrongCode } from './totp.ts';
@@ -20,11 +20,11 @@ const wrongPassword = () =>
   new TrustMonitorError('auth.refused', 'the email address or the password is wrong');
 
 export async function signInByPassword(
-  parts: AccountParts,
+  deps: AccountDeps,
   { email, password, totp, trusted }: PasswordSignIn,
   visitor: Visitor,
 ): Promise<NewSession> {
-  const { database } = parts;
+  const { database } = deps;
   const attempt: Attempt = { kind: 'sign-in', email, client: visitor.client };
   await countOrRefuse(database, attempt);
   const account = await findAccount(database, email);
@@ -35,7 +35,7 @@ export async function signInByPassword(
       await lockAccount(tx, account.id);
       // It may have been replaced while it was checked.
       if ((await selectCredentials(tx, account.id)).passwordHash !== hash) throw wrongPassword();
-      if (!(await passesTotp(tx, parts, account.id, totp))) throw wrongCode();
+      if (!(await passesTotp(tx, deps, account.id, totp))) throw wrongCode();
       await uncount(tx, attempt);
       const token = { id: account.token, name: account.actorName };
       return beginSession(tx, token, visitor, { trusted, detail: { by: 'password' } });
@@ -47,12 +47,12 @@ export async function signInByPassword(
 }
 
 export function signInByPasskey(
-  parts: AccountParts,
+  deps: AccountDeps,
   { passkey, trusted }: PasskeySignIn,
   visitor: Visitor,
 ): Promise<NewSession> {
-  return parts.database.transaction(async (tx) => {
-    const owner = await ownerOfPasskey(tx, parts, passkey);
+  return deps.database.transaction(async (tx) => {
+    const owner = await ownerOfPasskey(tx, deps, passkey);
     const account = owner === null ? null : await findAccount(tx, owner);
     if (account === null) {
       throw new TrustMonitorError('auth.refused', 'this passkey does not sign in here', {

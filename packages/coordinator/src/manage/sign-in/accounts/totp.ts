@@ -2,7 +2,7 @@
 import { TrustMonitorError, type TotpOffer, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectCredentials, spendTotpStep } from '../../../platform/accounts/credentials-table.ts';
-import type { AccountParts } from './parts.ts';
+import type { AccountDeps } from './parts.ts';
 
 const STEP_MS = 30_000;
 
@@ -13,13 +13,13 @@ export async function offerTotp(email: string, network: string): Promise<TotpOff
   return { secret: secret.base32, uri: totp.toString() };
 }
 
-export const sealTotp = ({ secretBox }: AccountParts, account: Uuid7, secret: string): string =>
+export const sealTotp = ({ secretBox }: AccountDeps, account: Uuid7, secret: string): string =>
   secretBox.seal(`account ${account}`, 'totp', secret);
 
 /** True if the account has no second factor. Spends the code. Throws `auth.code_required`. */
 export async function passesTotp(
   tx: Queryable,
-  { secretBox, clock }: AccountParts,
+  { secretBox, clock }: AccountDeps,
   account: Uuid7,
   code: string | undefined,
 ): Promise<boolean> {

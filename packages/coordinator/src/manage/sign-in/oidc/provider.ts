@@ -39,7 +39,7 @@ interface Discovery {
   readonly configuration: openid.Configuration;
 }
 
-export interface ProviderParts {
+export interface ProviderDeps {
   /** The callback URL. It is never derived from a request. */
   readonly redirectUri: string;
   readonly clock: Clock;
@@ -48,16 +48,16 @@ export interface ProviderParts {
 
 export class OidcProvider {
   readonly #settings: OidcSettings;
-  readonly #parts: ProviderParts;
+  readonly #deps: ProviderDeps;
   #discovery: Promise<Discovery> | null = null;
   #staleAt = 0;
   /** The client authentication method: the default, until the provider rejects it. */
   #clientAuth: ClientAuth;
 
-  constructor(settings: OidcSettings, parts: ProviderParts) {
+  constructor(settings: OidcSettings, deps: ProviderDeps) {
     this.#settings = settings;
     this.#clientAuth = settings.clientAuth ?? CLIENT_AUTHS[0];
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /** Whether discovery succeeds and matches the settings. */
@@ -75,7 +75,7 @@ export class OidcProvider {
     const nonce = library.randomNonce();
     const verifier = library.randomPKCECodeVerifier();
     const url = library.buildAuthorizationUrl(configuration, {
-      redirect_uri: this.#parts.redirectUri,
+      redirect_uri: this.#deps.redirectUri,
       scope: this.#settings.scope,
       state,
       nonce,
@@ -92,7 +92,7 @@ export class OidcProvider {
   async finish(query: string, begun: Omit<AuthorizationRequest, 'url'>): Promise<Person> {
     const { library, configuration } = await this.#discover();
     try {
-      const answer = new URL(`${this.#parts.redirectUri}?${query}`);
+      const answer = new URL(`${this.#deps.redirectUri}?${query}`);
       const redeem = () =>
         library.authorizationCodeGrant(configuration, answer, {
           expectedState: begun.state,
@@ -130,7 +130,7 @@ export class OidcProvider {
 
   /** Concurrent callers share one request. */
   #discover(): Promise<Discovery> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     if (this.#discovery !== null && clock() < this.#staleAt) return this.#discovery;
     const pending = this.#fetchDiscovery();
     this.#discovery = pending;
@@ -163,7 +163,7 @@ export class OidcProvider {
       );
       return { library, configuration };
     } catch (error) {
-      this.#parts.log.warn({ issuer, ...reasonOf(error) }, 'the identity provider does not answer');
+      this.#deps.log.warn({ issuer, ...reasonOf(error) }, 'the identity provider does not answer');
       throw unavailable(this.#settings.name, error);
     }
   }
@@ -180,7 +180,7 @@ export class OidcProvider {
   #problemOf(error: unknown, library: Library): TrustMonitorError {
     const { issuer, name } = this.#settings;
     const reason = reasonOf(error);
-    this.#parts.log.warn({ issuer, ...reason }, 'a sign-in with the identity provider failed');
+    this.#deps.log.warn({ issuer, ...reason }, 'a sign-in with the identity provider failed');
     if (isProviderError(error, library)) return unavailable(name, error);
     return new TrustMonitorError('oidc.refused', `${name} did not confirm your identity`, {
       hint: 'Try again. If it keeps failing, see the coordinator log for the reason.',

@@ -1,6 +1,6 @@
 /** Remote write: each coordinator sends the probe metrics of its monitors, and one of them the rollups. */
 import type { Logger } from 'pino';
-import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import type { Closing } from '../../../platform/runtime/closing.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
@@ -9,14 +9,14 @@ import type { Family } from '../exposition.ts';
 import { Receiver, type RemoteWriteSettings } from './receiver.ts';
 import { sendRollups } from './rollups.ts';
 
-export interface RemoteWriteParts {
+export interface RemoteWriteDeps {
   readonly database: Queryable;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
 export interface RemoteWrite {
-  readonly duties: readonly Duty[];
+  readonly leaderTasks: readonly LeaderTask[];
   /** Metrics of remote write itself. */
   families(): Family[];
   start(probes: () => Iterable<Family>, closing: Closing): void;
@@ -28,13 +28,13 @@ export function openRemoteWrite(
     remoteWrite,
     network,
   }: { readonly remoteWrite: RemoteWriteSettings | null; readonly network: string },
-  { database, clock, log }: RemoteWriteParts,
+  { database, clock, log }: RemoteWriteDeps,
 ): RemoteWrite {
-  if (remoteWrite === null) return { duties: [], families: () => [], start: () => undefined };
+  if (remoteWrite === null) return { leaderTasks: [], families: () => [], start: () => undefined };
   const receiver = new Receiver(remoteWrite, network, log);
   const { intervalMs } = remoteWrite;
   return {
-    duties: [
+    leaderTasks: [
       repeated((signal) => sendRollups(database, receiver, clock(), signal), intervalMs, log),
     ],
     families: () => [receiver.family],

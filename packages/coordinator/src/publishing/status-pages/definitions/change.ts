@@ -11,14 +11,14 @@ import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Reach } from '../../../platform/teams/index.ts';
 import { requireOwnPage } from './teams.ts';
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly directory: PageDirectory;
   readonly secretBox: SecretBox;
 }
 
 export async function savePage(
-  { database, directory, secretBox }: Parts,
+  { database, directory, secretBox }: Deps,
   input: StatusPage,
   { actor, reach }: { readonly actor: Actor; readonly reach: Reach },
   check: (stored: StatusPage | null) => void,
@@ -36,7 +36,7 @@ export async function savePage(
 }
 
 export async function deletePage(
-  { database, directory }: Parts,
+  { database, directory }: Deps,
   id: string,
   actor: Actor,
   check: (stored: StatusPage) => void,

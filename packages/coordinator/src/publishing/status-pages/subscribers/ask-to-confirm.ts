@@ -9,7 +9,7 @@ import type { Database } from '../../../platform/store/database.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Logger } from 'pino';
 
-interface Parts {
+interface Deps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly settings: { readonly publicUrl: string; readonly subscriberNetworks: readonly string[] };
@@ -18,7 +18,7 @@ interface Parts {
 
 /** The message goes out after the response, which is the same and as quick for every address. */
 export async function askToConfirm(
-  { database, secretBox, settings, log }: Parts,
+  { database, secretBox, settings, log }: Deps,
   page: StatusPage,
   destination: Destination,
 ): Promise<void> {

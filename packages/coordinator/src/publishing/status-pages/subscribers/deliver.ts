@@ -21,7 +21,7 @@ export interface Message {
   readonly unsubscribeUrl?: string;
 }
 
-export interface DeliveryParts {
+export interface DeliveryDeps {
   readonly database: Database;
   readonly secretBox: SecretBox;
   /** Private networks that webhooks may be in. */
@@ -33,7 +33,7 @@ export async function deliver(
   message: Message,
   { kind, address, sealedUrl }: Destination,
   page: StatusPage,
-  parts: DeliveryParts,
+  deps: DeliveryDeps,
 ): Promise<void> {
   const { subject, text, html, unsubscribeUrl } = message;
   if (sealedUrl === null) {
@@ -45,7 +45,7 @@ export async function deliver(
             'list-unsubscribe': `<${unsubscribeUrl}>`,
             'list-unsubscribe-post': 'List-Unsubscribe=One-Click',
           };
-    return sendMail(parts, page.updates?.channel ?? '', {
+    return sendMail(deps, page.updates?.channel ?? '', {
       senderName: page.title,
       to: address,
       subject,
@@ -57,9 +57,9 @@ export async function deliver(
   // Loaded on demand: nothing else in a coordinator needs the probes.
   const { createGuard } = await import('@trustmonitor/probes');
   const status = await guardedPost(
-    new URL(openUrl(sealedUrl, page, parts.secretBox)),
+    new URL(openUrl(sealedUrl, page, deps.secretBox)),
     kind === 'slack' ? slackMessage(message) : message.event,
-    createGuard({ allow: parts.subscriberNetworks }),
+    createGuard({ allow: deps.subscriberNetworks }),
     AbortSignal.timeout(TIMEOUT_MS),
   );
   if (status < 300) return;

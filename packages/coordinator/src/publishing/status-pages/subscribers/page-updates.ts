@@ -8,13 +8,13 @@
 import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { RecipientRefused } from '../../../alerting/channels/send-mail.ts';
-import type { Duty } from '../../../platform/leases/leader-tasks.ts';
+import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { selectStatusPage } from '../tables/status-pages-table.ts';
 import { BLIP_MS } from '../view/view.ts';
 import { confirmationMessage } from './confirmation.ts';
-import { deliver, type DeliveryParts, type Message } from './deliver.ts';
+import { deliver, type DeliveryDeps, type Message } from './deliver.ts';
 import { kindsOf } from '../definitions/subscriber-kinds.ts';
 import { recordFailure } from './failure.ts';
 import { loadNews } from './load-news.ts';
@@ -43,7 +43,7 @@ interface Run {
   serverErrors: unknown[];
 }
 
-interface UpdatesParts extends DeliveryParts {
+interface UpdatesDeps extends DeliveryDeps {
   readonly clock: Clock;
   readonly log: Logger;
   /** The coordinator's public URL. */
@@ -51,13 +51,13 @@ interface UpdatesParts extends DeliveryParts {
   readonly settleMs?: number;
 }
 
-export class PageUpdates implements Duty {
-  readonly #parts: UpdatesParts;
+export class PageUpdates implements LeaderTask {
+  readonly #deps: UpdatesDeps;
   readonly #repeater = new Repeater(() => this.#poll());
   #isStopping = false;
 
-  constructor(parts: UpdatesParts) {
-    this.#parts = parts;
+  constructor(deps: UpdatesDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
@@ -74,13 +74,13 @@ export class PageUpdates implements Duty {
     try {
       await this.sendDue();
     } catch (error) {
-      this.#parts.log.error({ err: error }, 'updates of status pages cannot be sent');
+      this.#deps.log.error({ err: error }, 'updates of status pages cannot be sent');
     }
     return EVERY_MS;
   }
 
   async sendDue(): Promise<void> {
-    const { database } = this.#parts;
+    const { database } = this.#deps;
     const all = await selectSubscribers(database);
     for (const id of new Set(all.map(({ page }) => page))) {
       const stored = await selectStatusPage(database, id);
@@ -90,7 +90,7 @@ export class PageUpdates implements Duty {
   }
 
   async #sendOf(page: StatusPage, subscribers: readonly Subscriber[]): Promise<void> {
-    const { database, clock, publicUrl, settleMs = BLIP_MS } = this.#parts;
+    const { database, clock, publicUrl, settleMs = BLIP_MS } = this.#deps;
     const untilMs = clock() - settleMs;
     const sinceOf = ({ sentUntil }: Subscriber) =>
       Math.max(sentUntil.getTime(), untilMs - MAX_AGE_MS);
@@ -118,13 +118,13 @@ export class PageUpdates implements Duty {
   }
 
   async #notify(subscriber: Subscriber, messages: readonly Message[], run: Run): Promise<void> {
-    const { database, log } = this.#parts;
+    const { database, log } = this.#deps;
     const isMail = subscriber.kind === 'email';
     if (isMail && run.serverErrors.length >= MAX_SERVER_FAILURES) {
       return recordFailure(database, subscriber, run.serverErrors.at(-1));
     }
     try {
-      for (const message of messages) await deliver(message, subscriber, run.page, this.#parts);
+      for (const message of messages) await deliver(message, subscriber, run.page, this.#deps);
     } catch (error) {
       log.warn(
         { err: error, page: run.page.id },

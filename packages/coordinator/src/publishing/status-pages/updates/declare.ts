@@ -25,20 +25,20 @@ import {
   selectDeclaredList,
   type DeclaredFields,
 } from '../tables/declared-table.ts';
-import { publishing, redacted, resolveByPhase, withEdit, type UpdateParts } from './post.ts';
+import { publishing, redacted, resolveByPhase, withEdit, type UpdateDeps } from './post.ts';
 import { insertUpdate } from '../tables/updates-table.ts';
 
 const MAX_NAMED = 20;
 
 /** Throws `input.invalid`. */
 export function declare(
-  parts: UpdateParts,
+  deps: UpdateDeps,
   input: DeclaredIncidentInput,
   actor: Actor,
 ): Promise<Uuid7> {
   const { title, impact = 'degraded', text = '' } = input;
   const phase = input.phase ?? (impact === 'none' ? null : 'investigating');
-  return publishing(parts, async (tx) => {
+  return publishing(deps, async (tx) => {
     const page = await lockPage(tx, input.page);
     const empty = { title, impact, edits: [], components: [], incidents: [] };
     const fields = await changed(tx, page, empty, input);
@@ -53,12 +53,12 @@ export function declare(
 
 /** Throws `not_found` and `input.invalid`. */
 export function changeDeclared(
-  parts: UpdateParts,
+  deps: UpdateDeps,
   id: Uuid7,
   changes: DeclaredIncidentChanges,
   actor: Actor,
 ): Promise<void> {
-  return publishing(parts, async (tx) => {
+  return publishing(deps, async (tx) => {
     const page = await lockPage(
       tx,
       found(await selectDeclared(tx, id), `declared incident ${id}`).page,
@@ -66,7 +66,7 @@ export function changeDeclared(
     const { title, edits, impact, components, incidents } = await requireLocked(tx, id);
     const stored = { title, edits, impact, components, incidents };
     const next = await changed(tx, page, stored, changes);
-    const edit = { at: formatTimestamp(parts.clock()), by: actor.name, before: title };
+    const edit = { at: formatTimestamp(deps.clock()), by: actor.name, before: title };
     const all = next.title === title ? edits : withEdit(edits, edit, '/title');
     const fields = { ...next, edits: changes.redact === true ? redacted(all) : all };
     const [before, after] = [digestOfState(stored), digestOfState(fields)];
@@ -85,8 +85,8 @@ export function changeDeclared(
 }
 
 /** Throws `not_found`. */
-export function removeDeclared(parts: UpdateParts, id: Uuid7, actor: Actor): Promise<void> {
-  return publishing(parts, async (tx) => {
+export function removeDeclared(deps: UpdateDeps, id: Uuid7, actor: Actor): Promise<void> {
+  return publishing(deps, async (tx) => {
     const { page, title } = await requireLocked(tx, id);
     await deleteDeclared(tx, id);
     await insertAudit(tx, {

@@ -24,7 +24,7 @@ import {
 
 const MAX_EDITS = 50;
 
-export interface UpdateParts {
+export interface UpdateDeps {
   readonly database: Database;
   readonly directory: PageDirectory;
   readonly clock: Clock;
@@ -32,7 +32,7 @@ export interface UpdateParts {
 
 /** A transaction whose result this coordinator's pages show at once. */
 export async function publishing<T>(
-  { database, directory }: UpdateParts,
+  { database, directory }: UpdateDeps,
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
   const result = await database.transaction(work);
@@ -42,11 +42,11 @@ export async function publishing<T>(
 
 /** Throws `not_found`. */
 export function postUpdate(
-  parts: UpdateParts,
+  deps: UpdateDeps,
   { incident, text, phase }: StatusUpdateInput,
   actor: Actor,
 ): Promise<StatusUpdate> {
-  return publishing(parts, async (tx) => {
+  return publishing(deps, async (tx) => {
     const measured = await lockEither(tx, incident);
     const isDeclared = measured === null;
     const update = await insertUpdate(tx, {
@@ -72,12 +72,12 @@ export function postUpdate(
 
 /** Throws `not_found`, and `input.invalid` after too many corrections. */
 export function correctUpdate(
-  parts: UpdateParts,
+  deps: UpdateDeps,
   id: Uuid7,
   correction: StatusUpdateCorrection,
   actor: Actor,
 ): Promise<StatusUpdate> {
-  return publishing(parts, async (tx) => {
+  return publishing(deps, async (tx) => {
     const read = async () => found(await selectUpdate(tx, id), `status update ${id}`);
     const { incident } = await read();
     const measured = await lockEither(tx, incident);
@@ -85,7 +85,7 @@ export function correctUpdate(
     const { text = stored.text, phase = stored.phase, redact = false } = correction;
     const isChanged = text !== stored.text || phase !== stored.phase;
     if (!isChanged && !redact) return stored;
-    const at = formatTimestamp(parts.clock());
+    const at = formatTimestamp(deps.clock());
     const edit = { at, by: actor.name, before: text === stored.text ? null : stored.text };
     const all = isChanged ? withEdit(stored.edits, edit, '/text') : stored.edits;
     const edits = redact ? redacted(all) : all;
