@@ -42,7 +42,8 @@ const shared = {
   // What tests import is loaded once a worker, not once a file: half of their time else.
   isolate: false,
   setupFiles: ['test/support/property-seed.ts', 'test/support/stop-on-interrupt.ts'],
-  tags: [{ name: 'long', ...(isLongRun ? {} : { skip: true }) }],
+  // See scripts/test-selection.mjs for `scenario`.
+  tags: [{ name: 'scenario' }, { name: 'long', ...(isLongRun ? {} : { skip: true }) }],
   // V8 optimizes much that a test never calls again, for a fifth of a worker's CPU time. Only Node 20 has this flag.
   execArgv: process.version.startsWith('v20.') ? ['--ticks-before-optimization=60'] : [],
 };
@@ -85,8 +86,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/**/*.test.ts'],
-          // What scripts/test.mjs leaves out: `--exclude` does not reach a project.
-          exclude: ['test/sim/**', SURFACE, ...(process.env['TM_TEST_LEFT_OUT']?.split(',') ?? [])],
+          exclude: ['test/sim/**', SURFACE],
           globalSetup: ['test/support/program-setup.ts', 'test/support/shared-setup.ts'],
           server,
           ...patience,

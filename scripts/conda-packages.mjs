@@ -7,28 +7,30 @@ const INSTALL_LIMIT_S = 180;
 const PREFIX = join(ROOT, '.cache/conda');
 
 /** Maps each package to a program that it provides. */
-const PACKAGES = {
+export const CONDA_JUDGES = {
   cosign: 'cosign',
   'docker-compose': 'docker-compose',
   'kubernetes-helm': 'helm',
 };
 
 /** Packages that only `npm run test:long` needs. */
-export const LONG_CONDA_PACKAGES = {
+export const LONG_CONDA_JUDGES = {
   etcd: 'etcd',
   'kubernetes-server': 'kube-apiserver',
   seaweedfs: 'weed',
 };
 
 /** Installs them onto PATH if micromamba exists; otherwise their tests are skipped. Never fails. */
-export async function installCondaPackages(more = {}) {
-  const wanted = { ...PACKAGES, ...more };
+export async function installCondaPackages(wanted) {
   process.env.PATH += delimiter + join(PREFIX, 'bin');
   const missing = () => Object.values(wanted).filter((program) => !isThere(program));
   if (missing().length > 0 && isThere('micromamba') && isThere('timeout')) {
     const names = Object.keys(wanted);
     const create = ['micromamba', 'create', '-y', '-p', PREFIX, '-c', 'conda-forge', ...names];
-    await withSeconds(`installing ${names.join(', ')} (conda-forge)`, () =>
+    process.stdout.write(
+      `The tests need these packages of conda-forge, which go to .cache/conda: ${names.join(', ')}\n`,
+    );
+    await withSeconds('installing them (micromamba)', () =>
       runQuietly('timeout', [`${INSTALL_LIMIT_S}`, ...create], process.env),
     );
   }

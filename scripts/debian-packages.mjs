@@ -5,14 +5,21 @@ import { runQuietly, withSeconds } from './steps.mjs';
 
 const INSTALL_LIMIT_S = 300;
 
-/** Maps each package to a program that it provides. */
-const PACKAGES = {
+// Each of these maps a package to a program that it provides.
+
+/** All that `npm test` needs beyond `npm start`. */
+export const BROWSER = {
+  chromium: 'chromium',
+  'chromium-headless-shell': 'chromium-headless-shell',
+};
+
+/** For `npm run test:scenarios`. */
+export const JUDGES = {
   age: 'age',
   'bind9-dnsutils': 'dig',
   bubblewrap: 'bwrap',
   caddy: 'caddy',
-  chromium: 'chromium',
-  'chromium-headless-shell': 'chromium-headless-shell',
+  curl: 'curl',
   gcc: 'gcc',
   'gnutls-bin': 'gnutls-serv',
   'golang-go': 'go',
@@ -24,10 +31,12 @@ const PACKAGES = {
   'mtr-tiny': 'mtr',
   nftables: 'nft',
   nginx: 'nginx',
+  openssl: 'openssl',
   'poppler-utils': 'pdfdetach',
   pebble: 'pebble',
   pgbouncer: 'pgbouncer',
   prometheus: 'promtool',
+  python3: 'python3',
   'redis-tools': 'redis-cli',
   snmp: 'snmpget',
   snmpd: 'snmpd',
@@ -37,7 +46,7 @@ const PACKAGES = {
 };
 
 /** Packages that only `npm run test:long` needs. */
-export const LONG_PACKAGES = {
+export const LONG_JUDGES = {
   debootstrap: 'debootstrap',
   'jupyter-notebook': 'jupyter-notebook',
   ldnsutils: 'ldns-signzone',
@@ -54,8 +63,7 @@ const LIBRARIES = { gcc: ['libc6-dev'], 'monitoring-plugins-standard': ['libmari
  * Installs missing packages when running as root with apt-get. Otherwise the tests that need them
  * are skipped with a message. Never fails.
  */
-export async function installDebianPackages(more = {}) {
-  const wanted = { ...PACKAGES, ...more };
+export async function installDebianPackages(wanted) {
   const missing = Object.keys(wanted).filter((name) => !isThere(wanted[name]));
   if (missing.length === 0) return;
   if (process.getuid?.() !== 0 || !isThere('apt-get')) {
@@ -64,7 +72,10 @@ export async function installDebianPackages(more = {}) {
     );
     return;
   }
-  await withSeconds(`installing ${missing.join(', ')} (apt-get)`, async () => {
+  process.stdout.write(
+    `The tests need these Debian packages, which apt-get now installs: ${missing.join(', ')}\n`,
+  );
+  await withSeconds('installing them (apt-get)', async () => {
     if (await install(missing)) return;
     await apt(['update']);
     if (await install(missing)) return;

@@ -2,13 +2,13 @@
 //   -- --continue   leaves out what has passed since the last start
 //   -- FILES...     only those, one at a time; other arguments go to vitest
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
-import { installCondaPackages, LONG_CONDA_PACKAGES } from './conda-packages.mjs';
-import { installDebianPackages, LONG_PACKAGES } from './debian-packages.mjs';
+import { installJudges } from './judges.mjs';
 import { ALONE, LONG_RUN, WAITING } from './long-tests.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { lastLines, ROOT, runMain, runQuietly } from './steps.mjs';
+import { listTestFiles } from './test-selection.mjs';
 import { TestSummary } from './test-summary.mjs';
 
 /** What has passed, a line each. */
@@ -19,8 +19,7 @@ const ONE_AT_A_TIME = ['--no-file-parallelism', '--isolate'];
 
 await runMain(async () => {
   await bootstrap();
-  await installDebianPackages(LONG_PACKAGES);
-  await installCondaPackages(LONG_CONDA_PACKAGES);
+  await installJudges({ isLongRun: true });
   for (const [name, value] of Object.entries(LONG_RUN)) process.env[name] ??= value;
   const isContinued = process.argv.includes('--continue');
   const given = process.argv.slice(2).filter((argument) => argument !== '--continue');
@@ -33,7 +32,7 @@ await runMain(async () => {
 });
 
 async function runAll(options, passed) {
-  const files = await testFiles();
+  const files = await listTestFiles();
   const isDue = (name) => !passed.has(name);
   const tests = new TestSummary();
   const runPart = async (title, names, flags) => {
@@ -50,14 +49,6 @@ async function runAll(options, passed) {
   const code = conclude(tests, await simulating);
   if (code !== 0) say('To run only what has not passed: npm run test:long -- --continue');
   return code;
-}
-
-async function testFiles() {
-  const { createVitest } = await import('vitest/node');
-  const vitest = await createVitest('test', { root: ROOT, watch: false });
-  const found = await vitest.globTestSpecifications();
-  await vitest.close();
-  return found.map(({ moduleId }) => relative(ROOT, moduleId));
 }
 
 /** A reporter that records each file as it passes, and shows a failure before its part has ended. */

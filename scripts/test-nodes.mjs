@@ -9,21 +9,20 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, delimiter, join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
-import { installCondaPackages } from './conda-packages.mjs';
-import { installDebianPackages } from './debian-packages.mjs';
-import { leftOut } from './long-tests.mjs';
+import { BROWSER, installDebianPackages } from './debian-packages.mjs';
 import { ROOT, runMain } from './steps.mjs';
+import { EVERYDAY, selectTests } from './test-selection.mjs';
 
 const RELEASES = ['20', '22', '24', '26'];
 
 await runMain(async () => {
   await bootstrap();
-  await installDebianPackages().then(installCondaPackages);
+  await installDebianPackages(BROWSER);
   const given = process.argv.slice(2);
   const chosen = given.filter((one) => /^\d+$/.test(one));
   const rest = given.filter((one) => !/^\d+$/.test(one));
-  if (rest.length === 0) process.env.TM_TEST_LEFT_OUT = (await leftOut()).join(',');
-  const results = (chosen.length > 0 ? chosen : RELEASES).map((release) => runOn(release, rest));
+  const args = rest.length > 0 ? rest : await selectTests(EVERYDAY);
+  const results = (chosen.length > 0 ? chosen : RELEASES).map((release) => runOn(release, args));
   process.stdout.write(`\n${results.map(({ said }) => said).join('\n')}\n`);
   return results.every(({ ok }) => ok) ? 0 : 1;
 });

@@ -1,16 +1,29 @@
-// Summarises a vitest run: the totals, the slowest files, and why tests were skipped.
+// Summarises vitest's runs: the totals, the slowest files, flaky files, and why tests were skipped.
 
 const SLOWEST = 10;
 
+/**
+ * @typedef {object} FileResult
+ * @property {number} passed
+ * @property {number} failed
+ * @property {string[]} skipped the reason for each skipped test
+ * @property {number} ms
+ */
+
 /** A vitest reporter whose fields are read after the run. */
 export class TestSummary {
-  passed = 0;
-  failed = 0;
-  skipped = 0;
-  /** @type {{ file: string, ms: number }[]} */
-  files = [];
-  /** @type {Map<string, number>} */
-  #reasons = new Map();
+  /** Files that failed, and passed when they ran again. */
+  flaky = [];
+  /** @type {Map<string, FileResult>} */
+  #files = new Map();
+  /** Failures that belong to no file. */
+  #otherFailures = 0;
+  #isSelected;
+
+  /** @param {(tags: readonly string[]) => boolean} [isSelected] other tests belong to another command */
+  constructor(isSelected = () => true) {
+    this.#isSelected = isSelected;
+  }
 
   /**
    * Counts every kind of failure at least once, including files that fail to load, failed hooks and
@@ -20,51 +33,76 @@ export class TestSummary {
    * @param {import('vitest/node').TestRunEndReason} reason
    */
   onTestRunEnd(modules, errors, reason) {
-    for (const module of modules) {
-      const states = [...module.children.allTests()].map((test) => test.result().state);
-      const count = (state) => states.filter((one) => one === state).length;
-      const isBroken = module.state() === 'failed' && count('failed') === 0;
-      this.passed += count('passed');
-      this.failed += count('failed') + (isBroken ? 1 : 0);
-      this.skipped += states.length - count('passed') - count('failed');
-      for (const test of module.children.allTests('skipped')) this.#countSkipped(test, module);
-      const { collectDuration, setupDuration, duration } = module.diagnostic();
-      const ms = collectDuration + setupDuration + duration;
-      this.files.push({ file: module.relativeModuleId, ms });
-    }
-    const isBad = errors.length > 0 || reason !== 'passed' || this.passed === 0;
-    if (this.failed === 0 && isBad) this.failed = 1;
+    for (const module of modules) this.#files.set(module.relativeModuleId, this.#read(module));
+    const isUnexplained = this.failed === 0 && (reason !== 'passed' || this.passed === 0);
+    if (errors.length > 0 || reason === 'interrupted' || isUnexplained) this.#otherFailures += 1;
   }
 
-  /** Includes the results of another run. */
-  add(other) {
-    for (const count of ['passed', 'failed', 'skipped']) this[count] += other[count];
-    this.files.push(...other.files);
-    for (const [reason, count] of other.#reasons) {
-      this.#reasons.set(reason, (this.#reasons.get(reason) ?? 0) + count);
+  /** Includes the results of a later run, which replace those of the same files. */
+  add(later) {
+    const failedBefore = this.failedFiles;
+    for (const [file, result] of later.#files) {
+      if (failedBefore.includes(file) && later.failed === 0) this.flaky.push(file);
+      this.#files.set(file, result);
     }
+    this.#otherFailures += later.#otherFailures;
   }
 
-  /** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
-  #countSkipped(test, module) {
-    const ofFile = [...new Set(module.meta().skipReasons)].join(', or ');
-    const isLeftToLongRun = test.tags.includes('long') && process.env.TM_LONG !== '1';
-    const given = isLeftToLongRun ? 'runs in npm run test:long' : test.result().note;
-    const reason = given ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
-    this.#reasons.set(reason, (this.#reasons.get(reason) ?? 0) + 1);
+  get passed() {
+    return this.#sum(({ passed }) => passed);
+  }
+
+  get failed() {
+    return this.#sum(({ failed }) => failed) + this.#otherFailures;
+  }
+
+  get skipped() {
+    return this.#sum(({ skipped }) => skipped.length);
+  }
+
+  get failedFiles() {
+    return [...this.#files].filter(([, { failed }]) => failed > 0).map(([file]) => file);
   }
 
   /** How many tests were skipped for each reason, a line each. */
   get skippedByReason() {
-    const sorted = [...this.#reasons].toSorted(([, a], [, b]) => b - a);
+    const counts = new Map();
+    for (const reason of [...this.#files.values()].flatMap(({ skipped }) => skipped)) {
+      counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    }
+    const sorted = [...counts].toSorted(([, a], [, b]) => b - a);
     return sorted.map(([reason, count]) => `${String(count).padStart(9)}  ${reason}\n`).join('');
   }
 
   /** The files that took longest, a line each, the slowest first. */
   get slowest() {
-    const sorted = this.files.toSorted((a, b) => b.ms - a.ms).slice(0, SLOWEST);
+    const sorted = [...this.#files].toSorted(([, a], [, b]) => b.ms - a.ms).slice(0, SLOWEST);
     return sorted
-      .map(({ file, ms }) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${file}\n`)
+      .map(([file, { ms }]) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${file}\n`)
       .join('');
   }
+
+  #sum(count) {
+    return [...this.#files.values()].reduce((sum, result) => sum + count(result), 0);
+  }
+
+  /** @returns {FileResult} */
+  #read(module) {
+    const tests = [...module.children.allTests()].filter(({ tags }) => this.#isSelected(tags));
+    const inState = (...states) => tests.filter((test) => states.includes(test.result().state));
+    const { collectDuration, setupDuration, duration } = module.diagnostic();
+    return {
+      passed: inState('passed').length,
+      failed: Math.max(inState('failed').length, module.state() === 'failed' ? 1 : 0),
+      skipped: inState('skipped', 'pending').map((test) => explainSkip(test, module)),
+      ms: collectDuration + setupDuration + duration,
+    };
+  }
+}
+
+/** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
+function explainSkip(test, module) {
+  if (test.tags.includes('long') && process.env.TM_LONG !== '1') return 'runs in npm run test:long';
+  const ofFile = [...new Set(module.meta().skipReasons)].join(', or ');
+  return test.result().note ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
 }

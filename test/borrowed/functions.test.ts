@@ -1,4 +1,5 @@
 /** From `trustmonitor agents function` to signed evidence, on a strict network with a log. */
+// @module-tag scenario
 import { readFile, stat } from 'node:fs/promises';
 import type { IncidentStatement } from '@trustmonitor/protocol';
 import { afterAll, expect, onTestFailed, test } from 'vitest';

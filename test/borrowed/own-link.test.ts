@@ -1,4 +1,5 @@
 /** One machine in a network namespace, behind a router that drops its packets. Globalping and the target are outside. */
+// @module-tag scenario
 import { because } from '@trustmonitor/testkit';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
 import { GlobalpingServer } from '../../packages/coordinator/test/support/globalping.ts';

@@ -4,6 +4,7 @@
  *
  * Takes minutes and needs root: `npm run test:long -- test/causes`.
  */
+// @module-tag scenario
 import { because, LONG_ONLY, createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { isFull, say } from '../faults/support/scale.ts';

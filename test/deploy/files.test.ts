@@ -110,7 +110,7 @@ test('containers receive every OIDC setting', () => {
   expect([...wanted].filter((name) => !(name in given))).toEqual([]);
 });
 
-test('docker compose reads its file', (context) => {
+test('docker compose reads its file', { tags: 'scenario' }, (context) => {
   const file = join(DEPLOY, 'compose/compose.yaml');
   const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], ...VARIABLES };
   const options = { env, encoding: 'utf8' } as const;

@@ -1,4 +1,5 @@
 /** The chart's discoverer, and its rights. */
+// @module-tag scenario
 import { beforeEach, expect, test } from 'vitest';
 import { KINDS } from '../../packages/cli/src/discovery/kubernetes/kinds.ts';
 import { containersOf, helm, ofKind, render } from './support/chart.ts';

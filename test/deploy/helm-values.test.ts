@@ -1,4 +1,5 @@
 /** Values that the chart refuses. */
+// @module-tag scenario
 import { beforeEach, expect, test } from 'vitest';
 import { CHART, helm, runHelm } from './support/chart.ts';
 

@@ -1,4 +1,5 @@
 /** Renders the Helm chart with default and full values, without installing it. */
+// @module-tag scenario
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';

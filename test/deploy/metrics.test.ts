@@ -68,7 +68,7 @@ describe('rules', () => {
     expect(recorded.filter((name) => !name.includes(':'))).toEqual([]);
   });
 
-  test('are valid, and fire when and only when they should', (context) => {
+  test('are valid, and fire when and only when they should', { tags: 'scenario' }, (context) => {
     promtool(context, 'check', 'rules', 'rules.yml');
     promtool(context, 'test', 'rules', 'rules.test.yml');
   });
@@ -89,7 +89,7 @@ describe.each(DASHBOARDS)('dashboard %s', (file) => {
   });
 });
 
-test('promtool reads every query of the dashboards', (context) => {
+test('promtool reads every query of the dashboards', { tags: 'scenario' }, (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'tm-queries-'));
   try {
     const asked = DASHBOARDS.flatMap(queriesOf);

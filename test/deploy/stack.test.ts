@@ -3,6 +3,7 @@
  * nats-servers, and both coordinators and the agents with the environment of compose.yaml. One
  * agent is behind a leaf server (deploy/nats/leaf.conf). Only addresses and folders differ.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';

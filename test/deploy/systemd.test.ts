@@ -1,4 +1,5 @@
 /** Runs the installer into a scratch folder and validates its units with systemd. */
+// @module-tag scenario
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readlinkSync, readdirSync, rmSync } from 'node:fs';
 import { statSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -144,7 +144,7 @@ describe('on one machine', () => {
     expect(await readFile(stack.at('incident.pdf'), 'latin1')).toMatch(/^%PDF/);
   });
 
-  test('moving from Uptime Kuma', async ({ skip }) => {
+  test('moving from Uptime Kuma', { tags: 'scenario' }, async ({ skip }) => {
     if (!(await shell('command -v sqlite3', reader)).ok) skip('sqlite3 is missing');
     await mkdir(stack.at('kuma'));
     const input = `${DATABASE.slice(0, DATABASE.indexOf('insert into'))}

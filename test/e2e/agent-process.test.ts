@@ -1,4 +1,5 @@
 /** The agent as the process that operators run. */
+// @module-tag scenario
 import { spawn, type ChildProcess } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { closedPort } from '@trustmonitor/testkit/targets';

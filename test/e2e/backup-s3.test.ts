@@ -1,4 +1,5 @@
 /** Backups in a real S3-compatible server, SeaweedFS, which checks every signature. */
+// @module-tag scenario
 import { spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

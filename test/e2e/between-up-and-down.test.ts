@@ -1,4 +1,5 @@
 /** Real processes and targets that hang, fail now and then, or change how they fail. */
+// @module-tag scenario
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,5 @@
 /** An agent from the installer has no browser until its operator adds one. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';

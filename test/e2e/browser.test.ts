@@ -1,4 +1,5 @@
 /** Only the shop's script breaks: the HTTP check stays up, and the browser check proves an outage with a picture. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdir, readFile } from 'node:fs/promises';

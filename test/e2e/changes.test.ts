@@ -2,6 +2,7 @@
  * Changes to a monitor with an open incident, with real processes. All rows of the table in
  * `docs/alerts.md` run concurrently on one stack. Expected outcomes come from the state machine.
  */
+// @module-tag scenario
 import { CHANGE_NAMES, effectOf, type ChangeName } from '@trustmonitor/alerting';
 import { parseUptimeStatement, payloadOf } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, type ReportFile, type UptimePredicate } from '@trustmonitor/protocol';

@@ -1,6 +1,7 @@
 /**
  * The console in a real browser, with a slow, unreachable or upgraded server or an expired session.
  */
+// @module-tag scenario
 import { completeMonitor } from '@trustmonitor/protocol';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, describe, test } from 'vitest';

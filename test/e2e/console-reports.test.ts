@@ -1,4 +1,5 @@
 /** The console's Reports page and the page behind its links, in a real browser. */
+// @module-tag scenario
 import { readFile } from 'node:fs/promises';
 import { verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';

@@ -1,4 +1,5 @@
 /** Measures clicks and seconds for common console tasks: see docs/benchmarks/console.md. */
+// @module-tag scenario
 import { exec, execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

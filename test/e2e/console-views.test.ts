@@ -1,4 +1,5 @@
 /** The everyday views of the console, in a real browser on a real stack with an invented past. */
+// @module-tag scenario
 import { readFile } from 'node:fs/promises';
 import type { MonitorResource, SignInCode, StatusPage } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';

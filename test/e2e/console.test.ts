@@ -192,12 +192,17 @@ describe('the console', async () => {
     const outage = page.getByRole('article', { name: 'Shop' });
     await outage.getByText('HTTP 503 Service Unavailable').waitFor();
     await outage.getByRole('link', { name: 'Shop' }).click();
-    await page.getByText('Down confirmed by 3 of 3 regions').waitFor();
-    await page.getByText('Evidence sealed (3 witnesses)').waitFor();
+    // A quorum needs two regions and two witnesses, and does not wait for the third.
+    const { regionsDown } = (await api.incidents((await monitorId()) ?? '')).data[0]!;
+    expect(regionsDown.length).toBeGreaterThanOrEqual(2);
+    await page.getByText(`Down confirmed by ${regionsDown.length} of 3 regions`).waitFor();
+    await page.getByText(/^Evidence sealed \([23] witnesses\)/).waitFor();
     await page.locator('.proof > summary').click();
-    const cells = page.getByRole('button', { name: /^eu-west, round of .*: down$/ });
+    const cells = page.getByRole('button', {
+      name: new RegExp(`^${regionsDown[0]}, round of .*: down$`),
+    });
     await cells.first().click();
-    const seen = page.getByRole('region', { name: 'What eu-west saw' });
+    const seen = page.getByRole('region', { name: `What ${regionsDown[0]} saw` });
     await seen.getByText('Attempt 1').first().waitFor();
     expect(await seen.textContent()).toMatch(/server_error.*503.*127\.0\.0\.1/);
     await page.getByRole('button', { name: 'Acknowledge' }).click();

@@ -1,4 +1,5 @@
 /** A whole network on PostgreSQL as providers run it: TLS, PgBouncer in transaction mode, a standby, a failover. */
+// @module-tag scenario
 import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

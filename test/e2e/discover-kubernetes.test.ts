@@ -1,4 +1,5 @@
 /** `discover kubernetes` with the chart's rights, between a real kube-apiserver and a real network. */
+// @module-tag scenario
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { because, LONG_ONLY } from '@trustmonitor/testkit';

@@ -1,4 +1,5 @@
 /** The exercises of deploy/game-day, on the stack that `npm start` runs. */
+// @module-tag scenario
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';

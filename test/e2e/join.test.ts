@@ -2,6 +2,7 @@
  * Grows a running single-machine network: the root adds a region, and an agent joins, votes,
  * witnesses and is revoked. First through the CLI, then through the console.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';

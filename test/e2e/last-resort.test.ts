@@ -1,4 +1,5 @@
 /** Real agents notify a marked channel when the server is lost. */
+// @module-tag scenario
 import { existsSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';

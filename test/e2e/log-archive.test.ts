@@ -1,4 +1,5 @@
 /** An outsider audits a log whose batches have expired and whose tiles are archived. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { TILE_WIDTH } from '@trustmonitor/evidence';

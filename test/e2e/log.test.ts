@@ -1,4 +1,5 @@
 /** The transparency log under audit, direct database tampering and rollback. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** "If witnesses are lost permanently" in docs/log.md: a server and its only other agent are both lost. */
+// @module-tag scenario
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';

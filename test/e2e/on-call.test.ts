@@ -1,4 +1,5 @@
 /** On call in a real browser: from an empty page to a rotation, and from a phone's alert to acknowledged. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';

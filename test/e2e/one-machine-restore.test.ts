@@ -1,4 +1,5 @@
 /** Restores of a server whose own agent is a witness: alone, and with an agent on another machine. */
+// @module-tag scenario
 import { copyFile, readdir, rm, writeFile } from 'node:fs/promises';
 import type { Envelope } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';

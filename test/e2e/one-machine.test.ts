@@ -2,6 +2,7 @@
  * A server that is installed without regions behind nginx, under a sub-path, and an agent that can
  * reach nothing of it but that port, through a forward proxy.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { appendFile, chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Evidence for a third party who distrusts the operator: rules, timestamps, a PDF and an audit. */
+// @module-tag scenario
 import { machineId } from '@trustmonitor/bus';
 import type {
   Bundle,

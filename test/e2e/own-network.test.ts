@@ -2,6 +2,7 @@
  * Tests that need a separate network: configured plugins, processes killed during an incident, and
  * retention of raw rows.
  */
+// @module-tag scenario
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { applyRetention } from '../../packages/coordinator/src/history/retention/retention.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';

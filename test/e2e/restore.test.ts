@@ -2,6 +2,7 @@
  * The second week of a server, without a service manager: daily backups, the loss of its machine, one
  * command on a new one, and the next outage. `test/machines` does the same with systemd.
  */
+// @module-tag scenario
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';

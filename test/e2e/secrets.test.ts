@@ -3,6 +3,7 @@
  * process logs, evidence, the transparency log, metrics, traces, notifications, live events and the
  * CLI.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

@@ -1,4 +1,5 @@
 /** An installed server whose agents never connect, follow a rename, and join again. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

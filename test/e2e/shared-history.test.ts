@@ -1,4 +1,5 @@
 /** Three coordinators as processes share rollups and packing, and one is killed in the middle of its part. */
+// @module-tag scenario
 import { HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';

@@ -1,4 +1,5 @@
 /** The console, status pages and the API under a sub-path, behind real proxies and in a real browser. */
+// @module-tag scenario
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

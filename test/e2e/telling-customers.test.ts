@@ -1,4 +1,5 @@
 /** Telling customers in a real browser: the clicks it takes, and every page at 1440 and 390 px. */
+// @module-tag scenario
 import type { Page } from 'playwright-core';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';

@@ -1,4 +1,5 @@
 /** A check type that consists of two files and two index lines works everywhere: see toy-type/hooks.mjs. */
+// @module-tag scenario
 import { listen } from '@trustmonitor/testkit/targets';
 import { build } from 'esbuild';
 import { execFile } from 'node:child_process';

@@ -1,4 +1,5 @@
 /** The verifier as others get it: packed, installed into an empty folder, and run there. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -229,52 +229,55 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       server.close();
     });
 
-    test('checks time-stamps, and exposes a backdated incident once the authority is pinned', async ({
-      skip,
-    }) => {
-      skip(!hasOpenssl, NEEDS_OPENSSL);
-      const authority = new Authority();
-      onTestFinished(() => authority.close());
-      const world = new World();
-      const stamp = (data: Uint8Array) => tokenOfResponse(authority.reply(timestampRequest(data)));
-      const stampedBy = (by: typeof stamp) => {
-        world.authorities = [by];
-        return Buffer.from(world.incident(AGENTS, OPENED, RESOLVED));
-      };
-      const answers: Record<string, string | Buffer> = {
-        proof: Buffer.from(await readProofPage()),
-        evidence: stampedBy((data) => stamp(data.subarray(1))),
-        root: JSON.stringify(world.root),
-      };
-      const page = await browser.newPage();
-      await page.route('**/*', (route) =>
-        route.fulfill({
-          contentType: 'text/html',
-          body: answers[route.request().url().split('/').at(-1)!] ?? '{}',
-        }),
-      );
-      await page.goto('http://localhost/proof');
-      expect(await page.locator('.stamp.fail').textContent(PATIENT)).toContain(
-        'another checkpoint',
-      );
+    test(
+      'checks time-stamps, and exposes a backdated incident once the authority is pinned',
+      { tags: 'scenario' },
+      async ({ skip }) => {
+        skip(!hasOpenssl, NEEDS_OPENSSL);
+        const authority = new Authority();
+        onTestFinished(() => authority.close());
+        const world = new World();
+        const stamp = (data: Uint8Array) =>
+          tokenOfResponse(authority.reply(timestampRequest(data)));
+        const stampedBy = (by: typeof stamp) => {
+          world.authorities = [by];
+          return Buffer.from(world.incident(AGENTS, OPENED, RESOLVED));
+        };
+        const answers: Record<string, string | Buffer> = {
+          proof: Buffer.from(await readProofPage()),
+          evidence: stampedBy((data) => stamp(data.subarray(1))),
+          root: JSON.stringify(world.root),
+        };
+        const page = await browser.newPage();
+        await page.route('**/*', (route) =>
+          route.fulfill({
+            contentType: 'text/html',
+            body: answers[route.request().url().split('/').at(-1)!] ?? '{}',
+          }),
+        );
+        await page.goto('http://localhost/proof');
+        expect(await page.locator('.stamp.fail').textContent(PATIENT)).toContain(
+          'another checkpoint',
+        );
 
-      answers['evidence'] = stampedBy(stamp);
-      await page.reload();
-      expect(await page.locator('.stamp.warn').textContent(PATIENT)).toContain(
-        'by “tsa”. The signature is valid',
-      );
-      await page.setInputFiles('#authority-file', RUBBISH);
-      await page.locator('#authority-state.fail').waitFor(PATIENT);
-      await page.setInputFiles('#authority-file', authority.path('root.pem'));
-      await expect
-        .poll(() => page.locator('#state').textContent(), PATIENT)
-        .toMatch(/^Not verified: .* by tsa, not within 2h/);
+        answers['evidence'] = stampedBy(stamp);
+        await page.reload();
+        expect(await page.locator('.stamp.warn').textContent(PATIENT)).toContain(
+          'by “tsa”. The signature is valid',
+        );
+        await page.setInputFiles('#authority-file', RUBBISH);
+        await page.locator('#authority-state.fail').waitFor(PATIENT);
+        await page.setInputFiles('#authority-file', authority.path('root.pem'));
+        await expect
+          .poll(() => page.locator('#state').textContent(), PATIENT)
+          .toMatch(/^Not verified: .* by tsa, not within 2h/);
 
-      const saved = await open();
-      await saved.setInputFiles('#authority-file', authority.path('root.pem'));
-      await saved.setInputFiles('#root-file', ROOT);
-      await saved.setInputFiles('#bundle-file', GOOD);
-      await expect.poll(() => failedIn(saved), PATIENT).toEqual(['time.authority']);
-    });
+        const saved = await open();
+        await saved.setInputFiles('#authority-file', authority.path('root.pem'));
+        await saved.setInputFiles('#root-file', ROOT);
+        await saved.setInputFiles('#bundle-file', GOOD);
+        await expect.poll(() => failedIn(saved), PATIENT).toEqual(['time.authority']);
+      },
+    );
   },
 );

@@ -1,4 +1,5 @@
 /** Warnings with real processes: each opens once and resolves once, and costs no uptime. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';

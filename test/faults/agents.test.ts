@@ -1,4 +1,5 @@
 /** Agents are killed, paused, or get broken DNS; regions lose packets. */
+// @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { because } from '@trustmonitor/testkit';
 import { beforeEach, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 /** The broker crashes, loses its data, hangs, stays down or becomes unreachable. */
+// @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
 import { afterAll, beforeEach, expect, test } from 'vitest';

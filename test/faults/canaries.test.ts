@@ -1,4 +1,5 @@
 /** One or all regions lose outbound connectivity. Canaries detect it and prevent false alerts. */
+// @module-tag scenario
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { startFaultProxy, type FaultProxy, type Toxics } from '@trustmonitor/testkit/faults';
 import { afterAll, beforeEach, expect, test } from 'vitest';

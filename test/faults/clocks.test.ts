@@ -1,4 +1,5 @@
 /** Wall clocks step, on some machines or all, while processes run or between two runs. */
+// @module-tag scenario
 import { because } from '@trustmonitor/testkit';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';

@@ -1,4 +1,5 @@
 /** Two coordinators: killed at any statement, partitioned, or missing their signing key. */
+// @module-tag scenario
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { until } from '../support/until.ts';

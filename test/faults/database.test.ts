@@ -1,4 +1,5 @@
 /** PostgreSQL crashes, stalls, runs out of connections, or stays down while agents keep probing. */
+// @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';

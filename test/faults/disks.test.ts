@@ -1,4 +1,5 @@
 /** A whole stack on a small disk, with two agents on their own: the disks fill, and the coordinator hangs. */
+// @module-tag scenario
 import { spawnSync } from 'node:child_process';
 import { chmod, mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Kernel routers black-hole or randomly drop a region's packets. */
+// @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { because, testNats } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';

@@ -1,4 +1,5 @@
 /** Under `up`, every process has the server's clock, so no other clock can correct it. */
+// @module-tag scenario
 import { join, resolve } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';

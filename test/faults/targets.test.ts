@@ -1,4 +1,5 @@
 /** Real outages of every kind, and how soon and how accurately they are reported. */
+// @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';

@@ -1,4 +1,5 @@
 /** Real requests through nginx and Caddy, real bans in the kernel and the proxies. Only the agent's clock is virtual. */
+// @module-tag scenario
 import { pino } from 'pino';
 import { because } from '@trustmonitor/testkit';
 import { describe, expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,5 @@
 /** One flood in real time through every process: nginx, agent, helper, coordinator, webhook, command line and console. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -2,6 +2,7 @@
  * The steps of deploy/Dockerfile without a container engine: each stage is an overlay, each RUN a chroot. A
  * minimal Debian with this machine's Node.js stands in for the base image.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -3,6 +3,7 @@
  * bridge in the machine `hub`, which also has the monitored shop and an ACME authority. Each test continues
  * the one before it.
  */
+// @module-tag scenario
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
 import { generateX25519Identity } from 'age-encryption';

@@ -1,4 +1,5 @@
 /** Released agents with the current coordinator. */
+// @module-tag scenario
 import { because } from '@trustmonitor/testkit';
 import { describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';

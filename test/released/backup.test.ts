@@ -1,4 +1,5 @@
 /** Each release's data is backed up as it is, restored, run by `up`, and backed up and restored again. */
+// @module-tag scenario
 import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Each released command line, against a server that holds one of everything that came after it. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

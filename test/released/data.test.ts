@@ -2,6 +2,7 @@
  * Opens each release's data (`data/VERSION`, made by record.mjs) with the current program: nothing is lost,
  * evidence verifies, and both CLIs work.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Agents of both releases in a network whose database is loaded from an older copy. */
+// @module-tag scenario
 import { dirname, join } from 'node:path';
 import { testPostgres } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';

@@ -2,6 +2,7 @@
  * Upgrades from the release and rolls back, following docs/own-servers.md. Runs with
  * `TM_TEST_RELEASE=full`.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

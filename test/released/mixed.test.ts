@@ -1,4 +1,5 @@
 /** A network in the middle of an upgrade, in either order. Runs with `TM_TEST_RELEASE=full`. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,5 @@
 /** Two regions and a target that hangs: the released verifiers accept rounds that were asked ahead. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';

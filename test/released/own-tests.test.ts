@@ -2,6 +2,7 @@
  * The release's own end-to-end tests, with its command line and its agents, against today's coordinator.
  * Runs with `TM_TEST_RELEASE=full`.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { chmod, cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

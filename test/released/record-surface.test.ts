@@ -1,4 +1,5 @@
 /** The committed lists are those of the releases. Runs with `TM_TEST_RELEASE=full`; `-u` records them. */
+// @module-tag scenario
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';

@@ -1,4 +1,5 @@
 /** Evidence of each release verifies today, and the released verifier asks for an update where a file is newer. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

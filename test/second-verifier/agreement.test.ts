@@ -1,4 +1,5 @@
 /** The verifier in Python and ours give the same answer: both pass a file, or both fail it at the same check. */
+// @module-tag scenario
 import {
   CHECKS,
   FURTHER_CHECKS,

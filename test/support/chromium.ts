@@ -1,11 +1,11 @@
-/** Debian's Chromium for tests of pages. */
+/** Chromium for tests of pages. */
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { chromium, type Browser } from 'playwright-core';
 
-const CHROMIUM = '/usr/bin/chromium';
+const FULL_BROWSERS = ['chromium', 'chromium-browser', 'google-chrome'];
 /** The same engine without a browser's windows, tabs and services, which cost more than most pages. */
-const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell';
+const HEADLESS_SHELL = 'chromium-headless-shell';
 
 /** The folder for screenshots, which CI keeps by default. Empty if they are disabled. */
 export const SCREENSHOTS =
@@ -14,9 +14,14 @@ export const SCREENSHOTS =
 
 /** Warns and returns null if Chromium is missing. `npm test` installs it where permitted. */
 export function findChromium({ fullBrowser = false } = {}): string | null {
-  if (!fullBrowser && existsSync(HEADLESS_SHELL)) return HEADLESS_SHELL;
-  if (existsSync(CHROMIUM)) return CHROMIUM;
-  process.stderr.write(`Pages are not tested: ${CHROMIUM} is missing (apt-get install chromium)\n`);
+  const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/bin'];
+  const found = [...(fullBrowser ? [] : [HEADLESS_SHELL]), ...FULL_BROWSERS]
+    .flatMap((name) => folders.map((folder) => join(folder, name)))
+    .find((path) => existsSync(path));
+  if (found !== undefined) return found;
+  process.stderr.write(
+    'Pages are not tested: chromium is not on PATH (apt-get install chromium)\n',
+  );
   return null;
 }
 

@@ -1,4 +1,5 @@
 /** Runs the recipes of docs/plugins.md against real servers. */
+// @module-tag scenario
 import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** The Python and Go clients, generated from the server's document, each in the scenario of `scenario/`. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Probes on machines with an unusual set-up, each made of namespaces that have loopback only. */
+// @module-tag scenario
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -53,11 +53,15 @@ const LISTEN = `import socket, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); s.bind(sys.argv[1]); s.settimeout(60)
 print(s.recv(4096).decode())`;
 
-test.runIf(existsSync('/usr/bin/systemd-notify'))('under systemd it arms the watchdog', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'tm-notify-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const NOTIFY_SOCKET = join(folder, 'notify');
-  run('limitMs: 2000', '', { NOTIFY_SOCKET });
-  const message = execFileSync('python3', ['-c', LISTEN, NOTIFY_SOCKET], { encoding: 'utf8' });
-  expect(message.trim().split('\n')).toEqual(['WATCHDOG_USEC=2000000', 'WATCHDOG=1']);
-});
+test.runIf(existsSync('/usr/bin/systemd-notify'))(
+  'under systemd it arms the watchdog',
+  { tags: 'scenario' },
+  () => {
+    const folder = mkdtempSync(join(tmpdir(), 'tm-notify-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const NOTIFY_SOCKET = join(folder, 'notify');
+    run('limitMs: 2000', '', { NOTIFY_SOCKET });
+    const message = execFileSync('python3', ['-c', LISTEN, NOTIFY_SOCKET], { encoding: 'utf8' });
+    expect(message.trim().split('\n')).toEqual(['WATCHDOG_USEC=2000000', 'WATCHDOG=1']);
+  },
+);

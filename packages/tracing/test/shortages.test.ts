@@ -28,19 +28,24 @@ test.runIf(canMount).each([
   ['cat /dev/zero >/mnt/a', ['disk: the disk of /mnt is full']],
   ['seq 30 | (cd /mnt; xargs touch)', ['disk: the disk of /mnt is full: it has no inodes left']],
   ['mount -o remount,bind,ro /mnt', ['disk: the disk of /mnt is read-only']],
-])('after `%s`', async (before, expected) => {
+])('after `%s`', { tags: 'scenario' }, async (before, expected) => {
   expect(await shortages(before)).toEqual(expected);
 });
 
-test.runIf(canMount)('a process without file descriptors says so', async () => {
-  const useAll = `try { for (;;) fs.openSync('/dev/null'); } catch {}`;
-  expect(await shortages('ulimit -n 400', useAll)).toEqual([
-    'descriptors: file descriptors are running out: none is left',
-  ]);
-});
+test.runIf(canMount)(
+  'a process without file descriptors says so',
+  { tags: 'scenario' },
+  async () => {
+    const useAll = `try { for (;;) fs.openSync('/dev/null'); } catch {}`;
+    expect(await shortages('ulimit -n 400', useAll)).toEqual([
+      'descriptors: file descriptors are running out: none is left',
+    ]);
+  },
+);
 
 test.runIf(canMount)(
   'a disk covers the reports of folders inside it, unless they are mounts',
+  { tags: 'scenario' },
   async () => {
     const before = 'mkdir /mnt/same /mnt/own; mount -t tmpfs tmpfs /mnt/own';
     const inside = `const details = ['same is full', 'own is full', 'same cannot be used (EACCES)'];

@@ -122,6 +122,7 @@ const hasPrometheus = !spawnSync('prometheus', ['--version']).error;
 
 test.skipIf(because('Prometheus is not installed', !hasPrometheus))(
   'quantiles are those of histogram_quantile',
+  { tags: 'scenario' },
   async () => {
     seen = 1;
     const classic = reader('latency: classic_seconds');
@@ -150,7 +151,6 @@ test.skipIf(because('Prometheus is not installed', !hasPrometheus))(
       }
     }
   },
-  60_000,
 );
 
 test('a counter reset is handled, and a missing histogram is reported', async () => {

@@ -1,4 +1,5 @@
 /** The logs of a real nginx and a real Caddy: every request is read, with its latency, also when they rotate. */
+// @module-tag scenario
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';

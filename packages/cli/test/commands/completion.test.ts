@@ -12,7 +12,7 @@ test.each([
     ['trustmonitor', 'check', '--json', '--tim'],
     ['--timing', '--timeout'],
   ],
-])('bash completes %j', async (words, expected) => {
+])('bash completes %j', { tags: 'scenario' }, async (words, expected) => {
   const { stdout: script, code } = await tm(['completion', 'bash']);
   expect(code).toBe(0);
   const line = `${script}

@@ -271,7 +271,7 @@ describe('every output treats it as plain text', () => {
     expect(title + body).not.toMatch(CONTROL_CHARACTERS);
   });
 
-  test('PDF, as Poppler reads it', async ({ skip }) => {
+  test('PDF, as Poppler reads it', { tags: 'scenario' }, async ({ skip }) => {
     skip(spawnSync('pdftotext', ['-v']).error !== undefined, 'needs poppler-utils');
     await api.call('PATCH', '/v1/monitors/shop', { body: { enabled: false } });
     const resolved = await api.call('POST', `/v1/incidents/${incident}/resolve`, {
@@ -298,7 +298,7 @@ describe('every output treats it as plain text', () => {
   });
 
   // The only free text is a plugin's unit. It follows the region, so it cannot start a formula.
-  test('CSV, as Python reads it', ({ skip }) => {
+  test('CSV, as Python reads it', { tags: 'scenario' }, ({ skip }) => {
     const input = seriesCsv(
       { words: String, times: [0], lines: [{ name: 'eu', values: [1] }] },
       ALL,

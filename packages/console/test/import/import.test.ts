@@ -26,7 +26,7 @@ const EMPTY = { monitor: none, channel: none, maintenance: none, page: none };
 
 describe.skipIf(
   because('sqlite3 is not installed', spawnSync('sqlite3', ['-version']).status !== 0),
-)('a database (needs sqlite3)', () => {
+)('a database (needs sqlite3)', { tags: 'scenario' }, () => {
   test.each([512, 4_096, 65_536])(
     'with pages of %i bytes is read as SQLite reads it',
     async (size) => {

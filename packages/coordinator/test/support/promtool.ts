@@ -8,10 +8,7 @@ export function promtoolCheck(exposition: string): string | null {
     encoding: 'utf8',
     timeout: 30_000,
   });
-  if (error !== undefined && 'code' in error && error.code === 'ENOENT') {
-    process.stderr.write('skipped: promtool is not installed (Debian package prometheus)\n');
-    return null;
-  }
+  if (error !== undefined && 'code' in error && error.code === 'ENOENT') return null;
   if (error !== undefined) throw error;
   return status === 0 ? '' : `${stdout}${stderr}`;
 }

@@ -54,7 +54,11 @@ describe('key files', () => {
     expect(() => loadSigner(file, 'wrong')).toThrow(invalid);
     expect(() => loadSigner(file)).toThrow(invalid);
     expect(() => loadOrCreateSigner(file)).toThrow(invalid);
-    // Cross-check with OpenSSL, if it is installed.
+  });
+
+  it('with a passphrase is read by OpenSSL', { tags: 'scenario' }, ({ skip }) => {
+    const signer = generateSigner();
+    saveSigner(file, signer, 'correct horse');
     const { status, stdout, error } = spawnSync('openssl', [
       'pkey',
       '-in',
@@ -65,7 +69,7 @@ describe('key files', () => {
       '-outform',
       'DER',
     ]);
-    if (error !== undefined) return;
+    skip(error !== undefined, 'OpenSSL is not installed');
     expect(status).toBe(0);
     expect(stdout.subarray(-32)).toEqual(Buffer.from(signer.publicKey));
   });

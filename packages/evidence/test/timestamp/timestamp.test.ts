@@ -1,4 +1,5 @@
 /** Time-stamps by `openssl ts`: valid ones and forgeries. */
+// @module-tag scenario
 import {
   canonicalBytes,
   decodeUtf8,

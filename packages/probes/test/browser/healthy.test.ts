@@ -1,4 +1,5 @@
 /** A healthy flow must never vote down, however busy the machine is. `npm run test:long` runs it 500 times. */
+// @module-tag scenario
 import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { browse, missing, openBrowsers, serve } from '../support/browsing.ts';

@@ -1,4 +1,5 @@
 /** Pages that try to outlast, exhaust or get around the browser. All addresses are this test's own, on loopback. */
+// @module-tag scenario
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag scenario
 import { createHash } from 'node:crypto';
 import { pageLogParser, parseAssertion } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';

@@ -66,14 +66,18 @@ describe('type: tls with a client certificate', () => {
     return Number(/ACCEPT .*:(\d+)/.exec(said)?.[1]);
   }
 
-  it.each(['-tls1_2', '-tls1_3', '-num_tickets 0'])('agrees with OpenSSL %s', async (options) => {
-    const port = await openssl(...options.split(' '));
-    expect((await showing(port, known)).failure).toBeNull();
-    expect((await showing(port, stranger)).failure).toMatchObject({
-      class: 'tls_handshake',
-      detail: expect.stringContaining('unknown ca'),
-    });
-  });
+  it.each(['-tls1_2', '-tls1_3', '-num_tickets 0'])(
+    'agrees with OpenSSL %s',
+    { tags: 'scenario' },
+    async (options) => {
+      const port = await openssl(...options.split(' '));
+      expect((await showing(port, known)).failure).toBeNull();
+      expect((await showing(port, stranger)).failure).toMatchObject({
+        class: 'tls_handshake',
+        detail: expect.stringContaining('unknown ca'),
+      });
+    },
+  );
 
   it.each(['TLSv1.2', 'TLSv1.3'] as const)('sees a hang-up in %s', async (maxVersion) => {
     const options = { ca, requestCert: true, maxVersion };

@@ -3,6 +3,7 @@
  *
  * `TM_DIFFERENTIAL=10000` sets the number of cases, and `TM_DIFFERENTIAL_SEED=7` the seed.
  */
+// @module-tag scenario
 import { isDeepStrictEqual } from 'node:util';
 import { because, LONG_ONLY } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';

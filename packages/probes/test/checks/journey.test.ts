@@ -94,34 +94,38 @@ const outcomes = (attempt: Attempt) =>
   attempt.steps?.map(({ name, outcome, status }) => `${name}: ${outcome} ${status}`);
 
 describe('journey', () => {
-  it('makes the same requests as curl with a cookie jar, and reports each step', async () => {
-    const { url, seen } = await shop();
-    const attempt = await probeAt(journey(stepsAt(url)));
-    expect(attempt.failure).toBeNull();
-    expect(outcomes(attempt)).toEqual([
-      'sign in: up 200',
-      'order: up 201',
-      'look: up 200',
-      'cancel: up 204',
-    ]);
-    const { phases, steps = [] } = attempt;
-    const deciding = steps.slice(0, 3).map((step) => step.phases.processingUs ?? 0);
-    expect(phases.processingUs).toBe(deciding.reduce((sum, us) => sum + us));
+  it(
+    'makes the same requests as curl with a cookie jar, and reports each step',
+    { tags: 'scenario' },
+    async () => {
+      const { url, seen } = await shop();
+      const attempt = await probeAt(journey(stepsAt(url)));
+      expect(attempt.failure).toBeNull();
+      expect(outcomes(attempt)).toEqual([
+        'sign in: up 200',
+        'order: up 201',
+        'look: up 200',
+        'cancel: up 204',
+      ]);
+      const { phases, steps = [] } = attempt;
+      const deciding = steps.slice(0, 3).map((step) => step.phases.processingUs ?? 0);
+      expect(phases.processingUs).toBe(deciding.reduce((sum, us) => sum + us));
 
-    const ours = seen.splice(0);
-    const folder = await mkdtemp(join(tmpdir(), 'tm-journey-'));
-    onTestFinished(() => rm(folder, { recursive: true }));
-    const jar = ['--cookie', join(folder, 'jar'), '--cookie-jar', join(folder, 'jar')];
-    const curl = (...args: string[]) => run('curl', ['--disable', '-s', ...jar, ...args]);
-    const json = ['-H', 'content-type: application/json', '--data-raw'];
-    const bearer = ['-H', `authorization: Bearer ${TOKEN}`];
-    await curl(`${url}login`, ...json, JSON.stringify({ user: 'eve', password: PASSWORD }));
-    await curl(`${url}orders`, ...bearer, ...json, '{"for":7,"note":"of 7"}');
-    await curl(`${url}orders/1042`, ...bearer);
-    await curl('-X', 'DELETE', `${url}orders/1042`, ...bearer);
-    expect(ours).toEqual(seen);
-    expect(ours[2]?.cookie).toBe(`session=${SESSION}`);
-  });
+      const ours = seen.splice(0);
+      const folder = await mkdtemp(join(tmpdir(), 'tm-journey-'));
+      onTestFinished(() => rm(folder, { recursive: true }));
+      const jar = ['--cookie', join(folder, 'jar'), '--cookie-jar', join(folder, 'jar')];
+      const curl = (...args: string[]) => run('curl', ['--disable', '-s', ...jar, ...args]);
+      const json = ['-H', 'content-type: application/json', '--data-raw'];
+      const bearer = ['-H', `authorization: Bearer ${TOKEN}`];
+      await curl(`${url}login`, ...json, JSON.stringify({ user: 'eve', password: PASSWORD }));
+      await curl(`${url}orders`, ...bearer, ...json, '{"for":7,"note":"of 7"}');
+      await curl(`${url}orders/1042`, ...bearer);
+      await curl('-X', 'DELETE', `${url}orders/1042`, ...bearer);
+      expect(ours).toEqual(seen);
+      expect(ours[2]?.cookie).toBe(`session=${SESSION}`);
+    },
+  );
 
   it.each<[string, Readonly<Record<string, Answer>>, string, string[]]>([
     [

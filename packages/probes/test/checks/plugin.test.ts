@@ -190,6 +190,7 @@ describe('a plugin runs', () => {
 
   it.skipIf(because('needs namespaces', isolation === null))(
     'without access to the keys, if namespaces are available',
+    { tags: 'scenario' },
     async () => {
       const script = `cat ${keys}/agent.key; umount ${keys}; cat ${keys}/agent.key; cat /proc/${process.pid}/environ; exit 2`;
       const { failure } = await run(`echo seen:; { ${script}; } 2>/dev/null`, { isIsolated: true });

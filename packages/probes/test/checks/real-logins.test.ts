@@ -1,4 +1,5 @@
 /** Journeys sign in to applications from Debian's packages. Chromium judges: it must get as far, and no further. */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';

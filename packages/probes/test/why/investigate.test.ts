@@ -96,6 +96,7 @@ afterEach(() => vi.unstubAllEnvs());
 for (const program of ['traceroute', 'mtr']) {
   test.skipIf(because(`unshare or ${program} is not installed`, !has('unshare') || !has(program)))(
     `the path by ${program}`,
+    { tags: 'scenario' },
     async () => {
       const folder = await mkdtemp(join(tmpdir(), 'tm-path-'));
       const real = spawnSync('which', [program], { encoding: 'utf8' }).stdout.trim();

@@ -98,6 +98,7 @@ const haveMirror = await canDownloadPackage();
 
 describe.skipIf(because('needs apt and a mirror', !haveMirror))(
   'the Debian package (needs apt and a mirror in reach)',
+  { tags: 'scenario' },
   () => {
     test('many processes may fetch it at once', { tags: 'long' }, async () => {
       const cacheDir = await scratchFolder();

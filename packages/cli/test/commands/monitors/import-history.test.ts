@@ -20,6 +20,7 @@ insert into heartbeat values (7, 1, '2025-01-30 10:00:00'), (7, 1, '2025-01-30 1
 
 test.skipIf(because('sqlite3 is not installed', !hasSqlite))(
   'adds the history to the imported monitors, and not to another with the same id',
+  { tags: 'scenario' },
   async () => {
     await network.start();
     const { api } = network;

@@ -52,6 +52,7 @@ test('converts every monitor type in a backup, and lists the rest', async () => 
 
 test.skipIf(because('sqlite3 is not installed', !hasSqlite))(
   'a database gives the same result, even a read-only copy',
+  { tags: 'scenario' },
   async () => {
     const folder = await scratchFolder();
     const [database, copy] = [join(folder, 'kuma.db'), join(folder, 'a copy?.db')];
@@ -110,7 +111,7 @@ test.skipIf(because('sqlite3 is not installed', !hasSqlite))(
   },
 );
 
-test('gives a hint for unreadable input', async () => {
+test('gives a hint for unreadable input', { tags: 'scenario' }, async () => {
   const file = join(await scratchFolder(), 'kuma.db');
   await writeFile(file, 'SQLite format 3\0 and then nothing');
   if (hasSqlite) {

@@ -70,44 +70,46 @@ test('the command of a package is neither hidden, replaced nor removed', async (
   expect(await readFile(places.command, 'utf8')).toBe('of npm');
 });
 
-test('the job for launchd is a property list that runs the server with its settings', async ({
-  skip,
-}) => {
-  if (spawnSync('python3', ['-c', 'import plistlib']).status !== 0)
-    skip('python3 is not installed');
-  const folder = `${await scratchFolder()}/R & D`;
-  const places = placesOf(folder);
-  const DATABASE_URL = 'postgresql://tm:a$b"c`d\'e\\@db.example/tm?sslmode=require&x=1';
-  await mkdir(places.data, { recursive: true });
-  await writeWithFolder(
-    places.settings,
-    settingsFile(places, await plan('https://localhost', { DATABASE_URL })),
-  );
-  await writeWithFolder(programOf(places)[0] ?? '', '#!/bin/sh\nprintf %s "$2 $3 $4 $5"', 0o755);
-  const calls: string[][] = [];
-  const run = (...args: string[]) => Promise.resolve(`${calls.push(args)}`);
-  const service = launchdService(places, { domain: 'gui/501', folder, caller: undefined, run });
-  await service.install();
-  await service.start();
+test(
+  'the job for launchd is a property list that runs the server with its settings',
+  { tags: 'scenario' },
+  async ({ skip }) => {
+    if (spawnSync('python3', ['-c', 'import plistlib']).status !== 0)
+      skip('python3 is not installed');
+    const folder = `${await scratchFolder()}/R & D`;
+    const places = placesOf(folder);
+    const DATABASE_URL = 'postgresql://tm:a$b"c`d\'e\\@db.example/tm?sslmode=require&x=1';
+    await mkdir(places.data, { recursive: true });
+    await writeWithFolder(
+      places.settings,
+      settingsFile(places, await plan('https://localhost', { DATABASE_URL })),
+    );
+    await writeWithFolder(programOf(places)[0] ?? '', '#!/bin/sh\nprintf %s "$2 $3 $4 $5"', 0o755);
+    const calls: string[][] = [];
+    const run = (...args: string[]) => Promise.resolve(`${calls.push(args)}`);
+    const service = launchdService(places, { domain: 'gui/501', folder, caller: undefined, run });
+    await service.install();
+    await service.start();
 
-  expect(calls).toEqual([['launchctl', 'bootstrap', 'gui/501', service.file]]);
-  const launch =
-    'import os, plistlib, sys; a = plistlib.load(open(sys.argv[1], "rb"))["ProgramArguments"]; os.execv(a[0], a)';
-  expect(execFileSync('python3', ['-c', launch, service.file ?? '']).toString()).toBe(
-    `server run --settings ${places.settings}`,
-  );
-  expect(await databaseUrlOf(places)).toBe(DATABASE_URL);
+    expect(calls).toEqual([['launchctl', 'bootstrap', 'gui/501', service.file]]);
+    const launch =
+      'import os, plistlib, sys; a = plistlib.load(open(sys.argv[1], "rb"))["ProgramArguments"]; os.execv(a[0], a)';
+    expect(execFileSync('python3', ['-c', launch, service.file ?? '']).toString()).toBe(
+      `server run --settings ${places.settings}`,
+    );
+    expect(await databaseUrlOf(places)).toBe(DATABASE_URL);
 
-  // Going back to a release whose help names no such option.
-  await writeWithFolder(places.settings, "TM_NETWORK='acme'\n");
-  await writeWithFolder(
-    programOf(places)[0] ?? '',
-    '#!/bin/sh\nshift; printf %s "$TM_NETWORK $*"',
-    0o755,
-  );
-  await service.install('0.2.0+0');
-  expect(calls.at(-1)?.[0]).toBe(`${places.releases}/0.2.0+0/node`);
-  expect(execFileSync('python3', ['-c', launch, service.file ?? '']).toString()).toBe(
-    'acme server run',
-  );
-});
+    // Going back to a release whose help names no such option.
+    await writeWithFolder(places.settings, "TM_NETWORK='acme'\n");
+    await writeWithFolder(
+      programOf(places)[0] ?? '',
+      '#!/bin/sh\nshift; printf %s "$TM_NETWORK $*"',
+      0o755,
+    );
+    await service.install('0.2.0+0');
+    expect(calls.at(-1)?.[0]).toBe(`${places.releases}/0.2.0+0/node`);
+    expect(execFileSync('python3', ['-c', launch, service.file ?? '']).toString()).toBe(
+      'acme server run',
+    );
+  },
+);

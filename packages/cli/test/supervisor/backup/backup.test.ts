@@ -75,7 +75,7 @@ test('a restored database has the same schema, rows and sequences', async () => 
   expect((await to.database.query(EVERYTHING)).rows).toEqual(rows);
 });
 
-test.skipIf(lacks('age'))('age and tar open a backup', async () => {
+test.skipIf(lacks('age'))('age and tar open a backup', { tags: 'scenario' }, async () => {
   const { backUp, key } = await stack();
   const file = (await backUp()).stdout.trim();
   expect((await readFile(file)).includes('the log key')).toBe(false);

@@ -34,33 +34,37 @@ async function server() {
   };
 }
 
-test('is ordered once port 80 is open, kept, and renewed with a third of its time left', async ({
-  skip,
-}) => {
-  if (!hasPebble()) skip('pebble is not installed (Debian package)');
-  const one = await server();
-  const { folder, files, served } = one;
-  const authority = await startPebble(folder, files);
+test(
+  'is ordered once port 80 is open, kept, and renewed with a third of its time left',
+  { tags: 'scenario' },
+  async ({ skip }) => {
+    if (!hasPebble()) skip('pebble is not installed (Debian package)');
+    const one = await server();
+    const { folder, files, served } = one;
+    const authority = await startPebble(folder, files);
 
-  const closed = { ...authority, port: await freePort() };
-  expect(await ensureApiCertificate(files, HOST, closed)).toContain('/.well-known/acme-challenge/');
-  expect((await served()).issuer).toContain('TrustMonitor');
-  expect(await examineServer(pathsOf(folder))).toMatchObject([{ name: 'ACME' }]);
+    const closed = { ...authority, port: await freePort() };
+    expect(await ensureApiCertificate(files, HOST, closed)).toContain(
+      '/.well-known/acme-challenge/',
+    );
+    expect((await served()).issuer).toContain('TrustMonitor');
+    expect(await examineServer(pathsOf(folder))).toMatchObject([{ name: 'ACME' }]);
 
-  expect(await ensureApiCertificate(files, HOST, authority)).toBeNull();
-  expect((await served()).issuer).toContain('Pebble');
-  expect((await served()).checkPrivateKey(one.keyOf.privateKey)).toBe(true);
-  expect(await examineServer(pathsOf(folder))).toEqual([]);
-
-  for (const [daysLeft, issuer] of [
-    [31, 'earlier'],
-    [29, 'Pebble'],
-  ] as const) {
-    await one.age(daysLeft);
     expect(await ensureApiCertificate(files, HOST, authority)).toBeNull();
-    expect((await served()).issuer).toContain(issuer);
-  }
-});
+    expect((await served()).issuer).toContain('Pebble');
+    expect((await served()).checkPrivateKey(one.keyOf.privateKey)).toBe(true);
+    expect(await examineServer(pathsOf(folder))).toEqual([]);
+
+    for (const [daysLeft, issuer] of [
+      [31, 'earlier'],
+      [29, 'Pebble'],
+    ] as const) {
+      await one.age(daysLeft);
+      expect(await ensureApiCertificate(files, HOST, authority)).toBeNull();
+      expect((await served()).issuer).toContain(issuer);
+    }
+  },
+);
 
 test.each([
   [5, 'earlier'],

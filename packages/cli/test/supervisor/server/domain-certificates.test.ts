@@ -1,4 +1,5 @@
 /** A status page's custom domain gets its certificate from Pebble, and a real coordinator serves it. */
+// @module-tag scenario
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { connect } from 'node:tls';

@@ -38,6 +38,7 @@ const SYSTEMD = '/usr/lib/systemd/user-environment-generators/30-systemd-environ
 
 test.skipIf(because('systemd is not installed', !existsSync(SYSTEMD)))(
   'systemd reads the same values',
+  { tags: 'scenario' },
   async () => {
     const home = await scratchFolder();
     await writeWithFolder(`${home}/environment.d/server.conf`, TEXT);

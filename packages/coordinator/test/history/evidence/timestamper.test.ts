@@ -26,57 +26,57 @@ async function grow(kind: LogKind): Promise<void> {
   await insertCheckpoint(database, { ...head, note: signCheckpoint(head, signer) });
 }
 
-test('each authority stamps hourly and after each record; an invalid token is never stored', async ({
-  skip,
-}) => {
-  skip(!hasOpenssl, NEEDS_OPENSSL);
-  const authority = new Authority();
-  onTestFinished(() => authority.close());
-  const url = await authority.listen();
-  let nowMs = Date.UTC(2026, 0, 1);
-  const parts = { database, clock: () => nowMs, log: pino({ level: 'silent' }) };
-  const [first, second] = [new Timestamper(url, parts), new Timestamper(`${url}/2`, parts)];
-  let old: Buffer = Buffer.of();
-  authority.alter = (answer) => (old = answer);
+test(
+  'each authority stamps hourly and after each record; an invalid token is never stored',
+  { tags: 'scenario' },
+  async ({ skip }) => {
+    skip(!hasOpenssl, NEEDS_OPENSSL);
+    const authority = new Authority();
+    onTestFinished(() => authority.close());
+    const url = await authority.listen();
+    let nowMs = Date.UTC(2026, 0, 1);
+    const parts = { database, clock: () => nowMs, log: pino({ level: 'silent' }) };
+    const [first, second] = [new Timestamper(url, parts), new Timestamper(`${url}/2`, parts)];
+    let old: Buffer = Buffer.of();
+    authority.alter = (answer) => (old = answer);
 
-  expect(await first.stampIfDue()).toBe(false);
-  await grow('keyring');
-  expect(await first.stampIfDue()).toBe(true);
-  await grow('batch');
-  nowMs += 3_599_999;
-  expect(await first.stampIfDue()).toBe(false);
-  nowMs += 1;
-  expect(await first.stampIfDue()).toBe(true);
+    expect(await first.stampIfDue()).toBe(false);
+    await grow('keyring');
+    expect(await first.stampIfDue()).toBe(true);
+    await grow('batch');
+    nowMs += 3_599_999;
+    expect(await first.stampIfDue()).toBe(false);
+    nowMs += 1;
+    expect(await first.stampIfDue()).toBe(true);
 
-  await grow('record');
-  for (const [answer, why] of [
-    [old, 'another checkpoint'],
-    [Buffer.from('<html>'), 'not an RFC 3161'],
-    [Buffer.alloc(100_000), 'over 32768 bytes'],
-  ] as const) {
-    authority.alter = () => answer;
-    await expect(first.stampIfDue()).rejects.toThrow(why);
-  }
-  expect(await selectTimestampsOver(database, 2)).toEqual([]);
-  const troubles = (urls = [url]) => findEvidenceNotices(database, urls);
-  for (let failures = 3; failures < 15; failures++) {
+    await grow('record');
+    for (const [answer, why] of [
+      [old, 'another checkpoint'],
+      [Buffer.from('<html>'), 'not an RFC 3161'],
+      [Buffer.alloc(100_000), 'over 32768 bytes'],
+    ] as const) {
+      authority.alter = () => answer;
+      await expect(first.stampIfDue()).rejects.toThrow(why);
+    }
+    expect(await selectTimestampsOver(database, 2)).toEqual([]);
+    const troubles = (urls = [url]) => findEvidenceNotices(database, urls);
+    for (let failures = 3; failures < 15; failures++) {
+      expect(await troubles()).toEqual([]);
+      await expect(first.stampIfDue()).rejects.toThrow('over 32768 bytes');
+    }
+    expect(await troubles()).toMatchObject([
+      {
+        topic: 'timestamp.failing',
+        subject: new URL(url).host,
+        detail: expect.stringContaining('over 32768 bytes'),
+      },
+    ]);
+    expect(await troubles([`${url}/2`])).toEqual([]);
+    authority.alter = (answer) => answer;
+    expect([await first.stampIfDue(), await first.stampIfDue(), await second.stampIfDue()]).toEqual(
+      [true, false, true],
+    );
+    expect(await selectTimestampsOver(database, 1)).toMatchObject([{ size: 2 }, { size: 3 }]);
     expect(await troubles()).toEqual([]);
-    await expect(first.stampIfDue()).rejects.toThrow('over 32768 bytes');
-  }
-  expect(await troubles()).toMatchObject([
-    {
-      topic: 'timestamp.failing',
-      subject: new URL(url).host,
-      detail: expect.stringContaining('over 32768 bytes'),
-    },
-  ]);
-  expect(await troubles([`${url}/2`])).toEqual([]);
-  authority.alter = (answer) => answer;
-  expect([await first.stampIfDue(), await first.stampIfDue(), await second.stampIfDue()]).toEqual([
-    true,
-    false,
-    true,
-  ]);
-  expect(await selectTimestampsOver(database, 1)).toMatchObject([{ size: 2 }, { size: 3 }]);
-  expect(await troubles()).toEqual([]);
-});
+  },
+);

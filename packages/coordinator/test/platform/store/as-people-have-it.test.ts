@@ -58,39 +58,49 @@ async function startPgBouncer(tls: 'disable' | 'require' = 'disable'): Promise<s
   return isThere ? `postgresql://any@127.0.0.1:${port}${target.pathname}` : null;
 }
 
-test('sslmode=require accepts a provider’s certificate, even on an installed server', async (context) => {
-  const base = await startPgBouncer('require');
-  if (base === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const open = async (url: string) => (await openDatabase({ url })).close().then(() => true);
-  const untrusted = { hint: expect.stringContaining('sslrootcert=') as string };
-  vi.stubEnv('NODE_EXTRA_CA_CERTS', '');
-  await until('PgBouncer', () => open(`${base}?sslmode=require`));
-  // An installed server always sets this for its broker.
-  vi.stubEnv('NODE_EXTRA_CA_CERTS', 'broker-ca.pem');
-  await expect(open(`${base}?sslmode=require`)).rejects.toMatchObject(untrusted);
-  expect(await open(asLibpqReads(`${base}?sslmode=require`))).toBe(true);
-  await expect(open(asLibpqReads(`${base}?sslmode=verify-full`))).rejects.toMatchObject(untrusted);
-});
-
-test('behind PgBouncer in transaction mode, limits are set per transaction', async (context) => {
-  const url = await startPgBouncer();
-  if (url === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
-  const opened = await until('PgBouncer', () =>
-    openDatabase({ url, statementTimeoutMs: 900 }).catch(() => null),
-  );
-  onTestFinished(() => opened.close());
-  const limits = await opened.transaction(async (tx) => {
-    const { rows } = await tx.query(
-      "select current_setting('statement_timeout') as statement, current_setting('jit') as jit",
+test(
+  'sslmode=require accepts a provider’s certificate, even on an installed server',
+  { tags: 'scenario' },
+  async (context) => {
+    const base = await startPgBouncer('require');
+    if (base === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const open = async (url: string) => (await openDatabase({ url })).close().then(() => true);
+    const untrusted = { hint: expect.stringContaining('sslrootcert=') as string };
+    vi.stubEnv('NODE_EXTRA_CA_CERTS', '');
+    await until('PgBouncer', () => open(`${base}?sslmode=require`));
+    // An installed server always sets this for its broker.
+    vi.stubEnv('NODE_EXTRA_CA_CERTS', 'broker-ca.pem');
+    await expect(open(`${base}?sslmode=require`)).rejects.toMatchObject(untrusted);
+    expect(await open(asLibpqReads(`${base}?sslmode=require`))).toBe(true);
+    await expect(open(asLibpqReads(`${base}?sslmode=verify-full`))).rejects.toMatchObject(
+      untrusted,
     );
-    return rows;
-  });
-  expect(limits).toEqual([{ statement: '900ms', jit: 'off' }]);
-  // The settings do not leak to other users of the session.
-  const { rows } = await opened.query("select current_setting('statement_timeout') as statement");
-  expect(rows).toEqual([{ statement: '0' }]);
-});
+  },
+);
+
+test(
+  'behind PgBouncer in transaction mode, limits are set per transaction',
+  { tags: 'scenario' },
+  async (context) => {
+    const url = await startPgBouncer();
+    if (url === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
+    const opened = await until('PgBouncer', () =>
+      openDatabase({ url, statementTimeoutMs: 900 }).catch(() => null),
+    );
+    onTestFinished(() => opened.close());
+    const limits = await opened.transaction(async (tx) => {
+      const { rows } = await tx.query(
+        "select current_setting('statement_timeout') as statement, current_setting('jit') as jit",
+      );
+      return rows;
+    });
+    expect(limits).toEqual([{ statement: '900ms', jit: 'off' }]);
+    // The settings do not leak to other users of the session.
+    const { rows } = await opened.query("select current_setting('statement_timeout') as statement");
+    expect(rows).toEqual([{ statement: '0' }]);
+  },
+);
 
 test('a backup’s locks delay only the creation of partitions', async () => {
   const inAMonth = Date.now() + 30 * 86_400_000;

@@ -1,4 +1,5 @@
 /** Tests the oldest supported PostgreSQL, if it is installed. */
+// @module-tag scenario
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chown, mkdtemp, rm, stat } from 'node:fs/promises';

@@ -219,7 +219,7 @@ test('agents are counted by region', async () => {
   expect(await read('trustmonitor_agent_spooled_batches{agent="eu-1",region="eu"}')).toBe(3);
 });
 
-test('the exposition has consistent histograms and unique series, and passes promtool', async () => {
+test('the exposition has consistent histograms and unique series', async () => {
   network.voteAll('measured', 'up');
   await network.api.create('measured');
   await reads('probe_success{monitor="measured",region="eu"}', 1);
@@ -237,5 +237,13 @@ test('the exposition has consistent histograms and unique series, and passes pro
   // Counted from the start of the process, not from its first scrape.
   const cpuSeconds = Number(/^process_cpu_user_seconds_total (.+)$/m.exec(text)?.[1]);
   expect(cpuSeconds).toBeGreaterThanOrEqual(CPU_BEFORE.user / 1e6 - 0.001);
-  expect(promtoolCheck(text) ?? '').toBe('');
+});
+
+test('the exposition passes promtool', { tags: 'scenario' }, async ({ skip }) => {
+  network.voteAll('judged', 'up');
+  await network.api.create('judged');
+  await reads('probe_success{monitor="judged",region="eu"}', 1);
+  const complaints = promtoolCheck(await scrape());
+  skip(complaints === null, 'promtool is not installed (Debian package prometheus)');
+  expect(complaints).toBe('');
 });

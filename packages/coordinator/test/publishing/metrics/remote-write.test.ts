@@ -65,7 +65,7 @@ describe.skipIf(
     'Prometheus is not installed',
     spawnSync('prometheus', ['--version']).error !== undefined,
   ),
-)('Prometheus (Debian package prometheus)', () => {
+)('Prometheus (Debian package prometheus)', { tags: 'scenario' }, () => {
   test('gets the probe metrics of a running coordinator', async () => {
     const { url, ask } = await startPrometheus();
     await network.start({ remoteWrite: settingsOf(url) });

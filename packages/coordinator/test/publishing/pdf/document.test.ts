@@ -61,42 +61,54 @@ test.for([
     ],
   ],
   ['long', ['row 119 Zürich Київ [U+6771] <b>&) [U+202E][U+0000]']],
-] as const)('%s.pdf has its text, and the evidence byte for byte', ([name, phrases], { skip }) => {
-  skip(lacks('pdfdetach'), 'needs poppler-utils');
-  const text = run('pdftotext', '-layout', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
-  for (const phrase of phrases) expect(text).toContain(phrase);
-  run('pdfdetach', '-saveall', `${name}.pdf`);
-  const { evidence } = DOCUMENTS[name];
-  expect(readFileSync(join(cwd, `${evidence.name}.json`)).equals(evidence.bytes)).toBe(true);
-});
+] as const)(
+  '%s.pdf has its text, and the evidence byte for byte',
+  { tags: 'scenario' },
+  ([name, phrases], { skip }) => {
+    skip(lacks('pdfdetach'), 'needs poppler-utils');
+    const text = run('pdftotext', '-layout', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
+    for (const phrase of phrases) expect(text).toContain(phrase);
+    run('pdfdetach', '-saveall', `${name}.pdf`);
+    const { evidence } = DOCUMENTS[name];
+    expect(readFileSync(join(cwd, `${evidence.name}.json`)).equals(evidence.bytes)).toBe(true);
+  },
+);
 
-test('the first page of a report says what changed, and what is not proven', ({ skip }) => {
-  skip(lacks('pdftotext'), 'needs poppler-utils');
-  const text = run('pdftotext', '-layout', '-l', '1', 'edited.pdf', '-').replaceAll(/\s+/g, ' ');
-  expect(text).toContain('20 times, at intervals from 10 s to 10 min');
-  expect(text).toContain('1 edit; changed in this period: the interval');
-  expect(text).toContain('revision 2: interval changed from 10 s to 10 min');
-  expect(text).toMatch(
-    /does not prove that no incident is left out.* log audit --monitor checkout/,
-  );
-});
+test(
+  'the first page of a report says what changed, and what is not proven',
+  { tags: 'scenario' },
+  ({ skip }) => {
+    skip(lacks('pdftotext'), 'needs poppler-utils');
+    const text = run('pdftotext', '-layout', '-l', '1', 'edited.pdf', '-').replaceAll(/\s+/g, ' ');
+    expect(text).toContain('20 times, at intervals from 10 s to 10 min');
+    expect(text).toContain('1 edit; changed in this period: the interval');
+    expect(text).toContain('revision 2: interval changed from 10 s to 10 min');
+    expect(text).toMatch(
+      /does not prove that no incident is left out.* log audit --monitor checkout/,
+    );
+  },
+);
 
 test.for([
   ['incident', verifyBundle, net.root, 1],
   ['named', verifyBundle, vouched.root, 2],
   ['report', verifyReport, net.root, 1],
   ['edited', verifyReport, world.root, 2],
-] as const)('%s.pdf begins with the grade of `verify`', ([name, verify, root, level], { skip }) => {
-  skip(lacks('pdftotext'), 'needs poppler-utils');
-  const { grade } = verify(DOCUMENTS[name].evidence.bytes, root, { verifier: nodeVerifier });
-  const text = run('pdftotext', '-layout', '-l', '1', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
-  expect(text).toContain(`Grade ${level} of 3 ${grade!.sentence}`);
-  for (const note of [...grade!.notes, grade!.raise!]) {
-    expect(text).toContain(note.replaceAll('`', ''));
-  }
-  const rows = DOCUMENTS[name].sections.flatMap((section) => section.rows);
-  expect(rows).toContainEqual([`Grade ${level} of 3`, grade!.sentence, grade!.colour]);
-});
+] as const)(
+  '%s.pdf begins with the grade of `verify`',
+  { tags: 'scenario' },
+  ([name, verify, root, level], { skip }) => {
+    skip(lacks('pdftotext'), 'needs poppler-utils');
+    const { grade } = verify(DOCUMENTS[name].evidence.bytes, root, { verifier: nodeVerifier });
+    const text = run('pdftotext', '-layout', '-l', '1', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
+    expect(text).toContain(`Grade ${level} of 3 ${grade!.sentence}`);
+    for (const note of [...grade!.notes, grade!.raise!]) {
+      expect(text).toContain(note.replaceAll('`', ''));
+    }
+    const rows = DOCUMENTS[name].sections.flatMap((section) => section.rows);
+    expect(rows).toContainEqual([`Grade ${level} of 3`, grade!.sentence, grade!.colour]);
+  },
+);
 
 test('an incident that a pause ended is not called resolved', () => {
   const { predicate } = steps[0]!;
@@ -130,7 +142,7 @@ test('a report from before its monitor existed says so', () => {
   expect(text).toContain('Checked: never: the monitor was created later');
 });
 
-test('all conform to PDF/A-3b', ({ skip }) => {
+test('all conform to PDF/A-3b', { tags: 'scenario' }, ({ skip }) => {
   skip(
     process.env['TM_OUTSIDE_TOOLS'] !== '1' || lacks('verapdf'),
     'needs verapdf, in `npm run test:long`',

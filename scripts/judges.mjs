@@ -1,0 +1,9 @@
+// The outside programs that scenarios compare the product with, or run it beside.
+import { CONDA_JUDGES, installCondaPackages, LONG_CONDA_JUDGES } from './conda-packages.mjs';
+import { BROWSER, installDebianPackages, JUDGES, LONG_JUDGES } from './debian-packages.mjs';
+
+/** Each installer says what it will install before it starts. A test whose judge stays missing is skipped. */
+export async function installJudges({ isLongRun = false } = {}) {
+  await installDebianPackages({ ...BROWSER, ...JUDGES, ...(isLongRun && LONG_JUDGES) });
+  await installCondaPackages({ ...CONDA_JUDGES, ...(isLongRun && LONG_CONDA_JUDGES) });
+}

@@ -1,0 +1,95 @@
+/** The README's first screen, by its own command. Outages and their evidence are in outage.test.ts. */
+import { once } from 'node:events';
+import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { WarningResource } from '@trustmonitor/protocol';
+import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
+import { afterAll, beforeEach, expect, onTestFailed, test } from 'vitest';
+import { ApiClient } from '../support/api-client.ts';
+import { TestProcess } from '../support/process.ts';
+import { until } from '../support/until.ts';
+
+const ROOT = resolve(import.meta.dirname, '../..');
+const folder = await mkdtemp(join(tmpdir(), 'tm-npm-start-'));
+// PostgreSQL runs as another user when this is root, and has to reach its data.
+await chmod(folder, 0o755);
+const data = join(folder, 'mine');
+const address = `127.0.0.1:${await freePort()}`;
+
+const issuer = makeAuthority();
+const { certificate: cert, key } = makeCertificate({
+  commonName: 'shop.example',
+  names: ['127.0.0.1'],
+  validFromDays: -87,
+  validForDays: 3,
+  issuer,
+});
+const shop = createServer({ cert, key }, (_request, response) => response.end('ok'));
+await once(shop.listen(0, '127.0.0.1'), 'listening');
+
+let stack: TestProcess;
+let api: ApiClient;
+
+async function start(): Promise<void> {
+  const env = { TM_HTTP_ADDR: address, TM_CACHE_DIR: join(ROOT, '.cache') };
+  const script = join(ROOT, 'scripts/start.mjs');
+  stack = new TestProcess('npm start', script, env, ['--no-demo', '--data', data]);
+  await until('the start', () => stack.log.includes('is running.') || !stack.isRunning || null);
+  expect(stack.isRunning).toBe(true);
+  const token = await readFile(join(data, 'admin.token'), 'utf8');
+  api = new ApiClient(`http://${address}`, token.trim());
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+beforeEach(() => onTestFailed(() => void process.stderr.write(stack.log)));
+afterAll(async () => {
+  await stack.end('SIGINT');
+  shop.close();
+  await rm(folder, { recursive: true, force: true });
+});
+
+test('`npm start -- --no-demo --data mine` starts empty, with one agent and the console', async () => {
+  await start();
+  expect((await api.agents()).data).toMatchObject([{ state: 'alive' }]);
+  expect((await api.call('GET', '/v1/monitors')).body).toMatchObject({ data: [] });
+  const page = await fetch(api.url, { headers: { accept: 'text/html' } });
+  expect(await page.text()).toContain('<title>TrustMonitor');
+});
+
+test('an expiring certificate raises a warning that costs no uptime', async () => {
+  const url = `https://127.0.0.1:${(shop.address() as AddressInfo).port}/`;
+  const monitor = { id: 'shop', url, http: { tls: { ca: issuer.certificate } } };
+  expect((await api.call('POST', '/v1/monitors', monitor)).status).toBe(201);
+  const warning = await until('the warning', async () => {
+    return (await api.call<{ data: WarningResource[] }>('GET', '/v1/warnings')).body.data[0];
+  });
+  expect(warning).toMatchObject({ kind: 'certificate', monitors: ['shop'] });
+  expect((await api.monitor('shop')).verdict).toBe('up');
+  expect((await api.incidents('shop')).data).toEqual([]);
+});
+
+test('Ctrl-C stops everything, and the data is kept', async () => {
+  const described = await readFile(join(data, 'stack.json'), 'utf8');
+  const pids = Object.values((JSON.parse(described) as { pids: Record<string, number> }).pids);
+  const rounds = (await api.rounds('shop')).data.map(({ id }) => id);
+  expect(pids.filter(isAlive).length).toBeGreaterThanOrEqual(4);
+  expect(rounds).not.toEqual([]);
+
+  expect(await stack.end('SIGINT')).toBe(0);
+  expect(pids.filter(isAlive)).toEqual([]);
+
+  await start();
+  expect((await api.rounds('shop')).data.map(({ id }) => id)).toEqual(
+    expect.arrayContaining(rounds),
+  );
+});
