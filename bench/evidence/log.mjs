@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { startPostgres } from '@trustmonitor/servers';
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/append.js';
+import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
 import {
   consistencyPath,
   inclusionPaths,

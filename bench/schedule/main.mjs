@@ -11,8 +11,11 @@ import { parseArgs } from 'node:util';
 import { makeUuid7, shardOf } from '../../packages/protocol/dist/index.js';
 import { initialState, step } from '../../packages/quorum/dist/index.js';
 import { Decisions } from '../../packages/coordinator/dist/core/votes/decide.js';
-import { nextTick } from '../../packages/coordinator/dist/core/jobs/schedule.js';
-import { engineConfigOf, Scheduler } from '../../packages/coordinator/dist/core/jobs/scheduler.js';
+import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
+import {
+  engineConfigOf,
+  Scheduler,
+} from '../../packages/coordinator/dist/core/rounds/scheduler.js';
 
 const { values: options } = parseArgs({
   options: {

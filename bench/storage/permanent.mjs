@@ -1,7 +1,7 @@
 // What a leaf of the log takes once its batch has expired. Random bytes stand for signatures: neither compress.
 import { randomBytes } from 'node:crypto';
 import { TILE_WIDTH, digestOf } from '../../packages/evidence/dist/index.js';
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/append.js';
+import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
 import { archiveLog } from '../../packages/coordinator/dist/history/retention/retention.js';
 import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
 import { REGIONS, some } from './checks.mjs';

@@ -13,7 +13,7 @@ import {
   signerFromSeed,
 } from '../../packages/evidence/dist/index.js';
 import { nodeVerifier } from '../../packages/evidence/dist/node/index.js';
-import { appendToLog } from '../../packages/coordinator/dist/core/signing/append.js';
+import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
 import { QUIET_HEAD_EVERY_MS } from '../../packages/coordinator/dist/history/evidence/log/pace.js';
 import {
   insertCheckpoint,

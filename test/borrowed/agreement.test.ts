@@ -20,7 +20,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { PLATFORMS } from '../../packages/cli/src/commands/agents/function/platforms.ts';
 import { Globalping } from '../../packages/coordinator/src/fleet/second-opinions/globalping.ts';
 import type { Question } from '../../packages/coordinator/src/fleet/second-opinions/place.ts';
-import { newRoundId } from '../../packages/coordinator/src/core/jobs/round-id.ts';
+import { newRoundId } from '../../packages/coordinator/src/core/rounds/round-id.ts';
 import { GlobalpingServer } from '../../packages/coordinator/test/support/globalping.ts';
 import { startCases, type Case } from './support/cases.ts';
 import { startLambda, startWorker } from './support/platforms.ts';

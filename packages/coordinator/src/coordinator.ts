@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { openTracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
-import { AgentRoster } from './core/agents/agents.ts';
+import { AgentRoster } from './core/agents/roster.ts';
 import { NewWitnesses } from './fleet/enrolment/new-witnesses.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
 import { createApi } from './api/app.ts';
@@ -37,7 +37,7 @@ import { Roller } from './history/rollups/roller.ts';
 import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
 import { COORDINATOR_VERSION } from './platform/runtime/version.ts';
-import { whyIdle } from './core/loop/whether-deciding.ts';
+import { whyIdle } from './core/loop/liveness.ts';
 import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
 import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
 import { DirectNotices } from './alerting/self-monitoring/notices/direct-notices.ts';

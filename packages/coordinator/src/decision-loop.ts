@@ -22,11 +22,11 @@ import type { LinkSettings } from './alerting/messages/links.ts';
 import { QuarantineManager, type QuarantineDeps } from './fleet/quarantine/manager.ts';
 import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
 import { JobSender, type JobSenderDeps } from './core/loop/job-sender.ts';
-import { newRoundId } from './core/jobs/round-id.ts';
+import { newRoundId } from './core/rounds/round-id.ts';
 import type { DecisionLoop } from './core/loop/running-loop.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
-import { Scheduler } from './core/jobs/scheduler.ts';
+import { Scheduler } from './core/rounds/scheduler.ts';
 
 export interface LoopDeps extends Pick<
   CycleDeps,

@@ -1,6 +1,6 @@
 /** Measures how long outages take to detect. */
 import type { Monitor } from '@trustmonitor/protocol';
-import type { IncidentEffect } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type { IncidentEffect } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { Target } from '../model/target.ts';
 import { Breach } from './breach.ts';
 

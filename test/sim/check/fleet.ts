@@ -7,7 +7,10 @@
  * open an incident, and applies once every coordinator must have noticed.
  */
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
-import type { About, IncidentEffect } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type {
+  About,
+  IncidentEffect,
+} from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { Holder } from '../model/lease-table.ts';
 import type { Notary } from '../model/notary.ts';
 import type { Store, Writes } from '../model/store.ts';

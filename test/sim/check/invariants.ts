@@ -3,7 +3,10 @@ import { isFresh } from '@trustmonitor/evidence';
 import { parseTimestamp, type Receipt } from '@trustmonitor/protocol';
 import { replay, type CountedVote } from '@trustmonitor/quorum';
 import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
-import type { About, IncidentEffect } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type {
+  About,
+  IncidentEffect,
+} from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { Simulation } from '../kernel/simulation.ts';
 import type { Holder } from '../model/lease-table.ts';
 import type { Notary, SealedBatch } from '../model/notary.ts';

@@ -11,7 +11,10 @@
  * down.
  */
 import type { ClosedRound } from '@trustmonitor/quorum';
-import type { About, IncidentEffect } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type {
+  About,
+  IncidentEffect,
+} from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
 import type { Notary } from '../model/notary.ts';
 import { Breach } from './breach.ts';

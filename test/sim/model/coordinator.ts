@@ -10,10 +10,10 @@ import { FleetBrake } from '../../../packages/coordinator/src/fleet/brake/brake.
 import type { Clock } from '../../../packages/coordinator/src/platform/runtime/clock.ts';
 import type { BrokerState } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
 import { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
-import type { About, Ask } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { SecretBox } from '../../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
-import { Scheduler } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
+import { Scheduler } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
 import { Party, type Simulation } from '../kernel/simulation.ts';
 import type { Rng } from '../kernel/rng.ts';
 import type { Rules } from '../rules.ts';

@@ -8,7 +8,7 @@ import {
   type BrokerState,
 } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
 import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
-import type { Scheduler } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
+import type { Scheduler } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
 import type { Party, Simulation } from '../kernel/simulation.ts';
 import { LEASE_TTL_MS } from './lease-table.ts';
 

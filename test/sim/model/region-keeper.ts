@@ -4,7 +4,7 @@
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
-import type { About, Ask } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import { settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
   ASK_EVERY_MS,
@@ -19,8 +19,8 @@ import type { Candidate } from '../../../packages/coordinator/src/fleet/quaranti
 import {
   observationsOf,
   type Observation,
-} from '../../../packages/coordinator/src/core/votes/judge.ts';
-import type { Scheduler } from '../../../packages/coordinator/src/core/jobs/scheduler.ts';
+} from '../../../packages/coordinator/src/core/votes/observations.ts';
+import type { Scheduler } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
 import type { Keepalive, RegionJudgement, RegionRows } from './region-table.ts';
 
 const LOST_AFTER_MS = 30_000;

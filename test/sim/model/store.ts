@@ -1,7 +1,10 @@
 /** A model of PostgreSQL: atomic, serial, durable transactions, with the schema's constraints. */
 import type { ClosedRound, MonitorState, OpenIncident } from '@trustmonitor/quorum';
 import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
-import type { About, IncidentEffect } from '../../../packages/coordinator/src/core/jobs/effects.ts';
+import type {
+  About,
+  IncidentEffect,
+} from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
 import { Party } from '../kernel/simulation.ts';
 import type { Rules } from '../rules.ts';

@@ -5,7 +5,7 @@ import type { IncidentMessage } from '../../src/alerting/messages/incident-messa
 import type { Message as Payload } from '../../src/alerting/messages/announce.ts';
 import { anomalyMessageOf } from '../../src/alerting/anomalies/message.ts';
 import type { Message } from '../../src/alerting/channels/registry.ts';
-import { monitorOf } from './watched.ts';
+import { monitorOf } from './scheduled.ts';
 
 const at = formatTimestamp(Date.parse('2026-01-31T12:00:00Z'));
 const later = formatTimestamp(Date.parse('2026-01-31T13:05:09Z'));

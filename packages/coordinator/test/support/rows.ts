@@ -30,7 +30,7 @@ import type { StoredIncident } from '../../src/platform/store/incidents.ts';
 import type { BatchRow, ResultRow } from '../../src/platform/store/results.ts';
 import type { StoredRound } from '../../src/platform/store/rounds.ts';
 import { resultBy } from './hand-agent.ts';
-import { MEMBERS, monitorOf } from './watched.ts';
+import { MEMBERS, monitorOf } from './scheduled.ts';
 
 const NETWORK = 'test';
 const signer = signerFromSeed(new Uint8Array(32).fill(9));

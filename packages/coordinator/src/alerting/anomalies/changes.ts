@@ -1,7 +1,7 @@
 /** Starts and ends of anomalies, between their detection and their commit. */
 import type { Estimate } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
-import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import { endReason, type AnomalyEnd } from './message.ts';
 
 /** The start or end of an anomaly, waiting to be stored and published. */

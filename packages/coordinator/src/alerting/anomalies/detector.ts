@@ -32,7 +32,7 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
-import type { ScheduledMonitor, Scheduler } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { loadHours, loadLatencies, type Learner } from './load.ts';
 import { ending, type AnomalyChange } from './changes.ts';
 import { AnomalyTracker, isLookedFor } from './tracker.ts';

@@ -11,7 +11,7 @@ import {
   type LatencySample,
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, type Uuid7 } from '@trustmonitor/protocol';
-import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import type { Baselines } from './packed.ts';
 import { ending, type AnomalyChange } from './changes.ts';
 

@@ -32,7 +32,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/votes/decide.ts';
-import type { ScheduledMonitor, Scheduler } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { Packed, type Baselines } from './packed.ts';
 import { PendingChanges } from './changes.ts';
 import { judgeLatency, judgeShape, type RoundSamples } from './judge.ts';

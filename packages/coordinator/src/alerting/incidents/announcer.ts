@@ -6,7 +6,7 @@ import { incidentFacts } from '../messages/facts.ts';
 import type { LinkSettings } from '../messages/links.ts';
 import { lookAround, type Around } from '../causes/around.ts';
 import { explain } from '../causes/explain.ts';
-import type { About, IncidentEffect } from '../../core/jobs/effects.ts';
+import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
 import { selectLastGood, type Before } from '../../platform/store/last-good.ts';
 import type { Announcer, Summarise } from '../../core/loop/plug-ins.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';

@@ -25,9 +25,9 @@ import {
 import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { amendmentOf } from '../../core/signing/amendment.ts';
-import { extendChain, selectChain } from '../../core/signing/held-table.ts';
+import { extendChain, selectChain } from '../../core/signing/chain-table.ts';
 import type { RingReference } from '../../core/signing/record.ts';
-import { logSigned } from '../../core/signing/signing.ts';
+import { logSigned } from '../../core/signing/documents.ts';
 
 export interface ClosingDeps {
   readonly ring: RingReference;

@@ -13,7 +13,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { IncidentMessage } from './incident-message.ts';
 import type { FlappingMessage, GroupMessage, WithheldMessage } from './message.ts';
-import type { About, IncidentEffect } from '../../core/jobs/effects.ts';
+import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
 import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';

@@ -1,6 +1,6 @@
 /** Composes what a coordinator knows about its own state. */
 import { ShortageWatch } from '@trustmonitor/tracing';
-import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Closing } from '../../platform/runtime/closing.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';

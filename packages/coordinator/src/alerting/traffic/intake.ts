@@ -18,7 +18,7 @@ import {
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { firstKeptMs } from '../../history/retention/retention.ts';
-import { isFinal } from '../../core/votes/intake.ts';
+import { isFinal } from '../../core/votes/verify-batch.ts';
 import { BanIntake, type BanIntakeDeps } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
 import type { Retention } from '../../platform/runtime/settings.ts';

@@ -5,11 +5,11 @@
 import type { Logger } from 'pino';
 import { HOUR_MS, type Monitor, type Result } from '@trustmonitor/protocol';
 import type { LinkSettings } from '../messages/links.ts';
-import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import { holdShards, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Decisions } from '../../core/votes/decide.ts';
-import type { ScheduledMonitor, Scheduler } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';

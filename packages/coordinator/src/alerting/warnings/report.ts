@@ -13,7 +13,7 @@ import { cleanText, type Monitor } from '@trustmonitor/protocol';
 import { insertAlertEvents, rewordAlert } from '../messages/alerts-table.ts';
 import { warningFacts } from '../messages/facts.ts';
 import type { AlertMessage } from '../messages/message.ts';
-import { newRoundId } from '../../core/jobs/round-id.ts';
+import { newRoundId } from '../../core/rounds/round-id.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { WarningDetails } from './kind.ts';

@@ -7,7 +7,7 @@ import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AnomalyDetector } from '../../alerting/anomalies/detector.ts';
 import type { BorrowedPlaces } from '../../fleet/second-opinions/index.ts';
-import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { ApiSettings } from './settings.ts';
 import type { Cycle } from '../../core/loop/cycle.ts';

@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { openSecrets } from '../../manage/monitors/monitor-secrets.ts';
 import { prepareCheck } from '../../manage/monitors/monitors.ts';
-import { membersOf } from '../../core/jobs/scheduler.ts';
+import { membersOf } from '../../core/rounds/scheduler.ts';
 import { reachFor } from '../http/access/auth.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';

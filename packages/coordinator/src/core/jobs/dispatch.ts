@@ -9,10 +9,10 @@ import {
 } from '@trustmonitor/protocol';
 import { LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
-import type { AgentRoster } from '../agents/agents.ts';
+import type { AgentRoster } from '../agents/roster.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
-import type { About, Ask } from './effects.ts';
-import type { ScheduledMonitor } from './scheduler.ts';
+import type { About, Ask } from '../rounds/effects.ts';
+import type { ScheduledMonitor } from '../rounds/scheduler.ts';
 
 /** On whose behalf jobs are sent. */
 export interface Sender {

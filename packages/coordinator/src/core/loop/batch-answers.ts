@@ -4,10 +4,10 @@ import type { OpenedBatch } from '@trustmonitor/evidence';
 import { PUSH, type Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { CycleStats } from './cycle-stats.ts';
-import { isFinal, type Intake } from '../votes/intake.ts';
+import { isFinal, type Intake } from '../votes/verify-batch.ts';
 import type { HeartbeatVoter } from './plug-ins.ts';
 import { committed, refused, refusedUnopened } from '../votes/receipts.ts';
-import { refusalOf, type Observation } from '../votes/judge.ts';
+import { refusalOf, type Observation } from '../votes/observations.ts';
 
 export interface BatchAnswersDeps {
   readonly bus: Bus;

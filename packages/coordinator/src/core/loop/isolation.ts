@@ -13,9 +13,9 @@ import type { BatchAnswers } from './batch-answers.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { CycleStats } from './cycle-stats.ts';
 import type { BatchPart, Decisions } from '../votes/decide.ts';
-import type { Accepted, Intake } from '../votes/intake.ts';
+import type { Accepted, Intake } from '../votes/verify-batch.ts';
 import { RingSuperseded, type KeyRingSnapshot } from '../keys/keyrings.ts';
-import type { Scheduler } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface Turn {
   /** The key rings for this turn. A newer version applies from the next turn. */

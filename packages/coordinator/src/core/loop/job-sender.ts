@@ -1,13 +1,13 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
-import type { AgentRoster } from '../agents/agents.ts';
+import type { AgentRoster } from '../agents/roster.ts';
 import type { Brake } from './plug-ins.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../votes/decide.ts';
-import type { About, Ask } from '../jobs/effects.ts';
+import type { About, Ask } from '../rounds/effects.ts';
 import { dispatch, dispatchAgain, type DispatchContext, type Sender } from '../jobs/dispatch.ts';
-import type { Scheduler } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log'> {
   readonly sender: Sender;

@@ -3,8 +3,8 @@ import type { Receipt } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { IncidentSummary } from '../../platform/store/incidents.ts';
 import type { ResultRow, StoredResult } from '../../platform/store/results.ts';
-import type { About, Ask, ClosedRoundEffect, IncidentEffect } from '../jobs/effects.ts';
-import type { Guard } from '../jobs/round-members.ts';
+import type { About, Ask, ClosedRoundEffect, IncidentEffect } from '../rounds/effects.ts';
+import type { Guard } from '../rounds/round-members.ts';
 
 /** Votes on heartbeat monitors in place of an agent. */
 export interface HeartbeatVoter {

@@ -1,7 +1,7 @@
 /** What other parts see of the decision loop. */
 import type { Brake, Quarantine } from './plug-ins.ts';
 import type { Cycle } from './cycle.ts';
-import type { Scheduler } from '../jobs/scheduler.ts';
+import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface DecisionLoop {
   readonly cycle: Cycle;

@@ -16,7 +16,7 @@ import { DUTY_SHARD } from '@trustmonitor/protocol';
 import type { CycleStats } from './cycle-stats.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
-import { takeUp, type Scheduler } from '../jobs/scheduler.ts';
+import { takeUp, type Scheduler } from '../rounds/scheduler.ts';
 import type { LeaderTasks } from '../../platform/leases/leader-tasks.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 

@@ -11,7 +11,7 @@ import {
   type RecordedVote,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, IncidentEffect } from '../jobs/effects.ts';
+import type { About, IncidentEffect } from '../rounds/effects.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
 import type { BatchRow, StoredResult } from '../../platform/store/results.ts';
 

@@ -19,8 +19,8 @@ import {
   type Excluded,
   type MonitorState,
 } from '@trustmonitor/quorum';
-import type { Loggable } from '../signing/append.ts';
-import { castOf, isTimely } from './cast.ts';
+import type { Loggable } from '../signing/log.ts';
+import { castOf, isTimely } from './read-vote.ts';
 import type {
   About,
   Ask,
@@ -30,17 +30,17 @@ import type {
   MonitoringEffect,
   VerdictEffect,
   VoteEffect,
-} from '../jobs/effects.ts';
-import { refusalOf, withLastRoundOnly } from './past-rounds.ts';
-import { regionsFor, type Guard, type Lender } from '../jobs/round-members.ts';
-import { missedTicks, nextTick } from '../jobs/schedule.ts';
+} from '../rounds/effects.ts';
+import { refusalOf, withLastRoundOnly } from '../rounds/past-rounds.ts';
+import { regionsFor, type Guard, type Lender } from '../rounds/round-members.ts';
+import { missedTicks, nextTick } from '../rounds/schedule.ts';
 import type { BatchRow, ResultRow } from '../../platform/store/results.ts';
 import {
   NONE_HEARD,
   hasAskedEarly,
   type ScheduledMonitor,
   type Scheduler,
-} from '../jobs/scheduler.ts';
+} from '../rounds/scheduler.ts';
 
 export interface DecisionCounts {
   late: number;

@@ -2,8 +2,8 @@
 import { isProbed } from '@trustmonitor/protocol';
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { About, ClosedRoundEffect } from '../../core/jobs/effects.ts';
-import type { Scheduler } from '../../core/jobs/scheduler.ts';
+import type { About, ClosedRoundEffect } from '../../core/rounds/effects.ts';
+import type { Scheduler } from '../../core/rounds/scheduler.ts';
 import { countFlip, isFleetWide, nextHold, type Flip } from './flip.ts';
 
 export interface BrakeDeps {

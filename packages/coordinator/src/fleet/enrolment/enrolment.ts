@@ -37,7 +37,7 @@ import {
 } from '../../core/agents/enrolment-table.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { joinTokenHash } from './token.ts';
-import { appendToLog, loggableRing } from '../../core/signing/append.ts';
+import { appendToLog, loggableRing } from '../../core/signing/log.ts';
 import { insertKeyRings } from '../../platform/store/keyrings.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
 

@@ -6,7 +6,7 @@
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { RINGS_ABILITY, type Beat } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Enrolment } from './enrolment.ts';
 

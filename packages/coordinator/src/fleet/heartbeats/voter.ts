@@ -28,8 +28,8 @@ import {
   type ResultV1,
   type SeenCheckpoint,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../core/jobs/effects.ts';
-import type { ReceivedBatch } from '../../core/votes/intake.ts';
+import type { About, Ask } from '../../core/rounds/effects.ts';
+import type { ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';

@@ -10,8 +10,8 @@ import {
   type Member,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../core/jobs/effects.ts';
-import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/jobs/scheduler.ts';
+import type { About, Ask } from '../../core/rounds/effects.ts';
+import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
 
 /** The number of monitors per region in each batch. */

@@ -10,7 +10,7 @@ import {
   type Monitor,
   type Result,
 } from '@trustmonitor/protocol';
-import { addressesIn } from '../../core/jobs/outside.ts';
+import { addressesIn } from '../../core/rounds/private-targets.ts';
 
 const LOOK_UP_MS = 1_500;
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/i;

@@ -5,7 +5,7 @@ import Type from 'typebox';
 import { Value } from 'typebox/value';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { jobsOf, type Sender } from '../../core/jobs/dispatch.ts';
-import { takeIn, type ReceivedBatch } from '../../core/votes/intake.ts';
+import { takeIn, type ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import {
   OVER_BUDGET,
   Place,

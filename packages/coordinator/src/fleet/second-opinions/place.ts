@@ -3,7 +3,7 @@ import { OutboundError, outbound, type OutboundRequest, type Reply } from '@trus
 import { cleanText, formatTimestamp, type OwnView, type Uuid7 } from '@trustmonitor/protocol';
 import type { Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { PlaceId } from './borrowed-table.ts';
 import { Budget } from './budget.ts';

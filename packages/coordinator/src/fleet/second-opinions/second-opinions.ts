@@ -7,7 +7,7 @@ import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { Decisions } from '../../core/votes/decide.ts';
-import type { About, Borrow } from '../../core/jobs/effects.ts';
+import type { About, Borrow } from '../../core/rounds/effects.ts';
 import { selectLastGood } from '../../platform/store/last-good.ts';
 import { selectResults } from '../../platform/store/results.ts';
 import { exposureOf, suspectIn, type Exposure } from './exposure.ts';

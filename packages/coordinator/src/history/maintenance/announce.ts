@@ -39,7 +39,7 @@ import {
   type StoredStatement,
 } from './occurrences-table.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
-import { logSigned } from '../../core/signing/signing.ts';
+import { logSigned } from '../../core/signing/documents.ts';
 
 export interface Announcer {
   readonly network: string;

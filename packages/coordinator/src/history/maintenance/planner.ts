@@ -7,7 +7,7 @@ import { lockById } from '../../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { signing, type SigningDeps } from '../../core/signing/signing.ts';
+import { signing, type SigningDeps } from '../../core/signing/documents.ts';
 
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;

@@ -36,7 +36,7 @@ import {
 import { insertRevisions, type NewRevision } from '../../platform/store/revisions.ts';
 import { noteLastRounds } from '../../platform/store/rounds.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
-import { membersOf } from '../../core/jobs/scheduler.ts';
+import { membersOf } from '../../core/rounds/scheduler.ts';
 import { countGroups } from '../../fleet/drains/rule.ts';
 
 export type Change = 'create' | 'update' | 'unchanged';

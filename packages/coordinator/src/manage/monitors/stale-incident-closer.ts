@@ -6,7 +6,7 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import { selectPausedIncidents } from '../../platform/store/incidents.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { signing } from '../../core/signing/signing.ts';
+import { signing } from '../../core/signing/documents.ts';
 
 interface StaleIncidentCloserDeps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;

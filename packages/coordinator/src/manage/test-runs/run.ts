@@ -21,10 +21,10 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { decideRound, regionsOutside, requiredOf, type CountedVote } from '@trustmonitor/quorum';
-import { castOf } from '../../core/votes/cast.ts';
-import { takeIn } from '../../core/votes/intake.ts';
+import { castOf } from '../../core/votes/read-vote.ts';
+import { takeIn } from '../../core/votes/verify-batch.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
-import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';

@@ -23,7 +23,7 @@ import type { Fleet } from './objectives.ts';
 import type { OpaSettings } from './opa.ts';
 import { judgeFacts, type Judgement } from './policy.ts';
 import type { GateStats } from './stats.ts';
-import { logSigned, signing, type SigningDeps } from '../../core/signing/signing.ts';
+import { logSigned, signing, type SigningDeps } from '../../core/signing/documents.ts';
 
 export interface GateSettings {
   /** The thresholds of each stage. */

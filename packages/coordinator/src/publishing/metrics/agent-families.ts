@@ -1,6 +1,6 @@
 /** Metrics of enrolled agents and their latest keepalives. */
 import { isPush } from '@trustmonitor/protocol';
-import type { AgentRoster } from '../../core/agents/agents.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { AgentStatus } from '../../platform/store/agents.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';

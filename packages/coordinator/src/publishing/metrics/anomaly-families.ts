@@ -1,7 +1,7 @@
 /** Anomaly metrics for this coordinator's monitors. */
 import { summariesOf, type LatencyState, type ShapeState } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
-import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import { gauge, sampleOf, type Family } from './exposition.ts';
 
 export interface Followed {

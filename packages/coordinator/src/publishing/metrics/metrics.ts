@@ -5,7 +5,7 @@ import type { CycleStats } from '../../core/loop/cycle-stats.ts';
 import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../deploy-gate/stats.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
-import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/jobs/scheduler.ts';
+import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
 import { anomalyFamilies, type Followed } from './anomaly-families.ts';
 import { agentFamilies, type FleetDeps } from './agent-families.ts';
 import { doraFamilies, doraGauges } from './dora-families.ts';

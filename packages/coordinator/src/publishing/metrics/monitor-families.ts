@@ -1,6 +1,6 @@
 /** Verdict metrics for this coordinator's monitors. */
 import type { Verdict } from '@trustmonitor/protocol';
-import type { ScheduledMonitor } from '../../core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import { byLabel, gauge, type Family } from './exposition.ts';
 
 /** `shown` is the part of `all` that gets per-monitor series. */

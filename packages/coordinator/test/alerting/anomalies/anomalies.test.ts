@@ -17,7 +17,7 @@ import { ending } from '../../../src/alerting/anomalies/changes.ts';
 import { AnomalyTracker } from '../../../src/alerting/anomalies/tracker.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
-import type { ScheduledMonitor } from '../../../src/core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { freezeLeasesOf } from '../../support/freeze-lease.ts';
 import {
   HOUR,
@@ -29,7 +29,7 @@ import {
 } from '../../support/latency-history.ts';
 import { testNetwork, THREE } from '../../support/network.ts';
 import { until } from '../../support/until.ts';
-import { roundOf, watchedOf } from '../../support/watched.ts';
+import { roundOf, watchedOf } from '../../support/scheduled.ts';
 import { resultOf } from '../../support/rows.ts';
 
 const CLOSED_PORT = await closedPort();

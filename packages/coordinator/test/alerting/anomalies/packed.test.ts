@@ -9,7 +9,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Bytes } from '../../../src/alerting/anomalies/bytes.ts';
 import { Packed, type Baselines } from '../../../src/alerting/anomalies/packed.ts';
-import { T0 } from '../../support/watched.ts';
+import { T0 } from '../../support/scheduled.ts';
 
 const RULES = { z: 4, times: 3, rounds: 3 };
 const REGIONS = ['ap', 'eu', '12', 'constructor'];

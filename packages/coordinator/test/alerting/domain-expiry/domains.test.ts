@@ -8,7 +8,7 @@ import { selectDomains } from '../../../src/alerting/domain-expiry/domains-table
 import { DomainWatch } from '../../../src/alerting/domain-expiry/watch.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 
 const { database } = await testStore();
 let now = Date.UTC(2026, 2, 1);

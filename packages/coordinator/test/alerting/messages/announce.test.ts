@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { announcementOf, summarise } from '../../../src/alerting/messages/announce.ts';
 import { monitoringMessageOf } from '../../../src/alerting/self-monitoring/notices/message.ts';
 import type { StoredResult } from '../../../src/platform/store/results.ts';
-import { T0, incidentStep, roundOf } from '../../support/watched.ts';
+import { T0, incidentStep, roundOf } from '../../support/scheduled.ts';
 
 const URL_ = 'https://tm.example';
 const LINKS = {

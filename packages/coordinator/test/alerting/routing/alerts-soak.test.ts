@@ -32,7 +32,7 @@ import {
   type Step,
   type Team,
 } from '../../support/soak-model.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 
 const HOURS = Number(process.env['TM_SOAK_HOURS'] ?? 2);
 const SEED = Number(process.env['TM_TEST_SEED'] ?? 20_260_110);

@@ -17,7 +17,7 @@ import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
 import { until } from '../../support/until.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import { incidentRow, insertMonitor, newId } from '../../support/rows.ts';
 
 const store = await testStore();

@@ -6,7 +6,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DeadMan } from '../../../src/alerting/self-monitoring/dead-man.ts';
-import { whyIdle, type DecidingDeps } from '../../../src/core/loop/whether-deciding.ts';
+import { whyIdle, type DecidingDeps } from '../../../src/core/loop/liveness.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { until } from '../../support/until.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { newRoundId } from '../../../src/core/jobs/round-id.ts';
+import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../../../src/alerting/self-monitoring/notices/direct-notices.ts';
 import { selectNoticePage } from '../../../src/alerting/self-monitoring/notices/notices-table.ts';
@@ -16,7 +16,7 @@ import { takeMessages } from '../../support/notices.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { until } from '../../support/until.ts';
-import { T0 } from '../../support/watched.ts';
+import { T0 } from '../../support/scheduled.ts';
 
 const { database, url } = await testStore();
 const receiver = await startReceiver();

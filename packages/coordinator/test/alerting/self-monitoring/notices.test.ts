@@ -16,7 +16,7 @@ import { selectNoticePage } from '../../../src/alerting/self-monitoring/notices/
 import { testStore } from '../../support/database.ts';
 import { hasBlindingNotice, insertUnknownMonitor, takeMessages } from '../../support/notices.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { MEMBERS, T0 } from '../../support/watched.ts';
+import { MEMBERS, T0 } from '../../support/scheduled.ts';
 import { evaluate } from '../../../src/alerting/self-monitoring/notices/notices.ts';
 import { findNotices } from '../../../src/alerting/self-monitoring/notices/urgent-notices.ts';
 

@@ -13,7 +13,7 @@ import { selectSealedChannels } from '../../../src/platform/store/channels.ts';
 import { testStore } from '../../support/database.ts';
 import { takeMessages } from '../../support/notices.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
-import { T0 } from '../../support/watched.ts';
+import { T0 } from '../../support/scheduled.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();

@@ -2,7 +2,7 @@
 import type { Job } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import type { ScheduledMonitor } from '../../../src/core/jobs/scheduler.ts';
+import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../../../src/alerting/self-monitoring/notices/direct-notices.ts';
 import {
@@ -16,7 +16,7 @@ import { insertMonitor } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { until } from '../../support/until.ts';
-import { MEMBERS, watchedOf } from '../../support/watched.ts';
+import { MEMBERS, watchedOf } from '../../support/scheduled.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();

@@ -11,7 +11,7 @@ import {
   type FiringNotice,
 } from '../../../src/alerting/self-monitoring/notices/notices.ts';
 import { FallbackRouter } from '../../../src/alerting/self-monitoring/unrecorded/fallback-router.ts';
-import { MEMBERS, T0, monitorOf } from '../../support/watched.ts';
+import { MEMBERS, T0, monitorOf } from '../../support/scheduled.ts';
 
 const MONITORS = [
   monitorOf('shop', { labels: { team: 'web' } }),

@@ -14,7 +14,7 @@ import { rollUpTraffic } from '../../../src/alerting/traffic/roller.ts';
 import { insertReport } from '../../../src/alerting/traffic/traffic-table.ts';
 import { insertMonitor, newId } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 
 const { database } = await testStore();
 const MINUTE = 60_000;

@@ -20,7 +20,7 @@ import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import type { SloMessage } from '../../../src/alerting/messages/payloads.ts';
 
 const CLOSED_PORT = await closedPort();

@@ -1,11 +1,11 @@
 /** The warning for a region that alone fails, over rounds of the real engine. */
 import { initialState, step } from '@trustmonitor/quorum';
 import { expect, test } from 'vitest';
-import { engineConfigOf } from '../../../src/core/jobs/scheduler.ts';
+import { engineConfigOf } from '../../../src/core/rounds/scheduler.ts';
 import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
 import { REGION } from '../../../src/alerting/warnings/kinds/region.ts';
 import { resultOf } from '../../support/rows.ts';
-import { T0, monitorOf } from '../../support/watched.ts';
+import { T0, monitorOf } from '../../support/scheduled.ts';
 
 const monitor = monitorOf('shop', { mode: 'all' });
 const members = ['ap', 'eu', 'us'].map((region) => ({ region, group: region }));

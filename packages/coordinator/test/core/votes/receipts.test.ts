@@ -2,8 +2,8 @@ import { sealBatch, signerFromSeed, type openBatch } from '@trustmonitor/evidenc
 import { TrustMonitorError, receiptParser, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { Decisions } from '../../../src/core/votes/decide.ts';
-import { refusalOf } from '../../../src/core/votes/past-rounds.ts';
-import { newRoundId } from '../../../src/core/jobs/round-id.ts';
+import { refusalOf } from '../../../src/core/rounds/past-rounds.ts';
+import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import { committed, refused, refusedUnopened } from '../../../src/core/votes/receipts.ts';
 
 const header = {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { judge } from '../../../src/fleet/heartbeats/judge.ts';
 import { dueAfter } from '../../../src/fleet/heartbeats/expected.ts';
 import { cleanMessage, lastLinesOf } from '../../../src/fleet/heartbeats/message.ts';
-import { T0 } from '../../support/watched.ts';
+import { T0 } from '../../support/scheduled.ts';
 
 const HOURLY = { periodMs: 3_600_000, graceMs: 60_000, maxRunMs: 7_200_000 };
 const NOTHING = {

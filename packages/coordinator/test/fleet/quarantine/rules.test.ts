@@ -11,7 +11,7 @@ import {
 import { Probation } from '../../../src/fleet/quarantine/probation.ts';
 import { CanaryWatch, candidatesOf } from '../../../src/fleet/quarantine/symptoms.ts';
 import { unknownScore } from '../../../src/fleet/trust/score.ts';
-import { MEMBERS, T0, watchedOf } from '../../support/watched.ts';
+import { MEMBERS, T0, watchedOf } from '../../support/scheduled.ts';
 
 const lost = (...regions: string[]) =>
   regions.map((region) => ({ region, reason: 'lost' as const }));

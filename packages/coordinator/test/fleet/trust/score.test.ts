@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { judge, refusalOf, type Observation } from '../../../src/core/votes/judge.ts';
+import { judge, refusalOf, type Observation } from '../../../src/core/votes/observations.ts';
 import {
   abstentionOf,
   agreementOf,
@@ -11,7 +11,7 @@ import {
   unknownScore,
   type TrustScore,
 } from '../../../src/fleet/trust/score.ts';
-import { T0, roundOf } from '../../support/watched.ts';
+import { T0, roundOf } from '../../support/scheduled.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -2,7 +2,7 @@
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import type { Envelope } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
-import { appendToLog } from '../../../src/core/signing/append.ts';
+import { appendToLog } from '../../../src/core/signing/log.ts';
 import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../../src/history/evidence/log/pace.ts';
 import { consistencyPath, proofsOfBatches } from '../../../src/history/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';

@@ -12,7 +12,7 @@ import { recoverIncidents } from '../../../src/history/evidence/gap/recover-inci
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import { selectIncident } from '../../../src/platform/store/incidents.ts';
 import { testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import { insertMonitor, newId } from '../../support/rows.ts';
 
 const { database } = await testStore();

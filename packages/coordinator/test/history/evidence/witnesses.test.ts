@@ -31,7 +31,7 @@ import {
 import { testNats } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
-import { appendToLog } from '../../../src/core/signing/append.ts';
+import { appendToLog } from '../../../src/core/signing/log.ts';
 import { Checkpointer } from '../../../src/history/evidence/log/checkpointer.ts';
 import { witnessSetOf, type LogIdentity } from '../../../src/history/evidence/log/witnesses.ts';
 import {

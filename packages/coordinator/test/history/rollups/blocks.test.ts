@@ -12,7 +12,7 @@ import {
   selectWithFindings,
 } from '../../../src/alerting/causes/findings-table.ts';
 import { bundleOf } from '../../../src/history/evidence/evidence.ts';
-import { appendToLog } from '../../../src/core/signing/append.ts';
+import { appendToLog } from '../../../src/core/signing/log.ts';
 import { selectRoundsWithin, selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
 import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/gate-table.ts';

@@ -16,7 +16,7 @@ import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.
 import { insertResults } from '../../../src/platform/store/results.ts';
 import { insertRounds, type StoredRound } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const testing = await testStore();

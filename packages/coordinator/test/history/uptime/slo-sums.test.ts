@@ -16,7 +16,7 @@ import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import type { ExcludedTime } from '../../../src/history/maintenance/occurrences-table.ts';
 import { selectLevelledMonitors } from '../../../src/alerting/slo/slos-table.ts';
 import { testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const { database } = await testStore();

@@ -15,7 +15,7 @@ import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import { insertMaintenance, newId, roundRow } from '../../support/rows.ts';
 
 const { database, url } = await testStore();

@@ -23,7 +23,7 @@ import {
   type RoundFilter,
 } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 import {
   batchOf,
   incidentRow,

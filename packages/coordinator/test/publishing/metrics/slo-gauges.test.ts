@@ -3,7 +3,7 @@ import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { sloGauges } from '../../../src/publishing/metrics/slo-families.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
-import { monitorOf } from '../../support/watched.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 
 const MINUTE = 60_000;
 

@@ -17,7 +17,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { decideRound, type CountedVote } from '@trustmonitor/quorum';
-import { membersOf } from '../../../core/jobs/scheduler.ts';
+import { membersOf } from '../../../core/rounds/scheduler.ts';
 
 const { check: CHECK } = completeMonitor({
   id: ONE_OFF,

@@ -13,11 +13,11 @@ import {
 import { finishesWithin, within } from '@trustmonitor/timeouts';
 import { listSome } from '../../../platform/runtime/text.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
-import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
-import { newRoundId } from '../../../core/jobs/round-id.ts';
+import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { countOverdue } from '../notices/notices-table.ts';
 import { selectUnknown } from '../notices/unknown-table.ts';

@@ -6,12 +6,12 @@
 import { sendJob, type Bus } from '@trustmonitor/bus';
 import { isProbed, type Monitor, type UnrecordedVote } from '@trustmonitor/protocol';
 import { step, suspend, type EngineEvent, type MonitorState } from '@trustmonitor/quorum';
-import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
 import { jobsOf } from '../../../core/jobs/dispatch.ts';
-import { newRoundId } from '../../../core/jobs/round-id.ts';
-import { membersOf, type ScheduledMonitor } from '../../../core/jobs/scheduler.ts';
+import { newRoundId } from '../../../core/rounds/round-id.ts';
+import { membersOf, type ScheduledMonitor } from '../../../core/rounds/scheduler.ts';
 
 const MAX_ROUNDS_PER_TICK = 500;
 

@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/alerting';
 import type { RoutingConfig, RoutingState, Send } from '@trustmonitor/alerting';
 import { incidentFacts } from '../../messages/facts.ts';
-import { newRoundId } from '../../../core/jobs/round-id.ts';
+import { newRoundId } from '../../../core/rounds/round-id.ts';
 import type { FiringNotice } from '../notices/notices.ts';
 import type { SpareOutage } from './fallback-rounds.ts';
 

@@ -10,7 +10,7 @@
 import { randomUUID } from 'node:crypto';
 import { listSome } from '../../../platform/runtime/text.ts';
 import { readRouting, type ReadRouting } from '../../routing/config.ts';
-import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';

@@ -7,7 +7,7 @@ import {
   type BanOrders,
   type TrafficReport,
 } from '@trustmonitor/protocol';
-import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { SYSTEM, insertAudits } from '../../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';

@@ -12,7 +12,7 @@ import {
   formatTimestamp,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import { expectedTick, isOverdue, punctualityOf } from '../../../core/jobs/punctuality.ts';
+import { expectedTick, isOverdue, punctualityOf } from '../../../core/rounds/punctuality.ts';
 import { selectHistorySubject } from '../../../history/rollups/history-table.ts';
 import { historyOf, uptimeOf } from '../../../history/uptime/history.ts';
 import { selectMonitor, type StoredMonitor } from '../../../platform/store/monitors.ts';

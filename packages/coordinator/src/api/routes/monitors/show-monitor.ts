@@ -17,7 +17,7 @@ import { runningWindows, shownMaintenance } from '../../../history/maintenance/r
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { StoredMonitor } from '../../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../../platform/store/revisions.ts';
-import { membersOf } from '../../../core/jobs/scheduler.ts';
+import { membersOf } from '../../../core/rounds/scheduler.ts';
 import type { ApiContext } from '../../http/context.ts';
 import { holds } from '../../../platform/teams/index.ts';
 

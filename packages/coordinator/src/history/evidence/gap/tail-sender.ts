@@ -16,7 +16,7 @@ import {
   type Envelope,
   type GapCrossing,
 } from '@trustmonitor/protocol';
-import type { AgentRoster } from '../../../core/agents/agents.ts';
+import type { AgentRoster } from '../../../core/agents/roster.ts';
 import { selectCheckpointPage, selectCosignedPlaces } from '../../../platform/store/checkpoints.ts';
 import { consistencyPath, placesOf } from '../log/proofs.ts';
 import type { Witness } from '../log/witnesses.ts';

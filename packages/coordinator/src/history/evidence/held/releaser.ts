@@ -24,16 +24,16 @@ import { lockIncident, type StoredIncident } from '../../../platform/store/incid
 import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
 import { amendmentOf } from '../../../core/signing/amendment.ts';
 import { predicateOf } from '../evidence.ts';
-import { appendToLog } from '../../../core/signing/append.ts';
+import { appendToLog } from '../../../core/signing/log.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
-import { signing } from '../../../core/signing/signing.ts';
+import { signing } from '../../../core/signing/documents.ts';
 import {
   deleteHeld,
   extendChain,
   insertDiscard,
   selectHeld,
   selectHeldIncidents,
-} from '../../../core/signing/held-table.ts';
+} from '../../../core/signing/chain-table.ts';
 
 /** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
 const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;

@@ -7,7 +7,7 @@ import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { selectLogIndexes } from '../../../platform/store/log.ts';
 import { selectRecoveredProofs } from './gap-table.ts';
-import { appendToLog, loggableRing } from '../../../core/signing/append.ts';
+import { appendToLog, loggableRing } from '../../../core/signing/log.ts';
 import { witnessSetOf, logIdentityOf, type WitnessSet, type LogIdentity } from './witnesses.ts';
 
 export class Transparency {

@@ -25,7 +25,7 @@ import {
   type UnloggedRevision,
 } from './rules-table.ts';
 import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-task.ts';
-import { logSigned } from '../../../core/signing/signing.ts';
+import { logSigned } from '../../../core/signing/documents.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;

@@ -2,7 +2,7 @@
 import { traceIdOf, type Vote } from '@trustmonitor/protocol';
 import { jobSpanId, roundSpanId, spanIdOf, type Span, type SpanEvent } from '@trustmonitor/tracing';
 import type { Decisions } from '../../../core/votes/decide.ts';
-import type { About, ClosedRoundEffect } from '../../../core/jobs/effects.ts';
+import type { About, ClosedRoundEffect } from '../../../core/rounds/effects.ts';
 
 /** The per-region state of an open round. */
 export interface RoundTrace {

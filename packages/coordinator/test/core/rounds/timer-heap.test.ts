@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { TimerHeap } from '../../../src/core/jobs/timer-heap.ts';
+import { TimerHeap } from '../../../src/core/rounds/timer-heap.ts';
 
 /** The reference implementation: a map that is sorted on every query. */
 class SortedList {

@@ -1,7 +1,7 @@
 /** Where the server's own agent finds a target. */
 import { completeMonitor, type Result } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { readFinding } from '../../../src/core/jobs/outside.ts';
+import { readFinding } from '../../../src/core/rounds/private-targets.ts';
 
 const { check } = completeMonitor({ url: 'https://shop.example/' });
 

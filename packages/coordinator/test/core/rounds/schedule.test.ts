@@ -7,7 +7,7 @@ import {
   resumeSchedule,
   slotMsAt,
   SLOTS_MS,
-} from '../../../src/core/jobs/schedule.ts';
+} from '../../../src/core/rounds/schedule.ts';
 
 const interval = fc.integer({ min: 1_000, max: 86_400_000 });
 const time = fc.integer({ min: 0, max: 4_000_000_000_000 });

@@ -11,7 +11,7 @@ import {
   type Result,
 } from '@trustmonitor/protocol';
 import { OPENS_WITHIN_MS, type CountedVote, type MonitorState } from '@trustmonitor/quorum';
-import { isFromOutside, readFinding } from '../jobs/outside.ts';
+import { isFromOutside, readFinding } from '../rounds/private-targets.ts';
 import { readRefusal } from './turned-away.ts';
 
 /** Classes that one fault produces by turns. Any other class is a kind of its own. */

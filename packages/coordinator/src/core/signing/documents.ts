@@ -4,7 +4,7 @@ import { underNewestRing, type KeyRings } from '../keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import type { LogKind } from '../../platform/store/log.ts';
-import { appendToLog, type Loggable } from './append.ts';
+import { appendToLog, type Loggable } from './log.ts';
 import type { RingReference } from './record.ts';
 
 export interface SigningDeps<Ring extends RingReference = RingReference> {

@@ -20,7 +20,7 @@ import {
   type MonitorState,
 } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
-import { haveSameHost } from './outside.ts';
+import { haveSameHost } from './private-targets.ts';
 import { nextTick, resumeSchedule, slotMsAt, type Resumption } from './schedule.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';

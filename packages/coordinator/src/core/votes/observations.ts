@@ -2,7 +2,7 @@
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type { Decisions } from './decide.ts';
-import type { ReceivedBatch } from './intake.ts';
+import type { ReceivedBatch } from './verify-batch.ts';
 
 /** `atMs` is by the coordinator's clock. */
 export type Observation =

@@ -8,8 +8,8 @@ import {
   type Vote,
 } from '@trustmonitor/protocol';
 import { initialState, type ClosedRound } from '@trustmonitor/quorum';
-import type { About, IncidentEffect } from '../../src/core/jobs/effects.ts';
-import { engineConfigOf, type ScheduledMonitor } from '../../src/core/jobs/scheduler.ts';
+import type { About, IncidentEffect } from '../../src/core/rounds/effects.ts';
+import { engineConfigOf, type ScheduledMonitor } from '../../src/core/rounds/scheduler.ts';
 
 export const T0 = Date.UTC(2026, 0, 31, 12);
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { expectedTick, punctualityOf } from '../../../src/core/jobs/punctuality.ts';
-import { nextTick, SLOTS_MS } from '../../../src/core/jobs/schedule.ts';
+import { expectedTick, punctualityOf } from '../../../src/core/rounds/punctuality.ts';
+import { nextTick, SLOTS_MS } from '../../../src/core/rounds/schedule.ts';
 
 const monitor = { id: 'shop', intervalMs: 30_000 };
 const FROM = 1_800_000_000_000;

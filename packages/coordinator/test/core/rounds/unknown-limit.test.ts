@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
-import { UnknownLimit } from '../../../src/core/jobs/unknown-limit.ts';
-import type { ScheduledMonitor } from '../../../src/core/jobs/scheduler.ts';
-import { T0, roundOf, watchedOf } from '../../support/watched.ts';
+import { UnknownLimit } from '../../../src/core/rounds/unknown-limit.ts';
+import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
+import { T0, roundOf, watchedOf } from '../../support/scheduled.ts';
 
 const NAMES = Array.from({ length: 300 }, (_, i) => `m${i}`);
 const LEAST = 100;
