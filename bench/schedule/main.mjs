@@ -13,7 +13,7 @@ import { initialState, step } from '../../packages/quorum/dist/index.js';
 import { Decisions } from '../../packages/coordinator/dist/core/votes/decide.js';
 import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
 import {
-  engineConfigOf,
+  buildEngineConfig,
   Scheduler,
 } from '../../packages/coordinator/dist/core/rounds/scheduler.js';
 
@@ -57,7 +57,7 @@ function definitionOf(id) {
 /** The stored state of a healthy monitor that was checked at its last tick. */
 function storedOf(id, lastRoundAtMs) {
   const definition = definitionOf(id);
-  const config = engineConfigOf(definition);
+  const config = buildEngineConfig(definition);
   const state = { ...initialState(1, config), verdict: 'up', standing: 'up' };
   return {
     definition,
@@ -147,7 +147,7 @@ async function lateness() {
     for (const id of due) decisions.takeDue(id, atMs);
     for (const [id, decided] of decisions.states) list.adopt(id, decided);
     list.reschedule(due.filter((id) => !decisions.states.has(id)));
-    answers = decisions.asks.map(({ watched }) => watched.definition.id);
+    answers = decisions.asks.map(({ scheduled }) => scheduled.definition.id);
     for (const tick of decisions.ticks) late.push(now() - tick);
     turns += 1;
     longestTurnMs = Math.max(longestTurnMs, performance.now() - turnAt);
@@ -172,12 +172,12 @@ async function lateness() {
 
 /** Passes the primary region's vote to the engine. */
 function answer(list, id, atMs) {
-  const watched = list.get(id);
-  const { round } = watched.state;
+  const scheduled = list.get(id);
+  const { round } = scheduled.state;
   if (round === null) return;
   const [region] = round.asked;
   const vote = { region, agent: `${region}-1`, vote: 'up', slow: false };
   const event = { type: 'vote', at: atMs, round: round.id, ...vote };
-  const { state } = step(watched.state, event);
-  list.adopt(id, { state, nextTickAt: watched.nextTickAt, heard: new Set() });
+  const { state } = step(scheduled.state, event);
+  list.adopt(id, { state, nextTickAt: scheduled.nextTickAt, heard: new Set() });
 }

@@ -138,8 +138,8 @@ async function relayed({ check }: Job, own: OwnView) {
     onReached: () => undefined,
     guard: () => Promise.resolve(guard),
   });
-  const watched = { definition: { check: check.definition } };
-  const question = { watched, own, isFirstLook: true, signal: new AbortController().signal };
+  const scheduled = { definition: { check: check.definition } };
+  const question = { scheduled, own, isFirstLook: true, signal: new AbortController().signal };
   const answer = await relay.ask(question as Question);
   return {
     outcome: answer.relayed[0]?.vote ?? 'abstain',

@@ -1,7 +1,7 @@
 /** Connects the parties through the simulated network. */
 import type { Job } from '@trustmonitor/protocol';
 import { SecretBox } from '../../packages/coordinator/src/platform/runtime/secret-box.ts';
-import { jobsOf } from '../../packages/coordinator/src/core/jobs/dispatch.ts';
+import { buildJobs } from '../../packages/coordinator/src/core/jobs/dispatch.ts';
 import type { AgentPorts } from './model/agent.ts';
 import type { Coordinator, CoordinatorPorts } from './model/coordinator.ts';
 import { NETWORK } from './model/notary.ts';
@@ -78,7 +78,7 @@ export function coordinatorPorts(world: World): CoordinatorPorts {
         held: from.shards,
         recheckCanaries,
       };
-      for (const job of asks.flatMap((ask) => jobsOf(ask, sender))) sendJob(world, from, job);
+      for (const job of asks.flatMap((ask) => buildJobs(ask, sender))) sendJob(world, from, job);
     },
     ...regionPorts(world),
     receipt(from, receipt, sealed) {

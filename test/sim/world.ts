@@ -130,10 +130,10 @@ export class World {
   #committed(committed: Committed): void {
     this.invariants.committed(committed);
     this.heard.committed(committed, this.sim.now);
-    for (const { watched, effect } of committed.incidents) {
-      const { id } = watched.definition;
+    for (const { scheduled, effect } of committed.incidents) {
+      const { id } = scheduled.definition;
       this.sim.note(this.store, `${effect.step} ${effect.verdict} of ${id}`);
-      this.detection.stepped(effect, this.watch(id), watched.definition, this.sim.now);
+      this.detection.stepped(effect, this.watch(id), scheduled.definition, this.sim.now);
     }
   }
 }

@@ -29,10 +29,10 @@ export class Heard {
   }
 
   committed({ writes, incidents }: Committed, now: number): void {
-    for (const { watched, effect } of incidents) {
+    for (const { scheduled, effect } of incidents) {
       const { id } = effect.incident;
       const span = this.#spans.get(id) ?? {
-        monitor: watched.definition.id,
+        monitor: scheduled.definition.id,
         from: now,
         to: Infinity,
       };

@@ -110,8 +110,8 @@ export class Invariants {
   }
 
   #checkShards({ owner, epochs, decisions }: Writes): void {
-    for (const { watched } of decisions.rounds) {
-      const { id } = watched.definition;
+    for (const { scheduled } of decisions.rounds) {
+      const { id } = scheduled.definition;
       const shard = this.#store.leases.shardOf(id);
       if (epochs.has(shard)) continue;
       throw new Breach('I10', `${owner} decided about ${id} without the lease of shard ${shard}`);
@@ -130,9 +130,9 @@ export class Invariants {
   }
 
   #checkStep(step: About<IncidentEffect>): void {
-    const { watched, effect } = step;
+    const { scheduled, effect } = step;
     const { id, kind } = effect.incident;
-    this.#changedMonitors.add(watched.definition.id);
+    this.#changedMonitors.add(scheduled.definition.id);
     this.#checkEvidence(step);
     this.#truth.stepDecided(step, (round) => this.#store.resultsOf(round));
     this.#kindOf.set(id, kind);
@@ -143,9 +143,9 @@ export class Invariants {
   }
 
   /** As the offline verifier checks: stored, fresh votes must support the step. */
-  #checkEvidence({ watched, effect }: About<IncidentEffect>): void {
+  #checkEvidence({ scheduled, effect }: About<IncidentEffect>): void {
     const { incident, step, rounds, verdict } = effect;
-    const { policy } = watched.definition;
+    const { policy } = scheduled.definition;
     const members = rounds.at(-1)?.members ?? [];
     const standing = step === 'open' ? null : (this.#kindOf.get(incident.id) ?? null);
     const listed = rounds.map(({ id, openedAt, closedAt, votes }) => ({

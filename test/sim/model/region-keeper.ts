@@ -17,7 +17,7 @@ import {
 } from '../../../packages/coordinator/src/fleet/quarantine/symptoms.ts';
 import type { Candidate } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
-  observationsOf,
+  listObservations,
   type Observation,
 } from '../../../packages/coordinator/src/core/votes/observations.ts';
 import type { Scheduler } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
@@ -71,7 +71,7 @@ export class RegionKeeper {
 
   /** Called with committed decisions. */
   observe(decisions: Decisions, nowMs: number): void {
-    this.#seen.push(...observationsOf(decisions));
+    this.#seen.push(...listObservations(decisions));
     this.#canaries.note(decisions.results, nowMs);
     this.#take(this.#probation.take(decisions.results, this.#watchList, nowMs), nowMs);
   }

@@ -115,8 +115,8 @@ export class Store extends Party {
     this.#turns.set(owner, turn);
     const inserted = decisions.results.flatMap((row) => this.#insertResult(row));
     for (const { effect } of decisions.rounds) this.rounds.set(effect.round.id, effect.round);
-    for (const { watched, effect } of decisions.rounds) {
-      const { id } = watched.definition;
+    for (const { scheduled, effect } of decisions.rounds) {
+      const { id } = scheduled.definition;
       const decided = decisions.states.get(id);
       if (decided !== undefined) this.#states.set(id, decided.state);
       this.#lastRoundAt.set(id, effect.round.closedAt);
@@ -131,10 +131,10 @@ export class Store extends Party {
     if (rounds.some(({ effect }) => this.rounds.has(effect.round.id))) return 'round_pkey';
     const opens = incidents.filter(({ effect }) => effect.step === 'open');
     if (opens.some(({ effect }) => this.incidents.has(effect.incident.id))) return 'incident_pkey';
-    const isTaken = ({ watched }: About<IncidentEffect>): boolean => {
-      const monitor = watched.definition.id;
+    const isTaken = ({ scheduled }: About<IncidentEffect>): boolean => {
+      const monitor = scheduled.definition.id;
       const ends = incidents.some(
-        (step) => step.effect.step === 'resolve' && step.watched.definition.id === monitor,
+        (step) => step.effect.step === 'resolve' && step.scheduled.definition.id === monitor,
       );
       return this.openIncidentsOf(monitor) > 0 && !ends;
     };
@@ -157,9 +157,9 @@ export class Store extends Party {
     return [{ row, replaces: before !== undefined }];
   }
 
-  #moveIncident({ watched, effect }: About<IncidentEffect>): void {
+  #moveIncident({ scheduled, effect }: About<IncidentEffect>): void {
     const { id, kind } = effect.incident;
-    const monitor = watched.definition.id;
+    const monitor = scheduled.definition.id;
     const wasOpen = this.incidents.get(id)?.isOpen === true;
     const isOpen = effect.step !== 'resolve';
     this.incidents.set(id, { id, monitor, kind, isOpen });

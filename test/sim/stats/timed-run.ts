@@ -12,7 +12,7 @@ import {
   type MonitorState,
 } from '@trustmonitor/quorum';
 import { holdMs } from '../../../packages/coordinator/src/core/jobs/dispatch.ts';
-import { engineConfigOf } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
 import { groups } from './engine-run.ts';
 
 /** From the coordinator to an agent and back. */
@@ -127,5 +127,5 @@ export class TimedRun {
 /** As the coordinator sets up a monitor with these settings. */
 export function settingOf(regions: number, input: object = {}): Setting {
   const monitor = completeMonitor({ name: 'shop', url: 'https://example.test/', ...input });
-  return { config: engineConfigOf(monitor), regions, intervalMs: monitor.intervalMs };
+  return { config: buildEngineConfig(monitor), regions, intervalMs: monitor.intervalMs };
 }

@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { initialState, type ClosedRound } from '@trustmonitor/quorum';
 import type { About, IncidentEffect } from '../../src/core/rounds/effects.ts';
-import { engineConfigOf, type ScheduledMonitor } from '../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig, type ScheduledMonitor } from '../../src/core/rounds/scheduler.ts';
 
 export const T0 = Date.UTC(2026, 0, 31, 12);
 
@@ -21,7 +21,10 @@ export const MEMBERS: readonly Member[] = ['ap', 'eu', 'us'].map((region) => ({
 export const monitorOf = (id: string, settings: Record<string, unknown> = {}): Monitor =>
   completeMonitor({ id, name: `The ${id}`, url: `https://${id}.example/`, ...settings });
 
-export function watchedOf(id: string, settings: Record<string, unknown> = {}): ScheduledMonitor {
+export function scheduledMonitor(
+  id: string,
+  settings: Record<string, unknown> = {},
+): ScheduledMonitor {
   const definition = monitorOf(id, settings);
   return {
     definition,
@@ -30,7 +33,7 @@ export function watchedOf(id: string, settings: Record<string, unknown> = {}): S
     shard: 0,
     secrets: {},
     nextTickAt: T0,
-    state: initialState(1, engineConfigOf(definition)),
+    state: initialState(1, buildEngineConfig(definition)),
     heard: new Set(),
   };
 }
@@ -62,10 +65,10 @@ export function roundOf(
 export function incidentStep(
   step: IncidentEffect['step'],
   round: ClosedRound,
-  watched = watchedOf('checkout'),
+  scheduled = scheduledMonitor('checkout'),
 ): About<IncidentEffect> {
   return {
-    watched,
+    scheduled,
     effect: {
       type: 'incident',
       step,

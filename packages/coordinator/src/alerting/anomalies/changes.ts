@@ -9,7 +9,7 @@ export interface AnomalyChange {
   /** Why the anomaly ended; null when it starts. */
   readonly end: AnomalyEnd | null;
   readonly kind: AnomalyKind;
-  readonly watched: Pick<ScheduledMonitor, 'definition' | 'checkDigest' | 'shard'>;
+  readonly scheduled: Pick<ScheduledMonitor, 'definition' | 'checkDigest' | 'shard'>;
   readonly atMs: number;
   readonly reason: string;
   readonly z: number | null;
@@ -18,12 +18,12 @@ export interface AnomalyChange {
 }
 
 export function ending(
-  watched: AnomalyChange['watched'],
+  scheduled: AnomalyChange['scheduled'],
   kind: AnomalyKind,
   atMs: number,
   end: AnomalyEnd,
 ): AnomalyChange {
-  return { end, kind, watched, atMs, reason: endReason(kind, end), z: null, regions: {} };
+  return { end, kind, scheduled, atMs, reason: endReason(kind, end), z: null, regions: {} };
 }
 
 /** Holds the latest change per monitor and kind. */
@@ -49,4 +49,4 @@ export class PendingChanges {
   }
 }
 
-const keyOf = ({ kind, watched }: AnomalyChange): string => `${kind}/${watched.definition.id}`;
+const keyOf = ({ kind, scheduled }: AnomalyChange): string => `${kind}/${scheduled.definition.id}`;

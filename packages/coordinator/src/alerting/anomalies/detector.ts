@@ -154,9 +154,11 @@ export class AnomalyDetector {
   async #endOrphaned(): Promise<void> {
     const { database, clock, ownership } = this.#deps;
     const nowMs = clock();
-    for (const { kind, watched, isChanged } of await selectOrphanedAnomalies(database)) {
-      if (!ownership.held.has(watched.shard)) continue;
-      this.#tracker.changes.add(ending(watched, kind, nowMs, isChanged ? 'changed' : 'unwatched'));
+    for (const { kind, scheduled, isChanged } of await selectOrphanedAnomalies(database)) {
+      if (!ownership.held.has(scheduled.shard)) continue;
+      this.#tracker.changes.add(
+        ending(scheduled, kind, nowMs, isChanged ? 'changed' : 'unwatched'),
+      );
     }
     this.#sweptAtMs = nowMs;
   }
@@ -170,18 +172,18 @@ export class AnomalyDetector {
     const ids = unlearnt.map(({ definition }) => definition.id);
     const since = await selectCheckedSince(database, ids);
     const open = await selectAnomalies(database, ids);
-    const learners = unlearnt.map((watched): Learner => {
-      const { id } = watched.definition;
+    const learners = unlearnt.map((scheduled): Learner => {
+      const { id } = scheduled.definition;
       const sinceMs = since.get(id) ?? nowMs;
-      return { ...watched, sinceMs, open: openOf(open, watched, 'latency') };
+      return { ...scheduled, sinceMs, open: openOf(open, scheduled, 'latency') };
     });
     const latencies = await loadLatencies(database, learners, this.#regions, nowMs);
     const forms = await selectForms(database, ids);
-    for (const watched of unlearnt) {
-      const { id } = watched.definition;
+    for (const scheduled of unlearnt) {
+      const { id } = scheduled.definition;
       const latency = latencies.get(id) ?? UNKNOWN_LATENCY;
-      const shape = shapeOf(forms.get(id), openOf(open, watched, 'shape'), watched, latency);
-      tracker.learn(watched, { latency, shape }, nowMs);
+      const shape = shapeOf(forms.get(id), openOf(open, scheduled, 'shape'), scheduled, latency);
+      tracker.learn(scheduled, { latency, shape }, nowMs);
     }
   }
 
@@ -209,9 +211,9 @@ export class AnomalyDetector {
       tracker.changes.giveBack(changes);
       throw error;
     }
-    for (const { end, kind, watched, reason } of changes) {
+    for (const { end, kind, scheduled, reason } of changes) {
       const what = end === null ? 'an anomaly began' : 'an anomaly ended';
-      log.info({ monitor: watched.definition.id, kind, reason }, what);
+      log.info({ monitor: scheduled.definition.id, kind, reason }, what);
     }
   }
 
@@ -222,10 +224,10 @@ export class AnomalyDetector {
     if (unsaved.length === 0) return;
     await database.transaction(async (tx) => {
       const still = await this.#stillHeld(tx, unsaved);
-      const held = unsaved.filter(({ watched }) => still.has(watched.shard));
+      const held = unsaved.filter(({ scheduled }) => still.has(scheduled.shard));
       await upsertForms(
         tx,
-        held.map(({ watched, facets }) => storedFormsOf(watched, facets)),
+        held.map(({ scheduled, facets }) => storedFormsOf(scheduled, facets)),
       );
     });
     this.#tracker.saved(unsaved, nowMs);
@@ -234,10 +236,10 @@ export class AnomalyDetector {
   /** Locks the shards that are still held until the transaction ends, and returns them. */
   #stillHeld(
     tx: Queryable,
-    about: readonly { readonly watched: Pick<ScheduledMonitor, 'shard'> }[],
+    about: readonly { readonly scheduled: Pick<ScheduledMonitor, 'shard'> }[],
   ): Promise<Set<number>> {
     const { me, ownership } = this.#deps;
-    const shards = new Set(about.map(({ watched }) => watched.shard));
+    const shards = new Set(about.map(({ scheduled }) => scheduled.shard));
     return holdShards(
       tx,
       me.id,
@@ -248,13 +250,13 @@ export class AnomalyDetector {
   /** Stores an accepted shape with the end of its anomaly, so it stays normal after a takeover. */
   async #writeChanges(tx: Queryable, changes: readonly AnomalyChange[]): Promise<void> {
     const still = await this.#stillHeld(tx, changes);
-    const held = changes.filter(({ watched }) => still.has(watched.shard));
+    const held = changes.filter(({ scheduled }) => still.has(scheduled.shard));
     const accepted = held.filter(({ end }) => end === 'accepted');
     await upsertForms(
       tx,
-      accepted.flatMap(({ watched }) => {
-        const facets = this.#tracker.formsOf(watched);
-        return facets === null ? [] : [storedFormsOf(watched, facets)];
+      accepted.flatMap(({ scheduled }) => {
+        const facets = this.#tracker.formsOf(scheduled);
+        return facets === null ? [] : [storedFormsOf(scheduled, facets)];
       }),
     );
     await writeChanges(tx, held, this.#deps.links);
@@ -283,14 +285,14 @@ function openOf(
 function shapeOf(
   stored: StoredForms | undefined,
   open: StoredAnomaly | null,
-  watched: ScheduledMonitor,
+  scheduled: ScheduledMonitor,
   { regions: heard }: LatencyState,
 ): ShapeState {
   const goesOn = open && {
     beganAtMs: open.beganAtMs,
     regions: new Set([...heard.keys(), ...Object.keys(open.regions)]),
   };
-  return restoredShape(formsOf(stored, watched), goesOn, anomalyPolicyOf(watched.definition));
+  return restoredShape(formsOf(stored, scheduled), goesOn, anomalyPolicyOf(scheduled.definition));
 }
 
 const storedFormsOf = (

@@ -23,22 +23,22 @@ export interface RoundSamples {
 }
 
 export function judgeLatency(
-  watched: ScheduledMonitor,
+  scheduled: ScheduledMonitor,
   known: Baselines,
   { latencies }: RoundSamples,
   atMs: number,
 ): AnomalyChange | null {
   if (known.latency === null) return null;
-  const rules = anomalyPolicyOf(watched.definition);
+  const rules = anomalyPolicyOf(scheduled.definition);
   const { state, change } = observeRound(known.latency, atMs, latencies, rules);
   known.latency = state;
-  if (change === 'ended') return ending(watched, 'latency', atMs, 'usual');
+  if (change === 'ended') return ending(scheduled, 'latency', atMs, 'usual');
   if (change !== 'began') return null;
   const seen = outliersOf(state);
   return {
     end: null,
     kind: 'latency',
-    watched,
+    scheduled,
     atMs,
     reason: latencyWords(seen),
     z: middleOf(seen)?.z ?? null,
@@ -47,22 +47,22 @@ export function judgeLatency(
 }
 
 export function judgeShape(
-  watched: ScheduledMonitor,
+  scheduled: ScheduledMonitor,
   known: Baselines,
   { forms }: RoundSamples,
   atMs: number,
 ): AnomalyChange | null {
-  const rules = anomalyPolicyOf(watched.definition);
+  const rules = anomalyPolicyOf(scheduled.definition);
   const { state, change } = observeForms(known.shape, atMs, forms, rules);
   known.shape = state;
-  if (change === 'ended') return ending(watched, 'shape', atMs, 'usual');
-  if (change === 'accepted') return ending(watched, 'shape', atMs, 'accepted');
+  if (change === 'ended') return ending(scheduled, 'shape', atMs, 'usual');
+  if (change === 'accepted') return ending(scheduled, 'shape', atMs, 'accepted');
   if (change !== 'began') return null;
   const seen = oddFormsOf(state);
   return {
     end: null,
     kind: 'shape',
-    watched,
+    scheduled,
     atMs,
     reason: shapeWords(seen, state.facets),
     z: null,

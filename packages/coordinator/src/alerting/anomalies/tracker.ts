@@ -60,7 +60,7 @@ interface Followed {
 
 /** Shapes that have changed since they were last saved. */
 export interface UnsavedForms {
-  readonly watched: ScheduledMonitor;
+  readonly scheduled: ScheduledMonitor;
   readonly facets: Facets;
   readonly formChanges: number;
 }
@@ -98,7 +98,7 @@ export class AnomalyTracker {
       const form = formOf(response);
       if (form !== null) followed.round.forms.push({ region, form });
     }
-    for (const { watched, effect } of rounds) this.#close(watched, effect.round.id);
+    for (const { scheduled, effect } of rounds) this.#close(scheduled, effect.round.id);
   }
 
   /** Null until the history is loaded, or if detection is off. */
@@ -147,9 +147,9 @@ export class AnomalyTracker {
   /** Changed shapes that were last saved at or before `storedByMs`. */
   unsaved(storedByMs: number, limit: number): UnsavedForms[] {
     const isOldEnough = (followed: Followed): boolean => followed.formsStoredAtMs <= storedByMs;
-    return this.#some(this.#unsaved, limit, isOldEnough).map((watched) => {
-      const formChanges = this.#followed.get(watched.definition.id)?.formChanges ?? 0;
-      return { watched, facets: this.formsOf(watched) ?? {}, formChanges };
+    return this.#some(this.#unsaved, limit, isOldEnough).map((scheduled) => {
+      const formChanges = this.#followed.get(scheduled.definition.id)?.formChanges ?? 0;
+      return { scheduled, facets: this.formsOf(scheduled) ?? {}, formChanges };
     });
   }
 
@@ -166,11 +166,11 @@ export class AnomalyTracker {
 
   /** Marks these shapes as saved. */
   saved(forms: readonly UnsavedForms[], atMs: number): void {
-    for (const { watched, formChanges } of forms) {
-      const followed = this.#followed.get(watched.definition.id);
-      if (followed?.checkDigest !== watched.checkDigest) continue;
+    for (const { scheduled, formChanges } of forms) {
+      const followed = this.#followed.get(scheduled.definition.id);
+      if (followed?.checkDigest !== scheduled.checkDigest) continue;
       followed.formsStoredAtMs = atMs;
-      if (followed.formChanges === formChanges) this.#unsaved.delete(watched.definition.id);
+      if (followed.formChanges === formChanges) this.#unsaved.delete(scheduled.definition.id);
     }
   }
 
@@ -205,15 +205,15 @@ export class AnomalyTracker {
       if (found.length >= limit) break;
       const followed = this.#followed.get(id);
       if (followed === undefined || !test(followed)) continue;
-      const watched = this.#scheduler.get(id);
-      if (watched?.checkDigest === followed.checkDigest) found.push(watched);
+      const scheduled = this.#scheduler.get(id);
+      if (scheduled?.checkDigest === followed.checkDigest) found.push(scheduled);
     }
     return found;
   }
 
-  #follow(watched: ScheduledMonitor | undefined): Followed | null {
-    if (watched === undefined || !isFollowed(watched.definition)) return null;
-    const { definition, checkDigest } = watched;
+  #follow(scheduled: ScheduledMonitor | undefined): Followed | null {
+    if (scheduled === undefined || !isFollowed(scheduled.definition)) return null;
+    const { definition, checkDigest } = scheduled;
     const known = this.#followed.get(definition.id);
     if (known?.checkDigest === checkDigest) return known;
     const followed: Followed = {
@@ -249,8 +249,8 @@ export class AnomalyTracker {
     });
   }
 
-  #close(watched: ScheduledMonitor, id: Uuid7): void {
-    const { definition, checkDigest } = watched;
+  #close(scheduled: ScheduledMonitor, id: Uuid7): void {
+    const { definition, checkDigest } = scheduled;
     const followed = this.#followed.get(definition.id);
     if (followed?.round?.id !== id || followed.checkDigest !== checkDigest) return;
     const { round } = followed;
@@ -259,9 +259,9 @@ export class AnomalyTracker {
     update(followed, (known) => {
       const { facets } = known.shape;
       if (isLookedFor(definition, 'latency'))
-        this.changes.add(judgeLatency(watched, known, round, atMs));
+        this.changes.add(judgeLatency(scheduled, known, round, atMs));
       if (isLookedFor(definition, 'shape'))
-        this.changes.add(judgeShape(watched, known, round, atMs));
+        this.changes.add(judgeShape(scheduled, known, round, atMs));
       if (known.shape.facets === facets) return;
       followed.formChanges += 1;
       this.#unsaved.add(definition.id);

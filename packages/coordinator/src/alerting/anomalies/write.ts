@@ -20,7 +20,7 @@ export async function writeChanges(
     if (sinceMs === null) continue;
     const message = messageOf(change, sinceMs, apiUrl);
     events.push(eventOf(change, message));
-    const { definition } = change.watched;
+    const { definition } = change.scheduled;
     if (change.end !== null || anomalyModeOf(definition, change.kind) === 'alert') {
       await reportAnomaly(tx, definition, message, apiUrl);
     }
@@ -30,8 +30,8 @@ export async function writeChanges(
 
 /** Returns the anomaly's start time, or null if the write changed nothing. */
 async function writeChange(tx: Queryable, change: AnomalyChange): Promise<number | null> {
-  const { kind, watched, atMs: beganAtMs, reason: summary, z, regions } = change;
-  const { definition, checkDigest } = watched;
+  const { kind, scheduled, atMs: beganAtMs, reason: summary, z, regions } = change;
+  const { definition, checkDigest } = scheduled;
   if (change.end !== null) {
     return (await deleteAnomaly(tx, definition.id, kind))?.getTime() ?? null;
   }
@@ -40,16 +40,16 @@ async function writeChange(tx: Queryable, change: AnomalyChange): Promise<number
 }
 
 function messageOf(change: AnomalyChange, sinceMs: number, apiUrl: string): AnomalyMessage {
-  const { end, kind, watched, atMs, reason } = change;
-  const { definition } = watched;
+  const { end, kind, scheduled, atMs, reason } = change;
+  const { definition } = scheduled;
   const regions = Object.keys(change.regions).toSorted();
   return anomalyMessageOf({ end, kind, definition, atMs, sinceMs, reason, regions }, apiUrl);
 }
 
 function eventOf(
-  { kind, watched, atMs, reason }: AnomalyChange,
+  { kind, scheduled, atMs, reason }: AnomalyChange,
   { type }: AnomalyMessage,
 ): LiveEvent {
   const at = formatTimestamp(atMs);
-  return { type, at, monitor: watched.definition.id, kind, summary: reason };
+  return { type, at, monitor: scheduled.definition.id, kind, summary: reason };
 }

@@ -52,10 +52,10 @@ export class CauseAnalyser {
 
   observe({ incidents, results }: Pick<Decisions, 'incidents' | 'results'>): void {
     const nowMs = this.#deps.clock();
-    for (const { watched, effect } of incidents) {
+    for (const { scheduled, effect } of incidents) {
       if (effect.step !== 'open' || this.#due.size >= MAX_INCIDENTS) continue;
       const times = NEIGHBOURS_MS.map((ms) => nowMs + ms);
-      this.#due.set(watched.definition.id, { incident: effect.incident.id, times });
+      this.#due.set(scheduled.definition.id, { incident: effect.incident.id, times });
     }
     for (const { result, counted } of results) {
       if (counted || result.v === 1 || result.findings === undefined) continue;

@@ -45,7 +45,7 @@ export async function explain(db: Queryable, opened: Opened, around: Around): Pr
   const { id, monitor, votes, regions } = opened;
   const first = await selectFirstFailed(db, monitor.id, id);
   const failedAtMs = uuid7Time(first);
-  const addresses = addressesOf(votes);
+  const addresses = listAddresses(votes);
   const scene: Scene = {
     failedAtMs,
     witnesses: regions.map((region) => witnessOf(region, opened)),
@@ -60,7 +60,7 @@ export async function explain(db: Queryable, opened: Opened, around: Around): Pr
 }
 
 /** The addresses probed by the regions that voted down. */
-function addressesOf(votes: readonly Result[]): string[] {
+function listAddresses(votes: readonly Result[]): string[] {
   const down = votes.filter(({ outcome }) => outcome === 'down');
   return [...new Set(down.flatMap(({ response }) => response?.address ?? []))];
 }

@@ -33,19 +33,25 @@ export class IncidentAnnouncer implements Announcer {
     const around = opening.length === 0 ? null : await lookAround(tx, this.#clock());
     return async (step, results) => {
       if (step.effect.step !== 'open' || around === null) return summarise(step, results);
-      return explainOpening(tx, step, results, good.get(step.watched.definition.id) ?? [], around);
+      return explainOpening(
+        tx,
+        step,
+        results,
+        good.get(step.scheduled.definition.id) ?? [],
+        around,
+      );
     };
   }
 
   async queueAlert(tx: Queryable, step: Step, summary: IncidentSummary): Promise<void> {
-    const { watched, effect } = step;
+    const { scheduled, effect } = step;
     const { id } = effect.incident;
     const opened = effect.step === 'open' ? null : await selectIncident(tx, id);
     const { regionsDown } = summary;
     await insertAlertEvents(tx, [
       {
         step: ALERT_STEPS[effect.step],
-        facts: incidentFacts(watched.definition, { id, verdict: effect.verdict, regionsDown }),
+        facts: incidentFacts(scheduled.definition, { id, verdict: effect.verdict, regionsDown }),
         message: announcementOf(step, summary, opened?.summary ?? summary, this.#links),
       },
     ]);
@@ -53,10 +59,10 @@ export class IncidentAnnouncer implements Announcer {
 }
 
 /** The last good results are needed only when an incident opens. */
-function beforeOpening({ watched, effect }: Step): Before[] {
+function beforeOpening({ scheduled, effect }: Step): Before[] {
   const [first] = effect.rounds;
   if (effect.step !== 'open' || first === undefined) return [];
-  return [{ monitor: watched.definition.id, round: first.id }];
+  return [{ monitor: scheduled.definition.id, round: first.id }];
 }
 
 /** The summary with the likely cause. `good`: the regions' results from when the monitor was last up. */
@@ -70,6 +76,6 @@ async function explainOpening(
   const summary = summarise(step, results, good);
   const { id } = step.effect.incident;
   const votes = results.flatMap(({ result }) => (result.round === id ? [result] : []));
-  const opened = { id, monitor: step.watched.definition, regions: summary.regions, votes, good };
+  const opened = { id, monitor: step.scheduled.definition, regions: summary.regions, votes, good };
   return { ...summary, explanation: await explain(tx, opened, around) };
 }

@@ -24,7 +24,7 @@ import {
 } from '../../platform/store/incidents.ts';
 import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
-import { amendmentOf } from '../../core/signing/amendment.ts';
+import { signAmendment } from '../../core/signing/amendment.ts';
 import { extendChain, selectChain } from '../../core/signing/chain-table.ts';
 import type { RingReference } from '../../core/signing/record.ts';
 import { logSigned } from '../../core/signing/documents.ts';
@@ -116,7 +116,7 @@ export class Closings {
     const tx = this.#tx;
     const chain = await selectChain(tx, incident.id);
     const reason = reasonOf(why);
-    const record = amendmentOf(chain.last, reason, this.#deps);
+    const record = signAmendment(chain.last, reason, this.#deps);
     const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#deps.clock(), incident.openedAtMs);
     const closed = { ...incident, resolvedAtMs };
     await resolveIncident(tx, incident.id, incident.verdict, resolvedAtMs);

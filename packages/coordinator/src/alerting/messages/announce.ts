@@ -63,14 +63,14 @@ const TYPES = {
  * the monitor was last up.
  */
 export function summarise(
-  { watched, effect }: About<IncidentEffect>,
+  { scheduled, effect }: About<IncidentEffect>,
   results: readonly StoredResult[],
   good: readonly Result[] = [],
 ): IncidentSummary {
   const last = effect.rounds.at(-1);
   return {
-    monitorName: watched.definition.name,
-    target: targetOf(watched.definition.check),
+    monitorName: scheduled.definition.name,
+    target: targetOf(scheduled.definition.check),
     regionsDown: (last?.votes ?? [])
       .filter(({ vote }) => vote === 'down')
       .map(({ region }) => region)
@@ -84,12 +84,12 @@ export function summarise(
 
 /** `summary` describes this step's round, `opened` the round that opened the incident. */
 export function announcementOf(
-  { watched, effect }: About<IncidentEffect>,
+  { scheduled, effect }: About<IncidentEffect>,
   summary: IncidentSummary,
   opened: IncidentSummary,
   { apiUrl, traceUrlTemplate, dashboardUrlTemplate }: LinkSettings,
 ): IncidentMessage {
-  const { definition } = watched;
+  const { definition } = scheduled;
   const isOver = effect.step === 'resolve';
   const { failureClass, dissent, changes } = (isOver ? opened : summary).insight ?? NO_INSIGHT;
   const last = effect.rounds.at(-1);

@@ -96,8 +96,9 @@ export class SelfMonitoring implements OwnState {
       ...keyRings.voters.map(({ agent }) => ({
         name: `agent ${agent}`,
         startedAtMs: roster.status(agent)?.startedAtMs ?? 0,
-        shortages: roster.shortagesOf(agent)?.filter((one) => !this.#shortages.covers(one)) ?? null,
-        covered: roster.shortagesOf(agent)?.filter((one) => this.#shortages.covers(one)) ?? [],
+        shortages:
+          roster.listShortages(agent)?.filter((one) => !this.#shortages.covers(one)) ?? null,
+        covered: roster.listShortages(agent)?.filter((one) => this.#shortages.covers(one)) ?? [],
       })),
     ];
   }

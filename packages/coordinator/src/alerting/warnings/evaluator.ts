@@ -81,15 +81,15 @@ export class WarningEvaluator {
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
     const { scheduler } = this.#deps;
     for (const { result, counted } of results) {
-      const watched = scheduler.get(result.monitor);
-      if (watched?.checkDigest !== result.check || (result.final && !counted)) continue;
-      const followed = this.#follow(watched);
+      const scheduled = scheduler.get(result.monitor);
+      if (scheduled?.checkDigest !== result.check || (result.final && !counted)) continue;
+      const followed = this.#follow(scheduled);
       // Not `push`: the list has grown old, and even as garbage it would keep the result until a full collection.
       if (followed.results.length < MAX_RESULTS) followed.results = [...followed.results, result];
     }
-    for (const { watched, effect } of rounds) {
-      const now = scheduler.get(watched.definition.id);
-      if (now?.definition === watched.definition) this.#close(now, effect.round);
+    for (const { scheduled, effect } of rounds) {
+      const now = scheduler.get(scheduled.definition.id);
+      if (now?.definition === scheduled.definition) this.#close(now, effect.round);
     }
     if (!this.#isIdle || this.#unloaded.size + this.#changes.size === 0) return;
     this.#isIdle = false;
@@ -105,13 +105,13 @@ export class WarningEvaluator {
     return followed;
   }
 
-  #close(watched: ScheduledMonitor, round: Round['round']): void {
-    const followed = this.#follow(watched);
+  #close(scheduled: ScheduledMonitor, round: Round['round']): void {
+    const followed = this.#follow(scheduled);
     const results = followed.results.filter((result) => result.round === round.id);
     followed.results = followed.results.filter((result) => result.round > round.id);
     const seen = {
-      monitor: watched.definition,
-      state: watched.state,
+      monitor: scheduled.definition,
+      state: scheduled.state,
       round,
       results,
       addresses: this.#addresses,

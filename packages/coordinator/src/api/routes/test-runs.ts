@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { openSecrets } from '../../manage/monitors/monitor-secrets.ts';
 import { prepareCheck } from '../../manage/monitors/monitors.ts';
-import { membersOf } from '../../core/rounds/scheduler.ts';
+import { listMembers } from '../../core/rounds/scheduler.ts';
 import { reachFor } from '../http/access/auth.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
@@ -101,7 +101,7 @@ async function prepare(
   }
   const stored = secretsOf === undefined ? null : await secretsOwner(database, caller, secretsOf);
   const secrets = openSecrets(prepared, stored, secretBox);
-  const named = membersOf(prepared.definition, keyRings.members);
+  const named = listMembers(prepared.definition, keyRings.members);
   const unable = roster.unable(check);
   const able = named.filter(({ region }) => !unable.has(region));
   // As in rounds: if no region supports the check, all get a job and report that.

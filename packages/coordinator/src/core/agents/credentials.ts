@@ -54,7 +54,7 @@ export class Credentials {
   }
 
   /** The name in a credential that this network issued and that has not expired. */
-  holderOf(credential: string): string | null {
+  findHolder(credential: string): string | null {
     this.#account ??= accountOf(this.#deps.accountSeed);
     return holderOf(credential, this.#account, this.#brokerNowMs());
   }

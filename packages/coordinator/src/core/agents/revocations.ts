@@ -36,7 +36,7 @@ export class Revocations {
   }
 
   /** `unknown`: never enrolled, or the key ring has just changed; a later keepalive gets the answer. */
-  standingOf({ agent, credential }: Beat): 'enrolled' | 'revoked' | 'unknown' {
+  checkStanding({ agent, credential }: Beat): 'enrolled' | 'revoked' | 'unknown' {
     const { ring } = this.#deps.keyRings;
     if (!ring.hasAgent(agent)) return this.#removedNow().agents.has(agent) ? 'revoked' : 'unknown';
     if (credential === undefined) return 'enrolled';

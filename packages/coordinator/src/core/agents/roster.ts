@@ -75,7 +75,7 @@ export class AgentRoster {
       bus,
       (beat) => {
         const now = clock();
-        const standing = this.#revocations.standingOf(beat);
+        const standing = this.#revocations.checkStanding(beat);
         if (standing !== 'revoked') this.#note(beat, now);
         if (standing === 'enrolled') this.onKeepalive?.(beat, now);
         if (standing === 'enrolled' && beat.missingChecks !== undefined) {
@@ -154,7 +154,7 @@ export class AgentRoster {
    * Picks one agent for a job while a revoked agent could read the region's subject, or if only some
    * can run it; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
    */
-  recipientOf({ region, round, issuedAt, check: { definition } }: Job): string | null {
+  chooseAgent({ region, round, issuedAt, check: { definition } }: Job): string | null {
     const isExposed = this.#revocations.isExposed(region);
     if (!isExposed && !needsProgram(definition)) return null;
     const agents = this.#deps.keyRings.ring
@@ -185,7 +185,7 @@ export class AgentRoster {
   }
 
   /** Null until its first keepalive to this coordinator. */
-  shortagesOf(agent: string): readonly Shortage[] | null {
+  listShortages(agent: string): readonly Shortage[] | null {
     const beat = this.#beats.get(agent);
     return beat === undefined ? null : (beat.shortages ?? []);
   }
@@ -212,11 +212,11 @@ export class AgentRoster {
     return [...new Set(beats.flatMap(({ noBrowser }) => noBrowser ?? []))];
   }
 
-  browserLackOf(agent: string): string | null {
+  whyNoBrowser(agent: string): string | null {
     return this.#beats.get(agent)?.noBrowser ?? null;
   }
 
-  pluginsOf(agent: string): readonly string[] {
+  listPlugins(agent: string): readonly string[] {
     return this.#beats.get(agent)?.plugins ?? [];
   }
 
@@ -233,7 +233,7 @@ export class AgentRoster {
     return !this.#lacking([WARN_ABILITY]).has(region);
   }
 
-  addressesOf(agent: string): readonly string[] {
+  listAddresses(agent: string): readonly string[] {
     return this.#beats.get(agent)?.addresses ?? [];
   }
 

@@ -30,7 +30,7 @@ export interface DispatchContext extends Sender {
   /** Shards whose results reach the sender. */
   readonly held?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
-  readonly knowsCheck?: (region: string, watched: ScheduledMonitor) => boolean;
+  readonly knowsCheck?: (region: string, scheduled: ScheduledMonitor) => boolean;
   /** This turn's results. Absent for jobs whose failures are not investigated. */
   readonly results?: readonly Pick<ResultRow, 'result'>[];
 }
@@ -63,36 +63,36 @@ export function holdMs(intervalMs: number, expiresInMs: number, atMs = 0): numbe
   return Math.floor(Math.min(longestMs, intervalMs / 10, expiresInMs / 2));
 }
 
-export function jobsOf(
-  { watched, effect }: About<Ask>,
+export function buildJobs(
+  { scheduled, effect }: About<Ask>,
   context: Omit<DispatchContext, 'bus' | 'log' | 'roster'> &
     Partial<Pick<DispatchContext, 'roster'>>,
 ): Job[] {
   const { network, coordinator, recheckCanaries = false, held, results } = context;
-  const isFirst = results !== undefined && isWell(watched.state) && effect.early !== 'ahead';
+  const isFirst = results !== undefined && isWell(scheduled.state) && effect.early !== 'ahead';
   // A late primary may be unable to connect, and says so only after the others have answered.
   const tracePath =
     isFirst &&
-    watched.state.round !== null &&
+    scheduled.state.round !== null &&
     (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
-  const { warn } = watched.definition;
+  const { warn } = scheduled.definition;
   return effect.regions.map((region) => ({
     v: 1,
     network,
     round: effect.round,
-    monitor: watched.definition.id,
+    monitor: scheduled.definition.id,
     region,
-    shard: answerShard(effect, watched, held),
+    shard: answerShard(effect, scheduled, held),
     phase: effect.phase,
     issuedAt,
     coordinator,
     expiresInMs: effect.expiresInMs,
     ...(effect.phase === 'primary'
-      ? { holdMs: holdMs(watched.definition.intervalMs, effect.expiresInMs, effect.at) }
+      ? { holdMs: holdMs(scheduled.definition.intervalMs, effect.expiresInMs, effect.at) }
       : {}),
-    check: { digest: watched.checkDigest, definition: watched.definition.check },
-    secrets: watched.secrets,
+    check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
+    secrets: scheduled.secrets,
     ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),
@@ -102,7 +102,7 @@ export function jobsOf(
 }
 
 /** True until a round fails. Only the first failing round is investigated. */
-function isWell({ standing, streak, incident }: About<Ask>['watched']['state']): boolean {
+function isWell({ standing, streak, incident }: MonitorState): boolean {
   return incident === null && streak === null && (standing ?? 'up') === 'up';
 }
 
@@ -119,10 +119,10 @@ export function dispatch(asks: readonly About<Ask>[], context: DispatchContext):
   const { bus, roster, log, knowsCheck } = context;
   const short = new Map<string, ShortJob[]>();
   for (const ask of asks) {
-    for (const job of jobsOf(ask, context)) {
+    for (const job of buildJobs(ask, context)) {
       const { region } = job;
-      const agent = roster.recipientOf(job);
-      if (agent === null && isRoutine(ask) && knowsCheck?.(region, ask.watched) === true) {
+      const agent = roster.chooseAgent(job);
+      if (agent === null && isRoutine(ask) && knowsCheck?.(region, ask.scheduled) === true) {
         const jobs = short.get(region) ?? [];
         jobs.push({ ...job, check: job.check.digest });
         short.set(region, jobs);
@@ -139,17 +139,17 @@ export function dispatch(asks: readonly About<Ask>[], context: DispatchContext):
 }
 
 /** The first job of a healthy monitor's round. Confirmation never waits for a definition. */
-function isRoutine({ watched: { state } }: About<Ask>): boolean {
+function isRoutine({ scheduled: { state } }: About<Ask>): boolean {
   return state.round === null && state.verdict === 'up' && isWell(state);
 }
 
 /** Sends the full job to an agent that got a short one, if the round still awaits its region. */
 export function dispatchAgain(
-  watched: ScheduledMonitor,
+  scheduled: ScheduledMonitor,
   { agent, region }: { readonly agent: string; readonly region: string },
   context: DispatchContext,
 ): void {
-  const { round, config } = watched.state;
+  const { round, config } = scheduled.state;
   if (round === null || !round.asked.includes(region)) return;
   if (round.votes.some((vote) => vote.region === region)) return;
   const effect: Ask = {
@@ -160,7 +160,7 @@ export function dispatchAgain(
     at: round.askedAt,
     expiresInMs: config.jobMs,
   };
-  for (const job of jobsOf({ watched, effect }, context)) sendWhole(job, agent, context);
+  for (const job of buildJobs({ scheduled, effect }, context)) sendWhole(job, agent, context);
 }
 
 function sendWhole(job: Job, agent: string | null, { bus, log }: DispatchContext): void {

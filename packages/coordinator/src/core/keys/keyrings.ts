@@ -182,7 +182,7 @@ export async function loadKeyRings(
   requireNetwork(root.network, network, files.rootFile);
   // Verify the file before storing it, and the stored versions before using them.
   verifyKeyRings(offered, root, nodeVerifier);
-  const rows = offered.map(rowOf);
+  const rows = offered.map(toStoredRing);
   await insertKeyRings(database, rows);
   const stored = await selectKeyRings(database);
   requireSameHistory(rows, stored, files.keyringFile);
@@ -195,7 +195,7 @@ export async function loadKeyRings(
   );
 }
 
-export function rowOf(envelope: Envelope, index: number): StoredKeyRing {
+export function toStoredRing(envelope: Envelope, index: number): StoredKeyRing {
   const digest = digestOf(payloadOf(envelope, PAYLOAD_TYPES.keyring));
   return { version: index + 1, digest, envelope };
 }

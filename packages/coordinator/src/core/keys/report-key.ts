@@ -44,7 +44,7 @@ export class ReportKey {
   /** Reloads changed files. Throws like `loadSigner`, and then keeps the loaded keys. */
   refresh(): void {
     for (const file of [this.#file, `${this.#file}.before`]) {
-      const stamp = stampOf(file);
+      const stamp = readFileStamp(file);
       if (stamp === null || stamp === this.#loaded.get(file)?.stamp) continue;
       this.#loaded.set(file, { stamp, signer: loadSigner(file) });
     }
@@ -122,7 +122,7 @@ export class ReportKey {
   }
 }
 
-function stampOf(file: string): string | null {
+function readFileStamp(file: string): string | null {
   const found = statSync(file, { throwIfNoEntry: false });
   return found === undefined ? null : `${found.ino} ${found.mtimeMs} ${found.size}`;
 }

@@ -7,7 +7,7 @@ import type { CycleStats } from './cycle-stats.ts';
 import { isFinal, type Intake } from '../votes/verify-batch.ts';
 import type { HeartbeatVoter } from './plug-ins.ts';
 import { committed, refused, refusedUnopened } from '../votes/receipts.ts';
-import { refusalOf, type Observation } from '../votes/observations.ts';
+import { observeRejection, type Observation } from '../votes/observations.ts';
 
 export interface BatchAnswersDeps {
   readonly bus: Bus;
@@ -44,7 +44,7 @@ export class BatchAnswers {
     stats.refusedBatches += 1;
     log.warn({ agent: received.agent, code: error.code, err: error }, 'batch refused');
     if (!isFinal(error)) return [];
-    onSeen([refusalOf(received, error)]);
+    onSeen([observeRejection(received, error)]);
     return refusedUnopened(received.agent, received.message, error) ?? [];
   }
 

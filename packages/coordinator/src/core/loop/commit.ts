@@ -8,7 +8,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../votes/decide.ts';
 import type { About, IncidentEffect } from '../rounds/effects.ts';
 import type { Lost } from './shard-ownership.ts';
-import { eventsOf } from './live-events.ts';
+import { listLiveEvents } from './live-events.ts';
 import type { Announcer, Summarise } from './plug-ins.ts';
 import { extendChain, selectChain } from '../signing/chain-table.ts';
 import { appendToLog, type Loggable } from '../signing/log.ts';
@@ -120,7 +120,7 @@ async function writeIncidents(
     await appendToLog(tx, [...heads, ...records.flatMap((record) => loggable(record, context))]);
     await requireNewestRing(tx, context.ring.version);
   }
-  await insertEvents(tx, eventsOf(decisions));
+  await insertEvents(tx, listLiveEvents(decisions));
 }
 
 /**
@@ -132,10 +132,10 @@ async function requireNewestRing(tx: Queryable, version: number): Promise<void> 
 }
 
 function roundRows(decisions: Decisions): Parameters<typeof insertRounds>[1] {
-  return decisions.rounds.map(({ watched, effect: { round } }) => ({
+  return decisions.rounds.map(({ scheduled, effect: { round } }) => ({
     id: round.id,
-    monitor: watched.definition.id,
-    revision: watched.revision,
+    monitor: scheduled.definition.id,
+    revision: scheduled.revision,
     openedAtMs: round.openedAt,
     closedAtMs: round.closedAt,
     verdict: round.verdict,
@@ -148,9 +148,9 @@ function roundRows(decisions: Decisions): Parameters<typeof insertRounds>[1] {
 /** State is persisted only when a round closes; an open round is not worth storing. */
 function stateRows(decisions: Decisions): Parameters<typeof upsertStates>[1] {
   const lastRound = new Map(
-    decisions.rounds.map(({ watched, effect }) => [
-      watched.definition.id,
-      { shard: watched.shard, lastRoundAtMs: effect.round.closedAt },
+    decisions.rounds.map(({ scheduled, effect }) => [
+      scheduled.definition.id,
+      { shard: scheduled.shard, lastRoundAtMs: effect.round.closedAt },
     ]),
   );
   return [...lastRound].flatMap(([monitor, last]) => {
@@ -174,9 +174,9 @@ async function unwatchedMeanwhile(
   tx: Queryable,
   incidents: Decisions['incidents'],
 ): Promise<string[]> {
-  const ids = incidents.map(({ watched }) => watched.definition.id);
+  const ids = incidents.map(({ scheduled }) => scheduled.definition.id);
   const there = await holdMonitors(tx, ids);
-  return incidents.flatMap(({ watched: { definition, shard } }) =>
+  return incidents.flatMap(({ scheduled: { definition, shard } }) =>
     there.get(definition.id) === shard ? [] : [definition.id],
   );
 }
@@ -243,14 +243,14 @@ function recordingTime(
 
 async function writeIncident(
   tx: Queryable,
-  { watched, effect }: About<IncidentEffect>,
+  { scheduled, effect }: About<IncidentEffect>,
   summary: IncidentSummary,
 ): Promise<void> {
   const { id, kind, openedAt } = effect.incident;
   if (effect.step === 'open') {
     await insertIncident(tx, {
       id,
-      monitor: watched.definition.id,
+      monitor: scheduled.definition.id,
       kind,
       verdict: effect.verdict,
       summary,

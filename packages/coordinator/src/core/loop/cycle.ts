@@ -26,11 +26,11 @@ import type { Lender } from '../rounds/round-members.ts';
 import type { JobSender } from './job-sender.ts';
 import type { ReportKey } from '../keys/report-key.ts';
 import { RingSuperseded, type KeyRings, type KeyRingSnapshot } from '../keys/keyrings.ts';
-import { takeIn, type ReceivedBatch } from '../votes/verify-batch.ts';
+import { verifyBatch, type ReceivedBatch } from '../votes/verify-batch.ts';
 import { Isolation, isPassing, type Turn } from './isolation.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { Brake, HeartbeatVoter, Quarantine } from './plug-ins.ts';
-import { observationsOf, type Observation } from '../votes/observations.ts';
+import { listObservations, type Observation } from '../votes/observations.ts';
 import { TurnWriter } from './turn-writer.ts';
 import { UnknownLimit } from '../rounds/unknown-limit.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
@@ -223,7 +223,7 @@ export class Cycle {
     this.stats.waitingUnknown = this.#unknownLimit.waiting;
     return {
       keys,
-      intakes: received.map((batch) => takeIn(batch, keys.ring)),
+      intakes: received.map((batch) => verifyBatch(batch, keys.ring)),
       due,
       atMs,
     };
@@ -248,7 +248,7 @@ export class Cycle {
     return {
       ...turn,
       keys,
-      intakes: turn.intakes.map(({ received }) => takeIn(received, keys.ring)),
+      intakes: turn.intakes.map(({ received }) => verifyBatch(received, keys.ring)),
     };
   }
 
@@ -311,7 +311,7 @@ export class Cycle {
     scheduler.reschedule(due.filter((id) => !decisions.states.has(id)));
     this.#unknownLimit.note(decisions);
     countTurn(this.stats, decisions);
-    this.#deps.onSeen(observationsOf(decisions));
+    this.#deps.onSeen(listObservations(decisions));
     this.#deps.onDecided(decisions);
     this.#deps.quarantine.observe(decisions.results);
     this.#deps.brake.observe(decisions.rounds);
@@ -327,6 +327,6 @@ export class Cycle {
   }
 }
 
-function isHeartbeat({ watched }: About<Ask>): boolean {
-  return !isProbed(watched.definition.check);
+function isHeartbeat({ scheduled }: About<Ask>): boolean {
+  return !isProbed(scheduled.definition.check);
 }

@@ -53,8 +53,8 @@ export class JobSender {
     if (voter === undefined) return;
     const context = this.#context(brake.sinceMs);
     for (const id of new Set(monitors)) {
-      const watched = scheduler.get(id);
-      if (watched !== undefined) dispatchAgain(watched, voter, context);
+      const scheduled = scheduler.get(id);
+      if (scheduled !== undefined) dispatchAgain(scheduled, voter, context);
     }
   }
 

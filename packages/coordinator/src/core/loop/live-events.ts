@@ -8,32 +8,32 @@ const TYPES = {
   resolve: 'incident.resolved',
 } as const;
 
-export function eventsOf(decisions: Decisions): LiveEvent[] {
-  const latencies = latenciesOf(decisions);
+export function listLiveEvents(decisions: Decisions): LiveEvent[] {
+  const latencies = indexLatencies(decisions);
   return [
-    ...decisions.votes.map(({ watched, effect }): LiveEvent => {
+    ...decisions.votes.map(({ scheduled, effect }): LiveEvent => {
       const { round, region, agent, vote } = effect;
       const at = formatTimestamp(effect.at);
-      const monitor = watched.definition.id;
+      const monitor = scheduled.definition.id;
       const latencyUs = latencies.get(`${round}/${agent}`) ?? null;
       return { type: 'vote.cast', at, monitor, round, region, agent, vote, latencyUs };
     }),
-    ...decisions.verdicts.map(({ watched, effect }): LiveEvent => {
+    ...decisions.verdicts.map(({ scheduled, effect }): LiveEvent => {
       const { round, from, to } = effect;
       const at = formatTimestamp(effect.at);
-      return { type: 'verdict.changed', at, monitor: watched.definition.id, round, from, to };
+      return { type: 'verdict.changed', at, monitor: scheduled.definition.id, round, from, to };
     }),
-    ...decisions.incidents.map(({ watched, effect }): LiveEvent => {
+    ...decisions.incidents.map(({ scheduled, effect }): LiveEvent => {
       const { step, verdict, incident } = effect;
       const at = formatTimestamp(effect.at);
-      const monitor = watched.definition.id;
+      const monitor = scheduled.definition.id;
       return { type: TYPES[step], at, incident: incident.id, monitor, verdict };
     }),
   ];
 }
 
 /** Latencies of counted results by round and agent. Skips 0, which means no probe ran. */
-function latenciesOf({ results }: Decisions): Map<string, number> {
+function indexLatencies({ results }: Decisions): Map<string, number> {
   return new Map(
     results.flatMap(({ result: { round, agent, phases }, counted }): [string, number][] =>
       counted && phases.totalUs > 0 ? [[`${round}/${agent}`, phases.totalUs]] : [],

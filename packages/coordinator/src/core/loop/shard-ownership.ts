@@ -16,7 +16,7 @@ import { DUTY_SHARD } from '@trustmonitor/protocol';
 import type { CycleStats } from './cycle-stats.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
-import { takeUp, type Scheduler } from '../rounds/scheduler.ts';
+import { trySchedule, type Scheduler } from '../rounds/scheduler.ts';
 import type { LeaderTasks } from '../../platform/leases/leader-tasks.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
@@ -149,7 +149,8 @@ export class ShardOwnership {
     scheduler.forgetShard(shard);
     // After a split they may still be listed under the parent, and would be dropped with it.
     for (const { definition } of stored) scheduler.forget(definition.id);
-    for (const monitor of stored) stats.missedRounds += takeUp(scheduler, monitor, clock(), log);
+    for (const monitor of stored)
+      stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);
     this.#held.set(shard, epoch);
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.set(shard, subscribe(shard));
@@ -178,6 +179,6 @@ export class ShardOwnership {
     const ours = stored.filter(({ shard }) => this.#held.has(shard));
     const there = new Set(ours.map(({ definition }) => definition.id));
     for (const id of ids) if (!there.has(id)) scheduler.forget(id);
-    for (const monitor of ours) stats.missedRounds += takeUp(scheduler, monitor, clock(), log);
+    for (const monitor of ours) stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);
   }
 }

@@ -15,6 +15,6 @@ export type MonitoringEffect = Extract<
 
 /** An effect with a snapshot of its monitor at decision time. */
 export interface About<E> {
-  readonly watched: ScheduledMonitor;
+  readonly scheduled: ScheduledMonitor;
   readonly effect: E;
 }

@@ -18,7 +18,7 @@ export function isFromOutside({ failure }: Result, check: CheckDefinition): bool
   if (failure?.class === 'blocked_target') return true;
   if (failure?.class !== 'dns_nxdomain' && failure?.class !== 'dns_failure') return false;
   // Only the network's own resolver knows a name such as `nas.lan`.
-  const host = hostOf(check)?.replace(/^\[|[\].]$/g, '');
+  const host = readHost(check)?.replace(/^\[|[\].]$/g, '');
   return host !== undefined && isIP(host) === 0 && !isPublicName(host);
 }
 
@@ -44,7 +44,7 @@ export function readFinding(
   const isInside = isLookUp ? addresses.some(isPrivate) : deciding.every(isPrivate);
   if (isInside) return { finds: 'private' };
   if (!isOwn) return {};
-  const isElsewhere = (url: string): boolean => hostnameOf(url) !== hostOf(check);
+  const isElsewhere = (url: string): boolean => parseHostname(url) !== readHost(check);
   return { finds: response.redirects.some(isElsewhere) ? 'redirected' : 'public' };
 }
 
@@ -63,13 +63,13 @@ export function addressesIn(
 }
 
 export function haveSameHost(one: CheckDefinition, other: CheckDefinition): boolean {
-  return (hostOf(one) ?? targetOf(one)) === (hostOf(other) ?? targetOf(other));
+  return (readHost(one) ?? targetOf(one)) === (readHost(other) ?? targetOf(other));
 }
 
-function hostOf(check: CheckDefinition): string | undefined {
+function readHost(check: CheckDefinition): string | undefined {
   if ('host' in check) return check.host;
-  return 'url' in check ? hostnameOf(check.url) : undefined;
+  return 'url' in check ? parseHostname(check.url) : undefined;
 }
 
-const hostnameOf = (url: string): string | undefined =>
+const parseHostname = (url: string): string | undefined =>
   URL.canParse(url) ? new URL(url).hostname : undefined;

@@ -58,17 +58,17 @@ export function expectedTick(
  * The first round after a tick belongs to it; the engine requested any others. A tick is not missed
  * until its interval has ended.
  */
-export function punctualityOf(
+export function measurePunctuality(
   monitor: Scheduled,
   openedAt: readonly number[],
   { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
 ): Punctuality {
   const { intervalMs } = monitor;
-  const tickOf = (at: number): number => earliestTick(monitor, at);
+  const findTick = (at: number): number => earliestTick(monitor, at);
   const first = new Map<number, number>();
-  for (const at of openedAt) if (!first.has(tickOf(at))) first.set(tickOf(at), at);
-  const wanted = Math.max(0, (tickOf(toMs) - tickOf(fromMs - 1)) / intervalMs - 1);
-  const inTime = [...first.keys()].filter((tick) => tick >= fromMs && tick < tickOf(toMs));
+  for (const at of openedAt) if (!first.has(findTick(at))) first.set(findTick(at), at);
+  const wanted = Math.max(0, (findTick(toMs) - findTick(fromMs - 1)) / intervalMs - 1);
+  const inTime = [...first.keys()].filter((tick) => tick >= fromMs && tick < findTick(toMs));
   const lateness = [...first.values()]
     .map((at) => at - nearestTick(monitor, at))
     .toSorted((a, b) => a - b);

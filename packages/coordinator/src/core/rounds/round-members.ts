@@ -1,7 +1,7 @@
 /** Who takes part in a round: the enrolled regions that can run the check, and borrowed places. */
 import type { CheckDefinition, Member, Monitor, Uuid7 } from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
-import { membersOf } from './scheduler.ts';
+import { listMembers } from './scheduler.ts';
 
 /** Excludes regions from rounds and votes from counting. */
 export interface Guard {
@@ -31,7 +31,7 @@ export function regionsFor(
   const unaware = guard.unaware?.(monitor.check) ?? [];
   const unable = new Set([...(guard.unable?.(monitor.check) ?? []), ...unaware]);
   return {
-    members: ableAmong(membersOf(monitor, enrolled), unable),
+    members: ableAmong(listMembers(monitor, enrolled), unable),
     quarantined: [...guard.regions],
     drained: [...guard.drained, ...unaware],
   };

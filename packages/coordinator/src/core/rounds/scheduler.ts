@@ -66,7 +66,7 @@ export interface ScheduledMonitor {
 /** The part of a decision that the list keeps; see `Decided`. */
 type Adopted = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'heard'>;
 
-export function engineConfigOf(monitor: Monitor): EngineConfig {
+export function buildEngineConfig(monitor: Monitor): EngineConfig {
   const looks = isProbed(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
   const lookMs = Math.max(SHORTEST_LOOK_MS, Math.floor(monitor.intervalMs / LOOKS_PER_INTERVAL));
   return {
@@ -83,7 +83,7 @@ export function engineConfigOf(monitor: Monitor): EngineConfig {
 export class Scheduler {
   readonly #secretBox: SecretBox;
   readonly #countRegions: () => number;
-  readonly #watched = new Map<string, ScheduledMonitor>();
+  readonly #monitors = new Map<string, ScheduledMonitor>();
   readonly #shared = new SharedValues();
   readonly #census = { settled: 0, failing: 0 };
   readonly #due = new TimerHeap();
@@ -99,7 +99,7 @@ export class Scheduler {
   }
 
   get size(): number {
-    return this.#watched.size;
+    return this.#monitors.size;
   }
 
   /** Counts of agent-checked monitors with a settled verdict, and of those that may be failing. */
@@ -118,11 +118,11 @@ export class Scheduler {
   }
 
   get(id: string): ScheduledMonitor | undefined {
-    return this.#watched.get(id);
+    return this.#monitors.get(id);
   }
 
   all(): Iterable<ScheduledMonitor> {
-    return this.#watched.values();
+    return this.#monitors.values();
   }
 
   /** The earliest due time, or null if nothing is scheduled. */
@@ -147,14 +147,14 @@ export class Scheduler {
   watch(stored: StoredMonitor, nowMs: number): number {
     const { revision, checkDigest, shard } = stored;
     const definition = this.#shared.ofMonitor(stored.definition);
-    const before = this.#watched.get(definition.id);
+    const before = this.#monitors.get(definition.id);
     if (before !== undefined && before.revision >= revision) return 0;
     this.forget(definition.id);
     if (!definition.enabled) return 0;
     const secrets = this.#secretBox.openAll(definition.id, stored.sealedSecrets);
-    const config = engineConfigOf(definition);
+    const config = buildEngineConfig(definition);
     const known = before?.state ?? resume(stored, config);
-    const place = placeOf(stored, known, nowMs, this.slotMs);
+    const place = findNextTick(stored, known, nowMs, this.slotMs);
     const isSameHost = before && haveSameHost(before.definition.check, definition.check);
     const state =
       known.revision === revision
@@ -182,23 +182,23 @@ export class Scheduler {
   }
 
   forget(id: string): void {
-    const watched = this.#watched.get(id);
-    if (watched === undefined) return;
-    this.#count(watched, -1);
-    this.#watched.delete(id);
+    const scheduled = this.#monitors.get(id);
+    if (scheduled === undefined) return;
+    this.#count(scheduled, -1);
+    this.#monitors.delete(id);
     this.#due.delete(id);
   }
 
   forgetShard(shard: number): void {
-    for (const [id, watched] of this.#watched) if (watched.shard === shard) this.forget(id);
+    for (const [id, scheduled] of this.#monitors) if (scheduled.shard === shard) this.forget(id);
   }
 
   /** Adopts what a cycle decided; called only after it is committed. */
   adopt(id: string, { state, nextTickAt, heard }: Adopted): void {
-    const watched = this.#watched.get(id);
-    if (watched === undefined) return;
+    const scheduled = this.#monitors.get(id);
+    if (scheduled === undefined) return;
     // Twice a round: a spread copy is larger and slower.
-    const { definition, revision, checkDigest, shard, secrets, opinion } = watched;
+    const { definition, revision, checkDigest, shard, secrets, opinion } = scheduled;
     const next = { definition, revision, checkDigest, shard, secrets, nextTickAt, state, heard };
     const isAwaited = opinion !== undefined && opinion.round === state.round?.id;
     this.#set(id, isAwaited ? { ...next, opinion } : next);
@@ -206,32 +206,32 @@ export class Scheduler {
 
   /** Makes the monitor due, if its open round still waits for this opinion. */
   offerOpinion(id: string, opinion: NonNullable<ScheduledMonitor['opinion']>): void {
-    const watched = this.#watched.get(id);
-    if (watched?.state.round?.id === opinion.round) this.#set(id, { ...watched, opinion });
+    const scheduled = this.#monitors.get(id);
+    if (scheduled?.state.round?.id === opinion.round) this.#set(id, { ...scheduled, opinion });
   }
 
   /** Drops an open round whose votes could not be written. The next tick opens a new one. */
   giveUpRound(id: string, nowMs: number): void {
-    const watched = this.#watched.get(id);
-    if (watched === undefined) return;
-    const { intervalMs } = watched.definition;
-    const state = { ...suspend(watched.state), wantsRoundAt: null };
+    const scheduled = this.#monitors.get(id);
+    if (scheduled === undefined) return;
+    const { intervalMs } = scheduled.definition;
+    const state = { ...suspend(scheduled.state), wantsRoundAt: null };
     const nextTickAt = nextTick(id, intervalMs, nowMs, this.slotMs);
     this.adopt(id, { state, nextTickAt, heard: NONE_HEARD });
   }
 
   /** Makes the next round due now, or as soon as the one that is open has closed. */
   hasten(id: string, nowMs: number): void {
-    const watched = this.#watched.get(id);
-    if (watched === undefined) return;
-    this.#set(id, { ...watched, nextTickAt: Math.min(watched.nextTickAt, nowMs) });
+    const scheduled = this.#monitors.get(id);
+    if (scheduled === undefined) return;
+    this.#set(id, { ...scheduled, nextTickAt: Math.min(scheduled.nextTickAt, nowMs) });
   }
 
   /** Puts monitors back on the timer that a cycle took from it. */
   reschedule(ids: Iterable<string>): void {
     for (const id of ids) {
-      const watched = this.#watched.get(id);
-      if (watched !== undefined) this.#due.set(id, dueAt(watched));
+      const scheduled = this.#monitors.get(id);
+      if (scheduled !== undefined) this.#due.set(id, dueAt(scheduled));
     }
   }
 
@@ -243,12 +243,12 @@ export class Scheduler {
     if (state.streak !== null || state.incident !== null) this.#census.failing += sign;
   }
 
-  #set(id: string, watched: ScheduledMonitor): void {
-    const before = this.#watched.get(id);
+  #set(id: string, scheduled: ScheduledMonitor): void {
+    const before = this.#monitors.get(id);
     if (before !== undefined) this.#count(before, -1);
-    this.#count(watched, 1);
-    this.#watched.set(id, watched);
-    this.#due.set(id, dueAt(watched));
+    this.#count(scheduled, 1);
+    this.#monitors.set(id, scheduled);
+    this.#due.set(id, dueAt(scheduled));
   }
 }
 
@@ -264,7 +264,7 @@ function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {
 }
 
 /** When the monitor's next round is due, given its `known` state. */
-function placeOf(
+function findNextTick(
   { definition, revision, lastRoundAt }: StoredMonitor,
   known: MonitorState,
   nowMs: number,
@@ -289,7 +289,12 @@ function isSteady({ verdict, incident, streak, unknown, wantsRoundAt }: MonitorS
  * Watches a monitor or logs why it cannot, and returns how many rounds it missed. A monitor with
  * unreadable secrets does not block the others, and resumes once its secrets are saved again.
  */
-export function takeUp(list: Scheduler, stored: StoredMonitor, nowMs: number, log: Logger): number {
+export function trySchedule(
+  list: Scheduler,
+  stored: StoredMonitor,
+  nowMs: number,
+  log: Logger,
+): number {
   try {
     return list.watch(stored, nowMs);
   } catch (error) {
@@ -309,7 +314,7 @@ function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor): number {
  * The members of a monitor's rounds: all enrolled regions that it names. The coordinator is the
  * only voter on heartbeats, and votes on nothing else.
  */
-export function membersOf(
+export function listMembers(
   { check, regions }: Pick<Monitor, 'check' | 'regions'>,
   enrolled: readonly Member[],
 ): Member[] {

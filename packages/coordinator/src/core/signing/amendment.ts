@@ -15,7 +15,7 @@ interface AmendingDeps {
  * Copies the latest record without its rounds and votes. Null if there is no signing key, or no
  * earlier record.
  */
-export function amendmentOf(
+export function signAmendment(
   previous: StoredRecord | null,
   reason: string,
   { clock, ring, signer }: AmendingDeps,

@@ -40,7 +40,7 @@ export interface RecordInput {
  */
 export function signRecord(input: RecordInput, signer: Signer): StoredRecord {
   const { step, previous, recordedAtMs } = input;
-  const { digest, envelope } = signStatement(statementOf(input), signer);
+  const { digest, envelope } = signStatement(buildStatement(input), signer);
   return {
     digest,
     incident: step.effect.incident.id,
@@ -51,18 +51,18 @@ export function signRecord(input: RecordInput, signer: Signer): StoredRecord {
   };
 }
 
-function statementOf(input: RecordInput): IncidentStatement {
-  const { definition, checkDigest } = input.step.watched;
+function buildStatement(input: RecordInput): IncidentStatement {
+  const { definition, checkDigest } = input.step.scheduled;
   return {
     _type: STATEMENT_TYPE,
     subject: [{ name: targetOf(definition.check), digest: { sha256: checkDigest } }],
     predicateType: INCIDENT_PREDICATE_TYPE,
-    predicate: predicateOf(input),
+    predicate: buildPredicate(input),
   };
 }
 
-function predicateOf(input: RecordInput): IncidentPredicate {
-  const { watched, effect } = input.step;
+function buildPredicate(input: RecordInput): IncidentPredicate {
+  const { scheduled, effect } = input.step;
   const lastRound = effect.rounds.at(-1);
   if (lastRound === undefined) throw missingEvidence('an incident step has no rounds');
   const relayed = effect.rounds.flatMap(({ id, second }) =>
@@ -70,8 +70,8 @@ function predicateOf(input: RecordInput): IncidentPredicate {
   );
   return {
     network: input.network,
-    monitor: watched.definition.id,
-    revision: watched.revision,
+    monitor: scheduled.definition.id,
+    revision: scheduled.revision,
     incident: effect.incident.id,
     step: effect.step,
     previous: input.previous?.digest ?? null,
@@ -85,7 +85,7 @@ function predicateOf(input: RecordInput): IncidentPredicate {
       closedAt: formatTimestamp(round.closedAt),
       verdict: round.verdict,
     })),
-    policy: watched.definition.policy,
+    policy: scheduled.definition.policy,
     members: lastRound.members.map(({ region, group }) => ({ region, group })),
     keyring: input.ring,
     votes: effect.rounds.flatMap((round) =>

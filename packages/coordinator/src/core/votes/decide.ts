@@ -20,7 +20,7 @@ import {
   type MonitorState,
 } from '@trustmonitor/quorum';
 import type { Loggable } from '../signing/log.ts';
-import { castOf, isTimely } from './read-vote.ts';
+import { readVote, isTimely } from './read-vote.ts';
 import type {
   About,
   Ask,
@@ -31,7 +31,7 @@ import type {
   VerdictEffect,
   VoteEffect,
 } from '../rounds/effects.ts';
-import { refusalOf, withLastRoundOnly } from '../rounds/past-rounds.ts';
+import { classifyRefusal, withLastRoundOnly } from '../rounds/past-rounds.ts';
 import { regionsFor, type Guard, type Lender } from '../rounds/round-members.ts';
 import { missedTicks, nextTick } from '../rounds/schedule.ts';
 import type { BatchRow, ResultRow } from '../../platform/store/results.ts';
@@ -165,42 +165,42 @@ export class Decisions {
 
   /** Handles a due monitor: deadlines first, then a new round if none is open. */
   takeDue(id: string, nowMs: number): void {
-    const watched = this.#scheduler.get(id);
-    if (watched === undefined) return;
-    const { opinion } = watched;
-    if (opinion !== undefined && opinion.at <= nowMs) this.#apply(watched, opinion);
-    this.#apply(watched, { type: 'time', at: nowMs, ...this.#spareFor(watched, nowMs) });
-    const { state, nextTickAt } = this.#current(watched);
+    const scheduled = this.#scheduler.get(id);
+    if (scheduled === undefined) return;
+    const { opinion } = scheduled;
+    if (opinion !== undefined && opinion.at <= nowMs) this.#apply(scheduled, opinion);
+    this.#apply(scheduled, { type: 'time', at: nowMs, ...this.#spareFor(scheduled, nowMs) });
+    const { state, nextTickAt } = this.#current(scheduled);
     const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
     const isTick = nextTickAt <= nowMs;
     if (!isWanted && !isTick) return;
-    if (isTick) this.#advanceTick(watched, nowMs);
-    this.#openRound(watched, nowMs);
+    if (isTick) this.#advanceTick(scheduled, nowMs);
+    this.#openRound(scheduled, nowMs);
   }
 
   /** A late round gets an id to ask ahead with, unless too many are late. */
-  #spareFor(watched: ScheduledMonitor, nowMs: number): Excluded & { spare?: Uuid7 } {
-    const { state } = this.#current(watched);
+  #spareFor(scheduled: ScheduledMonitor, nowMs: number): Excluded & { spare?: Uuid7 } {
+    const { state } = this.#current(scheduled);
     const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
     if (idAt === null) return {};
     if (!hasAskedEarly(state) && (this.#roomForEarly -= 1) < 0) return {};
-    const { quarantined, drained } = regionsFor(watched.definition, this.#enrolled, this.#guard);
+    const { quarantined, drained } = regionsFor(scheduled.definition, this.#enrolled, this.#guard);
     return { spare: this.#newRoundId(idAt), quarantined, drained };
   }
 
-  #openRound(watched: ScheduledMonitor, nowMs: number): void {
-    const { definition } = watched;
+  #openRound(scheduled: ScheduledMonitor, nowMs: number): void {
+    const { definition } = scheduled;
     const regions = regionsFor(definition, this.#enrolled, this.#guard);
     // The engine's time may be ahead of a clock that was set back; the id must match it.
-    const at = Math.max(nowMs, this.#current(watched).state.clock);
+    const at = Math.max(nowMs, this.#current(scheduled).state.clock);
     const round = this.#newRoundId(at);
     const borrowed = this.#lender?.borrowedFor(definition);
-    this.#apply(watched, { type: 'round.due', at, round, borrowed, ...regions });
+    this.#apply(scheduled, { type: 'round.due', at, round, borrowed, ...regions });
   }
 
-  #advanceTick(watched: ScheduledMonitor, nowMs: number): void {
-    const { id, intervalMs } = watched.definition;
-    const { state, nextTickAt, heard } = this.#current(watched);
+  #advanceTick(scheduled: ScheduledMonitor, nowMs: number): void {
+    const { id, intervalMs } = scheduled.definition;
+    const { state, nextTickAt, heard } = this.#current(scheduled);
     this.ticks.push(nextTickAt);
     this.counts.missedRounds += missedTicks(intervalMs, nextTickAt, nowMs);
     const next = nextTick(id, intervalMs, nowMs, this.#scheduler.slotMs);
@@ -215,32 +215,32 @@ export class Decisions {
   ): boolean {
     // One-off checks and probation rounds never affect a verdict.
     if (isOneOff(result) || this.#guard.isProbation(result.round)) return false;
-    const watched = this.#scheduler.get(result.monitor);
+    const scheduled = this.#scheduler.get(result.monitor);
     // Every attempt of an open round is noted, whether it votes or not.
-    const isNew = watched === undefined || this.#hear(watched, result);
+    const isNew = scheduled === undefined || this.#hear(scheduled, result);
     if (!counts || !result.final) return false;
     if (!isNew) {
       this.counts.duplicate += 1;
       this.repeats.push({ agent: result.agent, atMs: arrivedAtMs });
       return false;
     }
-    if (watched === undefined || result.check !== watched.checkDigest) {
+    if (scheduled === undefined || result.check !== scheduled.checkDigest) {
       this.counts.foreign += 1;
       this.repeats.push({ agent: result.agent, atMs: arrivedAtMs });
       return false;
     }
     // Agents of this release abstain instead.
-    const { check } = watched.definition;
+    const { check } = scheduled.definition;
     if (isCutShort(result, check) || isCutShortInV1(result, check)) {
       this.counts.late += 1;
       return false;
     }
-    if (!isTimely(result, batch.sealedAt, arrivedAtMs, this.#current(watched).state)) {
+    if (!isTimely(result, batch.sealedAt, arrivedAtMs, this.#current(scheduled).state)) {
       this.counts.skewed += 1;
       return false;
     }
-    const vote = { at: arrivedAtMs, round: result.round, ...castOf(result, check) };
-    const effects = this.#apply(watched, { type: 'vote', ...vote });
+    const vote = { at: arrivedAtMs, round: result.round, ...readVote(result, check) };
+    const effects = this.#apply(scheduled, { type: 'vote', ...vote });
     return effects.some((effect) => effect.type === 'vote.counted');
   }
 
@@ -249,63 +249,67 @@ export class Decisions {
    * the first, so a conflicting second one must not produce a verdict that no stored result
    * supports.
    */
-  #hear(watched: ScheduledMonitor, { round, agent, attempt }: Result): boolean {
-    const { state, nextTickAt, heard } = this.#current(watched);
+  #hear(scheduled: ScheduledMonitor, { round, agent, attempt }: Result): boolean {
+    const { state, nextTickAt, heard } = this.#current(scheduled);
     if (roundOf(state, round) === undefined) return true;
     const name = `${round}/${agent}/${attempt}`;
     if (heard.has(name)) return false;
-    this.states.set(watched.definition.id, { state, nextTickAt, heard: new Set(heard).add(name) });
+    this.states.set(scheduled.definition.id, {
+      state,
+      nextTickAt,
+      heard: new Set(heard).add(name),
+    });
     return true;
   }
 
-  #current(watched: ScheduledMonitor): Decided {
-    return this.states.get(watched.definition.id) ?? watched;
+  #current(scheduled: ScheduledMonitor): Decided {
+    return this.states.get(scheduled.definition.id) ?? scheduled;
   }
 
-  #apply(watched: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
-    const { state: before, nextTickAt, heard } = this.#current(watched);
+  #apply(scheduled: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
+    const { state: before, nextTickAt, heard } = this.#current(scheduled);
     // Agents' canaries are irrelevant to heartbeat monitors.
-    const heldSince = isProbed(watched.definition.check) ? this.heldSinceMs : null;
+    const heldSince = isProbed(scheduled.definition.check) ? this.heldSinceMs : null;
     const { state, effects } = step(before, event, heldSince);
     const isSameRound = state.round !== null && roundOf(before, state.round.id) !== undefined;
-    this.states.set(watched.definition.id, {
+    this.states.set(scheduled.definition.id, {
       state: withLastRoundOnly(state),
       nextTickAt,
       heard: isSameRound ? heard : NONE_HEARD,
     });
-    for (const effect of effects) this.#collect(watched, effect);
+    for (const effect of effects) this.#collect(scheduled, effect);
     return effects;
   }
 
-  #collect(watched: ScheduledMonitor, effect: Effect): void {
+  #collect(scheduled: ScheduledMonitor, effect: Effect): void {
     switch (effect.type) {
       case 'ask':
-        this.asks.push({ watched, effect });
+        this.asks.push({ scheduled, effect });
         return;
       case 'borrow':
-        this.borrows.push({ watched, effect });
+        this.borrows.push({ scheduled, effect });
         return;
       case 'round.closed':
-        this.rounds.push({ watched, effect });
+        this.rounds.push({ scheduled, effect });
         return;
       case 'incident':
-        this.incidents.push({ watched, effect });
+        this.incidents.push({ scheduled, effect });
         return;
       case 'monitoring.unknown':
       case 'monitoring.restored':
-        this.monitoring.push({ watched, effect });
+        this.monitoring.push({ scheduled, effect });
         return;
       case 'round.skipped':
         this.counts.skippedRounds += 1;
         return;
       case 'vote.refused':
-        this.counts[refusalOf(effect, this.#current(watched).state)] += 1;
+        this.counts[classifyRefusal(effect, this.#current(scheduled).state)] += 1;
         return;
       case 'vote.counted':
-        this.votes.push({ watched, effect });
+        this.votes.push({ scheduled, effect });
         return;
       case 'verdict.changed':
-        this.verdicts.push({ watched, effect });
+        this.verdicts.push({ scheduled, effect });
         return;
     }
   }

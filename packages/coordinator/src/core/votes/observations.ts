@@ -29,9 +29,9 @@ export type Observation =
       readonly atMs: number;
     };
 
-export function observationsOf({ rounds, repeats }: Decisions): Observation[] {
+export function listObservations({ rounds, repeats }: Decisions): Observation[] {
   return [
-    ...rounds.flatMap(({ watched, effect }) => judge(watched.definition.id, effect.round)),
+    ...rounds.flatMap(({ scheduled, effect }) => judge(scheduled.definition.id, effect.round)),
     ...repeats.map(({ agent, atMs }): Observation => ({ type: 'replayed', agent, atMs })),
   ];
 }
@@ -40,7 +40,7 @@ export function observationsOf({ rounds, repeats }: Decisions): Observation[] {
 const FORGERIES = new Set<string>(['signature.invalid', 'batch.invalid']);
 
 /** The broker authenticates the sender. */
-export function refusalOf(
+export function observeRejection(
   { agent, arrivedAtMs: atMs }: ReceivedBatch,
   { code }: TrustMonitorError,
 ): Observation {
@@ -69,10 +69,12 @@ export function judge(monitor: string, round: ClosedRound): Observation[] {
 function decidedBy(round: ClosedRound): 'up' | 'down' | null {
   const { members, votes, required, phase, verdict } = round;
   if (phase === 'primary' && verdict === 'up') return 'up';
-  const groupOf = new Map(members.map(({ region, group }) => [region, group]));
-  const groupsOf = (wanted: string): Set<string | undefined> =>
-    new Set(votes.filter(({ vote }) => vote === wanted).map(({ region }) => groupOf.get(region)));
-  const [ups, downs] = [groupsOf('up'), groupsOf('down')];
+  const groupByRegion = new Map(members.map(({ region, group }) => [region, group]));
+  const listGroups = (wanted: string): Set<string | undefined> =>
+    new Set(
+      votes.filter(({ vote }) => vote === wanted).map(({ region }) => groupByRegion.get(region)),
+    );
+  const [ups, downs] = [listGroups('up'), listGroups('down')];
   // A split group counts for neither side.
   const isUp = [...ups].filter((group) => !downs.has(group)).length >= required;
   const isDown = [...downs].filter((group) => !ups.has(group)).length >= required;

@@ -27,7 +27,7 @@ const KINDS: ReadonlyMap<string, string> = new Map<FailureClass, string>([
   ['read_timeout', 'timeout'],
 ]);
 
-export function castOf(result: Result, check: CheckDefinition): CountedVote {
+export function readVote(result: Result, check: CheckDefinition): CountedVote {
   const { agent, region, outcome, failure, attempt } = result;
   return {
     agent,

@@ -42,7 +42,7 @@ export type Intake = Accepted | Rejected;
  * Freshness is checked later against the result's round. Duplicates are caught by the engine and
  * the table's primary key.
  */
-export function takeIn(
+export function verifyBatch(
   received: ReceivedBatch,
   keys: KeySource & Pick<TrustedKeyRing, 'isStanding'>,
 ): Intake {

@@ -38,8 +38,8 @@ export class FleetBrake {
   observe(rounds: readonly About<ClosedRoundEffect>[]): void {
     if (this.#hold !== null) return;
     const { scheduler } = this.#deps;
-    const mayOpen = ({ watched }: About<ClosedRoundEffect>): boolean => {
-      const state = scheduler.get(watched.definition.id)?.state;
+    const mayOpen = ({ scheduled }: About<ClosedRoundEffect>): boolean => {
+      const state = scheduler.get(scheduled.definition.id)?.state;
       return state !== undefined && wouldOpen(state);
     };
     if (rounds.some(mayOpen)) this.look();

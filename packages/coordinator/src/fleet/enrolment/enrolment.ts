@@ -22,7 +22,7 @@ import {
   type JoinStatement,
 } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import { rowOf, type KeyRings } from '../../core/keys/keyrings.ts';
+import { toStoredRing, type KeyRings } from '../../core/keys/keyrings.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { deleteDrain } from '../drains/drains-table.ts';
@@ -272,7 +272,7 @@ export async function storeNextRing(
   { root }: Pick<KeyRings, 'root'>,
 ): Promise<TrustedKeyRing> {
   const next = verifyNextKeyRing(envelope, root, previous, nodeVerifier);
-  await insertKeyRings(tx, [rowOf(envelope, next.version - 1)]);
+  await insertKeyRings(tx, [toStoredRing(envelope, next.version - 1)]);
   if (next.document.policy.witness !== null) await appendToLog(tx, [loggableRing(envelope, next)]);
   return next;
 }

@@ -112,7 +112,7 @@ export class PushVoter {
 
   async #answer(asks: readonly About<Ask>[]): Promise<void> {
     const { database, listening, clock, offer } = this.#deps;
-    const monitors = asks.map(({ watched }) => watched.definition.id);
+    const monitors = asks.map(({ scheduled }) => scheduled.definition.id);
     if (monitors.length === 0) return;
     await listening.note();
     const heartbeats = await selectHeartbeats(database, monitors);
@@ -148,10 +148,10 @@ export class PushVoter {
   }
 
   #resultOf(
-    { watched, effect }: About<Ask>,
+    { scheduled, effect }: About<Ask>,
     heartbeats: ReadonlyMap<string, StoredHeartbeat>,
   ): ResultV1 | null {
-    const { id, check } = watched.definition;
+    const { id, check } = scheduled.definition;
     const heartbeat = heartbeats.get(id);
     if (check.type !== 'heartbeat' || heartbeat === undefined) return null;
     const now = this.#deps.clock();
@@ -161,7 +161,7 @@ export class PushVoter {
       agent: PUSH.agent,
       region: PUSH.region,
       monitor: id,
-      check: watched.checkDigest,
+      check: scheduled.checkDigest,
       round: effect.round,
       ...NOTHING_PROBED,
       ...judge(check.heartbeat, heartbeat, now),

@@ -11,7 +11,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../core/rounds/effects.ts';
-import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
+import { listMembers, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
 
 /** The number of monitors per region in each batch. */
@@ -61,15 +61,20 @@ export class Probation {
     newRoundId: (atMs: number) => Uuid7,
   ): About<Ask>[] {
     if (regions.size === 0) return [];
-    const sure = [...scheduler.all()].filter((watched) => stableVerdictOf(watched) !== null);
+    const sure = [...scheduler.all()].filter((scheduled) => stableVerdictOf(scheduled) !== null);
     return [...regions].flatMap((region) =>
-      this.#choose(sure, region, members, nowMs).map((watched) => {
+      this.#choose(sure, region, members, nowMs).map((scheduled) => {
         const round = newRoundId(nowMs);
-        const { id, check } = watched.definition;
+        const { id, check } = scheduled.definition;
         this.#askedAt.set(`${region}/${id}`, nowMs);
         const untilMs = nowMs + check.timeoutMs + SETTLE_MS;
-        this.#open.set(round, { region, monitor: id, expected: stableVerdictOf(watched), untilMs });
-        return { watched, effect: askOf(round, region, check.timeoutMs, nowMs) };
+        this.#open.set(round, {
+          region,
+          monitor: id,
+          expected: stableVerdictOf(scheduled),
+          untilMs,
+        });
+        return { scheduled, effect: askOf(round, region, check.timeoutMs, nowMs) };
       }),
     );
   }
@@ -84,11 +89,11 @@ export class Probation {
     const lastAt = ({ definition }: ScheduledMonitor): number =>
       this.#askedAt.get(`${region}/${definition.id}`) ?? 0;
     const chosen: ScheduledMonitor[] = [];
-    for (const watched of sure.toSorted((a, b) => lastAt(a) - lastAt(b))) {
+    for (const scheduled of sure.toSorted((a, b) => lastAt(a) - lastAt(b))) {
       if (chosen.length === MONITORS_AT_ONCE) break;
-      if (nowMs - lastAt(watched) < pauseOf(watched)) continue;
-      const isAble = this.#canRun(region, watched.definition.check);
-      if (isAble && isMember(watched, region, members)) chosen.push(watched);
+      if (nowMs - lastAt(scheduled) < pauseOf(scheduled)) continue;
+      const isAble = this.#canRun(region, scheduled.definition.check);
+      if (isAble && isMember(scheduled, region, members)) chosen.push(scheduled);
     }
     return chosen;
   }
@@ -109,12 +114,12 @@ export class Probation {
       if (question === undefined || !result.final || result.region !== question.region) continue;
       this.#open.delete(result.round);
       const { region, monitor, expected } = question;
-      const watched = scheduler.get(monitor);
+      const scheduled = scheduler.get(monitor);
       // The result proves nothing if the monitor's verdict has changed meanwhile.
-      if (watched === undefined || stableVerdictOf(watched) !== expected) continue;
+      if (scheduled === undefined || stableVerdictOf(scheduled) !== expected) continue;
       // Nor does it if the target turned the region away.
       if (isTurnedAway(result.failure?.class)) continue;
-      const isAnswer = result.monitor === monitor && result.check === watched.checkDigest;
+      const isAnswer = result.monitor === monitor && result.check === scheduled.checkDigest;
       const { outcome, agent } = result;
       const stance = outcome === expected ? 'agrees' : 'disagrees';
       answers.push({
@@ -158,7 +163,7 @@ function isMember(
   region: string,
   members: readonly Member[],
 ): boolean {
-  return membersOf(definition, members).some((one) => one.region === region && !isPush(one));
+  return listMembers(definition, members).some((one) => one.region === region && !isPush(one));
 }
 
 function askOf(round: Uuid7, region: string, expiresInMs: number, at: number): Ask {

@@ -4,8 +4,8 @@ import { FUNCTION_CALL_TYPE, type Member } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { Value } from 'typebox/value';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import { jobsOf, type Sender } from '../../core/jobs/dispatch.ts';
-import { takeIn, type ReceivedBatch } from '../../core/votes/verify-batch.ts';
+import { buildJobs, type Sender } from '../../core/jobs/dispatch.ts';
+import { verifyBatch, type ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import {
   OVER_BUDGET,
   Place,
@@ -47,7 +47,7 @@ export class FunctionAgent extends Place<FunctionDeps> {
   }
 
   async ask(question: Question): Promise<Answer> {
-    const { watched, round, isFirstLook } = question;
+    const { scheduled, round, isFirstLook } = question;
     const { clock, keyRings, offer } = this.parts;
     if (!this.budget.take(1, isFirstLook)) throw new Error(OVER_BUDGET);
     const answered = await this.#call(question).catch((error: unknown) => {
@@ -56,8 +56,13 @@ export class FunctionAgent extends Place<FunctionDeps> {
     });
     if (answered.status !== 200) throw this.#refusal(answered);
     const { agent } = this.key;
-    const received = { agent, shard: watched.shard, message: answered.body, arrivedAtMs: clock() };
-    const intake = takeIn(received, keyRings.ring);
+    const received = {
+      agent,
+      shard: scheduled.shard,
+      message: answered.body,
+      arrivedAtMs: clock(),
+    };
+    const intake = verifyBatch(received, keyRings.ring);
     if (!intake.accepted) throw this.problem(`its answer is refused: ${intake.error.message}`);
     const results = intake.opened.leaves.map(({ result }) => result);
     const vote = results.find(({ final }) => final);
@@ -79,9 +84,9 @@ export class FunctionAgent extends Place<FunctionDeps> {
     }
   }
 
-  #call({ watched, round, own, signal }: Question): Promise<Answered> {
+  #call({ scheduled, round, own, signal }: Question): Promise<Answered> {
     const { clock, sender, jobKey } = this.parts;
-    const expiresInMs = watched.definition.check.timeoutMs;
+    const expiresInMs = scheduled.definition.check.timeoutMs;
     const regions = [this.key.region];
     const effect = {
       type: 'ask',
@@ -91,7 +96,7 @@ export class FunctionAgent extends Place<FunctionDeps> {
       at: clock(),
       expiresInMs,
     } as const;
-    const [job] = jobsOf({ watched, effect }, sender);
+    const [job] = buildJobs({ scheduled, effect }, sender);
     const call = encodeUtf8(JSON.stringify({ job, own }));
     const body = JSON.stringify(signEnvelope(FUNCTION_CALL_TYPE, call, jobKey()));
     const headers = { 'content-type': 'application/json' };

@@ -43,9 +43,9 @@ export class Globalping extends Place<GlobalpingDeps> {
     super({ kind: 'relay', name: GLOBALPING }, TESTS_PER_HOUR, deps);
   }
 
-  async ask({ watched, own, isFirstLook, signal }: Question): Promise<Answer> {
+  async ask({ scheduled, own, isFirstLook, signal }: Question): Promise<Answer> {
     const { RELAYED_PROBES, askGlobalping } = await import('@trustmonitor/probes/borrowed');
-    const attempts = await askGlobalping(watched.definition.check, own, {
+    const attempts = await askGlobalping(scheduled.definition.check, own, {
       guard: await this.parts.guard(),
       measure: async (request) => {
         // A redirect that is not followed wastes the tests before it.

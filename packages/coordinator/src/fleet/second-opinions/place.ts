@@ -14,7 +14,7 @@ const REACH_MS = 3_000;
 const ANSWERED = /^(?:ECONNREFUSED$|ERR_SSL_)|CERT|SIGNATURE/;
 
 export interface Question {
-  readonly watched: ScheduledMonitor;
+  readonly scheduled: ScheduledMonitor;
   readonly round: Uuid7;
   readonly own: OwnView;
   /** A failure that no place has looked at lately. */

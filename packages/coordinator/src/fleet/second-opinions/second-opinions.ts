@@ -47,7 +47,7 @@ export class SecondOpinions {
     const { places, onOpinion, log } = this.#deps;
     if (votes.some(({ effect }) => effect.vote === 'down')) places.refreshIfStale();
     for (const borrow of borrows) {
-      const monitor = borrow.watched.definition.id;
+      const monitor = borrow.scheduled.definition.id;
       void this.#gather(borrow)
         .catch((error: unknown): Opinion => {
           if (!places.stopping.aborted)
@@ -59,7 +59,7 @@ export class SecondOpinions {
   }
 
   async #gather(borrow: About<Borrow>): Promise<Opinion> {
-    const { watched, effect } = borrow;
+    const { scheduled, effect } = borrow;
     const { places, database, clock } = this.#deps;
     const { round, expiresInMs } = effect;
     const isFailure = effect.own === 'down';
@@ -67,10 +67,15 @@ export class SecondOpinions {
     const { own, exposure } = await this.#ownSide(borrow);
     if (exposure === 'private') return { relayed: [], why: 'the target is private' };
 
-    const looks = (this.#looks.get(watched.definition) ?? []).filter(
+    const looks = (this.#looks.get(scheduled.definition) ?? []).filter(
       (at) => at > clock() - LATELY_MS,
     );
-    const question = { watched, round, own, isFirstLook: isFailure && looks.length < FIRST_LOOKS };
+    const question = {
+      scheduled,
+      round,
+      own,
+      isFirstLook: isFailure && looks.length < FIRST_LOOKS,
+    };
     const answers = await withTimeLimit(expiresInMs - LINK_MS, places.stopping, (signal) =>
       Promise.all(
         this.#placesOf(effect).map((place) => ask(place, { ...question, signal }, exposure)),
@@ -84,10 +89,10 @@ export class SecondOpinions {
         .slice(0, 400),
     );
     if (answers.some((answer) => answer.why === null)) {
-      this.#looks.set(watched.definition, [...looks, clock()].slice(-FIRST_LOOKS));
+      this.#looks.set(scheduled.definition, [...looks, clock()].slice(-FIRST_LOOKS));
       return { relayed, why };
     }
-    const { overruled, streak } = watched.state;
+    const { overruled, streak } = scheduled.state;
     const beganMs = overruled?.since ?? streak?.firstAt ?? effect.at;
     // After a long interval, the answers since the last look still count.
     const fromMs = Math.min(effect.at - ANSWERS_COUNT_MS, overruled?.askAt ?? Infinity);
@@ -97,7 +102,7 @@ export class SecondOpinions {
     return { relayed, why: why || 'no borrowed place is switched on', isOwnLink };
   }
 
-  async #ownSide({ watched: { definition }, effect }: About<Borrow>) {
+  async #ownSide({ scheduled: { definition }, effect }: About<Borrow>) {
     const { database, places } = this.#deps;
     const { round } = effect;
     const stored = await selectResults(database, [round]);
@@ -123,7 +128,7 @@ export class SecondOpinions {
 async function ask(place: Place, question: Question, exposure: Exposure): Promise<Answer> {
   const { kind, name } = place.id;
   const failed = (why: string): Answer => ({ relayed: [], why });
-  const refusal = kind === 'relay' ? whyNotInPublic(question.watched.definition, exposure) : null;
+  const refusal = kind === 'relay' ? whyNotInPublic(question.scheduled.definition, exposure) : null;
   const { relayed, why } =
     refusal !== null
       ? failed(refusal)

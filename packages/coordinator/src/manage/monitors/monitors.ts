@@ -36,7 +36,7 @@ import {
 import { insertRevisions, type NewRevision } from '../../platform/store/revisions.ts';
 import { noteLastRounds } from '../../platform/store/rounds.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
-import { membersOf } from '../../core/rounds/scheduler.ts';
+import { listMembers } from '../../core/rounds/scheduler.ts';
 import { countGroups } from '../../fleet/drains/rule.ts';
 
 export type Change = 'create' | 'update' | 'unchanged';
@@ -102,7 +102,7 @@ function requirePushKey({ check }: Monitor, enrolled: readonly Member[]): void {
 }
 
 function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): void {
-  const members = membersOf(monitor, enrolled);
+  const members = listMembers(monitor, enrolled);
   if (members.length === 0) {
     const probing = enrolled.filter((member) => !isPush(member));
     throw new TrustMonitorError(

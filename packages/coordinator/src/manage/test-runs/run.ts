@@ -21,8 +21,8 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { decideRound, regionsOutside, requiredOf, type CountedVote } from '@trustmonitor/quorum';
-import { castOf } from '../../core/votes/read-vote.ts';
-import { takeIn } from '../../core/votes/verify-batch.ts';
+import { readVote } from '../../core/votes/read-vote.ts';
+import { verifyBatch } from '../../core/votes/verify-batch.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -96,7 +96,7 @@ export class CheckRun {
       const finished = new Promise<void>((resolve) => (this.#done = resolve));
       signal.addEventListener('abort', () => this.#done());
       for (const job of this.#jobs()) {
-        if (!sendJob(bus, job, roster.recipientOf(job))) throw brokerUnreachable();
+        if (!sendJob(bus, job, roster.chooseAgent(job))) throw brokerUnreachable();
       }
       if (!signal.aborted && !this.#isComplete) await finished;
       this.#close();
@@ -154,7 +154,7 @@ export class CheckRun {
       return;
     }
     const arrivedAtMs = this.#deps.clock();
-    const intake = takeIn(
+    const intake = verifyBatch(
       { agent, message, shard: this.#shard, arrivedAtMs },
       this.#deps.keyRings.ring,
     );
@@ -175,7 +175,7 @@ export class CheckRun {
     const fresh = clocks.every((at) => isFresh(at, this.#startedAt, arrivedAtMs));
     const vote = !result.final ? null : fresh ? result.outcome : 'abstain';
     if (vote !== null) {
-      const { partly: _, ...cast } = castOf(result, definition.check);
+      const { partly: _, ...cast } = readVote(result, definition.check);
       this.#votes.set(region, fresh ? cast : { region, agent, vote, slow: false });
     }
     this.#emit({ type: 'check.result', id, region, agent, vote, result });

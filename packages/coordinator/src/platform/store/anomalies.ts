@@ -54,7 +54,7 @@ export interface OrphanedAnomaly {
   readonly kind: AnomalyKind;
   /** Whether the monitor is still watched, but with a different check. */
   readonly isChanged: boolean;
-  readonly watched: {
+  readonly scheduled: {
     readonly definition: Monitor;
     readonly checkDigest: string;
     readonly shard: number;
@@ -87,7 +87,7 @@ export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAn
   return rows.map(({ kind, unwatched, definition, check_digest: checkDigest, shard }) => ({
     kind,
     isChanged: !unwatched,
-    watched: { definition, checkDigest, shard },
+    scheduled: { definition, checkDigest, shard },
   }));
 }
 

@@ -5,7 +5,7 @@ import type { CycleStats } from '../../core/loop/cycle-stats.ts';
 import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../deploy-gate/stats.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
-import { membersOf, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
+import { listMembers, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
 import { anomalyFamilies, type Followed } from './anomaly-families.ts';
 import { agentFamilies, type FleetDeps } from './agent-families.ts';
 import { doraFamilies, doraGauges } from './dora-families.ts';
@@ -68,8 +68,8 @@ export class Metrics {
     const { database, anomalies } = this.#deps;
     await within(DATABASE_LIMIT_MS, this.#slos.refresh(), () => undefined);
     const isOwn = ({ definition }: ScheduledMonitor) => reach.has(definition);
-    const watched = this.#monitors();
-    const shown = watched.shown.filter(isOwn);
+    const scheduled = this.#monitors();
+    const shown = scheduled.shown.filter(isOwn);
     const contains = await reach.containing(database);
     const slos = new Set([
       ...((await reach.ids(database)) ?? []).map((id) => `monitor:${id}`),
@@ -83,7 +83,7 @@ export class Metrics {
     }));
     return expose([
       ...ofSlos,
-      ...monitorFamilies(watched.all.filter(isOwn), shown),
+      ...monitorFamilies(scheduled.all.filter(isOwn), shown),
       ...anomalyFamilies(shown, anomalies),
       ...probeFamilies(shown.flatMap((one) => this.probesOf(one))),
     ]);
@@ -154,12 +154,12 @@ export class Metrics {
     const { all, shown } = this.#monitors();
     yield* monitorFamilies(all, shown);
     yield* anomalyFamilies(shown, this.#deps.anomalies);
-    yield* probeFamilies(shown.flatMap((watched) => this.probesOf(watched)));
+    yield* probeFamilies(shown.flatMap((scheduled) => this.probesOf(scheduled)));
   }
 
   /** Only the `probe_*` series, which do not overlap between coordinators. */
   probes(): Iterable<Family> {
-    return probeFamilies(this.#monitors().shown.flatMap((watched) => this.probesOf(watched)));
+    return probeFamilies(this.#monitors().shown.flatMap((scheduled) => this.probesOf(scheduled)));
   }
 
   #monitors(): { readonly all: ScheduledMonitor[]; readonly shown: ScheduledMonitor[] } {
@@ -175,7 +175,7 @@ export class Metrics {
     const { newest, keyRings, clock } = this.#deps;
     const regions = newest.of(definition.id);
     if (regions === undefined) return [];
-    const members = membersOf(definition, keyRings.members);
+    const members = listMembers(definition, keyRings.members);
     const turnMs = definition.intervalMs * members.length;
     const since = clock() - Math.max(STALE_AFTER_MS, STALE_TURNS * turnMs);
     return members.flatMap(({ region }) => {

@@ -9,7 +9,7 @@ export function monitorFamilies(
   shown: readonly ScheduledMonitor[],
 ): Family[] {
   const byVerdict = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0, pending: 0 };
-  for (const watched of all) byVerdict[verdictOf(watched)] += 1;
+  for (const scheduled of all) byVerdict[verdictOf(scheduled)] += 1;
   return [
     gauge(
       'trustmonitor_monitors',
@@ -24,8 +24,8 @@ export function monitorFamilies(
     gauge(
       'trustmonitor_monitor_verdict_info',
       'The confirmed verdict of each monitor, in the label.',
-      shown.map((watched) => ({
-        labels: { monitor: watched.definition.id, verdict: verdictOf(watched) },
+      shown.map((scheduled) => ({
+        labels: { monitor: scheduled.definition.id, verdict: verdictOf(scheduled) },
         value: 1,
       })),
     ),

@@ -29,7 +29,7 @@ import {
 } from '../../support/latency-history.ts';
 import { testNetwork, THREE } from '../../support/network.ts';
 import { until } from '../../support/until.ts';
-import { roundOf, watchedOf } from '../../support/scheduled.ts';
+import { roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 import { resultOf } from '../../support/rows.ts';
 
 const CLOSED_PORT = await closedPort();
@@ -78,13 +78,18 @@ async function followed(id: string, anomalies: unknown = 'alert') {
   const stored = await selectMonitor(database, id);
   if (stored === null) throw new Error('not stored');
   const { definition, checkDigest: digest, shard } = stored;
-  const watched: ScheduledMonitor = { ...watchedOf(id), definition, checkDigest: digest, shard };
-  return { id, watched, ...coordinatorOf(watched) };
+  const scheduled: ScheduledMonitor = {
+    ...scheduledMonitor(id),
+    definition,
+    checkDigest: digest,
+    shard,
+  };
+  return { id, scheduled, ...coordinatorOf(scheduled) };
 }
 
 /** A fresh tracker and keeper, as in a newly started coordinator. */
-function coordinatorOf(watched: ScheduledMonitor, id = OWNER) {
-  const list = new Map([[watched.definition.id, watched]]);
+function coordinatorOf(scheduled: ScheduledMonitor, id = OWNER) {
+  const list = new Map([[scheduled.definition.id, scheduled]]);
   const tracker = new AnomalyTracker(list);
   const parts = {
     scheduler: list,
@@ -106,14 +111,14 @@ const FORM = { status: 200, headers: {}, redirects: [], bodyBytes: 1_000, bodySh
 
 /** Closes a round in which every region had this latency. */
 function round(
-  watched: ScheduledMonitor,
+  scheduled: ScheduledMonitor,
   tracker: AnomalyTracker,
   us: number,
   response: object = {},
 ) {
   const at = NOW + rounds++ * 30_000;
   const id = makeUuid7(at, randomBytes(10));
-  const { definition } = watched;
+  const { definition } = scheduled;
   const monitor = definition.id;
   const results = REGIONS.map((region) => {
     const result = resultOf({ monitor, round: id, region, agent: `${region}-1`, outcome: 'up' });
@@ -125,7 +130,7 @@ function round(
   });
   const closed = roundOf(Object.fromEntries(REGIONS.map((region) => [region, 'up'])), { id });
   const effect = { type: 'round.closed', round: closed } as const;
-  tracker.observe({ results, rounds: [{ watched, effect }] });
+  tracker.observe({ results, rounds: [{ scheduled, effect }] });
 }
 
 const show = (id: string) => network.api.get<MonitorResource>(`/v1/monitors/${id}`);
@@ -157,9 +162,9 @@ const alertOf = (id: string) =>
 async function slowed(id: string, anomalies?: object) {
   const known = await followed(id, anomalies);
   await quietHalfHour(database, id);
-  round(known.watched, known.tracker, 100_000);
+  round(known.scheduled, known.tracker, 100_000);
   await known.keeper.look();
-  for (let i = 0; i < 4; i += 1) round(known.watched, known.tracker, 820_000);
+  for (let i = 0; i < 4; i += 1) round(known.scheduled, known.tracker, 820_000);
   expect(known.tracker.latencyOf(id)?.isAnomalous).toBe(true);
   await known.keeper.look();
   return known;
@@ -174,7 +179,7 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
       reason: 'we know',
     },
   });
-  const { id, watched } = await slowed('slow');
+  const { id, scheduled } = await slowed('slow');
   expect(await alertOf(id)).toEqual({ held: 'silence' });
   await network.sql.rows(`insert into monitor_state (monitor, state, verdict, last_round_at)
       values ('slow', '{}', 'up', now())`);
@@ -191,13 +196,13 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
   expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
 
   // After a takeover the anomaly continues without a second notification, then ends.
-  const next = coordinatorOf(watched);
-  round(watched, next.tracker, 820_000);
+  const next = coordinatorOf(scheduled);
+  round(scheduled, next.tracker, 820_000);
   await next.keeper.look();
-  for (let i = 0; i < 4; i += 1) round(watched, next.tracker, 820_000);
+  for (let i = 0; i < 4; i += 1) round(scheduled, next.tracker, 820_000);
   expect(next.tracker.latencyOf(id)?.isAnomalous).toBe(true);
   await next.keeper.look();
-  for (let i = 0; i < 8; i += 1) round(watched, next.tracker, 100_000);
+  for (let i = 0; i < 8; i += 1) round(scheduled, next.tracker, 100_000);
   await next.keeper.look();
   expect((await show(id)).openAnomalies).toEqual([]);
   expect(await notified(id, 2)).toMatchObject([
@@ -212,14 +217,14 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
 });
 
 test('a nightly slowdown is not an anomaly, and restored baselines are accurate', async () => {
-  const { id, watched, tracker, keeper } = await followed('calm', { z: 4 });
-  expect(anomalyPolicyOf(watched.definition)).toMatchObject({ mode: 'show', z: 4, times: 5 });
+  const { id, scheduled, tracker, keeper } = await followed('calm', { z: 4 });
+  expect(anomalyPolicyOf(scheduled.definition)).toMatchObject({ mode: 'show', z: 4, times: 5 });
   await quietHalfHour(database, id);
   const nightly = [...Array<number>(30).fill(100_000), ...Array<number>(15).fill(800_000)];
   for (let day = 1; day <= 7; day += 1) {
     await rolledUp(database, 'hour', id, NOW - 30 * MINUTE - day * 24 * HOUR, nightly);
   }
-  round(watched, tracker, 100_000);
+  round(scheduled, tracker, 100_000);
   await keeper.look();
   const known = [...(tracker.latencyOf(id)?.regions.values() ?? [])];
   expect(known.map(({ baseline }) => baseline.hourly.length)).toEqual([1, 1, 1]);
@@ -227,27 +232,27 @@ test('a nightly slowdown is not an anomaly, and restored baselines are accurate'
     expect(Math.exp(baseline.estimate?.center ?? 0)).toBeGreaterThan(96_000);
     expect(Math.exp(baseline.estimate?.center ?? 0)).toBeLessThan(105_000);
   }
-  for (let i = 0; i < 6; i += 1) round(watched, tracker, 820_000);
+  for (let i = 0; i < 6; i += 1) round(scheduled, tracker, 820_000);
   expect(tracker.latencyOf(id)?.isAnomalous).toBe(false);
   // Another coordinator reads the same rows. The API uses the current hour, which has none.
-  const elsewhere = await coordinatorOf(watched).keeper.usualOf(watched.definition);
+  const elsewhere = await coordinatorOf(scheduled).keeper.usualOf(scheduled.definition);
   expect([...elsewhere.regions.keys()].toSorted()).toEqual(REGIONS);
   const shown = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(shown).toMatchObject({ monitor: id, anomalies: [], regions: [] });
 });
 
 test('a shape anomaly notifies if enabled, and survives a restart', async () => {
-  const { id, watched, tracker, keeper } = await followed('form', { shape: 'alert' });
-  round(watched, tracker, 100_000);
+  const { id, scheduled, tracker, keeper } = await followed('form', { shape: 'alert' });
+  round(scheduled, tracker, 100_000);
   await keeper.look();
-  for (let i = 0; i < 130; i += 1) round(watched, tracker, 100_000);
+  for (let i = 0; i < 130; i += 1) round(scheduled, tracker, 100_000);
   nowMs = NOW + 3_700_000;
   await keeper.look();
   // After a takeover the usual shape is loaded from the database.
-  const next = coordinatorOf(watched);
-  round(watched, next.tracker, 100_000, LOGIN);
+  const next = coordinatorOf(scheduled);
+  round(scheduled, next.tracker, 100_000, LOGIN);
   await next.keeper.look();
-  for (let i = 0; i < 4; i += 1) round(watched, next.tracker, 100_000, LOGIN);
+  for (let i = 0; i < 4; i += 1) round(scheduled, next.tracker, 100_000, LOGIN);
   await next.keeper.look();
   // The API's coordinator does not track this monitor, so it reads the database.
   const { form } = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
@@ -270,13 +275,13 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   expect(await notified(id, 1)).toMatchObject([
     { summary: 'form answers in another form than usual, seen from ap, eu, us' },
   ]);
-  const last = coordinatorOf(watched);
-  round(watched, last.tracker, 100_000);
+  const last = coordinatorOf(scheduled);
+  round(scheduled, last.tracker, 100_000);
   await last.keeper.look();
   // After a takeover, every region must report before the anomaly can end.
-  for (let i = 0; i < 5; i += 1) round(watched, last.tracker, 100_000);
+  for (let i = 0; i < 5; i += 1) round(scheduled, last.tracker, 100_000);
   expect(last.tracker.shapeOf(id)?.isAnomalous).toBe(true);
-  round(watched, last.tracker, 100_000);
+  round(scheduled, last.tracker, 100_000);
   await last.keeper.look();
   expect((await notified(id, 2))[1]).toEqual({
     type: 'monitor.normal',
@@ -286,9 +291,9 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
 });
 
 test('an accepted shape is stored, so a takeover does not notify again', async () => {
-  const { id, watched, tracker, keeper } = await followed('moved', { shape: 'alert' });
+  const { id, scheduled, tracker, keeper } = await followed('moved', { shape: 'alert' });
   const see = async (by: ReturnType<typeof coordinatorOf>, count: number, response = {}) => {
-    for (let i = 0; i < count; i += 1) round(watched, by.tracker, 100_000, response);
+    for (let i = 0; i < count; i += 1) round(scheduled, by.tracker, 100_000, response);
     await by.keeper.look();
   };
   const first = { list: new Map(), tracker, keeper };
@@ -303,7 +308,7 @@ test('an accepted shape is stored, so a takeover does not notify again', async (
   const accepted = `The anomaly of ${id} ended because what was new has lasted for an hour, and is usual now`;
   expect((await notified(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: accepted });
 
-  const next = coordinatorOf(watched);
+  const next = coordinatorOf(scheduled);
   await see(next, 1, LOGIN);
   await see(next, 6, LOGIN);
   expect(next.tracker.shapeOf(id)?.isAnomalous).toBe(false);
@@ -317,15 +322,15 @@ const setTo = (path: string, value: string) => (id: string) =>
   );
 
 test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled again', async () => {
-  const { id, watched, list, tracker, keeper } = await slowed('half', {
+  const { id, scheduled, list, tracker, keeper } = await slowed('half', {
     mode: 'alert',
     shape: 'show',
   });
   expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
-  const forms = tracker.formsOf(watched);
+  const forms = tracker.formsOf(scheduled);
   const turn = async (changes: Partial<ReturnType<typeof anomalyPolicyOf>>) => {
-    const anomalies = { ...anomalyPolicyOf(watched.definition), ...changes };
-    list.set(id, { ...watched, definition: { ...watched.definition, anomalies } });
+    const anomalies = { ...anomalyPolicyOf(scheduled.definition), ...changes };
+    list.set(id, { ...scheduled, definition: { ...scheduled.definition, anomalies } });
     await setTo('{anomalies}', JSON.stringify(anomalies))(id);
     nowMs += 6_000;
     await keeper.look();
@@ -339,7 +344,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
 
   await turn({ mode: 'alert', shape: 'off' });
   expect([tracker.latencyOf(id)?.isAnomalous, tracker.shapeOf(id)]).toEqual([false, null]);
-  expect(tracker.formsOf(watched)).toEqual(forms);
+  expect(tracker.formsOf(scheduled)).toEqual(forms);
   // Still slower than the stored baseline, so a new anomaly starts.
   for (let i = 0; i < 4; i += 1) round(list.get(id)!, tracker, 820_000);
   await keeper.look();
@@ -347,7 +352,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
   expect((await show(id)).openAnomalies).toMatchObject([{ kind: 'latency' }]);
   await turn({ mode: 'off', shape: 'off' });
   expect((await show(id)).openAnomalies).toEqual([]);
-  expect(tracker.formsOf(watched)).toBeNull();
+  expect(tracker.formsOf(scheduled)).toBeNull();
 });
 
 test('anomalies of unwatched monitors end even after a takeover', async () => {
@@ -357,11 +362,11 @@ test('anomalies of unwatched monitors end even after a takeover', async () => {
     off: setTo('{anomalies,mode}', '"off"'),
   };
   for (const [id, way] of Object.entries(ways)) {
-    const { watched } = await slowed(id);
+    const { scheduled } = await slowed(id);
     expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
     await way(id);
     // This keeper has never tracked the monitor.
-    await coordinatorOf(watched).keeper.look();
+    await coordinatorOf(scheduled).keeper.look();
     const over = `The anomaly of ${id} ended because the monitor is no longer watched`;
     expect((await notified(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: over });
   }
@@ -369,17 +374,17 @@ test('anomalies of unwatched monitors end even after a takeover', async () => {
 });
 
 test('a changed check ends its anomaly, and nothing is written for shards that are not held', async () => {
-  const { id, watched, tracker, keeper } = await followed('changed');
+  const { id, scheduled, tracker, keeper } = await followed('changed');
   const stored = [id, 'latency', 'other', new Date(NOW), 'slow', 9, '{"eu": null}'];
   const insert = 'insert into monitor_anomaly values ($1, $2, $3, $4, $5, $6, $7)';
   await database.query(insert, stored);
-  round(watched, tracker, 100_000);
+  round(scheduled, tracker, 100_000);
   await keeper.look();
   expect((await show(id)).openAnomalies).toEqual([]);
 
-  await database.query(insert, stored.with(2, watched.checkDigest));
-  const lost = coordinatorOf(watched, 'not-the-owner');
-  lost.tracker.changes.add(ending(watched, 'latency', NOW, 'usual'));
+  await database.query(insert, stored.with(2, scheduled.checkDigest));
+  const lost = coordinatorOf(scheduled, 'not-the-owner');
+  lost.tracker.changes.add(ending(scheduled, 'latency', NOW, 'usual'));
   await lost.keeper.look();
   expect(lost.tracker.changes.take()).toEqual([]);
   expect((await show(id)).openAnomalies).toHaveLength(1);

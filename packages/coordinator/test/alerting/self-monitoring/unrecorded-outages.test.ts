@@ -16,7 +16,7 @@ import { insertMonitor } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { until } from '../../support/until.ts';
-import { MEMBERS, watchedOf } from '../../support/scheduled.ts';
+import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();
@@ -30,7 +30,7 @@ const setChannel = (path: string) =>
 await setChannel('/hook');
 
 const QUICK = { interval: '1s', timeout: '200ms', confirm: { rounds: 1, after: '0s' } };
-const watched = new Map<string, ScheduledMonitor>();
+const scheduled = new Map<string, ScheduledMonitor>();
 const asked: Job[] = [];
 const log = pino({ level: 'silent' });
 const voters = MEMBERS.map(({ region }) => ({ agent: region, region }));
@@ -39,7 +39,7 @@ const roster: UnrecordedDeps['roster'] = {
   takesUnrecordedJobs: () => true,
   unable: () => new Set(),
   unaware: () => new Set(),
-  recipientOf(job) {
+  chooseAgent(job) {
     asked.push(job);
     const { monitor, round, region } = job;
     const vote = { monitor, round, vote: 'down', reason: 'refused' } as const;
@@ -60,7 +60,7 @@ const parts = {
   bus: { publish: () => true },
   keyRings: { members: MEMBERS, ring: { voters: () => voters } },
   drains: { regions: new Set() },
-  loop: () => ({ monitors: { all: () => watched.values() }, quarantine: { regions: [] } }),
+  loop: () => ({ monitors: { all: () => scheduled.values() }, quarantine: { regions: [] } }),
   direct: new DirectNotices({ database, log }),
   secretBox: new SecretBox(Buffer.alloc(32, 7)),
   clock: () => Date.now() + aheadMs,
@@ -80,7 +80,7 @@ afterAll(async () => {
 
 async function watch(id: string): Promise<void> {
   await insertMonitor(database, id, QUICK);
-  watched.set(id, { ...watchedOf(id, QUICK), nextTickAt: 0 });
+  scheduled.set(id, { ...scheduledMonitor(id, QUICK), nextTickAt: 0 });
 }
 const about = (id: string, type = 'monitoring.failing') =>
   receiver.messages.filter(
@@ -111,7 +111,7 @@ test('a new silence holds an outage back', async () => {
   await setChannel('/newer');
   await watch('first');
   await until('the change', () => about('first').length);
-  watched.set('quiet', { ...watchedOf('quiet', QUICK), nextTickAt: 0 });
+  scheduled.set('quiet', { ...scheduledMonitor('quiet', QUICK), nextTickAt: 0 });
   await watch('loud');
   await until('the other outage', () => about('loud').length);
   expect(asked.map(({ monitor }) => monitor)).toContain('quiet');
@@ -119,13 +119,16 @@ test('a new silence holds an outage back', async () => {
 });
 
 test('a revision is checked, and a pause ends the outage although the loop has not seen it', async () => {
-  const moved = { ...watchedOf('cart', { ...QUICK, url: 'https://moved.example/' }), revision: 2 };
-  watched.set('cart', moved);
+  const moved = {
+    ...scheduledMonitor('cart', { ...QUICK, url: 'https://moved.example/' }),
+    revision: 2,
+  };
+  scheduled.set('cart', moved);
   await until('the new check', () => JSON.stringify(asked).includes('moved.example'));
   // It has only moved to another coordinator.
-  watched.delete('loud');
+  scheduled.delete('loud');
 
-  const { definition, checkDigest } = watchedOf('shop', { ...QUICK, enabled: false });
+  const { definition, checkDigest } = scheduledMonitor('shop', { ...QUICK, enabled: false });
   await insertRevisions(database, [{ definition, revision: 2, checkDigest, sealedSecrets: {} }]);
   await until('the end', () => about('shop', 'monitoring.recovered').length);
   expect(about('cart', 'monitoring.recovered')).toEqual([]);

@@ -10,7 +10,7 @@ import { initialState } from '@trustmonitor/quorum';
 import { emptyObservation } from '../../../../probes/src/observation.ts';
 import { describe, expect, test } from 'vitest';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
-import { engineConfigOf } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
 import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
 import { WARNING_KINDS } from '../../../src/alerting/warnings/kinds/index.ts';
 import { resultBy } from '../../support/hand-agent.ts';
@@ -24,7 +24,7 @@ type Answer = Partial<ResultV2>;
 function watch(name: string, input: Partial<MonitorInput> = {}) {
   const kind = WARNING_KINDS.find((one) => one.name === name)!;
   const monitor = completeMonitor({ name: 'Shop', url: 'https://shop.example/app', ...input });
-  const state = initialState(1, engineConfigOf(monitor));
+  const state = initialState(1, buildEngineConfig(monitor));
   const members = REGIONS.map((region) => ({ region, group: region }));
   let known: Known = {};
   let atMs = T0;

@@ -1,7 +1,7 @@
 /** The warning for a region that alone fails, over rounds of the real engine. */
 import { initialState, step } from '@trustmonitor/quorum';
 import { expect, test } from 'vitest';
-import { engineConfigOf } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
 import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
 import { REGION } from '../../../src/alerting/warnings/kinds/region.ts';
 import { resultOf } from '../../support/rows.ts';
@@ -13,7 +13,7 @@ const failure = { class: 'connect_refused', attribution: 'target', detail: 'port
 
 /** One round every 30 s, each with the region that fails in it, or `all` at different steps. Returns what is open after each. */
 function openAfter(failing: readonly string[]): Known['open'][] {
-  let state = initialState(1, engineConfigOf(monitor));
+  let state = initialState(1, buildEngineConfig(monitor));
   let known: Known = {};
   return failing.map((failed, i) => {
     const [at, round] = [T0 + i * 30_000, `r${i}`];

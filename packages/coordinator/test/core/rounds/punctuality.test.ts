@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { expectedTick, punctualityOf } from '../../../src/core/rounds/punctuality.ts';
+import { expectedTick, measurePunctuality } from '../../../src/core/rounds/punctuality.ts';
 import { nextTick, SLOTS_MS } from '../../../src/core/rounds/schedule.ts';
 
 const monitor = { id: 'shop', intervalMs: 30_000 };
@@ -11,7 +11,7 @@ const over = (n: number) => ({ fromMs: tick(0), toMs: tick(n) });
 
 test('rounds on schedule miss no tick', () => {
   const opened = [0, 1, 2, 3].map((n) => tick(n) + n);
-  expect(punctualityOf(monitor, opened, over(4))).toEqual({
+  expect(measurePunctuality(monitor, opened, over(4))).toEqual({
     rounds: 4,
     missed: 0,
     lateness: { medianMs: 1, maxMs: 3 },
@@ -21,7 +21,9 @@ test('rounds on schedule miss no tick', () => {
 test.each(SLOTS_MS)('rounds in a slot of %i ms are on schedule too', (slotMs) => {
   const first = nextTick(monitor.id, monitor.intervalMs, FROM + 10_000, slotMs);
   const opened = [0, 1, 2].map((n) => first + n * 30_000 + 3);
-  expect(punctualityOf(monitor, opened, { fromMs: first - 6_000, toMs: first + 89_000 })).toEqual({
+  expect(
+    measurePunctuality(monitor, opened, { fromMs: first - 6_000, toMs: first + 89_000 }),
+  ).toEqual({
     rounds: 3,
     missed: 0,
     lateness: { medianMs: 3, maxMs: 3 },
@@ -31,7 +33,7 @@ test.each(SLOTS_MS)('rounds in a slot of %i ms are on schedule too', (slotMs) =>
 
 test('an extra round between ticks is neither late nor counted as a tick', () => {
   const opened = [tick(0) + 2, tick(0) + 5_000, tick(1) + 2];
-  expect(punctualityOf(monitor, opened, over(2))).toEqual({
+  expect(measurePunctuality(monitor, opened, over(2))).toEqual({
     rounds: 3,
     missed: 0,
     lateness: { medianMs: 2, maxMs: 2 },
@@ -40,7 +42,7 @@ test('an extra round between ticks is neither late nor counted as a tick', () =>
 
 test('without rounds, every completed interval is missed, but not the current one', () => {
   const missed = (toMs: number): number =>
-    punctualityOf(monitor, [], { fromMs: tick(0), toMs }).missed;
+    measurePunctuality(monitor, [], { fromMs: tick(0), toMs }).missed;
   expect([tick(3), tick(3) + 29_999, tick(4)].map(missed)).toEqual([3, 3, 4]);
 });
 
@@ -51,7 +53,7 @@ test('each missed tick is counted once', () => {
       fc.nat({ max: 29_999 }),
       (taken, late) => {
         const opened = taken.flatMap((isTaken, n) => (isTaken ? [tick(n) + late] : []));
-        const { missed } = punctualityOf(monitor, opened, over(taken.length));
+        const { missed } = measurePunctuality(monitor, opened, over(taken.length));
         expect(missed).toBe(taken.filter((isTaken) => !isTaken).length);
       },
     ),

@@ -1,22 +1,22 @@
 import { beforeEach, expect, test } from 'vitest';
 import { UnknownLimit } from '../../../src/core/rounds/unknown-limit.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
-import { T0, roundOf, watchedOf } from '../../support/scheduled.ts';
+import { T0, roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 
 const NAMES = Array.from({ length: 300 }, (_, i) => `m${i}`);
 const LEAST = 100;
 
-let watched: Map<string, ScheduledMonitor>;
+let scheduled: Map<string, ScheduledMonitor>;
 let due: string[];
 let limit: UnknownLimit;
 
 beforeEach(() => {
-  watched = new Map(NAMES.map((id) => [id, watchedOf(id)]));
+  scheduled = new Map(NAMES.map((id) => [id, scheduledMonitor(id)]));
   due = [];
   limit = new UnknownLimit({
-    get: (id) => watched.get(id),
+    get: (id) => scheduled.get(id),
     get size() {
-      return watched.size;
+      return scheduled.size;
     },
     reschedule: (ids) => {
       due.push(...ids);
@@ -27,8 +27,8 @@ beforeEach(() => {
 });
 
 function set(id: string, changes: Partial<ScheduledMonitor['state']>): void {
-  const before = watched.get(id)!;
-  watched.set(id, { ...before, state: { ...before.state, ...changes } });
+  const before = scheduled.get(id)!;
+  scheduled.set(id, { ...before, state: { ...before.state, ...changes } });
 }
 
 /** Opens a round for each monitor, as a turn does. */
@@ -105,7 +105,7 @@ test('never delays a steady monitor or one with an open round', () => {
 test('frees the slots of monitors that moved to another coordinator', () => {
   open(limit.admit(NAMES.slice(0, LEAST)));
   expect(limit.admit(['m250'])).toEqual([]);
-  for (const id of NAMES.slice(0, 10)) watched.delete(id);
+  for (const id of NAMES.slice(0, 10)) scheduled.delete(id);
   limit.release();
   expect(due).toEqual(['m250']);
   expect(limit.admit(due)).toEqual(['m250']);
@@ -126,8 +126,8 @@ test('lowers the limit on overload, and restores it on healthy results', () => {
 });
 
 test('raises the limit for large networks, admitting 100 per turn', () => {
-  const other = watchedOf('other');
-  for (let i = 0; i < 20_000; i += 1) watched.set(`other-${i}`, other);
+  const other = scheduledMonitor('other');
+  for (let i = 0; i < 20_000; i += 1) scheduled.set(`other-${i}`, other);
   for (const from of [0, 100, 200]) {
     const admitted = limit.admit(NAMES.slice(from));
     expect(admitted).toEqual(NAMES.slice(from, from + 100));

@@ -2,7 +2,7 @@ import { sealBatch, signerFromSeed, type openBatch } from '@trustmonitor/evidenc
 import { TrustMonitorError, receiptParser, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { Decisions } from '../../../src/core/votes/decide.ts';
-import { refusalOf } from '../../../src/core/rounds/past-rounds.ts';
+import { classifyRefusal } from '../../../src/core/rounds/past-rounds.ts';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import { committed, refused, refusedUnopened } from '../../../src/core/votes/receipts.ts';
 
@@ -74,6 +74,6 @@ test('a batch that was sent again before its receipt is logged once', () => {
 test('a vote for a round before the last is late, and one for an unknown later round is foreign', () => {
   const state = { pastRounds: [newRoundId(2_000)] };
   const refusal = (atMs: number) =>
-    refusalOf({ reason: 'foreign', round: newRoundId(atMs) }, state);
+    classifyRefusal({ reason: 'foreign', round: newRoundId(atMs) }, state);
   expect([refusal(1_000), refusal(3_000)]).toEqual(['late', 'foreign']);
 });

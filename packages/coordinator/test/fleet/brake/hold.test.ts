@@ -3,10 +3,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { initialState, type MonitorState } from '@trustmonitor/quorum';
 import { countFlip, nextHold } from '../../../src/fleet/brake/flip.ts';
-import { engineConfigOf } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
 import { T0, monitorOf, roundOf } from '../../support/scheduled.ts';
 
-const config = engineConfigOf(monitorOf('shop'));
+const config = buildEngineConfig(monitorOf('shop'));
 const up: MonitorState = { ...initialState(1, config), verdict: 'up', standing: 'up' };
 const DOWN = { us: 'down', eu: 'down' } as const;
 const failingSince = (firstAt: number): MonitorState => ({

@@ -11,7 +11,7 @@ import {
 import { Probation } from '../../../src/fleet/quarantine/probation.ts';
 import { CanaryWatch, candidatesOf } from '../../../src/fleet/quarantine/symptoms.ts';
 import { unknownScore } from '../../../src/fleet/trust/score.ts';
-import { MEMBERS, T0, watchedOf } from '../../support/scheduled.ts';
+import { MEMBERS, T0, scheduledMonitor } from '../../support/scheduled.ts';
 
 const lost = (...regions: string[]) =>
   regions.map((region) => ({ region, reason: 'lost' as const }));
@@ -128,10 +128,10 @@ test('flags count only if all of a region’s agents are generally wrong', () =>
 
 test('probation uses a few stable monitors at a time, and accepts only matching results', () => {
   const stable = ['a', 'b', 'c', 'd'].map((id) => {
-    const watched = watchedOf(id);
-    return { ...watched, state: { ...watched.state, verdict: 'up' as const } };
+    const scheduled = scheduledMonitor(id);
+    return { ...scheduled, state: { ...scheduled.state, verdict: 'up' as const } };
   });
-  const doubtful = watchedOf('unjudged');
+  const doubtful = scheduledMonitor('unjudged');
   const list = new Map([...stable, doubtful].map((one) => [one.definition.id, one]));
   const scheduler = { all: () => list.values(), get: (id: string) => list.get(id) };
   const probation = new Probation();
@@ -139,17 +139,23 @@ test('probation uses a few stable monitors at a time, and accepts only matching 
   const ask = (nowMs: number) =>
     probation.ask(new Set(['eu']), scheduler, MEMBERS, nowMs, () => `round-${(made += 1)}`);
   const first = ask(T0);
-  expect(first.map(({ watched, effect }) => [watched.definition.id, effect.regions])).toEqual(
+  expect(first.map(({ scheduled, effect }) => [scheduled.definition.id, effect.regions])).toEqual(
     ['a', 'b', 'c'].map((id) => [id, ['eu']]),
   );
   // Least recently used first, and none again too soon.
-  expect(ask(T0 + 10_000).map(({ watched }) => watched.definition.id)).toEqual(['d']);
+  expect(ask(T0 + 10_000).map(({ scheduled }) => scheduled.definition.id)).toEqual(['d']);
 
   const answer = (i: number, changes: Partial<Result>) => {
-    const { watched, effect } = first[i]!;
+    const { scheduled, effect } = first[i]!;
     const { round } = effect;
-    const place = { agent: 'eu-1', region: 'eu', round, monitor: watched.definition.id };
-    const result = { ...place, check: watched.checkDigest, final: true, outcome: 'up', ...changes };
+    const place = { agent: 'eu-1', region: 'eu', round, monitor: scheduled.definition.id };
+    const result = {
+      ...place,
+      check: scheduled.checkDigest,
+      final: true,
+      outcome: 'up',
+      ...changes,
+    };
     return probation
       .take([{ result: result as Result }], scheduler, T0 + 1)
       .map(({ stance }) => stance);

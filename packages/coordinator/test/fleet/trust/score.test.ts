@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { judge, refusalOf, type Observation } from '../../../src/core/votes/observations.ts';
+import { judge, observeRejection, type Observation } from '../../../src/core/votes/observations.ts';
 import {
   abstentionOf,
   agreementOf,
@@ -191,7 +191,7 @@ test('shares stay within 0 and 1, memory is bounded, and scores survive JSON', (
 test('an invalid batch counts as forgery, but clock skew does not', () => {
   const received = { agent: 'eu-1', shard: 0, message: new Uint8Array(0), arrivedAtMs: T0 };
   const codes = ['signature.invalid', 'batch.invalid', 'batch.time', 'message.malformed'] as const;
-  const forged = codes.map((code) => refusalOf(received, new TrustMonitorError(code, 'no')));
+  const forged = codes.map((code) => observeRejection(received, new TrustMonitorError(code, 'no')));
   expect(forged.map((one) => one.type === 'refused' && one.forged)).toEqual([
     true,
     true,

@@ -17,7 +17,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { decideRound, type CountedVote } from '@trustmonitor/quorum';
-import { membersOf } from '../../../core/rounds/scheduler.ts';
+import { listMembers } from '../../../core/rounds/scheduler.ts';
 
 const { check: CHECK } = completeMonitor({
   id: ONE_OFF,
@@ -44,7 +44,7 @@ export class StagedOutage {
   constructor(round: Uuid7, monitors: readonly Sample[], enrolled: readonly Member[]) {
     this.#round = round;
     this.#quorums = monitors.map((monitor) => {
-      const members = membersOf(monitor, enrolled);
+      const members = listMembers(monitor, enrolled);
       const groups = new Set(members.map(({ group }) => group)).size;
       return { members, required: Math.max(1, requiredVotes(monitor.policy.quorum, groups)) };
     });

@@ -138,7 +138,7 @@ export class Stages {
       };
     });
     const sender = { network, coordinator: me.id, shard: loop().cycle.firstShard };
-    for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.recipientOf(job));
+    for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.chooseAgent(job));
     const isConfirmed = await finishesWithin(this.#limitMs, confirmed);
     this.#onResult = null;
     const detail = `too few regions vote to confirm an outage; no vote from ${listSome(outage.missing)}`;

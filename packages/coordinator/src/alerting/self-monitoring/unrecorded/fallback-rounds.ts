@@ -9,9 +9,9 @@ import { step, suspend, type EngineEvent, type MonitorState } from '@trustmonito
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
-import { jobsOf } from '../../../core/jobs/dispatch.ts';
+import { buildJobs } from '../../../core/jobs/dispatch.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
-import { membersOf, type ScheduledMonitor } from '../../../core/rounds/scheduler.ts';
+import { listMembers, type ScheduledMonitor } from '../../../core/rounds/scheduler.ts';
 
 const MAX_ROUNDS_PER_TICK = 500;
 
@@ -31,7 +31,7 @@ export interface SpareOutage {
 }
 
 interface Spare {
-  watched: ScheduledMonitor;
+  scheduled: ScheduledMonitor;
   state: MonitorState;
   nextAtMs: number;
   reason: string;
@@ -49,7 +49,7 @@ export class FallbackRounds {
 
   /** Of the monitors that it checks or could check, by id. */
   get revisions(): Map<string, number> {
-    const own = [...this.#spares.values()].map(({ watched }) => watched);
+    const own = [...this.#spares.values()].map(({ scheduled }) => scheduled);
     const all = [...own, ...this.#deps.loop().monitors.all()];
     return new Map(all.map(({ definition, revision }) => [definition.id, revision]));
   }
@@ -62,11 +62,11 @@ export class FallbackRounds {
   follow(stopped = this.#stopped): void {
     this.#stopped = stopped;
     const wanted = new Set<string>();
-    for (const watched of this.#deps.loop().monitors.all()) {
-      const { id, check } = watched.definition;
+    for (const scheduled of this.#deps.loop().monitors.all()) {
+      const { id, check } = scheduled.definition;
       if (!isProbed(check) || stopped.has(id)) continue;
       wanted.add(id);
-      this.#takeUp(watched);
+      this.#takeUp(scheduled);
     }
     for (const [id, { state }] of this.#spares) {
       if (stopped.has(id) || (!wanted.has(id) && state.standing !== 'down'))
@@ -74,14 +74,14 @@ export class FallbackRounds {
     }
   }
 
-  #takeUp(watched: ScheduledMonitor): void {
-    const { definition, revision, state, nextTickAt: nextAtMs } = watched;
+  #takeUp(scheduled: ScheduledMonitor): void {
+    const { definition, revision, state, nextTickAt: nextAtMs } = scheduled;
     const spare = this.#spares.get(definition.id);
     if (spare === undefined) {
       if (state.standing === 'down') return;
-      this.#spares.set(definition.id, { watched, state: suspend(state), nextAtMs, reason: '' });
-    } else if (spare.watched.revision < revision) {
-      spare.watched = watched;
+      this.#spares.set(definition.id, { scheduled, state: suspend(state), nextAtMs, reason: '' });
+    } else if (spare.scheduled.revision < revision) {
+      spare.scheduled = scheduled;
       spare.nextAtMs = 0;
       this.#apply(spare, {
         type: 'revised',
@@ -96,7 +96,7 @@ export class FallbackRounds {
   get outages(): SpareOutage[] {
     return [...this.#spares.values()]
       .filter(({ state }) => state.standing === 'down')
-      .map(({ watched, reason }) => ({ monitor: watched.definition, reason }));
+      .map(({ scheduled, reason }) => ({ monitor: scheduled.definition, reason }));
   }
 
   tick(nowMs: number): void {
@@ -106,7 +106,7 @@ export class FallbackRounds {
       const { round, wantsRoundAt, unknown } = spare.state;
       const wantedAtMs = unknown === null ? (wantsRoundAt ?? Infinity) : Infinity;
       if (round !== null || Math.min(spare.nextAtMs, wantedAtMs) > nowMs || room-- <= 0) continue;
-      spare.nextAtMs = nowMs + spare.watched.definition.intervalMs;
+      spare.nextAtMs = nowMs + spare.scheduled.definition.intervalMs;
       this.#open(spare, nowMs);
     }
   }
@@ -124,10 +124,10 @@ export class FallbackRounds {
 
   #open(spare: Spare, nowMs: number): void {
     const { keyRings, roster, drains, loop } = this.#deps;
-    const { definition } = spare.watched;
+    const { definition } = spare.scheduled;
     const { check } = definition;
     const unable = new Set([...roster.unable(check), ...roster.unaware(check)]);
-    const members = membersOf(definition, keyRings.members).filter((m) => !unable.has(m.region));
+    const members = listMembers(definition, keyRings.members).filter((m) => !unable.has(m.region));
     const out = members
       .map(({ region }) => region)
       .filter((region) => drains.regions.has(region) || !roster.takesUnrecordedJobs(region));
@@ -144,9 +144,9 @@ export class FallbackRounds {
     spare.state = state;
     for (const effect of effects) {
       if (effect.type !== 'ask') continue;
-      const about = { watched: { ...spare.watched, state }, effect };
-      for (const job of jobsOf(about, { network, coordinator: me.id, recheckCanaries: true })) {
-        sendJob(bus, { ...job, unrecorded: true }, roster.recipientOf(job));
+      const about = { scheduled: { ...spare.scheduled, state }, effect };
+      for (const job of buildJobs(about, { network, coordinator: me.id, recheckCanaries: true })) {
+        sendJob(bus, { ...job, unrecorded: true }, roster.chooseAgent(job));
       }
     }
   }

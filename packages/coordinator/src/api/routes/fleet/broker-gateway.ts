@@ -34,7 +34,7 @@ async function requireKnownAgent(
       'the broker is not served over WebSocket: the coordinator has no TM_NATS_ACCOUNT_SEED_FILE to know agents by',
     );
   }
-  const agent = credential === undefined ? null : credentials.holderOf(credential);
+  const agent = credential === undefined ? null : credentials.findHolder(credential);
   // It may just have joined at another coordinator.
   if (agent !== null && !keyRings.ring.hasAgent(agent)) await keyRings.refresh(database);
   // One that no version names joined after a restored backup, and has the key rings to give back.

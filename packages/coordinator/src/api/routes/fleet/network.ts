@@ -114,7 +114,7 @@ function showAgent(
   const { agent, region, group } = key;
   if (agent === null || region === null || group === null) return [];
   const status = roster.status(agent);
-  const noBrowser = roster.browserLackOf(agent);
+  const noBrowser = roster.whyNoBrowser(agent);
   return [
     {
       agent,
@@ -129,10 +129,10 @@ function showAgent(
       quarantined: (quarantine.get(region)?.sinceMs ?? null) !== null,
       drain: showAgentDrain(drains.agent.get(agent), roster.isIdle(agent)),
       regionDrained: drains.region.has(region),
-      plugins: [...roster.pluginsOf(agent)],
+      plugins: [...roster.listPlugins(agent)],
       ...(noBrowser !== null && { noBrowser }),
-      shortages: [...(roster.shortagesOf(agent) ?? [])],
-      addresses: [...roster.addressesOf(agent)],
+      shortages: [...(roster.listShortages(agent) ?? [])],
+      addresses: [...roster.listAddresses(agent)],
     },
   ];
 }

@@ -12,7 +12,7 @@ import {
   formatTimestamp,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import { expectedTick, isOverdue, punctualityOf } from '../../../core/rounds/punctuality.ts';
+import { expectedTick, isOverdue, measurePunctuality } from '../../../core/rounds/punctuality.ts';
 import { selectHistorySubject } from '../../../history/rollups/history-table.ts';
 import { historyOf, uptimeOf } from '../../../history/uptime/history.ts';
 import { selectMonitor, type StoredMonitor } from '../../../platform/store/monitors.ts';
@@ -88,7 +88,7 @@ async function scheduleOf(
     updatedAt.getTime(),
     state?.pausedUntil ?? 0,
   );
-  const found = punctualityOf(definition, openings, over);
+  const found = measurePunctuality(definition, openings, over);
   return {
     monitor: id,
     intervalMs,

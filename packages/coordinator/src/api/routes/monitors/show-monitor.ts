@@ -17,7 +17,7 @@ import { runningWindows, shownMaintenance } from '../../../history/maintenance/r
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { StoredMonitor } from '../../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../../platform/store/revisions.ts';
-import { membersOf } from '../../../core/rounds/scheduler.ts';
+import { listMembers } from '../../../core/rounds/scheduler.ts';
 import type { ApiContext } from '../../http/context.ts';
 import { holds } from '../../../platform/teams/index.ts';
 
@@ -59,7 +59,7 @@ export function showMonitor(
   running: readonly PlannedWindow[],
 ): MonitorResource {
   const { definition } = stored;
-  const members = membersOf(definition, keyRings.members);
+  const members = listMembers(definition, keyRings.members);
   const unaware = roster.unaware(definition.check);
   const lacking = new Set([...roster.unable(definition.check), ...unaware]);
   const able = members.filter(({ region }) => !lacking.has(region));

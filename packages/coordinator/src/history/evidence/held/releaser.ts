@@ -22,7 +22,7 @@ import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-t
 import type { Queryable } from '../../../platform/store/database.ts';
 import { lockIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
 import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
-import { amendmentOf } from '../../../core/signing/amendment.ts';
+import { signAmendment } from '../../../core/signing/amendment.ts';
 import { predicateOf } from '../evidence.ts';
 import { appendToLog } from '../../../core/signing/log.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
@@ -86,7 +86,7 @@ export class Releaser extends PeriodicTask<ReleaserDeps> {
     await insertDiscard(tx, id, { monitor, reason, atMs: clock() }, held);
     log.error({ incident: id, reason }, 'the held records of an incident are discarded');
     const why = `it ended earlier, but the records of its end were discarded: ${reason}`;
-    const closing = amendmentOf(last, why, { clock, ring, signer });
+    const closing = signAmendment(last, why, { clock, ring, signer });
     const chain = { last, isHeld: false };
     const toLog = closing && (await extendChain(tx, chain, closing, isDateDoubtful));
     if (toLog !== null) await this.#log(tx, [toLog], ring);

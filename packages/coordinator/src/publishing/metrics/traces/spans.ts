@@ -14,7 +14,7 @@ export interface RoundTrace {
 }
 
 export function spansOfRound(
-  { watched, effect: { round } }: About<ClosedRoundEffect>,
+  { scheduled, effect: { round } }: About<ClosedRoundEffect>,
   trace: RoundTrace,
   decisions: Decisions,
   committedAtMs: number,
@@ -33,8 +33,8 @@ export function spansOfRound(
     startMs: round.openedAt,
     endMs,
     attributes: {
-      'trustmonitor.monitor': watched.definition.id,
-      'trustmonitor.revision': watched.revision,
+      'trustmonitor.monitor': scheduled.definition.id,
+      'trustmonitor.revision': scheduled.revision,
       'trustmonitor.round': round.id,
       'trustmonitor.phase': round.phase,
       'trustmonitor.verdict': round.verdict,
