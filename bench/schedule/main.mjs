@@ -10,7 +10,8 @@ import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { makeUuid7, shardOf } from '../../packages/protocol/dist/index.js';
 import { initialState, step } from '../../packages/quorum/dist/index.js';
-import { Decisions } from '../../packages/coordinator/dist/core/votes/decide.js';
+import { advanceMonitor } from '../../packages/coordinator/dist/core/rounds/open-round.js';
+import { Decisions } from '../../packages/coordinator/dist/core/rounds/decisions.js';
 import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
 import {
   buildEngineConfig,
@@ -142,9 +143,10 @@ async function lateness() {
     const turnAt = performance.now();
     const due = list.takeDue(now(), MAX_DUE_PER_TURN);
     for (const id of answers.splice(0)) answer(list, id, now());
-    const decisions = new Decisions(list, REGIONS, newRoundId, NOBODY_OUT);
+    const decisions = new Decisions();
+    const rules = { scheduler: list, enrolled: REGIONS, newRoundId, guard: NOBODY_OUT };
     const atMs = now();
-    for (const id of due) decisions.takeDue(id, atMs);
+    for (const id of due) advanceMonitor(decisions, id, atMs, rules);
     for (const [id, decided] of decisions.states) list.adopt(id, decided);
     list.reschedule(due.filter((id) => !decisions.states.has(id)));
     answers = decisions.asks.map(({ scheduled }) => scheduled.definition.id);

@@ -1,4 +1,4 @@
-/** Maps paths to pages. The coordinator serves the same paths (`server/console/routes.ts`). */
+/** Maps paths to pages. The coordinator serves the same paths (`api/routes/console/routes.ts`). */
 
 /** `:id` matches any segment. The first match wins, so `new` comes before it. */
 const PAGES = {

@@ -114,14 +114,9 @@ async function start(
   run: Run,
   { leaseTimes, statementTimeoutMs, selfCheckTimes = SELF_CHECK_TIMES }: CoordinatorOptions,
 ): Promise<{ url: string; own: SelfMonitoring | null }> {
-  const { closing, time } = run;
-  const { clock, settled } = time;
-  const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
-  const { me, transparency } = foundations;
-  const { network, databaseUrl, shards, retention, publicUrl: apiUrl } = config;
-  const settings = { network, apiUrl, retention };
-  const isLogged = transparency !== null;
-  const common: Common = { ...foundations, ...settings, clock, settled, log, isLogged };
+  const { closing } = run;
+  const common = await openCommon(config, log, run, statementTimeoutMs);
+  const { clock } = common;
 
   // Which agents are online or drained, and whose clocks are wrong.
   const { drains, roster, clocks } = await openFleet(common, run, config);
@@ -130,9 +125,9 @@ async function start(
   closing.add(takeTraffic({ ...common, roster }));
 
   // Deliver notifications from the outbox.
-  const outboxSender = await launch(new OutboxSender(common), closing);
+  const outbox = await launch(new OutboxSender(common), closing);
   const direct = await launch(new DirectNotices(common, config.stateFile), closing);
-  const notifying = { ...common, direct, name: me.name, onQueued: () => outboxSender.wake() };
+  const notifying = { ...common, direct, name: common.me.name, onQueued: () => outbox.wake() };
 
   // Whether an outage would be notified.
   const watching = { ...notifying, roster, drains, loop: (): DecisionLoop => loop };
@@ -144,18 +139,15 @@ async function start(
   // Votes that do not come over the broker: the coordinator's own on heartbeats, and borrowed ones.
   const voters = await openVoters(common, config, closing, () => loop);
 
-  // Duties run on one coordinator at a time.
+  // Leader tasks run on one coordinator at a time.
   const router = new AlertRouter(notifying);
   const remoteWrite = openRemoteWrite(config, common);
   const history = { ...common, lagMs: (): number => loop.cycle.lagMs };
   const leaderTasks = new LeaderTasks(
     [
       new PartitionManager(history),
-      new TrafficRoller(common),
       ...remoteWrite.leaderTasks,
-      ...logTasks({ ...common, roster }, config),
-      new Releaser(common),
-      new MonthlyReporter(common),
+      ...historyTasks({ ...common, roster }, config),
       ...(voters.push === null ? [] : [voters.push]),
       router,
       new MaintenancePlanner(common),
@@ -169,20 +161,15 @@ async function start(
   const tracer = await openTracer(config, log, closing);
   const newest = new NewestResults(config.metrics.monitors);
   const causes = await launch(new CauseAnalyser(common), closing);
-  const parts = {
-    ...common,
-    ...voters,
-    leaderTasks,
-    drains,
-    roster,
-    databaseUrl,
-    leaseTimes,
-    shards,
-  };
+  const parts = { ...common, ...voters, drains, roster };
   const loop = openDecisionLoop(
-    foundations,
+    common,
     {
       ...parts,
+      leaderTasks,
+      databaseUrl: config.databaseUrl,
+      leaseTimes,
+      shards: config.shards,
       links: linksOf(config),
       onAlert: () => router.wake(),
       onCommitted: (written) => {
@@ -201,9 +188,21 @@ async function start(
   openDeadMan({ ...common, loop, own }, config, closing);
 
   // The API starts last, when everything that it serves is ready.
-  const selfCheck = own?.check ?? null;
-  const running = { ...parts, outboxSender, newest, remoteWrite, selfCheck };
+  const running = { ...parts, outbox, newest, remoteWrite, selfCheck: own?.check ?? null };
   return { url: await serve(running, loop, config, closing), own };
+}
+
+async function openCommon(
+  config: CoordinatorConfig,
+  log: Logger,
+  { closing, time }: Run,
+  statementTimeoutMs: number | undefined,
+): Promise<Common> {
+  const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
+  const { network, retention, publicUrl: apiUrl } = config;
+  const { clock, settled } = time;
+  const isLogged = foundations.transparency !== null;
+  return { ...foundations, network, apiUrl, retention, clock, settled, log, isLogged };
 }
 
 /** An external service alerts when the pings stop. They begin once the self-check has passed. */
@@ -243,6 +242,18 @@ async function openFleet(common: Common, run: Run, config: CoordinatorConfig) {
   return { drains, roster, clocks: await launch(clocks, run.closing) };
 }
 
+function historyTasks(
+  common: Common & { roster: AgentRoster },
+  config: CoordinatorConfig,
+): LeaderTask[] {
+  return [
+    new TrafficRoller(common),
+    ...logTasks(common, config),
+    new Releaser(common),
+    new MonthlyReporter(common),
+  ];
+}
+
 function logTasks(
   common: Common & { roster: AgentRoster },
   { witnessUrls, timestampUrls }: CoordinatorConfig,
@@ -258,7 +269,7 @@ function logTasks(
 
 interface Running extends Common {
   readonly selfCheck: SelfMonitoring['check'] | null;
-  readonly outboxSender: OutboxSender;
+  readonly outbox: OutboxSender;
   readonly borrowed: BorrowedPlaces;
   readonly roster: AgentRoster;
   readonly drains: DrainPoller;
@@ -296,7 +307,7 @@ async function serve(
   return url;
 }
 
-/** Duties that send notifications other than those of incidents. */
+/** Leader tasks that send notifications other than those of incidents. */
 function notifyingTasks(
   deps: Common & NoticeWatchDeps,
   { subscriberNetworks, timestampUrls, rdapBootstrapUrl }: CoordinatorConfig,

@@ -1,14 +1,15 @@
 /** Composes the decision loop: shard leases, the schedule and the cycle. */
 import { onBatch } from '@trustmonitor/bus';
 import { isPush } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
 import { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { FleetBrake } from './fleet/brake/brake.ts';
 import { BrakeEvaluator } from './fleet/brake/evaluator.ts';
 import type { Clock } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
-import { emptyStats } from './core/loop/cycle-stats.ts';
-import { Cycle, type CycleDeps } from './core/loop/cycle.ts';
+import { emptyStats, type CycleStats } from './core/loop/cycle-stats.ts';
+import { Cycle } from './core/loop/cycle.ts';
 import type { Foundations } from './foundations.ts';
 import type { LeaderTasks } from './platform/leases/leader-tasks.ts';
 import { LeaseManager, type LeaseTimes } from './platform/leases/lease-manager.ts';
@@ -21,17 +22,28 @@ import { ShardOwnership } from './core/loop/shard-ownership.ts';
 import type { LinkSettings } from './alerting/messages/links.ts';
 import { QuarantineManager, type QuarantineDeps } from './fleet/quarantine/manager.ts';
 import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
-import { JobSender, type JobSenderDeps } from './core/loop/job-sender.ts';
+import { JobSender, type JobSenderDeps } from './core/jobs/job-sender.ts';
 import { newRoundId } from './core/rounds/round-id.ts';
 import type { DecisionLoop } from './core/loop/running-loop.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';
+import type { Decisions } from './core/rounds/decisions.ts';
+import { UnknownLimit } from './core/rounds/unknown-limit.ts';
+import { TurnWriter } from './core/loop/turn-writer.ts';
+import { listObservations, type Observation } from './core/votes/observations.ts';
+import { ReceiptSender } from './core/votes/receipt-sender.ts';
+import type { PushVoter } from './fleet/heartbeats/voter.ts';
 
-export interface LoopDeps extends Pick<
-  CycleDeps,
-  'push' | 'log' | 'onDecided' | 'onCommitted' | 'onSeen'
-> {
+export interface LoopDeps {
+  readonly push: PushVoter | null;
+  readonly log: Logger;
+  /** Called with observations of agents from each turn and each rejected batch. */
+  readonly onSeen: (seen: readonly Observation[]) => void;
+  /** Called with all applied decisions, whether or not they needed a write. */
+  readonly onDecided: (decisions: Decisions) => void;
+  /** Called after each commit. */
+  readonly onCommitted: (written: Decisions) => void;
   /** Regions drained by operators. */
   readonly drains: QuarantineDeps['drains'];
   /** The agents' reported capabilities. */
@@ -73,39 +85,20 @@ export function openDecisionLoop(
         cycle.offer({ agent, shard, message, arrivedAtMs: clock() }),
       ),
   });
-  const keeper = keeperFor(foundations, deps, ownership, (): void => cycle.wake());
-  const judging = { ...foundations, ...deps, scheduler, isFresh: () => keeper.isFresh };
-  const sender = { network: deps.network, coordinator: me.id };
-  const quarantine = new QuarantineManager({ ...judging, sender, newRoundId });
-  const brake = new FleetBrake({ scheduler, clock, log });
-  const anomalies = new AnomalyDetector({
-    ...judging,
-    ownership,
-    lagMs: (): number => cycle.lagMs,
-  });
-  const warnings = new WarningEvaluator({ ...judging, ownership });
-  const cycle = new Cycle({
-    ...judging,
-    ownership,
-    stats,
-    quarantine,
-    brake,
-    opinions: opinionsFor(judging, scheduler, (): void => cycle.wake()),
-    jobs: new JobSender({ ...judging, sender, ownership, brake }),
-    onCommitted: (written) => {
-      anomalies.observe(written);
-      warnings.observe(written);
-      deps.onCommitted(written);
-    },
-    commit: commitContext(foundations, deps),
-    onForeign: (monitor) => hastenElsewhere(foundations, monitor, log),
-  });
+  const wake = (): void => cycle.wake();
+  const leases = createLeaseManager(foundations, deps, ownership, wake);
+  const isFresh = (): boolean => leases.isFresh;
+  const lagMs = (): number => cycle.lagMs;
+  const own = { scheduler, ownership, stats, isFresh };
+  const features = createFeatures({ ...foundations, ...deps, ...own, lagMs, wake });
+  const cycle = createCycle(foundations, deps, own, features);
+  const { quarantine, brake, anomalies } = features;
   const lease = (by: string): void => {
-    if (by !== me.id) keeper.wake();
+    if (by !== me.id) leases.wake();
   };
   const on = { lease, alert: deps.onAlert };
-  const news = newsFor({ database, ...deps }, { scheduler, ownership }, on);
-  const components = { keeper, ownership, scheduler, quarantine, brake, cycle, news };
+  const news = listenToPeers({ database, ...deps }, { scheduler, ownership }, on);
+  const components = { ...own, ...features, leases, cycle, news };
   return {
     cycle,
     anomalies,
@@ -113,13 +106,12 @@ export function openDecisionLoop(
     brake,
     monitors: scheduler,
     heldShards: () => [...ownership.held.keys()],
-    start: () =>
-      startLoop(foundations, deps, { ...components, observers: [anomalies, warnings] }, closing),
+    start: () => startLoop(foundations, deps, components, closing),
     get isFresh() {
-      return keeper.isFresh;
+      return leases.isFresh;
     },
     get shardCount() {
-      return keeper.shardCount;
+      return leases.shardCount;
     },
     get held() {
       return ownership.held.size;
@@ -127,14 +119,76 @@ export function openDecisionLoop(
   };
 }
 
-interface Components {
-  readonly keeper: LeaseManager;
-  readonly ownership: ShardOwnership;
+/** This coordinator's share of the monitors. */
+interface Own {
   readonly scheduler: Scheduler;
-  readonly quarantine: QuarantineManager;
-  readonly brake: FleetBrake;
-  /** They follow committed rounds. */
-  readonly observers: readonly (AnomalyDetector | WarningEvaluator)[];
+  readonly ownership: ShardOwnership;
+  readonly stats: CycleStats;
+  readonly isFresh: () => boolean;
+}
+
+type Features = ReturnType<typeof createFeatures>;
+
+/** What plugs into the loop, or follows it. */
+function createFeatures(
+  deps: Foundations & LoopDeps & Own & { lagMs: () => number; wake: () => void },
+) {
+  const { scheduler, network, me, clock, log } = deps;
+  const sender = { network, coordinator: me.id };
+  return {
+    quarantine: new QuarantineManager({ ...deps, sender, newRoundId }),
+    brake: new FleetBrake({ scheduler, clock, log }),
+    secondOpinions: createSecondOpinions(deps, scheduler, deps.wake),
+    anomalies: new AnomalyDetector(deps),
+    warnings: new WarningEvaluator(deps),
+  };
+}
+
+function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, features: Features) {
+  const { database, bus, keyRings, reportKey, transparency, me } = foundations;
+  const { push: heartbeats, roster, network, links, onSeen, clock, log } = deps;
+  const { scheduler, ownership, stats, isFresh } = own;
+  const { quarantine, brake, secondOpinions } = features;
+  const sender = { network, coordinator: me.id };
+  const announcer = new IncidentAnnouncer(clock, links);
+  const isLogged = transparency !== null;
+  const commit = { database, owner: me.id, network, isLogged, announcer, clock };
+  return new Cycle({
+    scheduler,
+    unknownLimit: new UnknownLimit(scheduler),
+    ownership,
+    isFresh,
+    keyRings,
+    database,
+    writer: new TurnWriter({ commit, reportKey, ownership, stats, log }),
+    jobs: new JobSender({ bus, sender, roster, scheduler, ownership, keyRings, brake, clock, log }),
+    receipts: new ReceiptSender({ bus, heartbeats, stats, onSeen, log }),
+    heartbeats,
+    quarantine,
+    brake,
+    secondOpinions,
+    onDecided: (decisions) => showDecisions(decisions, features, deps),
+    onForeign: (monitor) => hastenElsewhere(foundations, monitor, log),
+    stats,
+    clock,
+    log,
+  });
+}
+
+function showDecisions(decisions: Decisions, features: Features, deps: LoopDeps): void {
+  deps.onSeen(listObservations(decisions));
+  deps.onDecided(decisions);
+  features.quarantine.observe(decisions.results);
+  features.brake.observe(decisions.rounds);
+  features.secondOpinions.observe(decisions);
+  if (!decisions.mustBeWritten) return;
+  features.anomalies.observe(decisions);
+  features.warnings.observe(decisions);
+  deps.onCommitted(decisions);
+}
+
+interface Components extends Own, Features {
+  readonly leases: LeaseManager;
   readonly cycle: Cycle;
   readonly news: PeerNotifications;
 }
@@ -142,21 +196,22 @@ interface Components {
 async function startLoop(
   { database, me }: Foundations,
   { clock, leaderTasks, log, shards }: LoopDeps,
-  { keeper, ownership, scheduler, quarantine, brake, observers, cycle, news }: Components,
+  { leases, ownership, scheduler, quarantine, brake, anomalies, warnings, cycle, news }: Components,
   closing: Closing,
 ): Promise<void> {
-  closing.add(() => keeper.stop());
+  closing.add(() => leases.stop());
   closing.add(() => leaderTasks.stop());
   closing.add(() => ownership.close());
   // Load the excluded regions before the first round opens.
   await quarantine.start();
   closing.add(() => quarantine.stop());
   begin(new BrakeEvaluator({ brake, database, clock, me, log }), closing);
-  for (const observer of observers) begin(observer, closing);
+  begin(anomalies, closing);
+  begin(warnings, closing);
   begin(cycle, closing);
   await news.start();
   closing.add(() => news.stop());
-  await keeper.start();
+  await leases.start();
   begin(shardSplitter(database, shards, log), closing);
   log.info({ shards: ownership.held.size, monitors: scheduler.size }, 'monitors loaded');
 }
@@ -165,7 +220,7 @@ function countRegions({ keyRings }: Foundations): number {
   return keyRings.members.reduce((count, member) => count + Number(!isPush(member)), 0);
 }
 
-function keeperFor(
+function createLeaseManager(
   { leaseDatabase: database, me, brokerLink }: Foundations,
   { log, leaseTimes: times }: LoopDeps,
   tenant: ShardOwnership,
@@ -174,7 +229,7 @@ function keeperFor(
   return new LeaseManager({ database, me, brokerLink, tenant, onFresh, log, times });
 }
 
-function opinionsFor(
+function createSecondOpinions(
   deps: LoopDeps & Pick<Foundations, 'database'>,
   scheduler: Scheduler,
   wake: () => void,
@@ -199,7 +254,7 @@ function hastenElsewhere({ database }: Foundations, monitor: string, log: LoopDe
   );
 }
 
-function newsFor(
+function listenToPeers(
   deps: Pick<PeerNotificationDeps, 'database' | 'databaseUrl' | 'log'>,
   { scheduler, ownership }: { readonly scheduler: Scheduler; readonly ownership: ShardOwnership },
   on: Pick<PeerNotificationDeps['on'], 'lease' | 'alert'>,
@@ -219,17 +274,7 @@ function newsFor(
   });
 }
 
-function begin(keeper: { start(): void; stop(): Promise<void> }, closing: Closing): void {
-  keeper.start();
-  closing.add(() => keeper.stop());
-}
-
-function commitContext(
-  foundations: Foundations,
-  { clock, network, links }: LoopDeps,
-): CycleDeps['commit'] {
-  const { database, reportKey, transparency, me } = foundations;
-  const isLogged = transparency !== null;
-  const announcer = new IncidentAnnouncer(clock, links);
-  return { database, reportKey, clock, network, owner: me.id, isLogged, announcer };
+function begin(part: { start(): void; stop(): Promise<void> }, closing: Closing): void {
+  part.start();
+  closing.add(() => part.stop());
 }

@@ -2,7 +2,7 @@
 import { isFresh } from '@trustmonitor/evidence';
 import { parseTimestamp, type Receipt } from '@trustmonitor/protocol';
 import { replay, type CountedVote } from '@trustmonitor/quorum';
-import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
+import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type {
   About,
   IncidentEffect,

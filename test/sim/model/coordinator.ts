@@ -9,7 +9,9 @@ import { Backlog } from '../../../packages/coordinator/src/core/loop/backlog.ts'
 import { FleetBrake } from '../../../packages/coordinator/src/fleet/brake/brake.ts';
 import type { Clock } from '../../../packages/coordinator/src/platform/runtime/clock.ts';
 import type { BrokerState } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
-import { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
+import { advanceMonitor } from '../../../packages/coordinator/src/core/rounds/open-round.ts';
+import { countVotes } from '../../../packages/coordinator/src/core/votes/count-votes.ts';
+import { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { SecretBox } from '../../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
@@ -79,7 +81,7 @@ export interface CoordinatorPorts {
 
 /** In-memory state, lost in a crash. */
 interface Memory {
-  readonly watchList: Scheduler;
+  readonly scheduler: Scheduler;
   readonly holding: Holding;
   readonly newRoundId: (atMs: number) => string;
   readonly brake: FleetBrake;
@@ -142,22 +144,22 @@ export class Coordinator extends Party {
     this.#lookAtRegions();
   }
 
-  get #watchList(): Scheduler {
-    return this.#memory.watchList;
+  get #scheduler(): Scheduler {
+    return this.#memory.scheduler;
   }
 
   #newMemory(): Memory {
     const { sim, secretBox, members, ...ports } = this.#ports;
     const clock = (): number => this.#clock();
     const note = (_flip: object, words: string): void => sim.note(this, words);
-    const watchList = new Scheduler(secretBox);
+    const scheduler = new Scheduler(secretBox);
     const newRoundId = (atMs: number): string => makeUuid7(atMs, this.#rng.bytes(10));
     return {
-      watchList,
+      scheduler,
       holding: new Holding({
         sim,
         party: this,
-        watchList,
+        scheduler,
         clock,
         reachesBroker: () => ports.reachesBroker(this),
         stepLeases: (broker, reply) => ports.stepLeases(this, broker, reply),
@@ -165,8 +167,8 @@ export class Coordinator extends Party {
         onLoaded: () => this.#wakeIn(0),
       }),
       newRoundId,
-      brake: new FleetBrake({ watchList, clock, log: { info: note, warn: note } }),
-      regions: new RegionKeeper(members, watchList, newRoundId),
+      brake: new FleetBrake({ scheduler, clock, log: { info: note, warn: note } }),
+      regions: new RegionKeeper(members, scheduler, newRoundId),
     };
   }
 
@@ -234,7 +236,7 @@ export class Coordinator extends Party {
   #waitMs(): number {
     if (!this.#memory.holding.isFresh) return LONGEST_WAIT_MS;
     if (this.#backlog.size > 0) return 0;
-    const dueAt = this.#watchList.nextDueAt ?? Infinity;
+    const dueAt = this.#scheduler.nextDueAt ?? Infinity;
     return Math.min(dueAt - this.#clock(), LONGEST_WAIT_MS);
   }
 
@@ -242,7 +244,7 @@ export class Coordinator extends Party {
   #gather(): Turn {
     const arrivals = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
     const atMs = this.#backlog.oldestAtMs ?? this.#clock();
-    const due = this.#watchList.takeDue(atMs, MAX_DUE_PER_TURN);
+    const due = this.#scheduler.takeDue(atMs, MAX_DUE_PER_TURN);
     const isMine = ({ sealed }: Arrival): boolean => this.#memory.holding.has(sealed.shard);
     const intakes = arrivals.filter(isMine).map((arrival) => this.#takeIn(arrival));
     return { intakes, due, atMs };
@@ -253,13 +255,13 @@ export class Coordinator extends Party {
     const intake = takeIn(arrival, notary);
     if (rules.bindsRounds || !intake.accepted) return intake;
     const openRoundOf = (id: string): string | undefined =>
-      this.#watchList.get(id)?.state.round?.id;
+      this.#scheduler.get(id)?.state.round?.id;
     return { ...intake, opened: withRoundsOf(intake.opened, openRoundOf) };
   }
 
   #decide(turn: Turn): void {
     const { rules, members } = this.#ports;
-    const { watchList, brake, regions, newRoundId } = this.#memory;
+    const { scheduler, brake, regions, newRoundId } = this.#memory;
     const isProbation = (round: string): boolean => regions.isProbation(round);
     const guard = {
       regions: rules.leavesOutQuarantined ? regions.regions : new Set<string>(),
@@ -268,11 +270,12 @@ export class Coordinator extends Party {
       isProbation,
     };
     const heldSinceMs = rules.brakesFleet ? brake.sinceMs : null;
-    const decisions = new Decisions(watchList, members, newRoundId, guard, heldSinceMs);
+    const decisions = new Decisions(heldSinceMs);
+    const deps = { scheduler, enrolled: members, newRoundId, guard };
     for (const intake of turn.intakes) {
-      if (intake.accepted) decisions.takeBatch(intake.opened, intake.arrivedAtMs);
+      if (intake.accepted) countVotes(decisions, { ...intake, shard: intake.sealed.shard }, deps);
     }
-    for (const id of turn.due) decisions.takeDue(id, turn.atMs);
+    for (const id of turn.due) advanceMonitor(decisions, id, turn.atMs, deps);
     this.#ports.decided(this, decisions);
     if (!decisions.mustBeWritten) {
       this.#carryOut(turn, decisions);
@@ -280,7 +283,7 @@ export class Coordinator extends Party {
     }
     const epochs = this.#memory.holding.epochsOf([
       ...turn.intakes.map(({ sealed }) => sealed.shard),
-      ...decisions.shards(),
+      ...decisions.shards,
     ]);
     const turnNumber = ++this.#turns;
     const writes = { owner: this.owner, turn: turnNumber, decisions, epochs };
@@ -313,7 +316,7 @@ export class Coordinator extends Party {
     } else {
       this.#ports.sim.note(this, `violates ${outcome.constraint}`);
       for (const id of writes.decisions.states.keys())
-        this.#watchList.giveUpRound(id, this.#clock());
+        this.#scheduler.giveUpRound(id, this.#clock());
     }
     this.#wakeIn(0);
   }
@@ -321,13 +324,13 @@ export class Coordinator extends Party {
   /** Retries the turn without the lost shards. */
   #again({ intakes, due, atMs }: Turn): void {
     const mine = intakes.filter(({ sealed }) => this.#memory.holding.has(sealed.shard));
-    const left = due.filter((id) => this.#watchList.get(id) !== undefined);
+    const left = due.filter((id) => this.#scheduler.get(id) !== undefined);
     this.#decide({ intakes: mine, due: left, atMs });
   }
 
   #carryOut(turn: Turn, decisions: Decisions): void {
-    for (const [id, decided] of decisions.states) this.#watchList.adopt(id, decided);
-    this.#watchList.reschedule(turn.due.filter((id) => !decisions.states.has(id)));
+    for (const [id, decided] of decisions.states) this.#scheduler.adopt(id, decided);
+    this.#scheduler.reschedule(turn.due.filter((id) => !decisions.states.has(id)));
     this.#memory.regions.observe(decisions, this.#clock());
     this.#memory.brake.observe(decisions.rounds);
     this.#ports.dispatch(this, decisions.asks, decisions.heldSinceMs !== null);

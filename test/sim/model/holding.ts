@@ -19,7 +19,7 @@ const LEASE_MARGIN_MS = 1_000;
 export interface HoldingParts {
   readonly sim: Simulation;
   readonly party: Party;
-  readonly watchList: Scheduler;
+  readonly scheduler: Scheduler;
   readonly clock: Clock;
   readonly reachesBroker: () => boolean;
   /** Shards with their epochs. */
@@ -72,10 +72,10 @@ export class Holding {
   }
 
   shed(shard: number): void {
-    const { sim, party, watchList } = this.#parts;
+    const { sim, party, scheduler } = this.#parts;
     sim.note(party, `sheds shard ${shard}`);
     this.#shards.delete(shard);
-    watchList.forgetShard(shard);
+    scheduler.forgetShard(shard);
   }
 
   #step(): void {
@@ -90,7 +90,7 @@ export class Holding {
   }
 
   #hold(held: ReadonlyMap<number, number>): void {
-    const { sim, party, watchList, clock, loadShards, onLoaded } = this.#parts;
+    const { sim, party, scheduler, clock, loadShards, onLoaded } = this.#parts;
     for (const [shard, epoch] of this.#shards) if (held.get(shard) !== epoch) this.shed(shard);
     const taken = [...held.keys()].filter((s) => !this.#shards.has(s) && !this.#loading.has(s));
     if (taken.length === 0) return;
@@ -104,8 +104,8 @@ export class Holding {
       for (const shard of fresh) this.#shards.set(shard, held.get(shard) ?? 0);
       for (const stored of monitors) {
         if (!fresh.includes(stored.shard)) continue;
-        watchList.forget(stored.definition.id);
-        watchList.watch(stored, clock());
+        scheduler.forget(stored.definition.id);
+        scheduler.watch(stored, clock());
       }
       onLoaded();
     });

@@ -49,7 +49,7 @@ export class Notary {
   }
 
   /**
-   * The coordinator's `takeIn` without cryptography. Null if the batch is not signed by an enrolled
+   * The coordinator's `verifyBatch` without cryptography. Null if the batch is not signed by an enrolled
    * agent, was published by another, or has results for another agent or region.
    */
   open(sealed: SealedBatch, sender: string): OpenedBatch | null {

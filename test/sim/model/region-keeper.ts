@@ -3,7 +3,7 @@
  * `quarantine/keeper.ts`.
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
-import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
+import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import { settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
@@ -34,7 +34,7 @@ export interface Evaluation {
 
 export class RegionKeeper {
   readonly #members: readonly Member[];
-  readonly #watchList: Scheduler;
+  readonly #scheduler: Scheduler;
   readonly #newRoundId: (atMs: number) => Uuid7;
   readonly #canaries = new CanaryWatch();
   readonly #probation = new Probation();
@@ -48,11 +48,11 @@ export class RegionKeeper {
 
   constructor(
     members: readonly Member[],
-    watchList: Scheduler,
+    scheduler: Scheduler,
     newRoundId: (atMs: number) => Uuid7,
   ) {
     this.#members = members;
-    this.#watchList = watchList;
+    this.#scheduler = scheduler;
     this.#newRoundId = newRoundId;
   }
 
@@ -73,7 +73,7 @@ export class RegionKeeper {
   observe(decisions: Decisions, nowMs: number): void {
     this.#seen.push(...listObservations(decisions));
     this.#canaries.note(decisions.results, nowMs);
-    this.#take(this.#probation.take(decisions.results, this.#watchList, nowMs), nowMs);
+    this.#take(this.#probation.take(decisions.results, this.#scheduler, nowMs), nowMs);
   }
 
   /** Drains the data to store with the next read. */
@@ -92,7 +92,7 @@ export class RegionKeeper {
       this.#probation.forget();
       return { judgement: null, asks: [] };
     }
-    this.#take(this.#probation.take([], this.#watchList, nowMs), nowMs);
+    this.#take(this.#probation.take([], this.#scheduler, nowMs), nowMs);
     return { judgement: this.#judge(rows, nowMs), asks: this.#ask(nowMs) };
   }
 
@@ -134,6 +134,6 @@ export class RegionKeeper {
     if (nowMs < this.#askAtMs || this.#regions.size === 0) return [];
     this.#askAtMs = nowMs + ASK_EVERY_MS;
     const { regions } = this;
-    return this.#probation.ask(regions, this.#watchList, this.#members, nowMs, this.#newRoundId);
+    return this.#probation.ask(regions, this.#scheduler, this.#members, nowMs, this.#newRoundId);
   }
 }

@@ -1,6 +1,6 @@
 /** A model of PostgreSQL: atomic, serial, durable transactions, with the schema's constraints. */
 import type { ClosedRound, MonitorState, OpenIncident } from '@trustmonitor/quorum';
-import type { Decisions } from '../../../packages/coordinator/src/core/votes/decide.ts';
+import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type {
   About,
   IncidentEffect,
@@ -100,7 +100,7 @@ export class Store extends Party {
     return this.#openOf.get(monitor) ?? 0;
   }
 
-  /** One transaction, as `commitWrites` has it: fencing, repetition, rows, incidents, messages. */
+  /** One transaction, as `commitTurn` has it: fencing, repetition, rows, incidents, messages. */
   commit(writes: Writes): Outcome {
     const { owner, turn, decisions, epochs } = writes;
     if (this.#rules.fencing) {

@@ -7,7 +7,6 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { listen, stop } from '../../../src/supervisor/demo-target/shop.ts';
 import { placeReplicas } from '../../../src/supervisor/stack/coordinator.ts';
-import { ensurePrivateFolder } from '../../../src/platform/data-folder/files.ts';
 import {
   freeAddress,
   parseHttpAddress,
@@ -15,11 +14,9 @@ import {
 } from '../../../src/supervisor/stack/http-address.ts';
 import { ensureKeyRing } from '../../../src/supervisor/stack/key-ring.ts';
 import { ensureKeys } from '../../../src/supervisor/stack/keys.ts';
-import { lockFolder } from '../../../src/platform/data-folder/lock.ts';
 import { readTail } from '../../../src/supervisor/stack/log-tail.ts';
 import { ensureMembers } from '../../../src/supervisor/stack/members.ts';
 import { pathsOf, type StackPaths } from '../../../src/platform/data-folder/paths.ts';
-import { identityOf } from '../../../src/platform/data-folder/process-identity.ts';
 import { PublishedStack } from '../../../src/supervisor/stack/published-stack.ts';
 import { Cleanup } from '../../../src/supervisor/stack/runtime.ts';
 import { readStackFile } from '../../../src/platform/data-folder/stack-file.ts';
@@ -183,52 +180,6 @@ describe('the key ring', () => {
       where: paths.keyringFile,
     });
     expect(await readFile(paths.keyringFile, 'utf8')).toBe(text);
-  });
-});
-
-describe('a data folder', () => {
-  test('is created with its parents and private permissions', async () => {
-    const { root } = await scratchPaths();
-    const deep = join(root, 'a', 'b');
-    await ensurePrivateFolder(deep);
-    await ensurePrivateFolder(deep);
-    expect((await stat(deep)).mode & 0o777).toBe(0o700);
-  });
-
-  test.runIf(process.platform === 'linux')('is rejected if it cannot be created', async () => {
-    await expect(ensurePrivateFolder('/proc/trustmonitor/x')).rejects.toMatchObject({
-      code: 'data.unwritable',
-      where: '/proc/trustmonitor/x',
-    });
-  });
-});
-
-describe('the lock of a data folder', () => {
-  test('keeps a second stack out, and names the first', async () => {
-    const paths = await scratchPaths();
-    const unlock = await lockFolder(paths);
-    await expect(lockFolder(paths)).rejects.toMatchObject({
-      code: 'stack.running',
-      message: expect.stringContaining(`(process ${process.pid})`),
-    });
-    await unlock();
-    await (
-      await lockFolder(paths)
-    )();
-  });
-
-  test.each([
-    ['a process that is gone', { pid: 2 ** 22 - 1, birth: '1' }],
-    ['a pid that another process has now', { pid: process.pid, birth: 'long ago' }],
-    ['a file cut short', 'x'],
-  ])('is taken over from %s', async (_name, holder) => {
-    const paths = await scratchPaths();
-    await writeFile(paths.lockFile, JSON.stringify(holder));
-    const unlock = await lockFolder(paths);
-    expect(JSON.parse(await readFile(paths.lockFile, 'utf8'))).toEqual(
-      await identityOf(process.pid),
-    );
-    await unlock();
   });
 });
 

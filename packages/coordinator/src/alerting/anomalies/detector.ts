@@ -16,7 +16,7 @@ import {
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, isPush, type AnomalyKind, type Monitor } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { Decisions } from '../../core/votes/decide.ts';
+import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { LinkSettings } from '../messages/links.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';

@@ -3,13 +3,13 @@
  * monitor:
  *
  *     unknown  -- an `up` vote is counted -----------> unlearnt
- *     unlearnt -- history is loaded (`keeper.ts`) ---> followed
+ *     unlearnt -- history is loaded (`detector.ts`) ---> followed
  *     followed -- a round closes --------------------> followed; an anomaly may start or end
  *     followed -- one anomaly kind is set to `off` --> followed for the other kind; the anomaly
  *                                                      ends, and learnt shapes are kept
  *     followed -- latency is enabled again ----------> unlearnt, keeping its shapes
  *     any      -- the check changes -----------------> unlearnt; its anomalies end
- *     any      -- unwatched, or all kinds `off` -----> unknown; `keeper.ts` ends stored anomalies
+ *     any      -- unwatched, or all kinds `off` -----> unknown; `detector.ts` ends stored anomalies
  *
  * The tracker sees only counted votes, after they are committed. It never affects a verdict.
  */
@@ -31,7 +31,7 @@ import {
   type Monitor,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { Decisions } from '../../core/votes/decide.ts';
+import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { Packed, type Baselines } from './packed.ts';
 import { PendingChanges } from './changes.ts';
@@ -237,7 +237,7 @@ export class AnomalyTracker {
     }
   }
 
-  /** Clears the anomaly state of disabled kinds. `keeper.ts` ends their stored rows. */
+  /** Clears the anomaly state of disabled kinds. `detector.ts` ends their stored rows. */
   #adapt(followed: Followed, definition: Monitor): void {
     followed.definition = definition;
     update(followed, (known) => {

@@ -8,7 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Decisions } from '../../core/votes/decide.ts';
+import type { Decisions } from '../../core/rounds/decisions.ts';
 import { selectLastGood } from '../../platform/store/last-good.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';

@@ -8,7 +8,7 @@ import { lookAround, type Around } from '../causes/around.ts';
 import { explain } from '../causes/explain.ts';
 import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
 import { selectLastGood, type Before } from '../../platform/store/last-good.ts';
-import type { Announcer, Summarise } from '../../core/loop/plug-ins.ts';
+import type { Announcer, Summarise } from '../../core/signing/record-incident.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident, type IncidentSummary } from '../../platform/store/incidents.ts';

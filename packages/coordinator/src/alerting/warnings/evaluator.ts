@@ -8,7 +8,7 @@ import type { LinkSettings } from '../messages/links.ts';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import { holdShards, type Epochs } from '../../platform/leases/lease-table.ts';
-import type { Decisions } from '../../core/votes/decide.ts';
+import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';

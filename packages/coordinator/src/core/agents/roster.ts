@@ -212,7 +212,7 @@ export class AgentRoster {
     return [...new Set(beats.flatMap(({ noBrowser }) => noBrowser ?? []))];
   }
 
-  whyNoBrowser(agent: string): string | null {
+  readBrowserProblem(agent: string): string | null {
     return this.#beats.get(agent)?.noBrowser ?? null;
   }
 

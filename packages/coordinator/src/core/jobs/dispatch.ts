@@ -23,7 +23,7 @@ export interface Sender {
 
 export interface DispatchContext extends Sender {
   readonly bus: Bus;
-  readonly roster: Pick<AgentRoster, 'recipientOf' | 'takesWarn'>;
+  readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn'>;
   readonly log: Logger;
   /** Whether agents must recheck their canaries before reporting a failure. */
   readonly recheckCanaries?: boolean;

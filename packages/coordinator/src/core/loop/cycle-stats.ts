@@ -1,6 +1,6 @@
 /** The loop's counters since startup. */
 import type { Verdict, Vote } from '@trustmonitor/protocol';
-import type { Decisions } from '../votes/decide.ts';
+import type { Decisions } from '../rounds/decisions.ts';
 import { Lateness } from './lateness.ts';
 
 export interface CycleStats {
@@ -49,13 +49,10 @@ export const emptyStats = (): CycleStats => ({
 /** Adds what one turn decided and wrote. */
 export function countTurn(
   stats: CycleStats,
-  {
-    counts,
-    results,
-    batches,
-    rounds,
-  }: Pick<Decisions, 'counts' | 'results' | 'batches' | 'rounds'>,
+  { counts, results, batches, rounds, ticks }: Decisions,
+  nowMs: number,
 ): void {
+  for (const tick of ticks) stats.lateness.observe(nowMs - tick);
   stats.turns += 1;
   stats.batches += batches.length;
   stats.results += results.length;

@@ -1,41 +1,21 @@
 /**
- * The coordinator's main loop. Each turn takes the received batches and due monitors, decides,
- * commits, and only then sends anything:
- *
- *     waiting -> taking in -> deciding -> committing -> carrying out -> waiting
- *                                             |  ^
- *                                             v  | (database unavailable: same decisions)
- *                                           retrying
+ * The decision loop: waits until batches arrive or monitors are due, and runs them as one turn (`turn.ts`).
  *
  * Turns never overlap, so a burst is committed as a group and the database sets the pace. While it
  * is unavailable, no round opens or closes and no receipt is sent. Batches queue here up to a
  * limit, and beyond that in the agents' spools.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Bus } from '@trustmonitor/bus';
-import { isProbed, isTrustMonitorError } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import { Backlog } from './backlog.ts';
-import { BatchAnswers } from './batch-answers.ts';
-import type { Clock } from '../../platform/runtime/clock.ts';
-import type { CommitContext } from './commit.ts';
-import { countTurn, type CycleStats } from './cycle-stats.ts';
-import { Decisions } from '../votes/decide.ts';
-import type { About, Ask } from '../rounds/effects.ts';
-import type { Lender } from '../rounds/round-members.ts';
-import type { JobSender } from './job-sender.ts';
-import type { ReportKey } from '../keys/report-key.ts';
-import { RingSuperseded, type KeyRings, type KeyRingSnapshot } from '../keys/keyrings.ts';
-import { verifyBatch, type ReceivedBatch } from '../votes/verify-batch.ts';
-import { Isolation, isPassing, type Turn } from './isolation.ts';
-import type { ShardOwnership } from './shard-ownership.ts';
-import type { Brake, HeartbeatVoter, Quarantine } from './plug-ins.ts';
-import { listObservations, type Observation } from '../votes/observations.ts';
-import { TurnWriter } from './turn-writer.ts';
-import { UnknownLimit } from '../rounds/unknown-limit.ts';
-import type { Scheduler } from '../rounds/scheduler.ts';
-import { newRoundId } from '../rounds/round-id.ts';
+import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { Wakeup } from '../../platform/runtime/wakeup.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { KeyRings, KeyRingSnapshot } from '../keys/keyrings.ts';
+import type { ReceivedBatch } from '../votes/verify-batch.ts';
+import { Backlog } from './backlog.ts';
+import type { CycleStats } from './cycle-stats.ts';
+import { runWithRecovery, type RecoveryDeps } from './recovery.ts';
+import type { ShardOwnership } from './shard-ownership.ts';
+import type { Turn, TurnDeps } from './turn.ts';
 
 const MAX_BATCHES_PER_TURN = 400;
 const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
@@ -52,49 +32,23 @@ const RETRY_MS = 500;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
 const LONGEST_WAIT_MS = 1_000;
 
-export interface CycleDeps {
-  readonly scheduler: Scheduler;
+export interface CycleDeps extends TurnDeps {
   /** The held shards. Changes are applied between turns. */
   readonly ownership: ShardOwnership;
   /** Whether the leases are known to be valid. The loop pauses while they are not. */
   readonly isFresh: () => boolean;
-  readonly stats: CycleStats;
   /** Which keys may vote, and where their regions are. */
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
-  readonly bus: Bus;
-  readonly jobs: Pick<JobSender, 'send'>;
-  /** Regions to exclude. Observes every stored result. */
-  readonly quarantine: Quarantine;
-  /** Asks borrowed places. Observes every turn. */
-  readonly opinions?: Lender & { observe(turn: Decisions): void };
-  /** Delays incidents during a fleet-wide change. Observes every closed round. */
-  readonly brake: Brake;
-  /** Votes on heartbeat monitors; null if unavailable. */
-  readonly push: HeartbeatVoter | null;
-  readonly clock: Clock;
-  readonly commit: Omit<CommitContext, 'ring' | 'signer' | 'isDateDoubtful'> & {
-    readonly reportKey: Pick<ReportKey, 'forRecords'>;
-  };
-  readonly log: Logger;
-  /** Called with observations of agents from each commit and each rejected batch. */
-  readonly onSeen: (seen: readonly Observation[]) => void;
-  /** Called with all applied decisions, whether or not they needed a write. */
-  readonly onDecided: (decisions: Decisions) => void;
-  /** Called after each commit. */
-  readonly onCommitted: (written: Decisions) => void;
-  /** Called when an early round is requested for a monitor that is not watched here. */
+  readonly database: Queryable;
+  /** Called when an early round is requested for a monitor that is not scheduled here. */
   readonly onForeign: (monitor: string) => void;
 }
 
 export class Cycle {
   readonly stats: CycleStats;
-  readonly #deps: CycleDeps;
+  readonly #deps: CycleDeps & RecoveryDeps;
   readonly #backlog = new Backlog<ReceivedBatch>();
   readonly #wakeup = new Wakeup();
-  readonly #writer: TurnWriter;
-  readonly #unknownLimit: UnknownLimit;
-  readonly #answers: BatchAnswers;
-  readonly #isolation: Isolation;
   /** When the turn in progress began; null between turns. */
   #turnSince: number | null = null;
   #queued: { readonly atMs: number; readonly resolve: () => void } | null = null;
@@ -102,26 +56,14 @@ export class Cycle {
   #running: Promise<void> = Promise.resolve();
 
   constructor(deps: CycleDeps) {
-    this.#deps = deps;
+    this.#deps = { ...deps, reloadKeys: () => this.#reloadKeys() };
     this.stats = deps.stats;
-    this.#writer = new TurnWriter(deps);
-    this.#unknownLimit = new UnknownLimit(deps.scheduler);
-    this.#answers = new BatchAnswers(deps);
-    this.#isolation = new Isolation({
-      ...deps,
-      answers: this.#answers,
-      isHeld: (batch) => this.#isHeld(batch),
-      turn: (turn) => this.#turn(turn),
-      decide: (turn, fill) => this.#decide(turn, fill),
-      carryOut: (decisions) => this.#carryOut(decisions, []),
-      refreshedKeys: () => this.#refreshedKeys(),
-    });
     deps.ownership.onNews = () => this.wake();
   }
 
   /** True while decisions cannot be written. */
   get databaseAway(): boolean {
-    return this.#writer.isAway;
+    return this.#deps.writer.isAway;
   }
 
   /** Age of the current turn or delay of the most overdue monitor, whichever is greater. */
@@ -143,7 +85,7 @@ export class Cycle {
   /** Stops after the current turn. Open rounds are abandoned. */
   async stop(): Promise<void> {
     this.#stopping = true;
-    this.#writer.stop();
+    this.#deps.writer.stop();
     this.#wakeup.wake();
     await this.#running;
   }
@@ -157,7 +99,7 @@ export class Cycle {
    * gets no receipt, so the agent resends it.
    */
   offer(batch: ReceivedBatch): boolean {
-    if (this.#stopping || !this.#isHeld(batch) || !this.#backlog.add(batch)) {
+    if (this.#stopping || !this.#deps.ownership.holds(batch) || !this.#backlog.add(batch)) {
       this.stats.turnedAwayBatches += 1;
       return false;
     }
@@ -191,7 +133,7 @@ export class Cycle {
       await this.#deps.ownership.settle();
       if (!this.#deps.isFresh()) continue;
       this.#turnSince = this.#deps.clock();
-      await this.#turn(this.#gather());
+      await runWithRecovery(this.#gather(), this.#deps);
       this.#turnSince = null;
       const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
@@ -214,49 +156,20 @@ export class Cycle {
    * oldest of them, so a vote that arrived in time is never overtaken by its deadline.
    */
   #gather(): Turn {
-    const { clock, scheduler, keyRings } = this.#deps;
-    const keys = keyRings.current;
+    const { clock, scheduler, unknownLimit, keyRings } = this.#deps;
     const received = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
     const atMs = this.#backlog.oldestAtMs ?? clock();
-    this.#unknownLimit.release();
-    const due = this.#unknownLimit.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
-    this.stats.waitingUnknown = this.#unknownLimit.waiting;
-    return {
-      keys,
-      intakes: received.map((batch) => verifyBatch(batch, keys.ring)),
-      due,
-      atMs,
-    };
+    unknownLimit.release();
+    const due = unknownLimit.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
+    this.stats.waitingUnknown = unknownLimit.waiting;
+    return { keys: keyRings.current, received, due, atMs };
   }
 
-  async #turn(turn: Turn): Promise<void> {
-    if (turn.intakes.length + turn.due.length === 0) return;
-    try {
-      this.#carryOut(await this.#write(turn), turn.due);
-    } catch (error) {
-      if (isPassing(error)) throw error;
-      if (error instanceof RingSuperseded) await this.#turn(await this.#verifyAgain(turn));
-      else await this.#isolation.isolate(turn, error);
-      return;
-    }
-    this.#answers.answer(turn.intakes.filter((intake) => this.#isHeld(intake)));
-  }
-
-  /** Verifies the same input against the new key ring. */
-  async #verifyAgain(turn: Turn): Promise<Turn> {
-    const keys = await this.#refreshedKeys();
-    return {
-      ...turn,
-      keys,
-      intakes: turn.intakes.map(({ received }) => verifyBatch(received, keys.ring)),
-    };
-  }
-
-  async #refreshedKeys(): Promise<KeyRingSnapshot> {
-    const { keyRings, commit } = this.#deps;
+  async #reloadKeys(): Promise<KeyRingSnapshot> {
+    const { keyRings, database } = this.#deps;
     for (;;) {
       try {
-        await keyRings.refresh(commit.database);
+        await keyRings.refresh(database);
         return keyRings.current;
       } catch (error) {
         if (this.#stopping || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
@@ -264,69 +177,4 @@ export class Cycle {
       }
     }
   }
-
-  /** Votes go first: one that arrived before its deadline counts even if the turn runs later. */
-  #write(turn: Turn): Promise<Decisions> {
-    return this.#decide(turn, (decisions) => {
-      const intakes = turn.intakes.filter((intake) => this.#isHeld(intake));
-      for (const intake of intakes) {
-        if (intake.accepted) decisions.takeBatch(intake.opened, intake.arrivedAtMs);
-      }
-      for (const id of turn.due) decisions.takeDue(id, turn.atMs);
-      return intakes.map(({ shard }) => shard);
-    });
-  }
-
-  /** Decides and writes, retrying without any lost shards. `fill` returns the batches' shards. */
-  #decide(
-    { keys }: Pick<Turn, 'keys'>,
-    fill: (decisions: Decisions) => number[],
-  ): Promise<Decisions> {
-    const { scheduler, commit, quarantine, brake, opinions } = this.#deps;
-    const { version, digest } = keys.ring;
-    return this.#writer.write(
-      () => {
-        const decisions = new Decisions(
-          scheduler,
-          keys.members,
-          newRoundId,
-          quarantine,
-          brake.sinceMs,
-          opinions,
-        );
-        return { decisions, shards: fill(decisions) };
-      },
-      { ...commit, ...commit.reportKey.forRecords, ring: { version, digest } },
-    );
-  }
-
-  #isHeld({ shard }: { readonly shard: number }): boolean {
-    return this.#deps.ownership.held.has(shard);
-  }
-
-  /** Applies committed decisions: first in memory, then on the bus. */
-  #carryOut(decisions: Decisions, due: readonly string[]): void {
-    const { scheduler, push, clock, onCommitted } = this.#deps;
-    for (const [id, decided] of decisions.states) scheduler.adopt(id, decided);
-    scheduler.reschedule(due.filter((id) => !decisions.states.has(id)));
-    this.#unknownLimit.note(decisions);
-    countTurn(this.stats, decisions);
-    this.#deps.onSeen(listObservations(decisions));
-    this.#deps.onDecided(decisions);
-    this.#deps.quarantine.observe(decisions.results);
-    this.#deps.brake.observe(decisions.rounds);
-    const now = clock();
-    for (const tick of decisions.ticks) this.stats.lateness.observe(now - tick);
-    this.#deps.jobs.send(
-      decisions.asks.filter((ask) => !isHeartbeat(ask)),
-      decisions,
-    );
-    this.#deps.opinions?.observe(decisions);
-    push?.ask(decisions.asks.filter(isHeartbeat));
-    if (decisions.mustBeWritten) onCommitted(decisions);
-  }
-}
-
-function isHeartbeat({ scheduled }: About<Ask>): boolean {
-  return !isProbed(scheduled.definition.check);
 }

@@ -1,6 +1,6 @@
 /** Turns a commit's decisions into live events. */
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import type { Decisions } from '../votes/decide.ts';
+import type { Decisions } from '../rounds/decisions.ts';
 
 const TYPES = {
   open: 'incident.opened',

@@ -1,13 +1,14 @@
 /** What other parts see of the decision loop. */
-import type { Brake, Quarantine } from './plug-ins.ts';
+import type { Guard } from '../rounds/round-members.ts';
+import type { Brake } from './plug-ins.ts';
 import type { Cycle } from './cycle.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface DecisionLoop {
   readonly cycle: Cycle;
-  readonly quarantine: Pick<Quarantine, 'regions'>;
+  readonly quarantine: Pick<Guard, 'regions'>;
   /** Whether incidents are held back. */
-  readonly brake: Pick<Brake, 'sinceMs'>;
+  readonly brake: Brake;
   /** The monitors of the shards that are held. */
   readonly monitors: Pick<Scheduler, 'all'>;
   /** Resolves once the first shards are loaded, or none is available. */

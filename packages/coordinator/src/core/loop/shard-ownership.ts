@@ -9,10 +9,10 @@
  * Monitors are loaded only after the shard is taken, when the previous owner can no longer write.
  * Results for other shards get no receipt, so agents resend them to the owner.
  *
- * Changes to the watch list are queued until the loop is between turns, since a running turn would
+ * Changes to the scheduler are queued until the loop is between turns, since a running turn would
  * overwrite them.
  */
-import { DUTY_SHARD } from '@trustmonitor/protocol';
+import { DUTY_SHARD, TrustMonitorError } from '@trustmonitor/protocol';
 import type { CycleStats } from './cycle-stats.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
@@ -25,7 +25,7 @@ const RETRY_MS = 500;
 
 export interface ShardOwnershipDeps extends TaskDeps {
   readonly scheduler: Scheduler;
-  /** Run while the duty shard is held. */
+  /** Run while the leader's shard, `DUTY_SHARD`, is held. */
   readonly leaderTasks: Pick<LeaderTasks, 'start' | 'stop'>;
   /** Subscribes to the results of a shard. */
   readonly subscribe: (shard: number) => { unsubscribe(): void };
@@ -39,11 +39,17 @@ interface Handover {
   readonly done: () => void;
 }
 
-/** The losses that a commit detected. */
-export interface Lost {
+/** What a commit found to be no longer this coordinator's to decide. */
+export class OwnershipLost extends TrustMonitorError {
   readonly shards: readonly number[];
   /** Monitors that moved to another shard, or whose incident was closed manually. */
   readonly monitors: readonly string[];
+
+  constructor({ shards = [], monitors = [] }: Partial<Pick<OwnershipLost, 'shards' | 'monitors'>>) {
+    super('lease.lost', 'lost shards or monitors during the commit');
+    this.shards = shards;
+    this.monitors = monitors;
+  }
 }
 
 export class ShardOwnership {
@@ -62,6 +68,10 @@ export class ShardOwnership {
 
   get held(): Epochs {
     return this.#held;
+  }
+
+  holds({ shard }: { readonly shard: number }): boolean {
+    return this.#held.has(shard);
   }
 
   get hasNews(): boolean {
@@ -94,7 +104,7 @@ export class ShardOwnership {
   }
 
   /** Drops lost shards and monitors immediately, during a turn. */
-  shed({ shards, monitors }: Lost): void {
+  shed({ shards, monitors }: OwnershipLost): void {
     for (const shard of shards) void this.#forget(shard);
     for (const id of monitors) this.#deps.scheduler.forget(id);
     // Monitors that are still ours are reloaded after the turn.
@@ -135,7 +145,7 @@ export class ShardOwnership {
   async #settleHandover(): Promise<void> {
     const next = this.#handovers[0];
     if (next === undefined) return;
-    // The loop does not wait for duties to end: the shard's next owner does.
+    // The loop does not wait for leader tasks to end: the shard's next owner does.
     if (next.epoch === null) void this.#forget(next.shard).then(next.done);
     else await this.#load(next.shard, next.epoch).then(next.done);
     this.#handovers = this.#handovers.filter((handover) => handover !== next);

@@ -63,8 +63,8 @@ export interface ScheduledMonitor {
   readonly opinion?: Extract<EngineEvent, { type: 'opinion' }>;
 }
 
-/** The part of a decision that the list keeps; see `Decided`. */
-type Adopted = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'heard'>;
+/** What a turn changes of a monitor. */
+export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'heard'>;
 
 export function buildEngineConfig(monitor: Monitor): EngineConfig {
   const looks = isProbed(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
@@ -194,7 +194,7 @@ export class Scheduler {
   }
 
   /** Adopts what a cycle decided; called only after it is committed. */
-  adopt(id: string, { state, nextTickAt, heard }: Adopted): void {
+  adopt(id: string, { state, nextTickAt, heard }: MonitorProgress): void {
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
     // Twice a round: a spread copy is larger and slower.

@@ -3,8 +3,8 @@ import type { Signer } from '@trustmonitor/evidence';
 import { underNewestRing, type KeyRings } from '../keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import type { LogKind } from '../../platform/store/log.ts';
-import { appendToLog, type Loggable } from './log.ts';
+import type { LogKind, Loggable } from '../../platform/store/log.ts';
+import { appendToLog } from './log.ts';
 import type { RingReference } from './record.ts';
 
 export interface SigningDeps<Ring extends RingReference = RingReference> {

@@ -16,17 +16,8 @@ import {
   insertLogEntries,
   lockLogTree,
   updateLogTree,
-  type LogKind,
+  type Loggable,
 } from '../../platform/store/log.ts';
-
-export interface Loggable {
-  readonly kind: LogKind;
-  /** SHA-256 of the payload, in hex. */
-  readonly digest: string;
-  readonly envelope: Envelope;
-  /** Raw public keys of the envelope's signatures, in order. */
-  readonly publicKeys: readonly Uint8Array[];
-}
 
 /** Appends in order, and returns each leaf's index by digest. The table rejects duplicates. */
 export async function appendToLog(

@@ -1,7 +1,7 @@
 /** Derives observations about agents from closed rounds. */
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
-import type { Decisions } from './decide.ts';
+import type { Decisions } from '../rounds/decisions.ts';
 import type { ReceivedBatch } from './verify-batch.ts';
 
 /** `atMs` is by the coordinator's clock. */

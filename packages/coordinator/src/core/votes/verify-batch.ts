@@ -18,7 +18,7 @@ export interface ReceivedBatch {
   readonly arrivedAtMs: number;
 }
 
-export interface Accepted {
+export interface VerifiedBatch {
   readonly accepted: true;
   readonly received: ReceivedBatch;
   readonly shard: number;
@@ -26,14 +26,14 @@ export interface Accepted {
   readonly opened: OpenedBatch;
 }
 
-export interface Rejected {
+interface RejectedBatch {
   readonly accepted: false;
   readonly shard: number;
   readonly received: ReceivedBatch;
   readonly error: TrustMonitorError;
 }
 
-export type Intake = Accepted | Rejected;
+export type CheckedBatch = VerifiedBatch | RejectedBatch;
 
 /**
  * Verifies one batch: signature, canonical bytes, tree head, and each result against the signing
@@ -45,7 +45,7 @@ export type Intake = Accepted | Rejected;
 export function verifyBatch(
   received: ReceivedBatch,
   keys: KeySource & Pick<TrustedKeyRing, 'isStanding'>,
-): Intake {
+): CheckedBatch {
   try {
     const opened = openBatch(received.message, keys, nodeVerifier);
     requireSender(opened, received.agent);

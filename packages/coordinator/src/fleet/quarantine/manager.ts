@@ -51,7 +51,7 @@ export interface QuarantineDeps extends TaskDeps {
   /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
   /** The agents' capabilities. */
-  readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'recipientOf' | 'takesWarn'>;
+  readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'chooseAgent' | 'takesWarn'>;
   /** Whether this coordinator's leases are valid. */
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;

@@ -6,7 +6,7 @@ import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@tru
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
-import type { Decisions } from '../../core/votes/decide.ts';
+import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { About, Borrow } from '../../core/rounds/effects.ts';
 import { selectLastGood } from '../../platform/store/last-good.ts';
 import { selectResults } from '../../platform/store/results.ts';

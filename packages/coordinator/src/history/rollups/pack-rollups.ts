@@ -2,7 +2,7 @@
  * Packs older minutes by hour, and older hours by day.
  *
  *     bucket rolled up, and old -> its parts are replaced by one block in one transaction
- *     bucket due again          -> unpacked, in the transaction that made it due (`rollup/roll-up.ts`)
+ *     bucket due again          -> unpacked, in the transaction that made it due (`roll-up.ts`)
  *
  * There is no queue: a sweep asks each monitor for its oldest rows. So it also finds those of
  * earlier releases, and whatever another coordinator has left.

@@ -5,8 +5,8 @@
  *     hour due, and over           -> hour written from its minutes
  *     day due, over, no hour due   -> day written from its hours
  *
- * Once an hour is written, its raw rows are packed (`packing/pack.ts`), and later its minutes
- * (`packing/pack-rollups.ts`). Each coordinator does this for its shards (`share-table.ts`).
+ * Once an hour is written, its raw rows are packed (`pack.ts`), and later its minutes
+ * (`pack-rollups.ts`). Each coordinator does this for its shards (`share-table.ts`).
  *
  * A bucket is always rebuilt from all its parts, so rollups are idempotent and a late result only
  * makes its minute dirty again. The commit just records which minutes it wrote to, in one row.

@@ -1,6 +1,6 @@
 /**
  * Registers this coordinator and maintains its leases: every two seconds, and at once when another
- * joins, leaves, releases a shard or lets it expire. See `plan.ts` for shards and `tenancy.ts` for
+ * joins, leaves, releases a shard or lets it expire. See `plan.ts` for shards and `shard-ownership.ts` for
  * their monitors.
  *
  *     fresh -- no renewal succeeded for a lease's length, less a margin --> stale

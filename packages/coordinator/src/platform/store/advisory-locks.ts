@@ -47,7 +47,7 @@ const LOCKS_BY_ID = {
   ban: 7_070_027,
   /** Serialises a user's sign-ins. Never combined with another lock. */
   person: 7_070_031,
-  /** By a number that many monitors share, after `history` (`history/share-table.ts`). */
+  /** By a number that many monitors share, after `history` (`history/rollups/share-table.ts`). */
   monitorHistory: 7_070_117,
 } as const;
 

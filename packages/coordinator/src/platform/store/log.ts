@@ -203,3 +203,12 @@ export async function selectLoggedEnvelope(
   const [packed] = await selectPackedBatches(db, [digest]);
   return packed === undefined ? null : (JSON.parse(packed.envelope) as Envelope);
 }
+
+export interface Loggable {
+  readonly kind: LogKind;
+  /** SHA-256 of the payload, in hex. */
+  readonly digest: string;
+  readonly envelope: Envelope;
+  /** Raw public keys of the envelope's signatures, in order. */
+  readonly publicKeys: readonly Uint8Array[];
+}

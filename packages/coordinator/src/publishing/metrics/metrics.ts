@@ -35,7 +35,7 @@ export interface MetricsDeps extends FleetDeps, GaugesDeps {
   readonly gateStats: GateStats;
   /** Certificates and keys that expire. */
   readonly expiries: { readonly known: readonly Ending[] };
-  readonly outboxSender: { readonly givenUp: number };
+  readonly outbox: { readonly givenUp: number };
   readonly isLogged: boolean;
 }
 
@@ -120,7 +120,7 @@ export class Metrics {
     yield counter(
       'trustmonitor_messages_given_up_total',
       'Messages given up after failed deliveries.',
-      this.#deps.outboxSender.givenUp,
+      this.#deps.outbox.givenUp,
     );
     yield gauge('trustmonitor_shards_held', 'Shards held by this coordinator.', leases.held);
     yield gauge(

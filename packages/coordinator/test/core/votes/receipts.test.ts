@@ -1,7 +1,8 @@
 import { sealBatch, signerFromSeed, type openBatch } from '@trustmonitor/evidence';
 import { TrustMonitorError, receiptParser, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { Decisions } from '../../../src/core/votes/decide.ts';
+import { countVotes } from '../../../src/core/votes/count-votes.ts';
+import { Decisions } from '../../../src/core/rounds/decisions.ts';
 import { classifyRefusal } from '../../../src/core/rounds/past-rounds.ts';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import { committed, refused, refusedUnopened } from '../../../src/core/votes/receipts.ts';
@@ -65,9 +66,10 @@ test('a batch that was sent again before its receipt is logged once', () => {
     drained: new Set<string>(),
     isProbation: () => false,
   };
-  const decisions = new Decisions(new Map(), [], newRoundId, guard);
-  decisions.takeBatch(opened, 0);
-  decisions.takeBatch(opened, 2_000);
+  const decisions = new Decisions();
+  for (const arrivedAtMs of [0, 2_000]) {
+    countVotes(decisions, { opened, shard: 0, arrivedAtMs }, { scheduler: new Map(), guard });
+  }
   expect(decisions.batchHeads.map(({ digest }) => digest)).toEqual([sealed.digest]);
 });
 

@@ -168,19 +168,19 @@ test('every reader of round and result rows accounts for blocks', async () => {
   // file must also use `selectPacked`, `packedHours` or `selectPackedRounds`, or read only a
   // monitor's newest rounds.
   expect(readers.map((name) => name.replaceAll('\\', '/')).toSorted()).toEqual([
-    'borrowed/borrowed-table.ts',
-    'causes/findings-table.ts',
-    'gate/gate-table.ts',
+    'alerting/causes/findings-table.ts',
+    'alerting/self-monitoring/notices/unknown-table.ts',
+    'alerting/self-monitoring/notices/unrecorded-table.ts',
+    'fleet/second-opinions/borrowed-table.ts',
     'history/days/spans-table.ts',
-    'history/packing/packing-table.ts',
-    'history/retention-table.ts',
-    'history/rollup/measurements-table.ts',
-    'history/rollup/rollups-table.ts',
-    'loop/last-good-table.ts',
-    'self-monitoring/notices/unknown-table.ts',
-    'self-monitoring/notices/unrecorded-table.ts',
-    'store/results.ts',
-    'store/rounds.ts',
+    'history/retention/retention-table.ts',
+    'history/rollups/measurements-table.ts',
+    'history/rollups/packing-table.ts',
+    'history/rollups/rollups-table.ts',
+    'platform/store/last-good.ts',
+    'platform/store/results.ts',
+    'platform/store/rounds.ts',
+    'publishing/deploy-gate/gate-table.ts',
   ]);
 });
 

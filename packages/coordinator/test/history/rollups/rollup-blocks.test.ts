@@ -183,7 +183,7 @@ test('every reader of minute and hour rollups accounts for blocks', () => {
   }
   // Use `allRows`, unless the file reads only due buckets or times within `IN_ROWS_MS`, or unpacks first.
   expect(readers.toSorted()).toEqual([
-    'evidence/gap/gap-table.ts',
-    'status-pages/response-times-table.ts',
+    'history/evidence/log/gap-table.ts',
+    'publishing/status-pages/tables/response-times-table.ts',
   ]);
 });

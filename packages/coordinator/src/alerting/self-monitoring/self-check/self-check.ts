@@ -14,7 +14,7 @@
  */
 import type { Shortage } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import type { Decisions } from '../../../core/votes/decide.ts';
+import type { Decisions } from '../../../core/rounds/decisions.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { recordWatching } from './gaps.ts';
 import { updateGapReason } from './self-check-table.ts';

@@ -56,7 +56,7 @@ export interface StageDeps extends TaskDeps {
   readonly me: { readonly id: string };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
   readonly reportKey: Pick<ReportKey, 'inForce'>;
-  readonly roster: Pick<AgentRoster, 'recipientOf'>;
+  readonly roster: Pick<AgentRoster, 'chooseAgent'>;
   readonly loop: () => DecisionLoop;
   /** Wakes the outbox. */
   readonly onQueued: () => void;

@@ -20,7 +20,7 @@ export interface SpareRoundDeps {
   readonly network: string;
   readonly me: { readonly id: string };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
-  readonly roster: Pick<AgentRoster, 'recipientOf' | 'takesUnrecordedJobs' | 'unable' | 'unaware'>;
+  readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesUnrecordedJobs' | 'unable' | 'unaware'>;
   readonly drains: { readonly regions: ReadonlySet<string> };
   readonly loop: () => Pick<DecisionLoop, 'monitors' | 'quarantine'>;
 }

@@ -13,7 +13,7 @@ import { WARN } from './warn.ts';
 
 export const WARNING_KINDS: readonly WarningKind[] = [
   CERTIFICATE,
-  // Reported by `domains/watch.ts`.
+  // Reported by `domain-expiry/watch.ts`.
   { name: 'domain' },
   DNSSEC,
   SLOW,

@@ -1,4 +1,4 @@
-/** Drains regions and agents for planned work: see `fleet/drains/drain.ts`. */
+/** Drains regions and agents for planned work: see `fleet/regions/drain.ts`. */
 import {
   DrainInput,
   DrainResource,

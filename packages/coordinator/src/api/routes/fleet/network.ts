@@ -114,7 +114,7 @@ function showAgent(
   const { agent, region, group } = key;
   if (agent === null || region === null || group === null) return [];
   const status = roster.status(agent);
-  const noBrowser = roster.whyNoBrowser(agent);
+  const noBrowser = roster.readBrowserProblem(agent);
   return [
     {
       agent,

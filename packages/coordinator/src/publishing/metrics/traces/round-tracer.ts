@@ -7,7 +7,7 @@
  */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Tracing } from '@trustmonitor/tracing';
-import type { Decisions } from '../../../core/votes/decide.ts';
+import type { Decisions } from '../../../core/rounds/decisions.ts';
 import { spansOfRound, type RoundTrace } from './spans.ts';
 
 /** Limit on tracked rounds. Some never close here, so the oldest are evicted. */

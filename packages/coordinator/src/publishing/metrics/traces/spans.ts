@@ -1,7 +1,7 @@
 /** Builds the spans of a closed round. */
 import { traceIdOf, type Vote } from '@trustmonitor/protocol';
 import { jobSpanId, roundSpanId, spanIdOf, type Span, type SpanEvent } from '@trustmonitor/tracing';
-import type { Decisions } from '../../../core/votes/decide.ts';
+import type { Decisions } from '../../../core/rounds/decisions.ts';
 import type { About, ClosedRoundEffect } from '../../../core/rounds/effects.ts';
 
 /** The per-region state of an open round. */

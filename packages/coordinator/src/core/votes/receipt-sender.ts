@@ -3,32 +3,31 @@ import { sendReceipt, type Bus } from '@trustmonitor/bus';
 import type { OpenedBatch } from '@trustmonitor/evidence';
 import { PUSH, type Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import type { CycleStats } from './cycle-stats.ts';
-import { isFinal, type Intake } from '../votes/verify-batch.ts';
-import type { HeartbeatVoter } from './plug-ins.ts';
-import { committed, refused, refusedUnopened } from '../votes/receipts.ts';
-import { observeRejection, type Observation } from '../votes/observations.ts';
+import { isFinal, type CheckedBatch } from './verify-batch.ts';
+import { committed, refused, refusedUnopened } from './receipts.ts';
+import { observeRejection, type Observation } from './observations.ts';
 
-export interface BatchAnswersDeps {
+export interface ReceiptSenderDeps {
   readonly bus: Bus;
   /** The heartbeat voter, which also sends batches; null if unavailable. */
-  readonly push: Pick<HeartbeatVoter, 'receive'> | null;
-  readonly stats: Pick<CycleStats, 'refusedBatches'>;
+  readonly heartbeats: { receive(receipt: Receipt): void } | null;
+  readonly stats: { refusedBatches: number };
   /** Called with observations of rejected batches. */
   readonly onSeen: (seen: readonly Observation[]) => void;
   readonly log: Logger;
 }
 
-export class BatchAnswers {
-  readonly #deps: BatchAnswersDeps;
+export class ReceiptSender {
+  readonly #deps: ReceiptSenderDeps;
 
-  constructor(deps: BatchAnswersDeps) {
+  constructor(deps: ReceiptSenderDeps) {
     this.#deps = deps;
   }
 
   /** Call after the accepted batches are committed. */
-  answer(intakes: readonly Intake[]): void {
-    for (const receipt of intakes.flatMap((intake) => this.#receiptOf(intake))) this.#send(receipt);
+  answer(batches: readonly CheckedBatch[]): void {
+    for (const receipt of batches.flatMap((batch) => this.#buildReceipt(batch)))
+      this.#send(receipt);
   }
 
   /** For a batch that was stored in parts. `isStored` means that every part was stored. */
@@ -37,10 +36,10 @@ export class BatchAnswers {
   }
 
   /** Returns no receipt if the agent should resend the batch. */
-  #receiptOf(intake: Intake): Receipt | [] {
-    if (intake.accepted) return committed(intake.opened);
+  #buildReceipt(batch: CheckedBatch): Receipt | [] {
+    if (batch.accepted) return committed(batch.opened);
     const { stats, log, onSeen } = this.#deps;
-    const { received, error } = intake;
+    const { received, error } = batch;
     stats.refusedBatches += 1;
     log.warn({ agent: received.agent, code: error.code, err: error }, 'batch refused');
     if (!isFinal(error)) return [];
@@ -50,9 +49,9 @@ export class BatchAnswers {
 
   /** A lost receipt is harmless: the agent resends the batch. */
   #send(receipt: Receipt): void {
-    const { push, bus, log } = this.#deps;
+    const { heartbeats, bus, log } = this.#deps;
     try {
-      if (push !== null && receipt.agent === PUSH.agent) push.receive(receipt);
+      if (heartbeats !== null && receipt.agent === PUSH.agent) heartbeats.receive(receipt);
       else sendReceipt(bus, receipt);
     } catch (error) {
       log.warn({ err: error, agent: receipt.agent }, 'cannot send a receipt');

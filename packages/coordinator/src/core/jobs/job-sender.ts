@@ -1,24 +1,23 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
 import type { AgentRoster } from '../agents/roster.ts';
-import type { Brake } from './plug-ins.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
-import type { ShardOwnership } from './shard-ownership.ts';
+import type { Epochs } from '../../platform/leases/lease-table.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { Decisions } from '../votes/decide.ts';
+import type { Decisions } from '../rounds/decisions.ts';
 import type { About, Ask } from '../rounds/effects.ts';
-import { dispatch, dispatchAgain, type DispatchContext, type Sender } from '../jobs/dispatch.ts';
+import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log'> {
   readonly sender: Sender;
   readonly roster: Pick<
     AgentRoster,
-    'recipientOf' | 'takesWarn' | 'keepsChecksSince' | 'onMissingChecks'
+    'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'onMissingChecks'
   >;
   readonly scheduler: Pick<Scheduler, 'get'>;
-  readonly ownership: Pick<ShardOwnership, 'held'>;
+  readonly ownership: { readonly held: Epochs };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
-  readonly brake: Pick<Brake, 'sinceMs'>;
+  readonly brake: { readonly sinceMs: number | null };
   readonly clock: Clock;
 }
 

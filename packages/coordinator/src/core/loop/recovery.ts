@@ -1,0 +1,98 @@
+/**
+ * Runs a turn, and deals with a commit that fails for another reason than an unavailable database.
+ *
+ *     a newer key ring was stored ---------> the turn runs again, and verifies against it
+ *     several inputs -- one at a time -----> committed, or split further
+ *     one batch      -- monitor by monitor -> stored, and its results vote
+ *                    -- still rejected ----> stored, and its results do not vote
+ *     one monitor -------------------------> its round is abandoned
+ *
+ * So a bad input cannot block the others.
+ */
+import { isTrustMonitorError, traceIdOf } from '@trustmonitor/protocol';
+import { RingSuperseded, type KeyRingSnapshot } from '../keys/keyrings.ts';
+import type { BatchPart } from '../votes/count-votes.ts';
+import { verifyBatch, type VerifiedBatch } from '../votes/verify-batch.ts';
+import { decideAndAct, runTurn, type Turn, type TurnDeps } from './turn.ts';
+
+export interface RecoveryDeps extends TurnDeps {
+  readonly reloadKeys: () => Promise<KeyRingSnapshot>;
+}
+
+export async function runWithRecovery(turn: Turn, deps: RecoveryDeps): Promise<void> {
+  if (turn.received.length + turn.due.length === 0) return;
+  try {
+    await runTurn(turn, deps);
+  } catch (error) {
+    if (isDatabaseAway(error)) throw error;
+    if (error instanceof RingSuperseded) {
+      await runWithRecovery({ ...turn, keys: await deps.reloadKeys() }, deps);
+    } else if (turn.received.length + turn.due.length > 1) await runOneByOne(turn, error, deps);
+    else await setAside(turn, error, deps);
+  }
+}
+
+/** The writer retries until the loop stops, so this ends the turn. */
+const isDatabaseAway = (error: unknown): boolean =>
+  isTrustMonitorError(error, 'postgres.unavailable');
+
+async function runOneByOne(turn: Turn, error: unknown, deps: RecoveryDeps): Promise<void> {
+  deps.log.warn({ err: error }, 'a turn is written in parts');
+  for (const batch of turn.received) {
+    await runWithRecovery({ ...turn, received: [batch], due: [] }, deps);
+  }
+  for (const id of turn.due) await runWithRecovery({ ...turn, received: [], due: [id] }, deps);
+}
+
+/** For a turn with a single input. */
+async function setAside(turn: Turn, error: unknown, deps: RecoveryDeps): Promise<void> {
+  for (const id of turn.due) abandonRound(id, error, deps);
+  for (const received of turn.received) {
+    const batch = verifyBatch(received, turn.keys.ring);
+    // A rejected batch writes nothing, so the fault is not in the data.
+    if (!batch.accepted) throw error;
+    deps.log.error({ err: error, agent: received.agent }, 'a batch is stored in parts');
+    await storeByMonitor(turn, batch, deps);
+  }
+}
+
+function abandonRound(id: string, error: unknown, deps: RecoveryDeps): void {
+  const { scheduler, stats, clock, log } = deps;
+  stats.setAside += 1;
+  const round = scheduler.get(id)?.state.round?.id;
+  const trace = round === undefined ? {} : { round, traceId: traceIdOf(round) };
+  log.error({ err: error, monitor: id, ...trace }, 'cannot store a decision; abandoning its round');
+  scheduler.giveUpRound(id, clock());
+}
+
+/** Evidence is rejected only if the database accepts it neither with its votes nor without them. */
+async function storeByMonitor(turn: Turn, batch: VerifiedBatch, deps: RecoveryDeps): Promise<void> {
+  let isStored = true;
+  for (const monitor of new Set(batch.opened.leaves.map(({ result }) => result.monitor))) {
+    const store = (counts: boolean) => storePart(turn, batch, { monitor, counts }, deps);
+    isStored = ((await store(true)) || (await store(false))) && isStored;
+  }
+  if (deps.ownership.holds(batch)) deps.receipts.answerParts(batch.opened, isStored);
+}
+
+async function storePart(
+  turn: Turn,
+  batch: VerifiedBatch,
+  part: BatchPart,
+  deps: RecoveryDeps,
+): Promise<boolean> {
+  try {
+    await decideAndAct({ ...turn, part }, [batch], deps);
+    return true;
+  } catch (error) {
+    if (isDatabaseAway(error)) throw error;
+    if (error instanceof RingSuperseded) {
+      // Verified against an outdated key ring: store it without counting it.
+      const keys = await deps.reloadKeys();
+      return storePart({ ...turn, keys }, batch, { ...part, counts: false }, deps);
+    }
+    deps.stats.setAside += 1;
+    deps.log.error({ err: error, ...part }, 'cannot store these results');
+    return false;
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * One turn of the decision loop. Start reading here.
+ *
+ * A round takes at least two turns. In the first, its monitor is due, and its jobs are sent. Agents probe, sign what
+ * they saw, and send it in batches. In a later turn, their votes close the round. If that confirms an outage or a
+ * recovery, the same commit stores the incident, signs its record, logs it and queues its alert.
+ *
+ * Nothing leaves the process before the commit, so a crash loses no more than open rounds.
+ */
+import { isProbed } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { JobSender } from '../jobs/job-sender.ts';
+import type { KeyRingSnapshot } from '../keys/keyrings.ts';
+import { Decisions } from '../rounds/decisions.ts';
+import type { About, Ask } from '../rounds/effects.ts';
+import { advanceMonitor } from '../rounds/open-round.ts';
+import { newRoundId } from '../rounds/round-id.ts';
+import type { Guard, Lender } from '../rounds/round-members.ts';
+import type { Scheduler } from '../rounds/scheduler.ts';
+import type { UnknownLimit } from '../rounds/unknown-limit.ts';
+import { countVotes, type BatchPart } from '../votes/count-votes.ts';
+import type { ReceiptSender } from '../votes/receipt-sender.ts';
+import {
+  verifyBatch,
+  type CheckedBatch,
+  type ReceivedBatch,
+  type VerifiedBatch,
+} from '../votes/verify-batch.ts';
+import { countTurn, type CycleStats } from './cycle-stats.ts';
+import type { Brake, HeartbeatVoter } from './plug-ins.ts';
+import type { ShardOwnership } from './shard-ownership.ts';
+import type { TurnWriter } from './turn-writer.ts';
+
+export interface Turn {
+  /** Which keys may vote. A newer key ring applies from the next turn. */
+  readonly keys: KeyRingSnapshot;
+  readonly received: readonly ReceivedBatch[];
+  /** Monitors whose next round or deadline has come. */
+  readonly due: readonly string[];
+  readonly atMs: number;
+  /** Set where a batch could not be stored whole: see `recovery.ts`. */
+  readonly part?: BatchPart;
+}
+
+export interface TurnDeps {
+  readonly scheduler: Scheduler;
+  readonly unknownLimit: UnknownLimit;
+  readonly ownership: Pick<ShardOwnership, 'holds'>;
+  readonly writer: TurnWriter;
+  readonly jobs: Pick<JobSender, 'send'>;
+  readonly receipts: ReceiptSender;
+  /** Null if the network has no key for heartbeats. */
+  readonly heartbeats: HeartbeatVoter | null;
+  readonly quarantine: Guard;
+  readonly brake: Brake;
+  readonly secondOpinions: Lender;
+  /** Shows a turn's decisions to the features that follow them, once they are in force. */
+  readonly onDecided: (decisions: Decisions) => void;
+  readonly stats: CycleStats;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export async function runTurn(turn: Turn, deps: TurnDeps): Promise<void> {
+  const batches = turn.received.map((batch) => verifyBatch(batch, turn.keys.ring));
+  await decideAndAct(turn, batches, deps);
+  deps.receipts.answer(batches.filter((batch) => deps.ownership.holds(batch)));
+}
+
+export async function decideAndAct(
+  turn: Turn,
+  batches: readonly CheckedBatch[],
+  deps: TurnDeps,
+): Promise<void> {
+  const decisions = await deps.writer.commit(() => decide(turn, batches, deps), turn.keys.ring);
+  adoptStates(decisions, turn, deps);
+  sendJobs(decisions, deps);
+  countTurn(deps.stats, decisions, deps.clock());
+  deps.onDecided(decisions);
+}
+
+/** Votes go first: one that arrived before its deadline counts even if the turn runs later. */
+function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): Decisions {
+  const { scheduler, ownership, brake, quarantine: guard, secondOpinions: lender } = deps;
+  const rules = { scheduler, guard, lender, enrolled: turn.keys.members, newRoundId };
+  const isOurs = (batch: CheckedBatch): batch is VerifiedBatch =>
+    batch.accepted && ownership.holds(batch);
+
+  const decisions = new Decisions(brake.sinceMs);
+  for (const batch of batches.filter(isOurs)) countVotes(decisions, batch, rules, turn.part);
+  for (const monitor of turn.due) advanceMonitor(decisions, monitor, turn.atMs, rules);
+  return decisions;
+}
+
+function adoptStates(decisions: Decisions, { due }: Turn, deps: TurnDeps): void {
+  for (const [id, progress] of decisions.states) deps.scheduler.adopt(id, progress);
+  deps.scheduler.reschedule(due.filter((id) => !decisions.states.has(id)));
+  deps.unknownLimit.note(decisions);
+}
+
+/** Agents get theirs over NATS. A heartbeat cannot be probed, so the coordinator votes on it. */
+function sendJobs(decisions: Decisions, { jobs, heartbeats }: TurnDeps): void {
+  const isForAgents = ({ scheduled }: About<Ask>): boolean => isProbed(scheduled.definition.check);
+  jobs.send(decisions.asks.filter(isForAgents), decisions);
+  heartbeats?.ask(decisions.asks.filter((ask) => !isForAgents(ask)));
+}

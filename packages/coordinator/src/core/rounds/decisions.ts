@@ -1,0 +1,147 @@
+/**
+ * What one turn of the loop decides. Due times (`open-round.ts`) and votes (`votes/count-votes.ts`) go as events
+ * to the quorum engine, a pure function in `packages/quorum`, which answers with effects:
+ *
+ *     a round is due                        -> ask: one region in turn, or all of them
+ *     that region votes down                -> ask the others, in the same round
+ *     a quorum of voting groups agrees      -> round.closed: down, or up
+ *     they disagree, or too few vote        -> round.closed: partial, or unknown
+ *     enough rounds in a row agree          -> incident: open, update or resolve
+ *
+ * The monitor's policy sets the quorum and the number of rounds: a majority and two, by default. The quorum is
+ * calculated from all of the round's members, so a silent region is never a vote for down.
+ *
+ * Nothing outside this object changes until `loop/commit.ts` has written it.
+ */
+import { isProbed } from '@trustmonitor/protocol';
+import { roundOf, step, type Effect, type EngineEvent } from '@trustmonitor/quorum';
+import type { Loggable } from '../../platform/store/log.ts';
+import type { BatchRow, ResultRow } from '../../platform/store/results.ts';
+import type {
+  About,
+  Ask,
+  Borrow,
+  ClosedRoundEffect,
+  IncidentEffect,
+  MonitoringEffect,
+  VerdictEffect,
+  VoteEffect,
+} from './effects.ts';
+import { classifyRefusal, withLastRoundOnly } from './past-rounds.ts';
+import { NONE_HEARD, type MonitorProgress, type ScheduledMonitor } from './scheduler.ts';
+
+/** Votes that did not count, and rounds that did not open. */
+export interface DecisionCounts {
+  late: number;
+  duplicate: number;
+  foreign: number;
+  /** Votes from agents with too much clock skew, which a verifier would also reject. */
+  skewed: number;
+  missedRounds: number;
+  skippedRounds: number;
+}
+
+export class Decisions {
+  /** By monitor. The scheduler adopts them after the commit. */
+  readonly states = new Map<string, MonitorProgress>();
+  /** The shards of those monitors, and of the batches. */
+  readonly shards = new Set<number>();
+
+  readonly asks: About<Ask>[] = [];
+  readonly borrows: About<Borrow>[] = [];
+  readonly votes: About<VoteEffect>[] = [];
+  readonly rounds: About<ClosedRoundEffect>[] = [];
+  readonly verdicts: About<VerdictEffect>[] = [];
+  readonly incidents: About<IncidentEffect>[] = [];
+  readonly monitoring: About<MonitoringEffect>[] = [];
+
+  readonly batches: BatchRow[] = [];
+  /** The same batches, as log entries. */
+  readonly batchHeads: Loggable[] = [];
+  readonly results: ResultRow[] = [];
+
+  /** Scheduled times of the ticks that opened a round. */
+  readonly ticks: number[] = [];
+  /** How many late rounds began to ask for more. */
+  askedEarly = 0;
+  /** Votes that an agent sent again, or that belong to no open round of their monitor. */
+  readonly repeats: { readonly agent: string; readonly atMs: number }[] = [];
+  readonly counts: DecisionCounts = {
+    late: 0,
+    duplicate: 0,
+    foreign: 0,
+    skewed: 0,
+    missedRounds: 0,
+    skippedRounds: 0,
+  };
+  /** Since when incidents have needed an extra round (see `fleet/brake/`); null if they do not. */
+  readonly heldSinceMs: number | null;
+
+  constructor(heldSinceMs: number | null = null) {
+    this.heldSinceMs = heldSinceMs;
+  }
+
+  /** Whether there is anything that must be durable before it is acted on. */
+  get mustBeWritten(): boolean {
+    return this.results.length + this.batches.length + this.rounds.length > 0;
+  }
+
+  /** Runs one event through the quorum engine, and keeps the new state and the effects. */
+  apply(scheduled: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
+    const { state: before, nextTickAt, heard } = this.read(scheduled);
+    // Agents' canaries are irrelevant to heartbeat monitors.
+    const heldSince = isProbed(scheduled.definition.check) ? this.heldSinceMs : null;
+    const { state, effects } = step(before, event, heldSince);
+    const isSameRound = state.round !== null && roundOf(before, state.round.id) !== undefined;
+    this.write(scheduled, {
+      state: withLastRoundOnly(state),
+      nextTickAt,
+      heard: isSameRound ? heard : NONE_HEARD,
+    });
+    for (const effect of effects) this.#collect(scheduled, effect);
+    return effects;
+  }
+
+  /** The monitor as this turn has left it so far. */
+  read(scheduled: ScheduledMonitor): MonitorProgress {
+    return this.states.get(scheduled.definition.id) ?? scheduled;
+  }
+
+  write({ definition, shard }: ScheduledMonitor, progress: MonitorProgress): void {
+    this.states.set(definition.id, progress);
+    this.shards.add(shard);
+  }
+
+  #collect(scheduled: ScheduledMonitor, effect: Effect): void {
+    switch (effect.type) {
+      case 'ask':
+        this.asks.push({ scheduled, effect });
+        return;
+      case 'borrow':
+        this.borrows.push({ scheduled, effect });
+        return;
+      case 'vote.counted':
+        this.votes.push({ scheduled, effect });
+        return;
+      case 'vote.refused':
+        this.counts[classifyRefusal(effect, this.read(scheduled).state)] += 1;
+        return;
+      case 'round.closed':
+        this.rounds.push({ scheduled, effect });
+        return;
+      case 'round.skipped':
+        this.counts.skippedRounds += 1;
+        return;
+      case 'verdict.changed':
+        this.verdicts.push({ scheduled, effect });
+        return;
+      case 'incident':
+        this.incidents.push({ scheduled, effect });
+        return;
+      case 'monitoring.unknown':
+      case 'monitoring.restored':
+        this.monitoring.push({ scheduled, effect });
+        return;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/** What happens when a monitor is due: the open round's deadline passes, or the next round opens. */
+import type { Member, Uuid7 } from '@trustmonitor/protocol';
+import { spareIdAt, type Excluded } from '@trustmonitor/quorum';
+import type { Decisions } from './decisions.ts';
+import { regionsFor, type Guard, type Lender } from './round-members.ts';
+import { missedTicks, nextTick } from './schedule.ts';
+import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
+
+export interface RoundDeps {
+  readonly scheduler: Pick<Scheduler, 'get' | 'roomForEarly' | 'slotMs'>;
+  /** The regions in the key ring. */
+  readonly enrolled: readonly Member[];
+  readonly guard: Guard;
+  readonly lender?: Lender | undefined;
+  readonly newRoundId: (atMs: number) => Uuid7;
+}
+
+export function advanceMonitor(
+  decisions: Decisions,
+  id: string,
+  nowMs: number,
+  deps: RoundDeps,
+): void {
+  const scheduled = deps.scheduler.get(id);
+  if (scheduled === undefined) return;
+  passTime(decisions, scheduled, nowMs, deps);
+  const { state, nextTickAt } = decisions.read(scheduled);
+  const isTick = nextTickAt <= nowMs;
+  // The engine wants a round before the tick to confirm a change.
+  const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
+  if (isTick) scheduleNextTick(decisions, scheduled, nowMs, deps);
+  if (isTick || isWanted) openRound(decisions, scheduled, nowMs, deps);
+}
+
+/** A second opinion that has arrived comes before the deadline that waits for it. */
+function passTime(
+  decisions: Decisions,
+  scheduled: ScheduledMonitor,
+  nowMs: number,
+  deps: RoundDeps,
+): void {
+  const { opinion } = scheduled;
+  if (opinion !== undefined && opinion.at <= nowMs) decisions.apply(scheduled, opinion);
+  const spare = offerSpareId(decisions, scheduled, nowMs, deps);
+  decisions.apply(scheduled, { type: 'time', at: nowMs, ...spare });
+}
+
+/** A late round gets an id with which to ask for the next one ahead, unless too many are late. */
+function offerSpareId(
+  decisions: Decisions,
+  scheduled: ScheduledMonitor,
+  nowMs: number,
+  { scheduler, enrolled, guard, newRoundId }: RoundDeps,
+): Excluded & { spare?: Uuid7 } {
+  const { state } = decisions.read(scheduled);
+  const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
+  if (idAt === null) return {};
+  if (!hasAskedEarly(state)) {
+    if (decisions.askedEarly + 1 > scheduler.roomForEarly) return {};
+    decisions.askedEarly += 1;
+  }
+  const { quarantined, drained } = regionsFor(scheduled.definition, enrolled, guard);
+  return { spare: newRoundId(idAt), quarantined, drained };
+}
+
+function scheduleNextTick(
+  decisions: Decisions,
+  scheduled: ScheduledMonitor,
+  nowMs: number,
+  { scheduler }: RoundDeps,
+): void {
+  const { id, intervalMs } = scheduled.definition;
+  const { state, nextTickAt: tickAt, heard } = decisions.read(scheduled);
+  decisions.ticks.push(tickAt);
+  decisions.counts.missedRounds += missedTicks(intervalMs, tickAt, nowMs);
+  const nextTickAt = nextTick(id, intervalMs, nowMs, scheduler.slotMs);
+  decisions.write(scheduled, { state, nextTickAt, heard });
+}
+
+/** The engine answers with an `ask`, which becomes jobs. While a round is still open, it skips this one. */
+function openRound(
+  decisions: Decisions,
+  scheduled: ScheduledMonitor,
+  nowMs: number,
+  { enrolled, guard, lender, newRoundId }: RoundDeps,
+): void {
+  const { definition } = scheduled;
+  const regions = regionsFor(definition, enrolled, guard);
+  // The engine's time may be ahead of a clock that was set back; the id must match it.
+  const at = Math.max(nowMs, decisions.read(scheduled).state.clock);
+  const round = newRoundId(at);
+  const borrowed = lender?.borrowedFor(definition);
+  decisions.apply(scheduled, { type: 'round.due', at, round, borrowed, ...regions });
+}

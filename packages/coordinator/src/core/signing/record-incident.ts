@@ -1,0 +1,119 @@
+/** Turns each confirmed step of an incident (open, update, resolve) into its row, its signed record and its alert. */
+import type { Signer } from '@trustmonitor/evidence';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import {
+  insertIncident,
+  resolveIncident,
+  updateIncident,
+  updateReason,
+  type IncidentSummary,
+} from '../../platform/store/incidents.ts';
+import type { Loggable } from '../../platform/store/log.ts';
+import { selectBatches, selectResults, type StoredResult } from '../../platform/store/results.ts';
+import type { About, IncidentEffect } from '../rounds/effects.ts';
+import { extendChain, selectChain } from './chain-table.ts';
+import { signRecord, type RecordInput, type RingReference } from './record.ts';
+
+type Step = About<IncidentEffect>;
+type SignedVotes = Pick<RecordInput, 'results' | 'batches'>;
+
+/** Puts incidents into words. It works in the commit's transaction, so that no alert can be lost. */
+export interface Announcer {
+  /** Loads what all steps of a commit have in common. */
+  prepare(tx: Queryable, steps: readonly Step[]): Promise<Summarise>;
+  queueAlert(tx: Queryable, step: Step, summary: IncidentSummary): Promise<void>;
+}
+
+/** `results`: the counted results of the step's rounds. */
+export type Summarise = (step: Step, results: readonly StoredResult[]) => Promise<IncidentSummary>;
+
+export interface RecordingDeps {
+  /** The report key. Null while there is no valid one: alerts are still sent, but nothing is signed. */
+  readonly signer: Signer | null;
+  /** The ring that the votes were verified against. */
+  readonly ring: RingReference;
+  /** After a jump of the date, records are held back from the log until it is confirmed. */
+  readonly isDateDoubtful: boolean;
+  readonly network: string;
+  readonly announcer: Announcer;
+  readonly clock: Clock;
+}
+
+/** Returns the records that are ready for the transparency log. */
+export async function recordIncidents(
+  tx: Queryable,
+  steps: readonly Step[],
+  deps: RecordingDeps,
+): Promise<Loggable[]> {
+  const records: Loggable[] = [];
+  const summarise = await deps.announcer.prepare(tx, steps);
+  for (const step of steps) {
+    const votes = await loadSignedVotes(tx, step);
+    const summary = await summarise(step, votes.results);
+    await storeIncident(tx, step, summary);
+    const record = await signStep(tx, step, votes, deps);
+    await deps.announcer.queueAlert(tx, step, summary);
+    if (record !== null) records.push(record);
+  }
+  return records;
+}
+
+/** From the database and not from memory, so that a record names only votes that can be handed out with it. */
+async function loadSignedVotes(tx: Queryable, { effect }: Step): Promise<SignedVotes> {
+  const rounds = effect.rounds.map(({ id }) => id);
+  const results = (await selectResults(tx, rounds)).filter(({ counted }) => counted);
+  const digests = results.map(({ batch }) => batch);
+  return { results, batches: await selectBatches(tx, digests) };
+}
+
+async function storeIncident(
+  tx: Queryable,
+  { scheduled, effect }: Step,
+  summary: IncidentSummary,
+): Promise<void> {
+  const { id, kind, openedAt: openedAtMs } = effect.incident;
+  const { verdict } = effect;
+  const monitor = scheduled.definition.id;
+  switch (effect.step) {
+    case 'open':
+      await insertIncident(tx, {
+        id,
+        monitor,
+        kind,
+        verdict,
+        summary,
+        openedAtMs,
+        resolvedAtMs: null,
+      });
+      return;
+    case 'update':
+      await updateIncident(tx, id, kind, verdict);
+      await updateReason(tx, id, summary, { keepsCause: effect.isNewReason !== true });
+      return;
+    case 'resolve':
+      await resolveIncident(tx, id, verdict, effect.at);
+      return;
+  }
+}
+
+/**
+ * Signs the step with Ed25519, as the next link of its incident's chain. Null if the record is held, there is no key,
+ * or the incident's opening could not be signed.
+ */
+async function signStep(
+  tx: Queryable,
+  step: Step,
+  votes: SignedVotes,
+  { signer, ring, isDateDoubtful, network, clock }: RecordingDeps,
+): Promise<Loggable | null> {
+  const chain = await selectChain(tx, step.effect.incident.id);
+  const previous = chain.last;
+  if (signer === null || (previous === null && step.effect.step !== 'open')) return null;
+  // Never earlier than the event, even if the clock was set back between processes.
+  const recordedAtMs = Math.max(clock(), step.effect.at, previous?.recordedAtMs ?? 0);
+  const record = signRecord({ step, ...votes, previous, ring, network, recordedAtMs }, signer);
+  if ((await extendChain(tx, chain, record, isDateDoubtful)) === null) return null;
+  const { digest, envelope } = record;
+  return { kind: 'record', digest, envelope, publicKeys: [signer.publicKey] };
+}
