@@ -51,7 +51,7 @@ function promtool(context: TestContext, ...args: readonly string[]) {
 }
 
 test('docs/metrics.md lists every metric of the coordinator', () => {
-  const folder = '../packages/coordinator/src/metrics';
+  const folder = '../packages/coordinator/src/publishing/metrics';
   const names = readdirSync(join(DEPLOY, folder), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => read(folder, file).match(/'(trustmonitor|probe)_[a-z_]+[a-z]'/g) ?? []);

@@ -195,7 +195,9 @@ describe('the console', async () => {
     // A quorum needs two regions and two witnesses, and does not wait for the third.
     const { regionsDown } = (await api.incidents((await monitorId()) ?? '')).data[0]!;
     expect(regionsDown.length).toBeGreaterThanOrEqual(2);
-    await page.getByText(`Down confirmed by ${regionsDown.length} of 3 regions`).waitFor();
+    await page
+      .getByText(`Down confirmed by ${regionsDown.length} of 3 regions`, { exact: true })
+      .waitFor();
     await page.getByText(/^Evidence sealed \([23] witnesses\)/).waitFor();
     await page.locator('.proof > summary').click();
     const cells = page.getByRole('button', {
