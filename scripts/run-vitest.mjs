@@ -8,7 +8,7 @@ import { TestSummary } from './test-summary.mjs';
  * @param {import('./test-selection.mjs').Selection} [selection] the tests that count; by default, all
  * @returns {Promise<TestSummary>}
  */
-export async function runVitest(args, observers = [], selection = undefined) {
+export async function runVitest(args, observers = [], selection) {
   // Imported lazily, because `npm ci` may only just have installed it.
   const { parseCLI, startVitest } = await import('vitest/node');
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
