@@ -14,6 +14,7 @@ const MAY_IMPORT = {
   import: ['protocol'],
   // 2: edge
   timeouts: [],
+  locks: [],
   outbound: [],
   channels: ['protocol', 'alerting', 'outbound'],
   probes: ['protocol', 'evidence', 'timeouts'],
@@ -29,6 +30,7 @@ const MAY_IMPORT = {
     'bus',
     'tracing',
     'timeouts',
+    'locks',
     'outbound',
     'channels',
   ],
@@ -46,7 +48,7 @@ const MAY_IMPORT = {
   ],
   cli: [
     ...['protocol', 'quorum', 'evidence', 'alerting', 'import', 'probes', 'bus', 'servers'],
-    ...['timeouts', 'outbound', 'agent', 'coordinator', 'client'],
+    ...['timeouts', 'locks', 'outbound', 'agent', 'coordinator', 'client'],
   ],
   // 3: web
   client: [],

@@ -52,7 +52,7 @@ const WITH_VERSION = ['packages/agent', 'packages/cli', 'packages/coordinator', 
 
 const SOURCES = [
   ...['agent', 'alerting', 'bus', 'cli', 'console', 'coordinator', 'evidence', 'probes', 'protocol']
-    .concat('channels', 'outbound', 'quorum', 'servers', 'timeouts', 'tracing')
+    .concat('channels', 'locks', 'outbound', 'quorum', 'servers', 'timeouts', 'tracing')
     .map((name) => `packages/${name}/dist`),
   ...BESIDE,
   'package.json',

@@ -12,6 +12,7 @@ const PACKAGES = [
   'probes',
   'bus',
   'timeouts',
+  'locks',
   'tracing',
   'outbound',
   'channels',

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { LockHeld, takeLock, type HolderFormat } from '@trustmonitor/locks';
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import { errnoOf } from './errors.ts';
 import { writeDurably } from './disk.ts';
@@ -66,54 +67,43 @@ export async function readOrCreatePrivateFile(file: string, make: () => string):
   return readFile(file, 'utf8');
 }
 
+const HOLDER: HolderFormat = {
+  write: ({ pid, birth }) => `${pid} ${birth}`,
+  read(text) {
+    const [, pid, birth = ''] = /^(\d+) (.*)$/.exec(text) ?? [];
+    return pid === undefined ? null : { pid: Number(pid), birth };
+  },
+};
+
 /**
  * Locks the folder for this process, and returns the function that unlocks it.
  *
- * Two processes would fork the chain of batches, which looks like rewritten history. A stale lock
- * (the process is gone, or its pid was reused) is taken over. Throws `data.unwritable`.
+ * Two processes would fork the chain of batches, which looks like rewritten history. Throws `data.unwritable`.
  */
 export async function lockDataDirectory(directory: string): Promise<() => Promise<void>> {
   const file = join(directory, 'agent.lock');
-  const mine = await ownerOf(process.pid);
-  for (;;) {
-    if (await createFile(file, mine)) return () => rm(file, { force: true });
-    const holder = await readFile(file, 'utf8').catch(() => '');
-    const pid = Number(holder.split(' ')[0]);
-    if (isAlive(pid) && holder === (await ownerOf(pid))) {
-      throw unwritable(directory, `${directory} is in use by the agent with process id ${pid}`);
-    }
-    await rm(file, { force: true });
-  }
-}
-
-/** The pid and, if available, the process start time, because pids are reused. */
-async function ownerOf(pid: number): Promise<string> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
-  // proc(5): field 22 is the start time; the command before it may hold spaces and brackets.
-  const startTime = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
-  return `${pid} ${startTime}`;
-}
-
-function isAlive(pid: number): boolean {
-  if (!Number.isSafeInteger(pid) || pid <= 0) return false;
+  await ensureFolder(directory);
   try {
-    process.kill(pid, 0);
-    return true;
+    return await takeLock(file, HOLDER);
   } catch (error) {
-    return errnoOf(error) === 'EPERM';
+    if (!(error instanceof LockHeld)) throw unwritable(file, `${file} cannot be written`, error);
+    const holder =
+      error.pid === null
+        ? 'an agent in another container, or on another machine'
+        : `the agent with process id ${error.pid}`;
+    throw unwritable(directory, `${directory} is in use by ${holder}`);
   }
 }
 
-/** Creates a file atomically; false if it already exists. */
-async function createFile(file: string, text: string): Promise<boolean> {
+/** Creates a file atomically, unless it exists. */
+async function createFile(file: string, text: string): Promise<void> {
   const draft = `${file}.${randomBytes(6).toString('hex')}.tmp`;
   try {
     await mkdir(dirname(file), { recursive: true, mode: OWNER_ONLY_FOLDER });
     await writeFile(draft, text, { mode: OWNER_ONLY_FILE, flag: 'wx', flush: true });
     await link(draft, file);
-    return true;
   } catch (error) {
-    if (errnoOf(error) === 'EEXIST') return false;
+    if (errnoOf(error) === 'EEXIST') return;
     throw unwritable(file, `${file} cannot be written`, error);
   } finally {
     await rm(draft, { force: true }).catch(() => undefined);

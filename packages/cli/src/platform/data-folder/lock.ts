@@ -1,32 +1,25 @@
-/** One stack per data folder. */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+/** One stack, backup or restore at a time uses a data folder. */
+import { LockHeld, parseIdentity, takeLock } from '@trustmonitor/locks';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { StackPaths } from './paths.ts';
-import { identityOf, isAlive, parseIdentity } from './process-identity.ts';
 
-/** Returns a function that unlocks the folder. Takes over a stale lock. Throws `stack.running`. */
-export async function lockFolder(paths: StackPaths): Promise<() => Promise<void>> {
-  const mine = JSON.stringify(await identityOf(process.pid));
-  for (;;) {
-    try {
-      await writeFile(paths.lockFile, mine, { flag: 'wx', mode: 0o600 });
-      return () => rm(paths.lockFile, { force: true });
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-    }
-    const holder = parseIdentity(await readFile(paths.lockFile, 'utf8').catch(() => ''));
-    if (holder !== null && (await isAlive(holder))) {
-      throw new TrustMonitorError(
-        'stack.running',
-        `a stack already runs in ${paths.root} (process ${holder.pid})`,
-        {
-          where: paths.lockFile,
-          hint:
-            `use it as it is (\`trustmonitor status\`), stop it with \`kill ${holder.pid}\`, ` +
-            'or start another one elsewhere with --data',
-        },
-      );
-    }
-    await rm(paths.lockFile, { force: true });
+/** Returns a function that unlocks the folder. Throws `stack.running`. */
+export async function lockFolder({ root, lockFile }: StackPaths): Promise<() => Promise<void>> {
+  try {
+    return await takeLock(lockFile, { write: JSON.stringify, read: parseIdentity });
+  } catch (error) {
+    if (!(error instanceof LockHeld)) throw error;
+    const { pid } = error;
+    const [where, advice] =
+      pid === null
+        ? ['in another container, or on another machine', 'stop it there']
+        : [
+            `process ${pid}`,
+            `use it as it is (\`trustmonitor status\`), stop it with \`kill ${pid}\``,
+          ];
+    throw new TrustMonitorError('stack.running', `a stack already runs in ${root} (${where})`, {
+      where: lockFile,
+      hint: `${advice}, or start another one elsewhere with --data`,
+    });
   }
 }

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { identityOf } from '../../platform/data-folder/process-identity.ts';
+import { identityOf } from '@trustmonitor/locks';
 import type { Bytes } from './archive.ts';
 import { inPieces } from './in-pieces.ts';
 import { giveToOwnerOf } from './owner.ts';

@@ -6,12 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { writeAtomically } from '../../platform/data-folder/files.ts';
 import { readTail } from './log-tail.ts';
 import { lightly } from './memory.ts';
-import {
-  identityOf,
-  isAlive,
-  parseIdentity,
-  terminate,
-} from '../../platform/data-folder/process-identity.ts';
+import { identityOf, isAlive, parseIdentity, terminate } from '@trustmonitor/locks';
 
 export interface ChildSpec {
   /** The display name: `coordinator`, `agent eu-west-1`. */

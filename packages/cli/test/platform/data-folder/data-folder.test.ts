@@ -2,7 +2,7 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ensurePrivateFolder } from '../../../src/platform/data-folder/files.ts';
-import { identityOf } from '../../../src/platform/data-folder/process-identity.ts';
+import { identityOf } from '@trustmonitor/locks';
 import { lockFolder } from '../../../src/platform/data-folder/lock.ts';
 import { pathsOf } from '../../../src/platform/data-folder/paths.ts';
 import { scratchFolder } from '../../support/harness.ts';

@@ -7,7 +7,7 @@ import { terminalOn } from '../../../src/platform/output/terminal.ts';
 import { readSettings } from '../../../src/platform/settings.ts';
 import { startChild, stopOrphans, type ChildSpec } from '../../../src/supervisor/stack/child.ts';
 import { pathsOf } from '../../../src/platform/data-folder/paths.ts';
-import { identityOf, isAlive } from '../../../src/platform/data-folder/process-identity.ts';
+import { identityOf, isAlive } from '@trustmonitor/locks';
 import { processGroup, runStack } from '../../../src/supervisor/stack/runtime.ts';
 import { StopRequested } from '../../../src/supervisor/stack/stop-request.ts';
 import { supervise, type RestartPolicy } from '../../../src/supervisor/stack/supervise.ts';

@@ -147,11 +147,13 @@ async function restoreServer(
   const finishDatabase = await prepareDatabase(backup, target, options.replace === true, note);
   const wasRunning = (await service.state()) === 'running';
   await service.stop();
+  const unlock = await lockFolder(paths);
   await finishDatabase().catch(async (error: unknown) => {
+    await unlock();
     if (wasRunning) await service.start();
     throw error;
   });
-  await swapFiles(backup, target, files, note);
+  await swapFiles(backup, target, files, note).finally(unlock);
   const caveat = await service.install(release);
   await switchTo(places, release);
   await writeCommand(places, settings.commandName);

@@ -5,7 +5,7 @@ import type { Replica } from '../../../platform/api/replicas.ts';
 import { megabytes } from '../../../platform/output/words.ts';
 import { certificateFiles } from '../../../supervisor/server/certificate.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
-import { identityOf } from '../../../platform/data-folder/process-identity.ts';
+import { identityOf } from '@trustmonitor/locks';
 import { readStackFile, type StackDescription } from '../../../platform/data-folder/stack-file.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';

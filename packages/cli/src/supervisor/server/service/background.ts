@@ -11,7 +11,7 @@ import {
   parseIdentity,
   terminate,
   type ProcessIdentity,
-} from '../../../platform/data-folder/process-identity.ts';
+} from '@trustmonitor/locks';
 import { serverCommand, type Places } from '../../../platform/data-folder/installed-server.ts';
 import { readSettingsFile } from '../settings-file.ts';
 import { logFileOf, programOf, type Service } from './service.ts';

@@ -1,8 +1,10 @@
-/** Identifies a process by pid and start time, since pids are reused. */
+/** Identifies a process by pid and start time, since pids are reused. Neither means anything in another container. */
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { until } from '../until.ts';
+
+const POLL_MS = 25;
 
 /** `birth` is the start time in the operating system's format. */
 export interface ProcessIdentity {
@@ -28,7 +30,8 @@ export async function terminate(identity: ProcessIdentity, graceMs: number): Pro
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
     }
-    await until(async () => !(await isAlive(identity)) || null, { withinMs: graceMs });
+    const deadline = performance.now() + graceMs;
+    while (performance.now() < deadline && (await isAlive(identity))) await pause(POLL_MS);
   }
 }
 

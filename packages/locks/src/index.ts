@@ -1,0 +1,8 @@
+export { LockHeld, takeLock, type HolderFormat } from './lock-file.ts';
+export {
+  identityOf,
+  isAlive,
+  parseIdentity,
+  terminate,
+  type ProcessIdentity,
+} from './process-identity.ts';
