@@ -31,7 +31,7 @@ const withoutNodeClocks = {
     build.onLoad({ filter: /probes[/\\]src[/\\]stalls\.ts$/ }, () => ({
       contents: 'export const watchStalls = () => () => {}; export const stalledMs = () => 0;',
     }));
-    build.onLoad({ filter: /probes[/\\]src[/\\]assertions[/\\]time-limit\.ts$/ }, () => ({
+    build.onLoad({ filter: /probes[/\\]src[/\\]time-limit\.ts$/ }, () => ({
       contents: 'export const withinTime = (_what, evaluate) => evaluate();',
     }));
   },
