@@ -91,6 +91,8 @@ export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly watchedDisk?: string | null;
   /** Keeps what was notified without the database across a restart. */
   readonly stateFile?: string | null;
+  /** Where a copy of the channels is kept for the supervisor. */
+  readonly channelsFile?: string | null;
   /** The dead man's switch; null if it is off. */
   readonly deadMan: DeadManSettings | null;
   readonly logLevel: string;
@@ -158,6 +160,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     remoteWrite: () => remoteWrite(env),
     watchedDisk: () => given(env, 'TM_WATCH_DISK') ?? null,
     stateFile: () => given(env, 'TM_STATE_FILE') ?? null,
+    channelsFile: () => given(env, 'TM_CHANNELS_FILE') ?? null,
     deadMan: () => deadMan(env),
     gate: () =>
       readAll({ stages: () => readStages(given(env, 'TM_GATE_FILE')), opa: () => opa(env) }),

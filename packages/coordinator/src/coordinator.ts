@@ -40,6 +40,7 @@ import { COORDINATOR_VERSION } from './platform/runtime/version.ts';
 import { whyIdle } from './core/loop/liveness.ts';
 import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
 import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
+import { ChannelsFile } from './alerting/self-monitoring/notices/channels-file.ts';
 import { DirectNotices } from './alerting/self-monitoring/notices/direct-notices.ts';
 import { NoticeWatch, type NoticeWatchDeps } from './alerting/self-monitoring/notices/watch.ts';
 import {
@@ -310,12 +311,13 @@ async function serve(
 /** Leader tasks that send notifications other than those of incidents. */
 function notifyingTasks(
   deps: Common & NoticeWatchDeps,
-  { subscriberNetworks, timestampUrls, rdapBootstrapUrl }: CoordinatorConfig,
+  { subscriberNetworks, timestampUrls, rdapBootstrapUrl, channelsFile: path }: CoordinatorConfig,
 ): LeaderTask[] {
   const sending = { ...deps, subscriberNetworks, publicUrl: deps.apiUrl };
   const senders = [new PageUpdates(sending), new DigestSender(sending)];
+  const channelsFile = path ? new ChannelsFile(path, deps.log) : null;
   return [
-    new NoticeWatch({ ...deps, timestampUrls }),
+    new NoticeWatch({ ...deps, timestampUrls, channelsFile }),
     new SloWatch(deps),
     new CalendarReader(deps),
     new TrafficWatch(deps),

@@ -1,5 +1,9 @@
 export { readConfig, type CoordinatorConfig } from './config.ts';
 export { RUNBOOK_NAMES } from './alerting/messages/runbooks.ts';
+export {
+  notifyCoordinatorDown,
+  type CoordinatorDown,
+} from './alerting/self-monitoring/notices/coordinator-down.ts';
 export { startCoordinator, type RunningCoordinator } from './coordinator.ts';
 export { COORDINATOR_SETTINGS, type SettingDescription } from './platform/runtime/settings.ts';
 export { ensureSharedSecrets, type SharedSecretFiles } from './platform/runtime/shared-secrets.ts';

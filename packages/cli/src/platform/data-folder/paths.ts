@@ -37,6 +37,8 @@ export function pathsOf(dataDirectory: string) {
     postgresFolder: at('postgres'),
     /** See `database-state.ts`. */
     databaseStateFile: at('database.state'),
+    /** The channels with their encrypted secrets, to notify them while no coordinator runs. */
+    channelsFile: at('channels.json'),
     backupsFolder: at('backups'),
     /** Encrypts backups. */
     backupKeyFile: at('backup.key'),

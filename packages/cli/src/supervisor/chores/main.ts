@@ -4,6 +4,7 @@ import { EXIT, ReportedError } from '../../platform/exit.ts';
 import { terminalOn } from '../../platform/output/terminal.ts';
 import { SERVER_CHORES } from '../server/chores.ts';
 import { apiChores } from '../stack/chores/api.ts';
+import { NOTICE_CHORES } from '../stack/chores/notices.ts';
 import { keyChores } from '../stack/chores/keys.ts';
 import type { Answer, Failure, Request } from '../stack/chores/messages.ts';
 
@@ -24,6 +25,7 @@ process.on('message', (request: Request) => {
     chores = {
       ...keyChores(settings, paths),
       ...apiChores({ settings, terminal, exitCode: EXIT.ok }, paths, aborting.signal),
+      ...NOTICE_CHORES,
       ...SERVER_CHORES,
     };
   }

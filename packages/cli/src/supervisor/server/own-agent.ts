@@ -13,7 +13,7 @@ export async function startOwnAgent(
   runtime: Runtime,
 ): Promise<void> {
   if (!hasOwnAgent(runtime.paths)) return;
-  // The broker would refuse a revoked one until it has used up its restarts, and the server with it.
+  // The broker would refuse a revoked one, which would end the server's start.
   const agents = await chores.listAgents(api).catch(() => null);
   if (agents?.includes(OWN_AGENT.agent) === false) return;
   const members = [await chores.ensureMember(OWN_AGENT, runtime.paths)];

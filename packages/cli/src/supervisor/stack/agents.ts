@@ -3,7 +3,8 @@ import type { Settings } from '../../platform/settings.ts';
 import type { Chores } from './chores/open.ts';
 import type { Member } from './members.ts';
 import { OWN_AGENT, OWN_TARGETS } from './own-agent.ts';
-import { environmentWithout, processGroup, type Runtime } from './runtime.ts';
+import { processGroup } from './parts.ts';
+import { environmentWithout, type Runtime } from './runtime.ts';
 import { agentScript } from './scripts.ts';
 
 /** Agents do not need these, so they are not given the chance to leak them. */

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Chores } from './chores/open.ts';
+import { watchCoordinators } from './coordinator-watch.ts';
 import {
   formatHttpAddress,
   freeAddress,
@@ -9,7 +10,8 @@ import {
   urlOf,
   type HttpAddress,
 } from './http-address.ts';
-import { processGroup, type Runtime } from './runtime.ts';
+import { processGroup } from './parts.ts';
+import type { Runtime } from './runtime.ts';
 import { coordinatorScript } from './scripts.ts';
 import type { Note } from './steps.ts';
 
@@ -56,12 +58,16 @@ export async function startCoordinators(
   const { paths, settings } = runtime;
   const start = processGroup(replicas.length === 1 ? 'coordinator' : 'coordinators', runtime);
   const publicUrl = publicUrlOf(replicas[0].http, runtime);
+  const findStateFile = (name: string): string => join(paths.root, `${name}.state`);
+  const addresses = replicas.map(({ http }) => http);
+  watchCoordinators({ addresses, stateFile: findStateFile(replicas[0].name), publicUrl }, runtime);
   for (const { name, http } of replicas) {
     await start(name, [coordinatorScript()], {
       TM_WATCH_DISK: paths.root,
       ...settings.environment,
       TM_NATS_ADVERTISE: settings.environment['TM_NATS_ADVERTISE'] || advertised,
-      TM_STATE_FILE: join(paths.root, `${name}.state`),
+      TM_STATE_FILE: findStateFile(name),
+      TM_CHANNELS_FILE: paths.channelsFile,
       DATABASE_URL: databaseUrl,
       ...(replicaUrl !== undefined && { TM_DATABASE_REPLICA_URL: replicaUrl }),
       TM_NATS_URL: natsUrl,

@@ -16,7 +16,8 @@ import type { Chores } from './chores/open.ts';
 import { publicUrlOf } from './coordinator.ts';
 import { readIfExists, writeAtomically } from '../../platform/data-folder/files.ts';
 import { isLocal, type HttpAddress } from './http-address.ts';
-import { adoptServer, type Runtime } from './runtime.ts';
+import { keepServer } from './parts.ts';
+import type { Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
 
 /** As `TM_NATS_ADVERTISE` says that agents reach the broker on the API's port. */
@@ -54,11 +55,13 @@ export async function startNats(
   const { binary, options } = await prepareServer({ trust }, findNatsServer, runtime);
   // Agents that joined an earlier release know only the broker's own port.
   const port = isLocal(http) ? null : ((await formerPort(options)) ?? advertisedPort(runtime));
-  const server =
-    port === null
-      ? await startNatsServer(options)
-      : await startShared(options, http.host.includes(':') ? '::' : '0.0.0.0', port);
-  adoptServer('nats', server, runtime);
+  const host = http.host.includes(':') ? '::' : '0.0.0.0';
+  const start = (before: number | null): Promise<RunningNats> => {
+    if (port === null) return startNatsServer({ ...options, port: before ?? 0 });
+    if (before === null) return startShared(options, host, port);
+    return startNatsServer({ ...options, host, port: before });
+  };
+  const server = (await keepServer('nats', start, runtime))();
   const { hostname } = new URL(publicUrlOf(http, runtime));
   const isAlone = isLocal(http) && runtime.settings.publicUrl === null;
   const shared = port === null ? GATEWAY : `nats://${hostname}:${server.port}`;
@@ -92,12 +95,13 @@ export async function startBroker(
   const port = advertisedPort(runtime);
   const config = port === null ? { trust } : { trust, tls };
   const { binary, options } = await prepareServer(config, findExposedNatsServer, runtime);
-  const server = await startNatsServer(
-    port === null ? options : { ...options, host: '0.0.0.0', port },
-  );
-  adoptServer('nats', server, runtime);
-  const natsUrl = port === null ? server.url : `tls://127.0.0.1:${port}`;
-  const value = { natsUrl, advertised: GATEWAY, reload: () => server.reload(config) };
+  const start = (before: number | null): Promise<RunningNats> =>
+    startNatsServer(
+      port === null ? { ...options, port: before ?? 0 } : { ...options, host: '0.0.0.0', port },
+    );
+  const newest = await keepServer('nats', start, runtime);
+  const natsUrl = port === null ? newest().url : `tls://127.0.0.1:${port}`;
+  const value = { natsUrl, advertised: GATEWAY, reload: () => newest().reload(config) };
   const where = port === null ? 'behind the API’s port' : `on port ${port}, with TLS`;
   return { value, summary: `nats-server ${binary.version} ${where}` };
 }

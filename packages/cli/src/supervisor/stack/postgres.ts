@@ -1,7 +1,8 @@
 /** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
 import { sizedSettings, startPostgres as startLocal } from '@trustmonitor/servers';
 import { withoutPassword } from '../../platform/output/words.ts';
-import { adoptServer, type Runtime } from './runtime.ts';
+import { keepServer } from './parts.ts';
+import type { Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
 
 /** Returns the URL. `port`: 0 for any free one. */
@@ -16,8 +17,8 @@ export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome
     settings: await sizedSettings(runtime.paths.postgresFolder),
     log: runtime.note,
   };
-  const server = await startLocal({ ...options, port });
-  adoptServer('postgres', server, runtime, () => startLocal({ ...options, port: server.port }));
+  const start = (before: number | null) => startLocal({ ...options, port: before ?? port });
+  const server = (await keepServer('postgres', start, runtime))();
   return {
     value: server.url,
     summary: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,

@@ -1,119 +1,115 @@
 /**
- * Keeps one process running.
+ * Keeps one part of a stack running: a process of ours, the broker or the database.
  *
- *     running --exits--> waiting --back-off over--> running
- *     running --hangs--> killed --> waiting
- *     running --exits too soon, too often--> given up
- *     running, waiting --stop()--> stopped
+ *     running --exits, or hangs and is killed--> waiting --backoff over--> starting --> running
+ *     starting --fails--> waiting
+ *     waiting --`givesUp`--> given up
+ *     any --stop()--> stopped
  *
- * The backoff doubles with each exit, and resets after a stable run.
+ * The backoff doubles with each failure, and resets after a stable run.
  */
-import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { ServerExit } from '@trustmonitor/servers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { startChild, type Child, type ChildSpec } from './child.ts';
+import type { ServerExit } from '@trustmonitor/servers';
 
-export interface SupervisionOptions {
-  /** Called before each restart, with a message and the end of the log. */
-  readonly onExit: (line: string, logTail: readonly string[]) => void;
-  /** Called once, when restarts are exhausted. */
-  readonly onGivenUp: (error: TrustMonitorError) => void;
-  /** Called with each new pid. */
-  readonly onPid: (pid: number) => void;
-  /** While this holds, exits are expected and restarts never run out. */
-  readonly isExcused?: () => Promise<boolean>;
-  readonly policy?: RestartPolicy;
+export interface RunningPart {
+  readonly pid: number;
+  /** Never rejects. */
+  readonly exited: Promise<ServerExit>;
+  /** Resolves once it has exited. Idempotent. */
+  stop(): Promise<void>;
+  /** Whether it was killed because it hung. */
+  hasHung?(): boolean;
+  /** The end of this run's log. */
+  logTail(): Promise<readonly string[]>;
 }
 
-export interface RestartPolicy {
+export interface Failure {
+  /** What follows the part's name: `was ended by SIGKILL`. */
+  readonly what: string;
+  readonly details: readonly string[];
+  /** Failures since the last stable run, this one included. */
+  readonly count: number;
+}
+
+export interface Supervision {
+  /** Called before each restart. */
+  readonly onFailure: (failure: Failure, delayMs: number) => void;
+  /** Asked after each failure. If true, the part is not started again. */
+  readonly givesUp: (failure: Failure) => Promise<boolean>;
+  /** Called with each new pid. */
+  readonly onStart: (pid: number) => void;
+  readonly backoff?: Backoff;
+}
+
+export interface Backoff {
   readonly firstDelayMs: number;
   readonly longestDelayMs: number;
   /** A run this long resets the backoff. */
   readonly stableAfterMs: number;
-  /** Give up after this many early exits in a row. */
-  readonly earlyExits: number;
 }
 
-const RESTART_POLICY: RestartPolicy = {
+export const BACKOFF: Backoff = {
   firstDelayMs: 500,
   longestDelayMs: 15_000,
   stableAfterMs: 20_000,
-  earlyExits: 3,
 };
 
 export interface Supervised {
-  /** Sends SIGTERM, then SIGKILL after `graceMs`, without a restart. */
-  stop(graceMs: number): Promise<void>;
+  /** Stops the part without a restart. */
+  stop(): Promise<void>;
 }
 
-export async function supervise(spec: ChildSpec, options: SupervisionOptions): Promise<Supervised> {
+/** Rejects if the first start fails. */
+export async function supervise(
+  start: () => Promise<RunningPart>,
+  { onFailure, givesUp, onStart, backoff = BACKOFF }: Supervision,
+): Promise<Supervised> {
   const stopping = new AbortController();
-  let child: Child = await startChild(spec);
-  options.onPid(child.pid);
+  const isStopping = (): boolean => stopping.signal.aborted;
+  let part = await start();
+  let count = 0;
+  onStart(part.pid);
 
-  async function watch(): Promise<void> {
-    const { policy = RESTART_POLICY } = options;
-    for (let earlyExits = 0; ;) {
-      const startedAt = performance.now();
-      const exit = await child.exited;
-      if (stopping.signal.aborted) return;
-      earlyExits = performance.now() - startedAt < policy.stableAfterMs ? earlyExits + 1 : 1;
-      const logTail = await child.logTail();
-      if (earlyExits >= policy.earlyExits && (await options.isExcused?.()) !== true) {
-        options.onGivenUp(givenUp(spec, exit, logTail));
-        return;
-      }
-      const delayMs = Math.min(policy.firstDelayMs * 2 ** (earlyExits - 1), policy.longestDelayMs);
-      const what = child.hasHung() ? 'hung and was killed' : describeExit(exit);
-      const line = `${spec.name} ${what}; it is started again in ${delayMs / 1_000}s`;
-      options.onExit(line, logTail);
+  async function waitForExit(): Promise<Failure> {
+    const startedAt = performance.now();
+    const exit = await part.exited;
+    count = performance.now() - startedAt < backoff.stableAfterMs ? count + 1 : 1;
+    const what = part.hasHung?.() === true ? 'hung and was killed' : describeExit(exit);
+    return { what, details: await part.logTail().catch(() => []), count };
+  }
+
+  async function startAgain(): Promise<Failure> {
+    try {
+      part = await start();
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      return { what: 'cannot be started', details: reason.split('\n'), count: ++count };
+    }
+    if (isStopping()) await part.stop();
+    else onStart(part.pid);
+    return waitForExit();
+  }
+
+  async function keepRunning(): Promise<void> {
+    let failure = await waitForExit();
+    while (!isStopping() && !(await givesUp(failure))) {
+      const delayMs = Math.min(backoff.firstDelayMs * 2 ** (count - 1), backoff.longestDelayMs);
+      onFailure(failure, delayMs);
       await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
-      if (isStopping(stopping.signal)) return;
-      try {
-        child = await startChild(spec);
-      } catch (error) {
-        if ((await options.isExcused?.()) === true) continue;
-        throw error;
-      }
-      if (isStopping(stopping.signal)) return;
-      options.onPid(child.pid);
+      if (!isStopping()) failure = await startAgain();
     }
   }
 
-  const watching = watch().catch((cause: unknown) => {
-    const message = `${spec.name} cannot be started again`;
-    options.onGivenUp(new TrustMonitorError('internal', message, { where: spec.script, cause }));
-  });
-
+  const running = keepRunning();
   return {
-    async stop(graceMs) {
+    async stop() {
       stopping.abort();
-      await child.stop(graceMs);
-      await watching;
-      // A restart may have been in progress: stop the new child too.
-      await child.stop(graceMs);
+      await part.stop();
+      await running;
     },
   };
 }
 
-/** A function, because the compiler's narrowing of the signal is stale after an await. */
-function isStopping(signal: AbortSignal): boolean {
-  return signal.aborted;
-}
-
 function describeExit({ code, signal }: ServerExit): string {
   return signal === null ? `ended with exit code ${code ?? '?'}` : `was ended by ${signal}`;
-}
-
-function givenUp(
-  { name, logFile }: ChildSpec,
-  exit: ServerExit,
-  logTail: readonly string[],
-): TrustMonitorError {
-  const tail = logTail.map((line) => `\n    ${line}`).join('');
-  return new TrustMonitorError(
-    'internal',
-    `${name} ${describeExit(exit)} repeatedly; the stack stops. Its last output:${tail}`,
-    { where: logFile, hint: `read the whole log: ${logFile}` },
-  );
 }

@@ -1,16 +1,18 @@
 /** Starts, supervises and stops real child processes, and finds orphans. */
+import { once } from 'node:events';
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TrustMonitorError } from '@trustmonitor/protocol';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { terminalOn } from '../../../src/platform/output/terminal.ts';
 import { readSettings } from '../../../src/platform/settings.ts';
 import { startChild, stopOrphans, type ChildSpec } from '../../../src/supervisor/stack/child.ts';
 import { pathsOf } from '../../../src/platform/data-folder/paths.ts';
 import { identityOf, isAlive } from '@trustmonitor/locks';
-import { processGroup, runStack } from '../../../src/supervisor/stack/runtime.ts';
+import { processGroup } from '../../../src/supervisor/stack/parts.ts';
+import { runStack } from '../../../src/supervisor/stack/runtime.ts';
 import { StopRequested } from '../../../src/supervisor/stack/stop-request.ts';
-import { supervise, type RestartPolicy } from '../../../src/supervisor/stack/supervise.ts';
+import { supervise, type Backoff } from '../../../src/supervisor/stack/supervise.ts';
 import { until } from '../../../src/platform/until.ts';
 import { CapturedStream, scratchFolder } from '../../support/harness.ts';
 
@@ -18,11 +20,10 @@ const SERVES = "console.log('ready'); setInterval(() => {}, 1000);";
 const STUBBORN = `process.on('SIGTERM', () => console.log('no')); ${SERVES}`;
 const DIES = "console.error('no database'); process.exit(3);";
 
-const QUICK: RestartPolicy = {
+const QUICK: Backoff = {
   firstDelayMs: 10,
   longestDelayMs: 20,
   stableAfterMs: 60_000,
-  earlyExits: 3,
 };
 
 async function childOf(script: string): Promise<ChildSpec> {
@@ -84,47 +85,78 @@ describe('a child', () => {
 });
 
 describe('supervision', () => {
-  async function supervised(script: string, policy = QUICK) {
+  async function supervised(script: string, backoff = QUICK, refusedStarts: number[] = []) {
     const spec = await childOf(script);
     const pids: number[] = [];
-    const deaths: string[] = [];
-    const givenUp: TrustMonitorError[] = [];
-    const child = await supervise(spec, {
-      onPid: (pid) => pids.push(pid),
-      onExit: (line, logTail) => deaths.push([line, ...logTail].join(' | ')),
-      onGivenUp: (error) => givenUp.push(error),
-      policy,
+    const failures: string[] = [];
+    let starts = 0;
+    const start = async () => {
+      if (refusedStarts.includes(++starts)) throw new Error('port taken');
+      const child = await startChild(spec);
+      return { ...child, stop: () => child.stop(120_000) };
+    };
+    const part = await supervise(start, {
+      onStart: (pid) => pids.push(pid),
+      onFailure: ({ what, details }, ms) => failures.push([what, ...details, ms].join(' | ')),
+      givesUp: () => Promise.resolve(false),
+      backoff,
     });
-    onTestFinished(() => child.stop(1_000));
-    return { spec, child, pids, deaths, givenUp };
+    onTestFinished(() => part.stop());
+    return { spec, part, pids, failures };
   }
 
-  test('restarts a child that has died, and reports why', async () => {
-    const { spec, child, pids, deaths } = await supervised(SERVES);
+  test('restarts a part that has died, also if a start fails, and reports why', async () => {
+    const { spec, part, pids, failures } = await supervised(SERVES, QUICK, [2, 3]);
     await untilLogged(spec, 'ready');
     process.kill(pids[0]!, 'SIGKILL');
-    await vi.waitFor(() => expect(pids).toHaveLength(2), { timeout: 120_000 });
-    expect(deaths).toEqual(['child was ended by SIGKILL; it is started again in 0.01s | ready']);
-    await child.stop(120_000);
+    await expect.poll(() => pids).toHaveLength(2);
+    expect(failures).toEqual([
+      'was ended by SIGKILL | ready | 10',
+      'cannot be started | port taken | 20',
+      'cannot be started | port taken | 20',
+    ]);
+    await part.stop();
     expect(await isRunning(pids[1]!)).toBe(false);
-  });
-
-  test('gives up on a child that keeps dying, and shows its last output', async () => {
-    const { pids, deaths, givenUp, spec } = await supervised(DIES);
-    await vi.waitFor(() => expect(givenUp).toHaveLength(1), { timeout: 120_000 });
-    expect([pids.length, deaths.length]).toEqual([3, 2]);
-    expect(givenUp[0]).toMatchObject({
-      message: expect.stringMatching(/^child ended with exit code 3 .*\n {4}no database$/),
-      where: spec.logFile,
-    });
   });
 
   test('can be stopped during the backoff', async () => {
     const patient = { ...QUICK, firstDelayMs: 60_000, longestDelayMs: 60_000 };
-    const { child, pids, deaths } = await supervised(DIES, patient);
-    await vi.waitFor(() => expect(deaths).toHaveLength(1), { timeout: 120_000 });
-    await child.stop(1_000);
+    const { part, pids, failures } = await supervised(DIES, patient);
+    await expect.poll(() => failures).toHaveLength(1);
+    await part.stop();
     expect(pids).toHaveLength(1);
+  });
+});
+
+describe('a part that keeps dying', () => {
+  async function run(isWaitedFor: boolean) {
+    const { script } = await childOf(DIES);
+    const paths = pathsOf(await scratchFolder());
+    const output = new CapturedStream();
+    const terminal = terminalOn(output, output, {});
+    const settings = readSettings({}, '0', 'trustmonitor');
+    let stop = (): void => undefined;
+    const ended = runStack(paths, { terminal, settings, exitCode: 0 }, async (runtime) => {
+      stop = () => runtime.fail(new StopRequested('SIGTERM') as TrustMonitorError);
+      await processGroup('agents', runtime)('agent eu-1', [script], {});
+      if (isWaitedFor) await once(runtime.signal, 'abort');
+    });
+    return { ended, output, paths, stop: () => stop() };
+  }
+
+  test('ends a stack that is starting, with its last output', async () => {
+    const { ended, paths } = await run(true);
+    await expect(ended).rejects.toMatchObject({
+      message: expect.stringMatching(/^agent eu-1 ended with exit code 3 .*\n {4}no database$/),
+      where: join(paths.logsFolder, 'agent-eu-1.log'),
+    });
+  });
+
+  test('does not end a stack that runs', async () => {
+    const { ended, output, stop } = await run(false);
+    await expect.poll(() => output.text).toContain('exit code 3; it is started again in 4s');
+    stop();
+    await expect(ended).resolves.toBeUndefined();
   });
 });
 

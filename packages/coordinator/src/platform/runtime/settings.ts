@@ -95,6 +95,10 @@ const STORAGE = {
     unset: 'set by `up` and the server',
     what: 'A writable file for each coordinator, so that [recoveries](reliability.md#losing-the-database) survive a restart.',
   },
+  TM_CHANNELS_FILE: {
+    unset: 'set by `up` and the server',
+    what: 'Where a copy of the channels is kept, to notify them [while no coordinator runs](reliability.md#parts-that-crash-or-hang).',
+  },
   TM_WATCH_DISK: {
     unset: 'the data folder of `up` or the server',
     what: 'A folder on the [disk to watch](reliability.md#disks-memory-and-file-descriptors).',

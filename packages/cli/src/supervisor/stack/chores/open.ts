@@ -10,11 +10,14 @@ import type { Settings } from '../../../platform/settings.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import { choresScript } from '../scripts.ts';
 import type { apiChores } from './api.ts';
+import type { NOTICE_CHORES } from './notices.ts';
 import type { keyChores } from './keys.ts';
 import type { Answer, Failure, Request } from './messages.ts';
 
 /** What a stack does only now and then. Each chore is asynchronous, and takes and returns plain data. */
-export type Chores = Readonly<ReturnType<typeof keyChores> & ReturnType<typeof apiChores>>;
+export type Chores = Readonly<
+  ReturnType<typeof keyChores> & ReturnType<typeof apiChores> & typeof NOTICE_CHORES
+>;
 
 export interface ChoreOptions {
   readonly settings: Settings;

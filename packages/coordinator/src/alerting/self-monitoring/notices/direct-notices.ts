@@ -5,14 +5,13 @@
  * People fix a full disk or a hung database with a restart, so the list is also kept in a file. Its
  * room is reserved at the start, and it is overwritten in place, which works on a full disk.
  */
-import { constants } from 'node:fs';
-import { open, readFile } from 'node:fs/promises';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { lockNotices, upsertNotices } from './notices-table.ts';
 import type { FiringNotice } from './notices.ts';
+import { readStateFile, writeStateFile } from './state-file.ts';
 
 /** Room for about a thousand notices. */
 const RESERVED_BYTES = 256 * 1024;
@@ -44,8 +43,8 @@ export class DirectNotices implements LeaderTask {
   }
 
   async start(): Promise<void> {
-    const text = this.#file === null ? '' : await readFile(this.#file, 'utf8').catch(() => '');
-    for (const notice of parseNotices(text)) this.#open.set(keyOf(notice), notice);
+    const stored = this.#file === null ? [] : await readStateFile(this.#file);
+    for (const notice of stored) this.#open.set(keyOf(notice), notice);
     await this.#save(RESERVED_BYTES);
     this.#repeater.start();
   }
@@ -96,40 +95,14 @@ export class DirectNotices implements LeaderTask {
     void this.#save();
   }
 
-  /** One notice a line, up to an empty line. Never rejects. */
+  /** Never rejects. */
   #save(leastBytes = 0): Promise<void> {
     const path = this.#file;
     if (path === null) return this.#saving;
-    const write = async (): Promise<void> => {
-      const lines = [...this.#open.values()].map((notice) => `${JSON.stringify(notice)}\n`);
-      const file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
-      try {
-        await file.writeFile(`${lines.join('')}\n`.padEnd(leastBytes, '\n'));
-        await file.datasync();
-      } finally {
-        await file.close();
-      }
-    };
+    const write = () => writeStateFile(path, [...this.#open.values()], leastBytes);
     this.#saving = this.#saving.then(write).catch((err: unknown) => {
       this.#deps.log.warn({ err }, 'cannot write TM_STATE_FILE: a restart may lose recoveries');
     });
     return this.#saving;
   }
-}
-
-/** Stops at the first line that is no notice, such as one that a crash has cut short. */
-function parseNotices(text: string): FiringNotice[] {
-  const notices: FiringNotice[] = [];
-  for (const line of text.split('\n')) {
-    try {
-      const { topic, subject, detail, sinceMs, channels } = JSON.parse(line) as FiringNotice;
-      if (![topic, subject, detail, ...(channels ?? [0])].every((one) => typeof one === 'string'))
-        break;
-      if (!Number.isFinite(sinceMs) || channels === undefined) break;
-      notices.push({ topic, subject, detail, sinceMs, channels, blinds: false, isNotified: true });
-    } catch {
-      break;
-    }
-  }
-  return notices;
 }

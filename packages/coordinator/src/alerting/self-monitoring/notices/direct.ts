@@ -47,7 +47,7 @@ interface Outage {
 export async function sendDirectly(
   channel: StoredChannel,
   message: Message,
-  { secretBox, log }: DirectDeps,
+  { secretBox, log }: Pick<DirectDeps, 'secretBox' | 'log'>,
 ): Promise<FailedDelivery | null> {
   let delivery: Delivery;
   try {

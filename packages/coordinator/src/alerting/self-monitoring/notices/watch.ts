@@ -29,6 +29,7 @@ import {
   type Pending,
   type Notice,
 } from './notices.ts';
+import type { ChannelsFile } from './channels-file.ts';
 import { findSlowNotices, type SlowNoticeDeps } from './slow-notices.ts';
 import { findNotices, type NoticeDeps } from './urgent-notices.ts';
 import { hasUnknown, selectUnknown, selectUnknownDetail, unknownNotices } from './unknown-table.ts';
@@ -49,6 +50,8 @@ export interface NoticeWatchDeps extends NoticeDeps, SlowNoticeDeps, DirectDeps 
   readonly clock: Clock;
   /** Called when there is a message to send. */
   readonly onQueued: () => void;
+  /** Kept up to date for the supervisor, if there is one. */
+  readonly channelsFile?: ChannelsFile | null;
 }
 
 export class NoticeWatch implements LeaderTask {
@@ -132,7 +135,9 @@ export class NoticeWatch implements LeaderTask {
   async #check(nowMs: number, isRoutine: boolean): Promise<void> {
     const { database, direct, own, onQueued, log } = this.#deps;
     await direct.store();
-    this.#direct.channels = own?.channels ?? (await readNoticeChannels(database, nowMs));
+    const readChannels = () => readNoticeChannels(database, nowMs);
+    this.#direct.channels = own?.channels ?? (await readChannels());
+    await this.#deps.channelsFile?.keep(this.#direct.channels, readChannels);
     const [stored, isAnyUnknown] = await Promise.all([
       selectFailing(mostlyEmpty(database)),
       hasUnknown(database),

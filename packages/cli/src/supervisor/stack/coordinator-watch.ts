@@ -1,0 +1,107 @@
+/**
+ * A coordinator notifies of every other part that fails, but not of itself. After any failure, this watches the
+ * coordinators' ports, and has the channels notified if none is open a minute later.
+ *
+ *     idle --a part fails--> watching --a coordinator has listened for 20 s--> idle
+ *     watching --a minute has passed, and none listens--> notifying, until every channel has accepted
+ */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import { withChores } from './chores/open.ts';
+import { urlOf, type HttpAddress } from './http-address.ts';
+import type { Runtime } from './runtime.ts';
+import { BACKOFF } from './supervise.ts';
+
+/** As for gaps: a restart within a minute sends nothing. */
+const NOTIFY_AFTER_MS = 60_000;
+const RETRY_MS = 30_000;
+const POLL_MS = 2_000;
+
+export interface WatchedCoordinators {
+  readonly addresses: readonly HttpAddress[];
+  /** The first one's, which sends the recovery. */
+  readonly stateFile: string;
+  readonly publicUrl: string;
+}
+
+export function watchCoordinators(coordinators: WatchedCoordinators, runtime: Runtime): void {
+  /** The newest line about each part, by its first word; null while idle. */
+  let failures: Map<string, string> | null = null;
+  runtime.onFailure = (line) => {
+    const isIdle = failures === null;
+    failures ??= new Map();
+    failures.set(line.split(' ', 1).join(), line);
+    if (!isIdle) return;
+    watch(coordinators, failures, runtime)
+      // It rejects only when the stack stops.
+      .catch(() => undefined)
+      .finally(() => (failures = null));
+  };
+}
+
+async function watch(
+  coordinators: WatchedCoordinators,
+  failures: ReadonlyMap<string, string>,
+  runtime: Runtime,
+): Promise<void> {
+  const { signal } = runtime;
+  let closedAt = performance.now();
+  let lost: { readonly sinceMs: number; notifyAt: number } | null = null;
+  for (;;) {
+    await pause(POLL_MS, undefined, { signal });
+    const now = performance.now();
+    if ((await Promise.all(coordinators.addresses.map(isListening))).includes(true)) {
+      if (now - closedAt >= BACKOFF.stableAfterMs) return;
+      // It may have sent the recovery, so the next loss is news again.
+      if (lost?.notifyAt === Infinity) lost = null;
+      continue;
+    }
+    closedAt = now;
+    lost ??= { sinceMs: Date.now(), notifyAt: now + NOTIFY_AFTER_MS };
+    if (now < lost.notifyAt) continue;
+    const isDone = await notify(coordinators, lost.sinceMs, [...failures.values()], runtime);
+    lost.notifyAt = isDone ? Infinity : performance.now() + RETRY_MS;
+  }
+}
+
+/** Returns whether no channel is left to try again. */
+async function notify(
+  { stateFile, publicUrl: apiUrl }: WatchedCoordinators,
+  sinceMs: number,
+  failures: readonly string[],
+  runtime: Runtime,
+): Promise<boolean> {
+  const { channelsFile, secretKeyFile } = runtime.paths;
+  const files = {
+    stateFile,
+    channelsFile,
+    secretKeyFile: runtime.settings.environment['TM_SECRET_KEY_FILE'] || secretKeyFile,
+  };
+  try {
+    const { notified, failed } = await withChores(runtime, (chores) =>
+      chores.notifyCoordinatorDown({ ...files, apiUrl, sinceMs, failures }),
+    );
+    const to = notified.join(', ') || 'no channel';
+    runtime.say(`no coordinator has run for a minute; notified ${to}`, failed);
+    return failed.length === 0;
+  } catch (error) {
+    runtime.signal.throwIfAborted();
+    runtime.say('no coordinator has run for a minute, and the channels cannot be notified', [
+      String(error),
+    ]);
+    return false;
+  }
+}
+
+/** A coordinator opens its port last, when everything else in it runs. */
+async function isListening(address: HttpAddress): Promise<boolean> {
+  const host = new URL(urlOf(address)).hostname.replaceAll(/[[\]]/g, '');
+  const socket = connect({ host, port: address.port });
+  return once(socket, 'connect', { signal: AbortSignal.timeout(POLL_MS) })
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}
