@@ -35,7 +35,7 @@ const server = { deps: { external: [BUILT] } };
 const patience = {
   testTimeout: isLongRun ? 1_800_000 : 300_000,
   hookTimeout: 300_000,
-  expect: { poll: { timeout: 120_000 } },
+  expect: { poll: { timeout: 120_000, interval: 100 } },
 };
 
 const shared = {
@@ -59,7 +59,7 @@ export default defineConfig({
     server,
     // Tests wait for processes, intervals and receipts more than they compute; but each has several
     // processes, and more workers starve rounds that have a second.
-    maxWorkers: availableParallelism() + 3,
+    maxWorkers: availableParallelism() + 2,
     projects: [
       {
         ...built,

@@ -2,10 +2,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * The polling delay is a tenth of the time waited so far, so short waits end promptly and long ones
+ * The polling delay is a fifth of the time waited so far, so short waits end promptly and long ones
  * use little CPU.
  */
-const SOONEST_MS = 10;
+const SOONEST_MS = 20;
 const LATEST_MS = 250;
 /** Delay for polls that fail until ready: the API throttles at 20 failed requests a second. */
 export const IN_VAIN_MS = 250;
@@ -36,6 +36,6 @@ export async function until<T>(
     if (waitedMs >= limitMs) {
       throw new Error(`waited ${limitMs} ms in vain for: ${what}`, { cause: last });
     }
-    await pause(Math.max(atLeastMs, Math.min(waitedMs / 10, LATEST_MS)));
+    await pause(Math.max(atLeastMs, Math.min(waitedMs / 5, LATEST_MS)));
   }
 }

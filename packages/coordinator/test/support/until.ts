@@ -2,11 +2,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * The polling delay is a tenth of the time waited so far, so short waits end promptly and long ones
- * use little CPU.
+ * The polling delay is a fifth of the time waited so far, so short waits end promptly and long ones
+ * use little CPU: a poll of the API takes 10 to 20 ms of it.
  */
-const SOONEST_MS = 10;
-const LATEST_MS = 100;
+const SOONEST_MS = 20;
+const LATEST_MS = 150;
 /** For polls that fail until ready: the API throttles 20 failed requests a second. */
 export const IN_VAIN_MS = 250;
 /** Far above any normal wait, so only a real failure reaches it. */
@@ -32,6 +32,6 @@ export async function until<T>(
     if (waitedMs >= limitMs) {
       throw new Error(`waited ${limitMs} ms in vain for: ${what}`, { cause: last });
     }
-    await pause(Math.max(atLeastMs, Math.min(waitedMs / 10, LATEST_MS)));
+    await pause(Math.max(atLeastMs, Math.min(waitedMs / 5, LATEST_MS)));
   }
 }
