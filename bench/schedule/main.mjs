@@ -10,7 +10,7 @@ import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { makeUuid7, shardOf } from '../../packages/protocol/dist/index.js';
 import { initialState, step } from '../../packages/quorum/dist/index.js';
-import { advanceMonitor } from '../../packages/coordinator/dist/core/rounds/open-round.js';
+import { advanceMonitor } from '../../packages/coordinator/dist/core/rounds/advance-monitor.js';
 import { Decisions } from '../../packages/coordinator/dist/core/rounds/decisions.js';
 import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
 import {

@@ -39,7 +39,7 @@ const EditorPage = lazyPart(
   <Loading />,
 );
 const MonitorPage = lazyPart(
-  async () => (await import('./monitors/monitor.tsx')).MonitorPage,
+  async () => (await import('./monitor-page/monitor.tsx')).MonitorPage,
   <Loading />,
 );
 const CheckPage = lazyPart(async () => (await import('./checks/check.tsx')).CheckPage, <Loading />);

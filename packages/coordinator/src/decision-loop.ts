@@ -29,9 +29,9 @@ import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
-import { UnknownLimit } from './core/rounds/unknown-limit.ts';
+import { UnknownLimit } from './core/rounds/undecided-throttle.ts';
 import { TurnWriter } from './core/loop/turn-writer.ts';
-import { listObservations, type Observation } from './core/votes/observations.ts';
+import { listObservations, type Observation } from './core/votes/agent-conduct.ts';
 import { ReceiptSender } from './core/votes/receipt-sender.ts';
 import type { PushVoter } from './fleet/heartbeats/voter.ts';
 

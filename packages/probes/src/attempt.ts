@@ -1,6 +1,6 @@
 /** The frame of every probe: runs it under its deadline, evaluates the assertions, and never throws. */
 import type { CheckDefinition, Failure } from '@trustmonitor/protocol';
-import { judge, judgeWarnLines } from './assertions/judge.ts';
+import { judge, judgeWarnLines } from './assertions/evaluate-all.ts';
 import { toFailure } from './failure.ts';
 import { unlessTurnedAway } from './http/turned-away.ts';
 import type { Attempt, ProbeContext } from './probe.ts';

@@ -14,8 +14,8 @@ import {
   settleHeldBack,
   weighOpinion,
 } from './second-opinion.ts';
-import { settle } from './settle.ts';
-import { decideRound } from './tally.ts';
+import { settle } from './confirm-change.ts';
+import { decideRound } from './decide-round.ts';
 import { pauseAfter } from './turned-away.ts';
 import type { ClosedRound, MonitorState, OpenRound, Opinion } from './types.ts';
 

@@ -1,5 +1,5 @@
-export { decideRound, requiredOf } from './tally.ts';
-export { wouldOpen } from './settle.ts';
+export { decideRound, requiredOf } from './decide-round.ts';
+export { wouldOpen } from './confirm-change.ts';
 export { initialState, nextWake, step, suspend } from './step.ts';
 export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap.ts';
 export { LONGEST_HOLD_MS } from './pace.ts';

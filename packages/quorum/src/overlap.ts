@@ -16,7 +16,7 @@ import type { Verdict } from '@trustmonitor/protocol';
 import { extraRounds } from './grey.ts';
 import { lateAfterMs } from './pace.ts';
 import { agreeingRounds, levelOf } from './streak.ts';
-import { mayBeDown } from './tally.ts';
+import { mayBeDown } from './decide-round.ts';
 import type { ClosedRound, MonitorState, OpenRound } from './types.ts';
 
 /** A round opens at most this long after its id's time. */
@@ -73,7 +73,7 @@ export function confirmsFrom({ config }: MonitorState, first: ClosedRound): numb
   return beganAt + config.policy.confirmAfterMs;
 }
 
-/** Spaces the missing rounds evenly, as `settle.ts` does for those that do not overlap. */
+/** Spaces the missing rounds evenly, as `confirm-change.ts` does for those that do not overlap. */
 function aheadAt(state: MonitorState, round: OpenRound): number | null {
   const { members, votes, required, unasked, ahead = [], askedAt, openedAt } = round;
   if (!mayBeDown(members, votes, required, unasked)) return null;

@@ -29,7 +29,7 @@ import type { EngineEvent } from './events.ts';
 import { leaves, membersInside } from './outside.ts';
 import { hasAskedAll, spareIdAt } from './overlap.ts';
 import { NO_ANSWER } from './second-opinion.ts';
-import { requiredOf } from './tally.ts';
+import { requiredOf } from './decide-round.ts';
 import { holdsBack, isRateLimited } from './turned-away.ts';
 import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';

@@ -15,9 +15,9 @@
  */
 import type { Member, Verdict } from '@trustmonitor/protocol';
 import { change, type Draft } from './draft.ts';
-import { noteDecided, settle, show } from './settle.ts';
+import { noteDecided, settle, show } from './confirm-change.ts';
 import { levelOf } from './streak.ts';
-import { decideRound, requiredOf } from './tally.ts';
+import { decideRound, requiredOf } from './decide-round.ts';
 import type {
   Borrowing,
   ClosedRound,

@@ -3,8 +3,8 @@
  * effects. It has no clock, no randomness and no I/O; time is an event. The coordinator runs
  * it live, and the offline verifier runs the same code over recorded rounds (`replay.ts`).
  *
- * See `round.ts` (who is asked, when a round closes), `tally.ts` (what its
- * votes decide), `streak.ts` (when rounds agree), `settle.ts` (verdict and incident),
+ * See `round.ts` (who is asked, when a round closes), `decide-round.ts` (what its
+ * votes decide), `streak.ts` (when rounds agree), `confirm-change.ts` (verdict and incident),
  * `grey.ts` (failures that come and go), `overlap.ts` (targets that hang),
  * `intermittent.ts` (many failing requests), `reason.ts` (an incident's reason),
  * `second-opinion.ts` (borrowed places), `outside.ts` and `lan.ts` (private targets).

@@ -20,7 +20,7 @@
  * between groups are handled by `grey.ts`.
  */
 import type { DecisionPolicy, Verdict } from '@trustmonitor/protocol';
-import { failingGroups } from './tally.ts';
+import { failingGroups } from './decide-round.ts';
 import type { ClosedRound, Standing, Streak } from './types.ts';
 
 const SEVERITY = { up: 0, partial: 1, down: 2 } as const satisfies Record<Standing, number>;

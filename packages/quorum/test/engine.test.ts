@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../../../test/support/long-run.ts';
 import type { Effect, MonitorState } from '../src/index.ts';
 import { step } from '../src/index.ts';
-import { requiredOf } from '../src/tally.ts';
+import { requiredOf } from '../src/decide-round.ts';
 import { live, world, type Trace, type World } from './live.ts';
 
 function inEveryRun(check: (trace: Trace[], world: World) => void, numRuns = 150): void {

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CountedVote } from '../src/index.ts';
 import { decideRound } from '../src/index.ts';
-import { failingGroups, requiredOf } from '../src/tally.ts';
+import { failingGroups, requiredOf } from '../src/decide-round.ts';
 
 const RULES = ['majority', 'all', 'any', '2/3', '60%', '1', '2', '3'];
 

@@ -9,7 +9,7 @@ import { Backlog } from '../../../packages/coordinator/src/core/loop/backlog.ts'
 import { FleetBrake } from '../../../packages/coordinator/src/fleet/brake/brake.ts';
 import type { Clock } from '../../../packages/coordinator/src/platform/runtime/clock.ts';
 import type { BrokerState } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
-import { advanceMonitor } from '../../../packages/coordinator/src/core/rounds/open-round.ts';
+import { advanceMonitor } from '../../../packages/coordinator/src/core/rounds/advance-monitor.ts';
 import { countVotes } from '../../../packages/coordinator/src/core/votes/count-votes.ts';
 import { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';

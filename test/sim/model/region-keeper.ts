@@ -19,7 +19,7 @@ import type { Candidate } from '../../../packages/coordinator/src/fleet/quaranti
 import {
   listObservations,
   type Observation,
-} from '../../../packages/coordinator/src/core/votes/observations.ts';
+} from '../../../packages/coordinator/src/core/votes/agent-conduct.ts';
 import type { Scheduler } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
 import type { Keepalive, RegionJudgement, RegionRows } from './region-table.ts';
 

@@ -6,7 +6,7 @@ import {
   changedRecords,
   type RegionRecord,
 } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
-import type { Observation } from '../../../packages/coordinator/src/core/votes/observations.ts';
+import type { Observation } from '../../../packages/coordinator/src/core/votes/agent-conduct.ts';
 import { rescore, unknownScore } from '../../../packages/coordinator/src/fleet/trust/score.ts';
 import type { StoredTrust } from '../../../packages/coordinator/src/fleet/trust/trust-table.ts';
 import type { Member } from '@trustmonitor/protocol';

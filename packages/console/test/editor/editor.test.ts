@@ -19,7 +19,7 @@ import { withChannel } from '../../src/model/alerts.ts';
 import { listed, moveGroup, moveTo, shownGroups } from '../../src/status-pages/page-draft.ts';
 import { authOf, headersOf, httpWith, writtenAuth } from '../../src/editor/http-options.ts';
 import { isTyping } from '../../src/model/keys.ts';
-import { stepTimes } from '../../src/monitors/step-times.ts';
+import { stepTimes } from '../../src/monitor-page/step-times.ts';
 import {
   bodyOf,
   methodOf,

@@ -3,7 +3,7 @@ import type { History, RoundDetail, Uptime } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { barsOf, gridOf, readingOf, spoken } from '../../src/model/bars.ts';
 import { latencyTable } from '../../src/model/latency.ts';
-import { seenNow } from '../../src/monitors/seen-now.ts';
+import { seenNow } from '../../src/monitor-page/seen-now.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 12, 30, 20);
 const minute = (ago: number) => new Date(Date.UTC(2026, 10, 21, 12, 30 - ago)).toISOString();

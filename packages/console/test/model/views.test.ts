@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { lowCoverage } from '../../src/model/coverage.ts';
-import { assertionLists } from '../../src/monitors/assertion-lists.ts';
+import { assertionLists } from '../../src/monitor-page/assertion-lists.ts';
 import { splitManaged } from '../../src/overview/managed.ts';
 import { search } from '../../src/palette/search.ts';
 import { burnWords } from '../../src/slo/budget-series.ts';

@@ -12,7 +12,7 @@ import {
   measuredIn,
   measurementSeries,
   newestFigures,
-} from '../../src/monitors/measurement-series.ts';
+} from '../../src/monitor-page/measurement-series.ts';
 import { duration, latency, percent, roughly } from '../../src/model/words.ts';
 import { paths, routeOf, titleOf } from '../../src/routes.ts';
 

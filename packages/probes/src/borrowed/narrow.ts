@@ -9,7 +9,7 @@ import {
   type Failure,
   type OwnView,
 } from '@trustmonitor/protocol';
-import { judge } from '../assertions/judge.ts';
+import { judge } from '../assertions/evaluate-all.ts';
 import { ProbeFailure, toFailure } from '../failure.ts';
 import { unlessTurnedAway } from '../http/turned-away.ts';
 import { emptyPhases } from '../observation.ts';

@@ -9,7 +9,7 @@ import {
   type PageMetric,
   type Step,
 } from '@trustmonitor/protocol';
-import { judge } from '../assertions/judge.ts';
+import { judge } from '../assertions/evaluate-all.ts';
 import { attempt } from '../attempt.ts';
 import { captureOf, withCleanErrors } from './browser/capture.ts';
 import { jobOf, reserveMs } from './browser/job.ts';

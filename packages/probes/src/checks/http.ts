@@ -1,6 +1,6 @@
 /** `http`: a request, its redirects, and the response. */
 import { isIdempotent, MAX_SHAPED_BYTES, type HttpCheck } from '@trustmonitor/protocol';
-import { judgesContent, needsContent } from '../assertions/judge.ts';
+import { judgesContent, needsContent } from '../assertions/evaluate-all.ts';
 import { attempt } from '../attempt.ts';
 import { ProbeFailure } from '../failure.ts';
 import { AccessToken } from '../access-token.ts';

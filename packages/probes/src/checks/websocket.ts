@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import type { WebsocketCheck } from '@trustmonitor/protocol';
 import { WebSocket } from 'ws';
 import { matches } from '../engines.ts';
-import { judgesContent } from '../assertions/judge.ts';
+import { judgesContent } from '../assertions/evaluate-all.ts';
 import { attempt } from '../attempt.ts';
 import {
   closedFailure,

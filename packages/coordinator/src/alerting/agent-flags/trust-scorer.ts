@@ -10,7 +10,7 @@ import { enqueueForAll } from '../delivery/enqueue.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trust-table.ts';
-import type { Observation } from '../../core/votes/observations.ts';
+import type { Observation } from '../../core/votes/agent-conduct.ts';
 import { flagMessageOf } from './message.ts';
 import { rescore, unknownScore } from '../../fleet/trust/score.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';

@@ -25,8 +25,8 @@ import {
 import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { signAmendment } from '../../core/signing/amendment.ts';
-import { extendChain, selectChain } from '../../core/signing/chain-table.ts';
-import type { RingReference } from '../../core/signing/record.ts';
+import { extendChain, selectChain } from '../../core/signing/record-chain-table.ts';
+import type { RingReference } from '../../core/signing/sign-record.ts';
 import { logSigned } from '../../core/signing/documents.ts';
 
 export interface ClosingDeps {

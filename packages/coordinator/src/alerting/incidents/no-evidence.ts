@@ -1,6 +1,6 @@
 /** Says why an incident has no evidence. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
-import { CONFIRM_HINT, selectHeld } from '../../core/signing/chain-table.ts';
+import { CONFIRM_HINT, selectHeld } from '../../core/signing/record-chain-table.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';

@@ -22,7 +22,7 @@ export interface CycleStats {
   skippedRounds: number;
   commitRetries: number;
   setAside: number;
-  /** Gauge of undecided monitors whose next round is throttled: see `unknown-limit.ts`. */
+  /** Gauge of undecided monitors whose next round is throttled: see `undecided-throttle.ts`. */
   waitingUnknown: number;
 }
 

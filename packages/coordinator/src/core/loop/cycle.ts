@@ -13,7 +13,7 @@ import type { KeyRings, KeyRingSnapshot } from '../keys/keyrings.ts';
 import type { ReceivedBatch } from '../votes/verify-batch.ts';
 import { Backlog } from './backlog.ts';
 import type { CycleStats } from './cycle-stats.ts';
-import { runWithRecovery, type RecoveryDeps } from './recovery.ts';
+import { runWithRecovery, type RecoveryDeps } from './failed-commit.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { Turn, TurnDeps } from './turn.ts';
 

@@ -11,7 +11,7 @@ import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { ReportKey } from '../keys/report-key.ts';
 import type { Decisions } from '../rounds/decisions.ts';
-import type { RingReference } from '../signing/record.ts';
+import type { RingReference } from '../signing/sign-record.ts';
 import { commitTurn, type CommitDeps } from './commit.ts';
 import type { CycleStats } from './cycle-stats.ts';
 import { OwnershipLost, type ShardOwnership } from './shard-ownership.ts';

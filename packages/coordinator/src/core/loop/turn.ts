@@ -14,11 +14,11 @@ import type { JobSender } from '../jobs/job-sender.ts';
 import type { KeyRingSnapshot } from '../keys/keyrings.ts';
 import { Decisions } from '../rounds/decisions.ts';
 import type { About, Ask } from '../rounds/effects.ts';
-import { advanceMonitor } from '../rounds/open-round.ts';
+import { advanceMonitor } from '../rounds/advance-monitor.ts';
 import { newRoundId } from '../rounds/round-id.ts';
 import type { Guard, Lender } from '../rounds/round-members.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
-import type { UnknownLimit } from '../rounds/unknown-limit.ts';
+import type { UnknownLimit } from '../rounds/undecided-throttle.ts';
 import { countVotes, type BatchPart } from '../votes/count-votes.ts';
 import type { ReceiptSender } from '../votes/receipt-sender.ts';
 import {
@@ -39,7 +39,7 @@ export interface Turn {
   /** Monitors whose next round or deadline has come. */
   readonly due: readonly string[];
   readonly atMs: number;
-  /** Set where a batch could not be stored whole: see `recovery.ts`. */
+  /** Set where a batch could not be stored whole: see `failed-commit.ts`. */
   readonly part?: BatchPart;
 }
 

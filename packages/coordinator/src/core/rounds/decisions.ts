@@ -1,5 +1,5 @@
 /**
- * What one turn of the loop decides. Due times (`open-round.ts`) and votes (`votes/count-votes.ts`) go as events
+ * What one turn of the loop decides. Due times (`advance-monitor.ts`) and votes (`votes/count-votes.ts`) go as events
  * to the quorum engine, a pure function in `packages/quorum`, which answers with effects:
  *
  *     a round is due                        -> ask: one region in turn, or all of them

@@ -3,7 +3,7 @@ import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonito
 import { PAYLOAD_TYPES, formatTimestamp, type IncidentStatement } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
-import type { RingReference } from './record.ts';
+import type { RingReference } from './sign-record.ts';
 
 interface AmendingDeps {
   readonly ring: RingReference;

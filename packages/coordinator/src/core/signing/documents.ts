@@ -5,7 +5,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import type { LogKind, Loggable } from '../../platform/store/log.ts';
 import { appendToLog } from './log.ts';
-import type { RingReference } from './record.ts';
+import type { RingReference } from './sign-record.ts';
 
 export interface SigningDeps<Ring extends RingReference = RingReference> {
   readonly database: Database;

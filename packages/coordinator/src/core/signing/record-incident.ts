@@ -12,8 +12,8 @@ import {
 import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches, selectResults, type StoredResult } from '../../platform/store/results.ts';
 import type { About, IncidentEffect } from '../rounds/effects.ts';
-import { extendChain, selectChain } from './chain-table.ts';
-import { signRecord, type RecordInput, type RingReference } from './record.ts';
+import { extendChain, selectChain } from './record-chain-table.ts';
+import { signRecord, type RecordInput, type RingReference } from './sign-record.ts';
 
 type Step = About<IncidentEffect>;
 type SignedVotes = Pick<RecordInput, 'results' | 'batches'>;

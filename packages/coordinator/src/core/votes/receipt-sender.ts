@@ -5,7 +5,7 @@ import { PUSH, type Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { isFinal, type CheckedBatch } from './verify-batch.ts';
 import { committed, refused, refusedUnopened } from './receipts.ts';
-import { observeRejection, type Observation } from './observations.ts';
+import { observeRejection, type Observation } from './agent-conduct.ts';
 
 export interface ReceiptSenderDeps {
   readonly bus: Bus;

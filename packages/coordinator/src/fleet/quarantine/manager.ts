@@ -25,7 +25,7 @@ import type { ResultRow } from '../../platform/store/results.ts';
 import { mostlyEmpty } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
-import type { Observation } from '../../core/votes/observations.ts';
+import type { Observation } from '../../core/votes/agent-conduct.ts';
 import type { Scheduler } from '../../core/rounds/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';

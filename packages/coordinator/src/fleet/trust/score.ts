@@ -17,7 +17,7 @@
  * So failures that the others do not see raise a flag only if they are on several monitors and the agent
  * is wrong in general.
  */
-import type { Observation } from '../../core/votes/observations.ts';
+import type { Observation } from '../../core/votes/agent-conduct.ts';
 
 const HALF_LIFE_MS = 3_600_000;
 /** The weight of one vote in the agreement on its monitor. */

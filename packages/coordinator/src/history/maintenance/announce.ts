@@ -24,7 +24,7 @@ import {
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
-import type { RingReference } from '../../core/signing/record.ts';
+import type { RingReference } from '../../core/signing/sign-record.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
 import { updatePlannedUntil } from './maintenance-table.ts';

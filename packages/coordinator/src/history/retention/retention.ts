@@ -35,7 +35,7 @@ import {
   sweepCheckpoints,
   type Pending,
 } from './retention-table.ts';
-import type { Retention } from '../../platform/runtime/settings.ts';
+import type { Retention } from '../../platform/settings.ts';
 
 const ROWS_AT_ONCE = 5_000;
 const TILES_AT_ONCE = 100;

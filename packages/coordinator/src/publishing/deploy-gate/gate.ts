@@ -14,7 +14,7 @@ import {
 import { DEFAULT_STAGE } from '@trustmonitor/alerting';
 import { randomBytes } from 'node:crypto';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
-import type { RingReference } from '../../core/signing/record.ts';
+import type { RingReference } from '../../core/signing/sign-record.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertDecision, type StoredDecision } from './gate-table.ts';

@@ -32,7 +32,7 @@ import {
   type UptimeStatement,
 } from '@trustmonitor/protocol';
 import { predicateOf } from '../../history/evidence/evidence.ts';
-import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/chain-table.ts';
+import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/record-chain-table.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
 import { firstKeptMs } from '../../history/retention/retention.ts';
@@ -49,7 +49,7 @@ import {
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
 import { logSigned, signing, type SigningDeps } from '../../core/signing/documents.ts';
-import type { Retention } from '../../platform/runtime/settings.ts';
+import type { Retention } from '../../platform/settings.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;

@@ -2,7 +2,11 @@
 import fc from 'fast-check';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { judge, observeRejection, type Observation } from '../../../src/core/votes/observations.ts';
+import {
+  judge,
+  observeRejection,
+  type Observation,
+} from '../../../src/core/votes/agent-conduct.ts';
 import {
   abstentionOf,
   agreementOf,

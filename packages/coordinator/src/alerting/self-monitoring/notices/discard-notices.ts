@@ -1,7 +1,7 @@
 /** Reports permanently lost evidence, which would otherwise be noticed only in a dispute. */
 import { DAY_MS, formatTimestamp } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
-import { selectDiscards } from '../../../core/signing/chain-table.ts';
+import { selectDiscards } from '../../../core/signing/record-chain-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { FiringNotice, Notice } from './notices.ts';
 

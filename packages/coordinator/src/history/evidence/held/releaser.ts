@@ -33,7 +33,7 @@ import {
   insertDiscard,
   selectHeld,
   selectHeldIncidents,
-} from '../../../core/signing/chain-table.ts';
+} from '../../../core/signing/record-chain-table.ts';
 
 /** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
 const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;

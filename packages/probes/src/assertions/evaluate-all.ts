@@ -8,7 +8,7 @@ import {
 import { excerpt, MAX_DETAIL, messageOf, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
-import { inspect } from './inspect.ts';
+import { inspect } from './evaluate-one.ts';
 
 const CONTENT_SUBJECTS: ReadonlySet<Assertion['subject']> = new Set(['body', 'json', 'jsonSchema']);
 const MAX_REPORTED = 16;

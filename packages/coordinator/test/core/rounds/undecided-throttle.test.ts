@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from 'vitest';
-import { UnknownLimit } from '../../../src/core/rounds/unknown-limit.ts';
+import { UnknownLimit } from '../../../src/core/rounds/undecided-throttle.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { T0, roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 

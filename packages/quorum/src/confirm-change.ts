@@ -30,7 +30,7 @@ import {
   levelOf,
   roundsFor,
 } from './streak.ts';
-import { failingGroups, silentGroups } from './tally.ts';
+import { failingGroups, silentGroups } from './decide-round.ts';
 import { wasTurnedAway } from './turned-away.ts';
 import type { ClosedRound, MonitorState, Standing, Streak, UnknownEpisode } from './types.ts';
 
