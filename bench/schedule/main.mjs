@@ -144,7 +144,7 @@ async function lateness() {
     const due = list.takeDue(now(), MAX_DUE_PER_TURN);
     for (const id of answers.splice(0)) answer(list, id, now());
     const decisions = new Decisions();
-    const rules = { scheduler: list, enrolled: REGIONS, newRoundId, guard: NOBODY_OUT };
+    const rules = { scheduler: list, enrolled: REGIONS, newRoundId, exclusions: NOBODY_OUT };
     const atMs = now();
     for (const id of due) advanceMonitor(decisions, id, atMs, rules);
     for (const [id, decided] of decisions.states) list.adopt(id, decided);

@@ -29,7 +29,7 @@ import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
-import { UnknownLimit } from './core/rounds/undecided-throttle.ts';
+import { UndecidedThrottle } from './core/rounds/undecided-throttle.ts';
 import { TurnWriter } from './core/loop/turn-writer.ts';
 import { listObservations, type Observation } from './core/votes/agent-conduct.ts';
 import { ReceiptSender } from './core/votes/receipt-sender.ts';
@@ -155,7 +155,7 @@ function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, feature
   const commit = { database, owner: me.id, network, isLogged, announcer, clock };
   return new Cycle({
     scheduler,
-    unknownLimit: new UnknownLimit(scheduler),
+    throttle: new UndecidedThrottle(scheduler),
     ownership,
     isFresh,
     keyRings,
@@ -164,7 +164,7 @@ function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, feature
     jobs: new JobSender({ bus, sender, roster, scheduler, ownership, keyRings, brake, clock, log }),
     receipts: new ReceiptSender({ bus, heartbeats, stats, onSeen, log }),
     heartbeats,
-    quarantine,
+    exclusions: quarantine,
     brake,
     secondOpinions,
     onDecided: (decisions) => showDecisions(decisions, features, deps),

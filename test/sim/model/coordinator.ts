@@ -263,15 +263,15 @@ export class Coordinator extends Party {
     const { rules, members } = this.#ports;
     const { scheduler, brake, regions, newRoundId } = this.#memory;
     const isProbation = (round: string): boolean => regions.isProbation(round);
-    const guard = {
+    const exclusions = {
       regions: rules.leavesOutQuarantined ? regions.regions : new Set<string>(),
       // No operator works on the simulated network.
       drained: new Set<string>(),
       isProbation,
     };
-    const heldSinceMs = rules.brakesFleet ? brake.sinceMs : null;
-    const decisions = new Decisions(heldSinceMs);
-    const deps = { scheduler, enrolled: members, newRoundId, guard };
+    const brakeSinceMs = rules.brakesFleet ? brake.sinceMs : null;
+    const decisions = new Decisions(brakeSinceMs);
+    const deps = { scheduler, enrolled: members, newRoundId, exclusions };
     for (const intake of turn.intakes) {
       if (intake.accepted) countVotes(decisions, { ...intake, shard: intake.sealed.shard }, deps);
     }
@@ -333,7 +333,7 @@ export class Coordinator extends Party {
     this.#scheduler.reschedule(turn.due.filter((id) => !decisions.states.has(id)));
     this.#memory.regions.observe(decisions, this.#clock());
     this.#memory.brake.observe(decisions.rounds);
-    this.#ports.dispatch(this, decisions.asks, decisions.heldSinceMs !== null);
+    this.#ports.dispatch(this, decisions.asks, decisions.brakeSinceMs !== null);
     this.#receipt(turn);
   }
 

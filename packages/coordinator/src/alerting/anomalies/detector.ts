@@ -21,7 +21,7 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { LinkSettings } from '../messages/links.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
-import { holdShards } from '../../platform/leases/lease-table.ts';
+import { lockOwnedShards } from '../../platform/leases/lease-table.ts';
 import {
   selectAnomalies,
   selectOrphanedAnomalies,
@@ -240,7 +240,7 @@ export class AnomalyDetector {
   ): Promise<Set<number>> {
     const { me, ownership } = this.#deps;
     const shards = new Set(about.map(({ scheduled }) => scheduled.shard));
-    return holdShards(
+    return lockOwnedShards(
       tx,
       me.id,
       new Map([...ownership.held].filter(([shard]) => shards.has(shard))),

@@ -18,7 +18,7 @@ import {
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { firstKeptMs } from '../../history/retention/retention.ts';
-import { isFinal } from '../../core/votes/verify-batch.ts';
+import { isPermanent } from '../../core/votes/verify-batch.ts';
 import { BanIntake, type BanIntakeDeps } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
 import type { Retention } from '../../platform/settings.ts';
@@ -52,7 +52,7 @@ async function take(
     report = open(agent, message, keyRings.ring);
   } catch (error) {
     log.warn({ agent, err: error }, 'cannot verify a traffic report');
-    return isTrustMonitorError(error) && isFinal(error) ? refusalOf(error) : null;
+    return isTrustMonitorError(error) && isPermanent(error) ? refusalOf(error) : null;
   }
   try {
     await insertReport(database, report, new Date(firstKeptMs(clock(), retention.minuteDays)));

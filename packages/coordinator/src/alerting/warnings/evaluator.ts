@@ -7,7 +7,7 @@ import { HOUR_MS, type Monitor, type Result } from '@trustmonitor/protocol';
 import type { LinkSettings } from '../messages/links.ts';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
-import { holdShards, type Epochs } from '../../platform/leases/lease-table.ts';
+import { lockOwnedShards, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
@@ -203,7 +203,7 @@ export class WarningEvaluator {
     const { me, ownership, links } = this.#deps;
     const shards = new Set(changes.map(({ followed }) => followed.shard));
     const epochs = new Map([...ownership.held].filter(([shard]) => shards.has(shard)));
-    const held = await holdShards(tx, me.id, epochs);
+    const held = await lockOwnedShards(tx, me.id, epochs);
     const mine = changes.filter(({ followed }) => held.has(followed.shard));
     await upsertMemories(
       tx,

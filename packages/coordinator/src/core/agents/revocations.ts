@@ -1,6 +1,6 @@
 /**
  * Revoked or replaced agents. They get no jobs or new credentials, even if the broker does not
- * support revocation (broker/access.ts).
+ * support revocation (`fleet/broker/access.ts`).
  */
 import type { BrokerConnection } from '@trustmonitor/bus';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';

@@ -25,7 +25,7 @@ export interface DispatchContext extends Sender {
   readonly bus: Bus;
   readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn'>;
   readonly log: Logger;
-  /** Whether agents must recheck their canaries before reporting a failure. */
+  /** Whether agents must test their own connection (their canaries) again before reporting a failure. */
   readonly recheckCanaries?: boolean;
   /** Shards whose results reach the sender. */
   readonly held?: readonly number[];
@@ -41,7 +41,7 @@ export interface DispatchContext extends Sender {
  * handed over last; if it is, the round asks again. First rounds and rounds after an undecided one
  * also share it, because imports and overloads produce thousands of them at once.
  */
-export function answerShard(
+export function chooseResultShard(
   { phase }: Pick<Ask, 'phase'>,
   {
     shard,
@@ -83,7 +83,7 @@ export function buildJobs(
     round: effect.round,
     monitor: scheduled.definition.id,
     region,
-    shard: answerShard(effect, scheduled, held),
+    shard: chooseResultShard(effect, scheduled, held),
     phase: effect.phase,
     issuedAt,
     coordinator,

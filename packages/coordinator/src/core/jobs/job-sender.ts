@@ -29,7 +29,7 @@ export class JobSender {
     deps.roster.onMissingChecks = (agent, monitors) => this.#sendAgain(agent, monitors);
   }
 
-  send(asks: readonly About<Ask>[], { results, heldSinceMs }: Decisions): void {
+  send(asks: readonly About<Ask>[], { results, brakeSinceMs }: Decisions): void {
     if (asks.length === 0) return;
     const { roster, keyRings, clock } = this.#deps;
     const { members } = keyRings;
@@ -37,7 +37,7 @@ export class JobSender {
       members.map(({ region }) => [region, clock() - roster.keepsChecksSince(region)]),
     );
     dispatch(asks, {
-      ...this.#context(heldSinceMs),
+      ...this.#context(brakeSinceMs),
       results,
       // A newly started agent gets full jobs until each region has had its turn.
       knowsCheck: (region, { definition }) =>
@@ -57,7 +57,7 @@ export class JobSender {
     }
   }
 
-  #context(heldSinceMs: number | null): DispatchContext {
+  #context(brakeSinceMs: number | null): DispatchContext {
     const { sender, bus, roster, ownership, log } = this.#deps;
     const held = [...ownership.held.keys()];
     return {
@@ -67,7 +67,7 @@ export class JobSender {
       log,
       held,
       results: [],
-      recheckCanaries: heldSinceMs !== null,
+      recheckCanaries: brakeSinceMs !== null,
     };
   }
 }

@@ -159,7 +159,7 @@ export class KeyRings implements KeyRingSnapshot {
   }
 }
 
-/** Functions take no jobs from the broker and send no keepalives: see `fleet/second-opinions/`. */
+/** Serverless agents take no jobs from the broker and send no keepalives: see `fleet/second-opinions/`. */
 function ownRegions<T extends { readonly region: string }>(
   ring: TrustedKeyRing,
   all: readonly T[],

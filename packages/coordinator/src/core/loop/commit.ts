@@ -1,12 +1,12 @@
 /** Writes one turn's decisions in a single transaction. */
-import { holdShards, noteTurn, type Epochs } from '../../platform/leases/lease-table.ts';
+import { lockOwnedShards, noteTurn, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
-import { holdIncidents } from '../../platform/store/incidents.ts';
+import { lockAndFindClosed } from '../../platform/store/incidents.ts';
 import { selectNewestVersion } from '../../platform/store/keyrings.ts';
 import type { Loggable } from '../../platform/store/log.ts';
 import { upsertStates } from '../../platform/store/monitor-states.ts';
-import { holdMonitors } from '../../platform/store/monitors.ts';
+import { lockScheduledMonitors } from '../../platform/store/monitors.ts';
 import { insertBatches, insertResults } from '../../platform/store/results.ts';
 import { insertRounds } from '../../platform/store/rounds.ts';
 import { RingSuperseded } from '../keys/keyrings.ts';
@@ -14,7 +14,7 @@ import type { Decisions } from '../rounds/decisions.ts';
 import { appendToLog } from '../signing/log.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
 import { listLiveEvents } from './live-events.ts';
-import { OwnershipLost } from './shard-ownership.ts';
+import { StaleDecision } from './shard-ownership.ts';
 
 export interface CommitDeps extends RecordingDeps {
   readonly database: Database;
@@ -32,7 +32,7 @@ export interface Commit {
   readonly epochs: Epochs;
 }
 
-/** Writes everything or nothing. Throws `OwnershipLost` or `RingSuperseded` if the turn must be decided again. */
+/** Writes everything or nothing. Throws `StaleDecision` or `RingSuperseded` if the turn must be decided again. */
 export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps): Promise<void> {
   return deps.database.transaction(async (tx) => {
     await requireLeases(tx, epochs, deps.owner);
@@ -43,24 +43,25 @@ export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps
     await storeRounds(tx, decisions);
     await requireSameMonitors(tx, decisions);
     const records = await recordIncidents(tx, decisions.incidents, deps);
-    if (deps.isLogged) await logUnderRing(tx, [...batches, ...records], deps.ring.version);
+    if (deps.isLogged)
+      await appendUnlessRingChanged(tx, [...batches, ...records], deps.ring.version);
     await insertEvents(tx, listLiveEvents(decisions));
   });
 }
 
 /** Fences off a coordinator whose shards another has taken. */
 async function requireLeases(tx: Queryable, epochs: Epochs, owner: string): Promise<void> {
-  const held = await holdShards(tx, owner, epochs);
+  const held = await lockOwnedShards(tx, owner, epochs);
   const shards = [...epochs.keys()].filter((shard) => !held.has(shard));
-  if (shards.length > 0) throw new OwnershipLost({ shards });
+  if (shards.length > 0) throw new StaleDecision({ shards });
 }
 
 /** An incident that the decisions take for open may have been closed outside the loop. */
 async function requireOpenIncidents(tx: Queryable, decisions: Decisions): Promise<void> {
   const open = [...decisions.states.values()].flatMap(({ state }) => state.incident?.id ?? []);
   const changed = decisions.incidents.map(({ effect }) => effect.incident.id);
-  const monitors = await holdIncidents(tx, [...new Set([...open, ...changed])]);
-  if (monitors.length > 0) throw new OwnershipLost({ monitors });
+  const monitors = await lockAndFindClosed(tx, [...new Set([...open, ...changed])]);
+  if (monitors.length > 0) throw new StaleDecision({ monitors });
 }
 
 /**
@@ -70,11 +71,11 @@ async function requireOpenIncidents(tx: Queryable, decisions: Decisions): Promis
 async function requireSameMonitors(tx: Queryable, { incidents }: Decisions): Promise<void> {
   const concerned = incidents.map(({ scheduled }) => scheduled);
   const ids = concerned.map(({ definition }) => definition.id);
-  const shards = await holdMonitors(tx, ids);
+  const shards = await lockScheduledMonitors(tx, ids);
   const monitors = concerned
     .filter(({ definition, shard }) => shards.get(definition.id) !== shard)
     .map(({ definition }) => definition.id);
-  if (monitors.length > 0) throw new OwnershipLost({ monitors });
+  if (monitors.length > 0) throw new StaleDecision({ monitors });
 }
 
 /** Returns the log entries of the batches that were not stored before. */
@@ -90,7 +91,11 @@ async function storeRounds(tx: Queryable, decisions: Decisions): Promise<void> {
 }
 
 /** Logging a key ring takes the log's lock too, so no vote is logged after the version that revokes its key. */
-async function logUnderRing(tx: Queryable, entries: Loggable[], version: number): Promise<void> {
+async function appendUnlessRingChanged(
+  tx: Queryable,
+  entries: Loggable[],
+  version: number,
+): Promise<void> {
   await appendToLog(tx, entries);
   if ((await selectNewestVersion(tx)) > version) throw new RingSuperseded();
 }

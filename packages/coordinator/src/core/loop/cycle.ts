@@ -4,6 +4,8 @@
  * Turns never overlap, so a burst is committed as a group and the database sets the pace. While it
  * is unavailable, no round opens or closes and no receipt is sent. Batches queue here up to a
  * limit, and beyond that in the agents' spools.
+ *
+ * `decision-loop.ts`, beside `core/`, connects it to NATS and to the other features.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isTrustMonitorError } from '@trustmonitor/protocol';
@@ -13,7 +15,7 @@ import type { KeyRings, KeyRingSnapshot } from '../keys/keyrings.ts';
 import type { ReceivedBatch } from '../votes/verify-batch.ts';
 import { Backlog } from './backlog.ts';
 import type { CycleStats } from './cycle-stats.ts';
-import { runWithRecovery, type RecoveryDeps } from './failed-commit.ts';
+import { runTurnSafely, type FailedCommitDeps } from './failed-commit.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { Turn, TurnDeps } from './turn.ts';
 
@@ -46,7 +48,7 @@ export interface CycleDeps extends TurnDeps {
 
 export class Cycle {
   readonly stats: CycleStats;
-  readonly #deps: CycleDeps & RecoveryDeps;
+  readonly #deps: CycleDeps & FailedCommitDeps;
   readonly #backlog = new Backlog<ReceivedBatch>();
   readonly #wakeup = new Wakeup();
   /** When the turn in progress began; null between turns. */
@@ -133,7 +135,7 @@ export class Cycle {
       await this.#deps.ownership.settle();
       if (!this.#deps.isFresh()) continue;
       this.#turnSince = this.#deps.clock();
-      await runWithRecovery(this.#gather(), this.#deps);
+      await runTurnSafely(this.#gather(), this.#deps);
       this.#turnSince = null;
       const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
@@ -156,12 +158,12 @@ export class Cycle {
    * oldest of them, so a vote that arrived in time is never overtaken by its deadline.
    */
   #gather(): Turn {
-    const { clock, scheduler, unknownLimit, keyRings } = this.#deps;
+    const { clock, scheduler, throttle, keyRings } = this.#deps;
     const received = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
     const atMs = this.#backlog.oldestAtMs ?? clock();
-    unknownLimit.release();
-    const due = unknownLimit.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
-    this.stats.waitingUnknown = unknownLimit.waiting;
+    throttle.release();
+    const due = throttle.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
+    this.stats.waitingUnknown = throttle.waiting;
     return { keys: keyRings.current, received, due, atMs };
   }
 

@@ -15,18 +15,18 @@ import type { BatchPart } from '../votes/count-votes.ts';
 import { verifyBatch, type VerifiedBatch } from '../votes/verify-batch.ts';
 import { decideAndAct, runTurn, type Turn, type TurnDeps } from './turn.ts';
 
-export interface RecoveryDeps extends TurnDeps {
+export interface FailedCommitDeps extends TurnDeps {
   readonly reloadKeys: () => Promise<KeyRingSnapshot>;
 }
 
-export async function runWithRecovery(turn: Turn, deps: RecoveryDeps): Promise<void> {
+export async function runTurnSafely(turn: Turn, deps: FailedCommitDeps): Promise<void> {
   if (turn.received.length + turn.due.length === 0) return;
   try {
     await runTurn(turn, deps);
   } catch (error) {
     if (isDatabaseAway(error)) throw error;
     if (error instanceof RingSuperseded) {
-      await runWithRecovery({ ...turn, keys: await deps.reloadKeys() }, deps);
+      await runTurnSafely({ ...turn, keys: await deps.reloadKeys() }, deps);
     } else if (turn.received.length + turn.due.length > 1) await runOneByOne(turn, error, deps);
     else await setAside(turn, error, deps);
   }
@@ -36,16 +36,16 @@ export async function runWithRecovery(turn: Turn, deps: RecoveryDeps): Promise<v
 const isDatabaseAway = (error: unknown): boolean =>
   isTrustMonitorError(error, 'postgres.unavailable');
 
-async function runOneByOne(turn: Turn, error: unknown, deps: RecoveryDeps): Promise<void> {
+async function runOneByOne(turn: Turn, error: unknown, deps: FailedCommitDeps): Promise<void> {
   deps.log.warn({ err: error }, 'a turn is written in parts');
   for (const batch of turn.received) {
-    await runWithRecovery({ ...turn, received: [batch], due: [] }, deps);
+    await runTurnSafely({ ...turn, received: [batch], due: [] }, deps);
   }
-  for (const id of turn.due) await runWithRecovery({ ...turn, received: [], due: [id] }, deps);
+  for (const id of turn.due) await runTurnSafely({ ...turn, received: [], due: [id] }, deps);
 }
 
 /** For a turn with a single input. */
-async function setAside(turn: Turn, error: unknown, deps: RecoveryDeps): Promise<void> {
+async function setAside(turn: Turn, error: unknown, deps: FailedCommitDeps): Promise<void> {
   for (const id of turn.due) abandonRound(id, error, deps);
   for (const received of turn.received) {
     const batch = verifyBatch(received, turn.keys.ring);
@@ -56,7 +56,7 @@ async function setAside(turn: Turn, error: unknown, deps: RecoveryDeps): Promise
   }
 }
 
-function abandonRound(id: string, error: unknown, deps: RecoveryDeps): void {
+function abandonRound(id: string, error: unknown, deps: FailedCommitDeps): void {
   const { scheduler, stats, clock, log } = deps;
   stats.setAside += 1;
   const round = scheduler.get(id)?.state.round?.id;
@@ -66,7 +66,11 @@ function abandonRound(id: string, error: unknown, deps: RecoveryDeps): void {
 }
 
 /** Evidence is rejected only if the database accepts it neither with its votes nor without them. */
-async function storeByMonitor(turn: Turn, batch: VerifiedBatch, deps: RecoveryDeps): Promise<void> {
+async function storeByMonitor(
+  turn: Turn,
+  batch: VerifiedBatch,
+  deps: FailedCommitDeps,
+): Promise<void> {
   let isStored = true;
   for (const monitor of new Set(batch.opened.leaves.map(({ result }) => result.monitor))) {
     const store = (counts: boolean) => storePart(turn, batch, { monitor, counts }, deps);
@@ -79,7 +83,7 @@ async function storePart(
   turn: Turn,
   batch: VerifiedBatch,
   part: BatchPart,
-  deps: RecoveryDeps,
+  deps: FailedCommitDeps,
 ): Promise<boolean> {
   try {
     await decideAndAct({ ...turn, part }, [batch], deps);

@@ -1,12 +1,12 @@
 /** What other parts see of the decision loop. */
-import type { Guard } from '../rounds/round-members.ts';
+import type { Exclusions } from '../rounds/round-members.ts';
 import type { Brake } from './plug-ins.ts';
 import type { Cycle } from './cycle.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface DecisionLoop {
   readonly cycle: Cycle;
-  readonly quarantine: Pick<Guard, 'regions'>;
+  readonly quarantine: Pick<Exclusions, 'regions'>;
   /** Whether incidents are held back. */
   readonly brake: Brake;
   /** The monitors of the shards that are held. */

@@ -39,13 +39,13 @@ interface Handover {
   readonly done: () => void;
 }
 
-/** What a commit found to be no longer this coordinator's to decide. */
-export class OwnershipLost extends TrustMonitorError {
+/** A commit found that these have changed since the turn was decided. */
+export class StaleDecision extends TrustMonitorError {
   readonly shards: readonly number[];
   /** Monitors that moved to another shard, or whose incident was closed manually. */
   readonly monitors: readonly string[];
 
-  constructor({ shards = [], monitors = [] }: Partial<Pick<OwnershipLost, 'shards' | 'monitors'>>) {
+  constructor({ shards = [], monitors = [] }: Partial<Pick<StaleDecision, 'shards' | 'monitors'>>) {
     super('lease.lost', 'lost shards or monitors during the commit');
     this.shards = shards;
     this.monitors = monitors;
@@ -104,7 +104,7 @@ export class ShardOwnership {
   }
 
   /** Drops lost shards and monitors immediately, during a turn. */
-  shed({ shards, monitors }: OwnershipLost): void {
+  shed({ shards, monitors }: StaleDecision): void {
     for (const shard of shards) void this.#forget(shard);
     for (const id of monitors) this.#deps.scheduler.forget(id);
     // Monitors that are still ours are reloaded after the turn.

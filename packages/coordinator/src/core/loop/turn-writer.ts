@@ -14,7 +14,7 @@ import type { Decisions } from '../rounds/decisions.ts';
 import type { RingReference } from '../signing/sign-record.ts';
 import { commitTurn, type CommitDeps } from './commit.ts';
 import type { CycleStats } from './cycle-stats.ts';
-import { OwnershipLost, type ShardOwnership } from './shard-ownership.ts';
+import { StaleDecision, type ShardOwnership } from './shard-ownership.ts';
 
 const RETRY_MS = 500;
 /** Epochs start at 1, so a shard that is not held is reported as lost. */
@@ -49,8 +49,11 @@ export class TurnWriter {
     this.#stopping = true;
   }
 
-  /** Returns the decisions that were finally committed. Throws on a permanent error. */
-  async commit(decide: () => Decisions, { version, digest }: RingReference): Promise<Decisions> {
+  /** Returns the decisions that are in force, which may have needed no write. Throws on a permanent error. */
+  async decideAndCommit(
+    decide: () => Decisions,
+    { version, digest }: RingReference,
+  ): Promise<Decisions> {
     const { commit, reportKey, ownership } = this.#deps;
     const deps = { ...commit, ...reportKey.forRecords, ring: { version, digest } };
     // Retries keep the number even after shedding: an earlier attempt may have committed.
@@ -61,7 +64,7 @@ export class TurnWriter {
         if (decisions.mustBeWritten) await this.#commitOrWait(turn, decisions, deps);
         return decisions;
       } catch (error) {
-        if (!(error instanceof OwnershipLost)) throw error;
+        if (!(error instanceof StaleDecision)) throw error;
         this.#noteDatabase(false);
         ownership.shed(error);
       }

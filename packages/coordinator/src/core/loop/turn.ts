@@ -5,7 +5,8 @@
  * they saw, and send it in batches. In a later turn, their votes close the round. If that confirms an outage or a
  * recovery, the same commit stores the incident, signs its record, logs it and queues its alert.
  *
- * Nothing leaves the process before the commit, so a crash loses no more than open rounds.
+ * Nothing that rests on a vote leaves the process before the commit. A turn that only opens rounds writes nothing, so
+ * a crash loses no more than open rounds.
  */
 import { isProbed } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -16,9 +17,9 @@ import { Decisions } from '../rounds/decisions.ts';
 import type { About, Ask } from '../rounds/effects.ts';
 import { advanceMonitor } from '../rounds/advance-monitor.ts';
 import { newRoundId } from '../rounds/round-id.ts';
-import type { Guard, Lender } from '../rounds/round-members.ts';
+import type { Exclusions, SecondOpinionSource } from '../rounds/round-members.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
-import type { UnknownLimit } from '../rounds/undecided-throttle.ts';
+import type { UndecidedThrottle } from '../rounds/undecided-throttle.ts';
 import { countVotes, type BatchPart } from '../votes/count-votes.ts';
 import type { ReceiptSender } from '../votes/receipt-sender.ts';
 import {
@@ -45,16 +46,16 @@ export interface Turn {
 
 export interface TurnDeps {
   readonly scheduler: Scheduler;
-  readonly unknownLimit: UnknownLimit;
+  readonly throttle: UndecidedThrottle;
   readonly ownership: Pick<ShardOwnership, 'holds'>;
   readonly writer: TurnWriter;
   readonly jobs: Pick<JobSender, 'send'>;
   readonly receipts: ReceiptSender;
   /** Null if the network has no key for heartbeats. */
   readonly heartbeats: HeartbeatVoter | null;
-  readonly quarantine: Guard;
+  readonly exclusions: Exclusions;
   readonly brake: Brake;
-  readonly secondOpinions: Lender;
+  readonly secondOpinions: SecondOpinionSource;
   /** Shows a turn's decisions to the features that follow them, once they are in force. */
   readonly onDecided: (decisions: Decisions) => void;
   readonly stats: CycleStats;
@@ -73,7 +74,10 @@ export async function decideAndAct(
   batches: readonly CheckedBatch[],
   deps: TurnDeps,
 ): Promise<void> {
-  const decisions = await deps.writer.commit(() => decide(turn, batches, deps), turn.keys.ring);
+  const decisions = await deps.writer.decideAndCommit(
+    () => decide(turn, batches, deps),
+    turn.keys.ring,
+  );
   adoptStates(decisions, turn, deps);
   sendJobs(decisions, deps);
   countTurn(deps.stats, decisions, deps.clock());
@@ -82,8 +86,8 @@ export async function decideAndAct(
 
 /** Votes go first: one that arrived before its deadline counts even if the turn runs later. */
 function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): Decisions {
-  const { scheduler, ownership, brake, quarantine: guard, secondOpinions: lender } = deps;
-  const rules = { scheduler, guard, lender, enrolled: turn.keys.members, newRoundId };
+  const { scheduler, ownership, brake, exclusions, secondOpinions } = deps;
+  const rules = { scheduler, exclusions, secondOpinions, enrolled: turn.keys.members, newRoundId };
   const isOurs = (batch: CheckedBatch): batch is VerifiedBatch =>
     batch.accepted && ownership.holds(batch);
 
@@ -96,7 +100,7 @@ function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): D
 function adoptStates(decisions: Decisions, { due }: Turn, deps: TurnDeps): void {
   for (const [id, progress] of decisions.states) deps.scheduler.adopt(id, progress);
   deps.scheduler.reschedule(due.filter((id) => !decisions.states.has(id)));
-  deps.unknownLimit.note(decisions);
+  deps.throttle.note(decisions);
 }
 
 /** Agents get theirs over NATS. A heartbeat cannot be probed, so the coordinator votes on it. */

@@ -2,7 +2,7 @@
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import { spareIdAt, type Excluded } from '@trustmonitor/quorum';
 import type { Decisions } from './decisions.ts';
-import { regionsFor, type Guard, type Lender } from './round-members.ts';
+import { chooseRegions, type Exclusions, type SecondOpinionSource } from './round-members.ts';
 import { missedTicks, nextTick } from './schedule.ts';
 import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
@@ -10,8 +10,8 @@ export interface RoundDeps {
   readonly scheduler: Pick<Scheduler, 'get' | 'roomForEarly' | 'slotMs'>;
   /** The regions in the key ring. */
   readonly enrolled: readonly Member[];
-  readonly guard: Guard;
-  readonly lender?: Lender | undefined;
+  readonly exclusions: Exclusions;
+  readonly secondOpinions?: SecondOpinionSource | undefined;
   readonly newRoundId: (atMs: number) => Uuid7;
 }
 
@@ -41,16 +41,16 @@ function passTime(
 ): void {
   const { opinion } = scheduled;
   if (opinion !== undefined && opinion.at <= nowMs) decisions.apply(scheduled, opinion);
-  const spare = offerSpareId(decisions, scheduled, nowMs, deps);
+  const spare = prepareConfirmingRound(decisions, scheduled, nowMs, deps);
   decisions.apply(scheduled, { type: 'time', at: nowMs, ...spare });
 }
 
-/** A late round gets an id with which to ask for the next one ahead, unless too many are late. */
-function offerSpareId(
+/** While a target hangs, the confirming round is asked before this one closes, and needs its id now. */
+function prepareConfirmingRound(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
   nowMs: number,
-  { scheduler, enrolled, guard, newRoundId }: RoundDeps,
+  { scheduler, enrolled, exclusions, newRoundId }: RoundDeps,
 ): Excluded & { spare?: Uuid7 } {
   const { state } = decisions.read(scheduled);
   const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
@@ -59,7 +59,7 @@ function offerSpareId(
     if (decisions.askedEarly + 1 > scheduler.roomForEarly) return {};
     decisions.askedEarly += 1;
   }
-  const { quarantined, drained } = regionsFor(scheduled.definition, enrolled, guard);
+  const { quarantined, drained } = chooseRegions(scheduled.definition, enrolled, exclusions);
   return { spare: newRoundId(idAt), quarantined, drained };
 }
 
@@ -82,13 +82,13 @@ function openRound(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
   nowMs: number,
-  { enrolled, guard, lender, newRoundId }: RoundDeps,
+  { enrolled, exclusions, secondOpinions, newRoundId }: RoundDeps,
 ): void {
   const { definition } = scheduled;
-  const regions = regionsFor(definition, enrolled, guard);
+  const regions = chooseRegions(definition, enrolled, exclusions);
   // The engine's time may be ahead of a clock that was set back; the id must match it.
   const at = Math.max(nowMs, decisions.read(scheduled).state.clock);
   const round = newRoundId(at);
-  const borrowed = lender?.borrowedFor(definition);
+  const borrowed = secondOpinions?.borrowedFor(definition);
   decisions.apply(scheduled, { type: 'round.due', at, round, borrowed, ...regions });
 }

@@ -2,14 +2,18 @@
  * What one turn of the loop decides. Due times (`advance-monitor.ts`) and votes (`votes/count-votes.ts`) go as events
  * to the quorum engine, a pure function in `packages/quorum`, which answers with effects:
  *
- *     a round is due                        -> ask: one region in turn, or all of them
- *     that region votes down                -> ask the others, in the same round
- *     a quorum of voting groups agrees      -> round.closed: down, or up
- *     they disagree, or too few vote        -> round.closed: partial, or unknown
- *     enough rounds in a row agree          -> incident: open, update or resolve
+ *     a round is due                   -> ask one region, in turn (or all, if the monitor says so)
+ *     that region votes up             -> the round closes: up
+ *     it votes down, or is late        -> ask the others, in the same round
+ *     a quorum of groups votes down    -> the round closes: down
+ *     fewer than a quorum vote         -> unknown
+ *     otherwise, if any vote is down   -> partial
+ *     otherwise                        -> up, or degraded if most are slow
+ *     enough rounds in a row agree     -> an incident opens, is updated or is resolved
  *
- * The monitor's policy sets the quorum and the number of rounds: a majority and two, by default. The quorum is
- * calculated from all of the round's members, so a silent region is never a vote for down.
+ * A voting group is a set of regions with one vote. By default, a quorum is a majority of all groups, so silence
+ * never counts as down; `partial` opens no incident; and a change takes two rounds that span 5 seconds, or more if the
+ * monitor flaps. The rules are in the engine's `decide-round.ts` and `confirm-change.ts`.
  *
  * Nothing outside this object changes until `loop/commit.ts` has written it.
  */
@@ -62,7 +66,7 @@ export class Decisions {
 
   /** Scheduled times of the ticks that opened a round. */
   readonly ticks: number[] = [];
-  /** How many late rounds began to ask for more. */
+  /** How many late rounds began to ask early: see `hasAskedEarly`. */
   askedEarly = 0;
   /** Votes that an agent sent again, or that belong to no open round of their monitor. */
   readonly repeats: { readonly agent: string; readonly atMs: number }[] = [];
@@ -75,10 +79,10 @@ export class Decisions {
     skippedRounds: 0,
   };
   /** Since when incidents have needed an extra round (see `fleet/brake/`); null if they do not. */
-  readonly heldSinceMs: number | null;
+  readonly brakeSinceMs: number | null;
 
-  constructor(heldSinceMs: number | null = null) {
-    this.heldSinceMs = heldSinceMs;
+  constructor(brakeSinceMs: number | null = null) {
+    this.brakeSinceMs = brakeSinceMs;
   }
 
   /** Whether there is anything that must be durable before it is acted on. */
@@ -89,8 +93,8 @@ export class Decisions {
   /** Runs one event through the quorum engine, and keeps the new state and the effects. */
   apply(scheduled: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
     const { state: before, nextTickAt, heard } = this.read(scheduled);
-    // Agents' canaries are irrelevant to heartbeat monitors.
-    const heldSince = isProbed(scheduled.definition.check) ? this.heldSinceMs : null;
+    // The brake has agents test their own connection again, which says nothing about a heartbeat.
+    const heldSince = isProbed(scheduled.definition.check) ? this.brakeSinceMs : null;
     const { state, effects } = step(before, event, heldSince);
     const isSameRound = state.round !== null && roundOf(before, state.round.id) !== undefined;
     this.write(scheduled, {

@@ -22,7 +22,7 @@ export function isFromOutside({ failure }: Result, check: CheckDefinition): bool
   return host !== undefined && isIP(host) === 0 && !isPublicName(host);
 }
 
-/** Where the server's own agent finds the target. Of another agent, only an error that a private address answered. */
+/** Whether the target's address is private. Agents other than the server's own count only if it returned an HTTP error. */
 export function readFinding(
   { region, outcome, response }: Result,
   check: CheckDefinition,

@@ -1,10 +1,10 @@
-/** Who takes part in a round: the enrolled regions that can run the check, and borrowed places. */
+/** Who takes part in a round: the enrolled regions that can run the check, and outside places that give a second opinion. */
 import type { CheckDefinition, Member, Monitor, Uuid7 } from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
 import { listMembers } from './scheduler.ts';
 
 /** Excludes regions from rounds and votes from counting. */
-export interface Guard {
+export interface Exclusions {
   /** Quarantined regions, used only if a round cannot do without them. */
   readonly regions: ReadonlySet<string>;
   /** Drained regions, never used however few others remain. */
@@ -17,23 +17,23 @@ export interface Guard {
   isProbation(round: Uuid7): boolean;
 }
 
-export interface Lender {
+export interface SecondOpinionSource {
   /** The places that may verify the monitor's failures and recoveries. */
   borrowedFor(monitor: Monitor): Borrowed | undefined;
 }
 
 /** A new round's members, and those of them that are not to be asked. */
-export function regionsFor(
+export function chooseRegions(
   monitor: Monitor,
   enrolled: readonly Member[],
-  guard: Guard,
+  exclusions: Exclusions,
 ): { members: Member[]; quarantined: string[]; drained: string[] } {
-  const unaware = guard.unaware?.(monitor.check) ?? [];
-  const unable = new Set([...(guard.unable?.(monitor.check) ?? []), ...unaware]);
+  const unaware = exclusions.unaware?.(monitor.check) ?? [];
+  const unable = new Set([...(exclusions.unable?.(monitor.check) ?? []), ...unaware]);
   return {
     members: ableAmong(listMembers(monitor, enrolled), unable),
-    quarantined: [...guard.regions],
-    drained: [...guard.drained, ...unaware],
+    quarantined: [...exclusions.regions],
+    drained: [...exclusions.drained, ...unaware],
   };
 }
 

@@ -36,11 +36,11 @@ const URGENT_PER_SECOND = 500;
 /** Long enough for regions 100 ms further away to get their votes into the record. */
 const LINGER_MS = 400;
 
-/** After a failure has passed, until it is clear whether many requests fail. */
+/** Extra checks in an interval after a brief failure, to find out whether many requests fail. */
 const LOOKS_PER_INTERVAL = 6;
 const SHORTEST_LOOK_MS = 1_000;
 
-/** How many late rounds may ask for more at a time. Overloaded agents are late too, and must not get triple the jobs. */
+/** How many rounds may have asked early at a time. Overloaded agents are late too, and must not get triple the jobs. */
 const MOST_EARLY = 200;
 const MOST_EARLY_SHARE = 0.01;
 
@@ -59,7 +59,7 @@ export interface ScheduledMonitor {
   readonly state: MonitorState;
   /** Attempts that were received in the open round and those asked ahead of it. */
   readonly heard: ReadonlySet<string>;
-  /** What borrowed places said about the open round, until a turn takes it. */
+  /** The second opinion on the open round, until a turn takes it. */
   readonly opinion?: Extract<EngineEvent, { type: 'opinion' }>;
 }
 
@@ -107,7 +107,7 @@ export class Scheduler {
     return this.#census;
   }
 
-  /** How many more late rounds may ask for more. */
+  /** How many more late rounds may ask early. */
   get roomForEarly(): number {
     return Math.max(MOST_EARLY, this.size * MOST_EARLY_SHARE) - this.#early;
   }
@@ -193,11 +193,11 @@ export class Scheduler {
     for (const [id, scheduled] of this.#monitors) if (scheduled.shard === shard) this.forget(id);
   }
 
-  /** Adopts what a cycle decided; called only after it is committed. */
+  /** Adopts what a turn decided; called only after it is committed. */
   adopt(id: string, { state, nextTickAt, heard }: MonitorProgress): void {
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
-    // Twice a round: a spread copy is larger and slower.
+    // A hot path: listing the fields is faster than spreading them.
     const { definition, revision, checkDigest, shard, secrets, opinion } = scheduled;
     const next = { definition, revision, checkDigest, shard, secrets, nextTickAt, state, heard };
     const isAwaited = opinion !== undefined && opinion.round === state.round?.id;
@@ -227,7 +227,7 @@ export class Scheduler {
     this.#set(id, { ...scheduled, nextTickAt: Math.min(scheduled.nextTickAt, nowMs) });
   }
 
-  /** Puts monitors back on the timer that a cycle took from it. */
+  /** Puts monitors back on the timer that a turn took from it. */
   reschedule(ids: Iterable<string>): void {
     for (const id of ids) {
       const scheduled = this.#monitors.get(id);
@@ -252,7 +252,10 @@ export class Scheduler {
   }
 }
 
-/** Whether the open round was late and has asked for more. */
+/**
+ * When the first region is unusually late, a round does not wait for its timeout. It asks the other regions early
+ * (`hedged`), and may then ask for the confirming round too (`ahead`): see `packages/quorum/src/overlap.ts`.
+ */
 export function hasAskedEarly({ round }: MonitorState): boolean {
   return round !== null && (round.hedged !== undefined || round.ahead !== undefined);
 }

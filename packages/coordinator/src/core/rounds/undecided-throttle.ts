@@ -27,7 +27,7 @@ interface Turn {
   readonly results: readonly { readonly result: Pick<Result, 'final' | 'failure'> }[];
 }
 
-export class UnknownLimit {
+export class UndecidedThrottle {
   readonly #scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>;
   readonly #open = new Set<string>();
   readonly #waiting = new Set<string>();

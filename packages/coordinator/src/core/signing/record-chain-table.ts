@@ -1,4 +1,7 @@
-/** Records that wait for the date to be confirmed. Whoever changes them holds their incident's lock. */
+/**
+ * An incident's chain of records. After a jump of the date, new records are held: stored apart, and kept out of the log
+ * until the date is confirmed. Callers hold the incident's lock.
+ */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';

@@ -1,4 +1,7 @@
-/** Builds the signed statement of an incident step from the stored votes. */
+/**
+ * Builds the signed statement of an incident step from the stored votes. Its fields are defined in
+ * `packages/protocol/src/evidence/record.ts`, and a new one needs a new format (`evidence-formats.ts` there).
+ */
 import { signRecord as signStatement, type Signer } from '@trustmonitor/evidence';
 import {
   INCIDENT_PREDICATE_TYPE,

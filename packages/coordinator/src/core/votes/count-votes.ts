@@ -3,14 +3,14 @@ import { isCutShort, isCutShortInV1, type OpenedBatch } from '@trustmonitor/evid
 import { isOneOff, type Result } from '@trustmonitor/protocol';
 import { roundOf } from '@trustmonitor/quorum';
 import type { Decisions } from '../rounds/decisions.ts';
-import type { Guard } from '../rounds/round-members.ts';
+import type { Exclusions } from '../rounds/round-members.ts';
 import type { ScheduledMonitor, Scheduler } from '../rounds/scheduler.ts';
 import { isTimely, readVote } from './read-vote.ts';
 import type { VerifiedBatch } from './verify-batch.ts';
 
 export interface VoteDeps {
   readonly scheduler: Pick<Scheduler, 'get'>;
-  readonly guard: Pick<Guard, 'isProbation'>;
+  readonly exclusions: Pick<Exclusions, 'isProbation'>;
 }
 
 /** Selects all of a batch's results or one monitor's, and whether they may vote. */
@@ -58,7 +58,7 @@ function countVote(
   decisions: Decisions,
   result: Result,
   { opened, arrivedAtMs }: Batch,
-  { scheduler, guard }: VoteDeps,
+  { scheduler, exclusions }: VoteDeps,
   mayCount: boolean,
 ): boolean {
   const refuse = (reason: 'duplicate' | 'foreign' | 'late' | 'skewed'): false => {
@@ -68,7 +68,7 @@ function countVote(
     return false;
   };
   // One-off checks and probation rounds never affect a verdict.
-  if (isOneOff(result) || guard.isProbation(result.round)) return false;
+  if (isOneOff(result) || exclusions.isProbation(result.round)) return false;
   const scheduled = scheduler.get(result.monitor);
   const isNew = scheduled === undefined || noteAttempt(decisions, scheduled, result);
   if (!mayCount || !result.final) return false;

@@ -3,7 +3,7 @@ import { sendReceipt, type Bus } from '@trustmonitor/bus';
 import type { OpenedBatch } from '@trustmonitor/evidence';
 import { PUSH, type Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import { isFinal, type CheckedBatch } from './verify-batch.ts';
+import { isPermanent, type CheckedBatch } from './verify-batch.ts';
 import { committed, refused, refusedUnopened } from './receipts.ts';
 import { observeRejection, type Observation } from './agent-conduct.ts';
 
@@ -42,7 +42,7 @@ export class ReceiptSender {
     const { received, error } = batch;
     stats.refusedBatches += 1;
     log.warn({ agent: received.agent, code: error.code, err: error }, 'batch refused');
-    if (!isFinal(error)) return [];
+    if (!isPermanent(error)) return [];
     onSeen([observeRejection(received, error)]);
     return refusedUnopened(received.agent, received.message, error) ?? [];
   }

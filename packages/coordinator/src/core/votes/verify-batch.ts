@@ -12,7 +12,7 @@ import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 export interface ReceivedBatch {
   /** The publisher that the broker authorised, taken from the subject. */
   readonly agent: string;
-  /** The shard it was sent to, as specified by its jobs (`answerShard`). */
+  /** The shard it was sent to, as specified by its jobs (`chooseResultShard`). */
   readonly shard: number;
   readonly message: Uint8Array;
   readonly arrivedAtMs: number;
@@ -37,7 +37,7 @@ export type CheckedBatch = VerifiedBatch | RejectedBatch;
 
 /**
  * Verifies one batch: signature, canonical bytes, tree head, and each result against the signing
- * key. See `isFinal` for how rejections are handled.
+ * key. See `isPermanent` for how rejections are handled.
  *
  * Freshness is checked later against the result's round. Duplicates are caught by the engine and
  * the table's primary key.
@@ -81,6 +81,6 @@ function requireSender(opened: OpenedBatch, sender: string): void {
  * and a newer message version is readable after an upgrade, so those batches stay in the agent's
  * spool.
  */
-export function isFinal(error: TrustMonitorError): boolean {
+export function isPermanent(error: TrustMonitorError): boolean {
   return error.code !== 'key.unknown' && error.code !== 'message.version';
 }

@@ -16,7 +16,7 @@ const toEpochs = (rows: readonly EpochRow[]): Map<number, number> =>
  * Takes the free shards among these, each with a new epoch.
  *
  * A shard locked by a deciding transaction is skipped, since waiting could outlast a lease. `for
- * update` conflicts with `holdShards`; a renewal changes no key, and does not.
+ * update` conflicts with `lockOwnedShards`; a renewal changes no key, and does not.
  */
 export async function takeShards(
   db: Queryable,
@@ -54,7 +54,7 @@ export async function releaseShards(
 }
 
 /** Returns the shards still held under these epochs, and locks them until the transaction ends. */
-export async function holdShards(
+export async function lockOwnedShards(
   tx: Queryable,
   owner: string,
   epochs: Epochs,

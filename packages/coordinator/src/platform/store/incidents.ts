@@ -192,7 +192,7 @@ export async function lockOpenIncidents(tx: Queryable, monitors: readonly string
  * Locks these incidents so that they cannot be closed until the transaction ends. Returns the
  * monitors of those already closed. Unknown ids are ignored.
  */
-export async function holdIncidents(tx: Queryable, ids: readonly Uuid7[]): Promise<string[]> {
+export async function lockAndFindClosed(tx: Queryable, ids: readonly Uuid7[]): Promise<string[]> {
   if (ids.length === 0) return [];
   const { rows } = await tx.query<{ monitor: string; is_open: boolean }>(
     `select monitor, resolved_at is null as is_open from incident

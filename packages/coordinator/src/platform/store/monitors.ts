@@ -238,7 +238,7 @@ export async function lockMonitors(
  * Returns the shard of each given monitor that is active. They cannot be paused, deleted or moved
  * until the transaction ends.
  */
-export async function holdMonitors(
+export async function lockScheduledMonitors(
   tx: Queryable,
   ids: readonly string[],
 ): Promise<Map<string, number>> {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerShard, holdMs } from '../../../src/core/jobs/dispatch.ts';
+import { chooseResultShard, holdMs } from '../../../src/core/jobs/dispatch.ts';
 
 test.each([
   ['primary', [5, 3, 9], 3],
@@ -10,14 +10,18 @@ test.each([
   'the result of a %s job in shard 5, with %j held, goes to shard %i',
   (phase, held, shard) => {
     expect(
-      answerShard({ phase }, { shard: 5, state: { pastRounds: ['earlier'], unknown: null } }, held),
+      chooseResultShard(
+        { phase },
+        { shard: 5, state: { pastRounds: ['earlier'], unknown: null } },
+        held,
+      ),
     ).toBe(shard);
   },
 );
 
 test('first rounds share a batch, although they ask every region', () => {
   const first = { shard: 5, state: { pastRounds: [], unknown: null } };
-  expect(answerShard({ phase: 'verify' }, first, [5, 3, 9])).toBe(3);
+  expect(chooseResultShard({ phase: 'verify' }, first, [5, 3, 9])).toBe(3);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from 'vitest';
-import { UnknownLimit } from '../../../src/core/rounds/undecided-throttle.ts';
+import { UndecidedThrottle } from '../../../src/core/rounds/undecided-throttle.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { T0, roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 
@@ -8,12 +8,12 @@ const LEAST = 100;
 
 let scheduled: Map<string, ScheduledMonitor>;
 let due: string[];
-let limit: UnknownLimit;
+let limit: UndecidedThrottle;
 
 beforeEach(() => {
   scheduled = new Map(NAMES.map((id) => [id, scheduledMonitor(id)]));
   due = [];
-  limit = new UnknownLimit({
+  limit = new UndecidedThrottle({
     get: (id) => scheduled.get(id),
     get size() {
       return scheduled.size;

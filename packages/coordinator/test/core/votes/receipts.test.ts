@@ -61,14 +61,14 @@ describe('a batch that could not be opened', () => {
 });
 
 test('a batch that was sent again before its receipt is logged once', () => {
-  const guard = {
+  const exclusions = {
     regions: new Set<string>(),
     drained: new Set<string>(),
     isProbation: () => false,
   };
   const decisions = new Decisions();
   for (const arrivedAtMs of [0, 2_000]) {
-    countVotes(decisions, { opened, shard: 0, arrivedAtMs }, { scheduler: new Map(), guard });
+    countVotes(decisions, { opened, shard: 0, arrivedAtMs }, { scheduler: new Map(), exclusions });
   }
   expect(decisions.batchHeads.map(({ digest }) => digest)).toEqual([sealed.digest]);
 });

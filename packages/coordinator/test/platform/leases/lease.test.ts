@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { deregister, evictNamesakes } from '../../../src/platform/leases/coordinators-table.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import {
-  holdShards,
+  lockOwnedShards,
   noteTurn,
   releaseShards,
   takeShards,
@@ -20,7 +20,7 @@ const take = (db: typeof first, owner: string, ...shards: number[]) =>
 const renewAs = (db: typeof first, id: string) =>
   renew(db, { id, name: id }, 'there', TTL_SECONDS, TTL_SECONDS / 2);
 const held = (db: typeof first, owner: string, epochs: ReadonlyMap<number, number>) =>
-  db.transaction(async (tx) => [...(await holdShards(tx, owner, epochs))]);
+  db.transaction(async (tx) => [...(await lockOwnedShards(tx, owner, epochs))]);
 /** Expires these leases. */
 const expire = (...shards: number[]) =>
   first.query(`update shard set expires_at = now() where id = any($1::smallint[])`, [shards]);
@@ -57,7 +57,7 @@ test('a takeover skips a locked shard, and a renewal does not wait for it', asyn
   const a = await take(first, 'a', 7);
   await expire(7);
   await first.transaction(async (tx) => {
-    expect([...(await holdShards(tx, 'a', a))]).toEqual([7]);
+    expect([...(await lockOwnedShards(tx, 'a', a))]).toEqual([7]);
     expect((await take(second, 'b', 7)).size).toBe(0);
     expect((await renewAs(second, 'a')).owned.has(7)).toBe(true);
   });
@@ -72,7 +72,7 @@ test('the transaction of a paused coordinator is aborted and rolled back', async
   await store.database.query('create table if not exists written (by_whom text)');
   await expire(8);
   const writing = paused.transaction(async (tx) => {
-    await holdShards(tx, 'paused', epochs);
+    await lockOwnedShards(tx, 'paused', epochs);
     await tx.query("insert into written values ('paused')");
     // The takeover succeeds only after the server's idle timeout.
     while ((await take(second, 'b', 8)).size === 0);

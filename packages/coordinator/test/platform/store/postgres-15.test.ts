@@ -10,7 +10,7 @@ import { afterAll, expect, test } from 'vitest';
 import { insertOutbox, claimOutbox } from '../../../src/alerting/channels/outbox-table.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
-import { holdShards, noteTurn, takeShards } from '../../../src/platform/leases/lease-table.ts';
+import { lockOwnedShards, noteTurn, takeShards } from '../../../src/platform/leases/lease-table.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';
 import {
@@ -62,7 +62,7 @@ async function writeAll(database: Database): Promise<void> {
     live: [{ id: 'me', broker: 'there' }],
   });
   await database.transaction(async (tx) => {
-    expect([...(await holdShards(tx, 'me', epochs))]).toEqual([0, 3]);
+    expect([...(await lockOwnedShards(tx, 'me', epochs))]).toEqual([0, 3]);
     expect(await noteTurn(tx, 'me', 1)).toBe(true);
     await insertBatches(tx, [batch]);
     await insertResults(tx, rows);

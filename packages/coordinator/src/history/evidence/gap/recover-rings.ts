@@ -20,7 +20,7 @@ import { askForRing } from './ask-witness.ts';
 import { insertRecoveredRing } from '../log/gap-table.ts';
 import { openRing, type RingCopy } from './sealed-ring.ts';
 
-export interface RecoveryDeps extends TaskDeps {
+export interface FailedCommitDeps extends TaskDeps {
   readonly bus: Bus;
   readonly keyRings: KeyRings;
   readonly secretBox: SecretBox;
@@ -31,7 +31,7 @@ interface Recovered extends RingCopy {
 }
 
 /** Only for an agent that announces `RINGS_ABILITY`. Returns whether it answered. */
-export async function recoverRings(agent: string, deps: RecoveryDeps): Promise<boolean> {
+export async function recoverRings(agent: string, deps: FailedCommitDeps): Promise<boolean> {
   const { bus, database, keyRings, secretBox } = deps;
   const own = keyRings.ring;
   const found: Recovered[] = [];
@@ -55,7 +55,7 @@ function successor(
   { envelope }: RingCopy,
   previous: TrustedKeyRing,
   own: TrustedKeyRing,
-  { keyRings, clock, log }: RecoveryDeps,
+  { keyRings, clock, log }: FailedCommitDeps,
 ): TrustedKeyRing | null {
   let why = 'it ends a key of the backup, whose successor is lost';
   try {
@@ -82,7 +82,7 @@ function keepsOwnKeys(own: TrustedKeyRing, next: TrustedKeyRing, now: string): b
 }
 
 /** Another witness may have given some of them meanwhile. */
-async function adopt(tx: Queryable, found: readonly Recovered[], deps: RecoveryDeps) {
+async function adopt(tx: Queryable, found: readonly Recovered[], deps: FailedCommitDeps) {
   const { keyRings, clock, log } = deps;
   const { ring: before } = await lockKeyRings(tx, keyRings);
   const lacking = found.filter(({ ring }) => ring.version > before.version);

@@ -4,16 +4,16 @@ import { isTrustMonitorError, ringsKept, type SealedRing } from '@trustmonitor/p
 import type { KeyRingSnapshot } from '../../../core/keys/keyrings.ts';
 import { keyRingEvidenceOf } from '../evidence.ts';
 import { askForRing } from './ask-witness.ts';
-import { recoverRings, type RecoveryDeps } from './recover-rings.ts';
+import { recoverRings, type FailedCommitDeps } from './recover-rings.ts';
 import { sealRing } from './sealed-ring.ts';
 
 export class RingSender {
-  readonly #deps: RecoveryDeps;
+  readonly #deps: FailedCommitDeps;
   /** The newest version that each witness says it has. */
   readonly #confirmed = new Map<string, number>();
   #isBusy = false;
 
-  constructor(deps: RecoveryDeps) {
+  constructor(deps: FailedCommitDeps) {
     this.#deps = deps;
   }
 

@@ -23,7 +23,7 @@ import type { Witness } from '../log/witnesses.ts';
 import { askForPage } from './ask-witness.ts';
 import { selectNoteCosignedBy, selectRecordsBetween } from '../log/gap-table.ts';
 import { recallMembers, sealMembers, type MembersDeps } from './members.ts';
-import { recoverRings, type RecoveryDeps } from './recover-rings.ts';
+import { recoverRings, type FailedCommitDeps } from './recover-rings.ts';
 import { RingSender } from './ring-sender.ts';
 import { sealRecord } from './sealed-record.ts';
 
@@ -33,7 +33,7 @@ const SHOW_EVERY_MS = 10_000;
 /** Half of the broker's limit. */
 const RINGS_MESSAGE_BYTES = 512 * 1_024;
 
-export interface TailDeps extends RecoveryDeps, Pick<MembersDeps, 'enrolment'> {
+export interface TailDeps extends FailedCommitDeps, Pick<MembersDeps, 'enrolment'> {
   readonly roster: Pick<AgentRoster, 'announces' | 'isAlive'>;
 }
 
