@@ -1,7 +1,7 @@
 // The tables of docs/configuration.md, from the descriptions of settings.
 import { AGENT_SETTINGS } from '../../packages/agent/dist/config.js';
 import { COMMAND_SETTINGS } from '../../packages/cli/dist/platform/setting-list.js';
-import { COORDINATOR_SETTINGS } from '../../packages/coordinator/dist/platform/settings.js';
+import { COORDINATOR_SETTINGS } from '../../packages/coordinator/dist/platform/settings-and-defaults.js';
 import { code, tableOf } from './markdown.mjs';
 
 const rowOf = ([name, { what, fallback, unset = '' }]) => [

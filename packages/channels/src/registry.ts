@@ -1,4 +1,4 @@
-/** Channel types. To add one, add a file to this folder and a line here, and describe its fields in `packages/protocol/src/channels/`. */
+/** Channel types. To add one, add a file to this folder and a line here, and describe its fields in `packages/protocol/src/channel-definitions/`. */
 import type { OutboundClient } from '@trustmonitor/outbound';
 import { TrustMonitorError, type ChannelType, type OpenedChannel } from '@trustmonitor/protocol';
 import { deliverAlertmanager } from './alertmanager.ts';

@@ -13,7 +13,7 @@ import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainPoller } from './fleet/drains/poller.ts';
 import { openDecisionLoop } from './decision-loop.ts';
-import type { DecisionLoop } from './core/loop/running-loop.ts';
+import type { DecisionLoop } from './core/loop/loop-view.ts';
 import { openFoundations, launch, type Foundations } from './foundations.ts';
 import { LeaderTasks, type LeaderTask } from './platform/leases/leader-tasks.ts';
 import { GateStats } from './publishing/deploy-gate/stats.ts';

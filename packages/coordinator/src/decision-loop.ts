@@ -24,7 +24,7 @@ import { QuarantineManager, type QuarantineDeps } from './fleet/quarantine/manag
 import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
 import { JobSender, type JobSenderDeps } from './core/jobs/job-sender.ts';
 import { newRoundId } from './core/rounds/round-id.ts';
-import type { DecisionLoop } from './core/loop/running-loop.ts';
+import type { DecisionLoop } from './core/loop/loop-view.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';

@@ -5,5 +5,5 @@ export {
   type CoordinatorDown,
 } from './alerting/self-monitoring/notices/coordinator-down.ts';
 export { startCoordinator, type RunningCoordinator } from './coordinator.ts';
-export { COORDINATOR_SETTINGS, type SettingDescription } from './platform/settings.ts';
+export { COORDINATOR_SETTINGS, type SettingDescription } from './platform/settings-and-defaults.ts';
 export { ensureSharedSecrets, type SharedSecretFiles } from './platform/runtime/shared-secrets.ts';

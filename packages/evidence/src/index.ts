@@ -79,7 +79,7 @@ export {
 } from './record/statement.ts';
 export { isSlow } from './record/slow.ts';
 export { isCutShort, isCutShortInV1 } from './record/whole-time.ts';
-export { MAX_CLOCK_SKEW_MS, MAX_UNSEEN_MS, isFresh } from './record/fresh.ts';
+export { MAX_CLOCK_SKEW_MS, MAX_UNSEEN_MS, isFresh } from './record/clock-skew-limit.ts';
 export {
   buildInclusionFor,
   proveVote,

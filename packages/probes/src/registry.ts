@@ -1,4 +1,4 @@
-/** The probe for each check type. A new type needs a file and a line here, and its description in `packages/protocol/src/checks/`. */
+/** The probe for each check type. A new type needs a file and a line here, and its description in `packages/protocol/src/check-definitions/`. */
 import type { CheckDefinition, CheckType } from '@trustmonitor/protocol';
 import { attempt } from './attempt.ts';
 import { probeBrowser } from './checks/browser.ts';

@@ -4,9 +4,9 @@ export * from './messages/index.ts';
 
 export * from './assertions/assertion-grammar.ts';
 export * from './messages/borrowed.ts';
-export * from './channels/channel.ts';
-export { CHANNEL_KINDS } from './channels/index.ts';
-export * from './checks/check.ts';
+export * from './channel-definitions/channel.ts';
+export { CHANNEL_KINDS } from './channel-definitions/index.ts';
+export * from './check-definitions/check.ts';
 export * from './monitors/dependencies.ts';
 export * from './values/duration.ts';
 export * from './votes/failure.ts';
@@ -19,7 +19,7 @@ export {
   MONITOR_FIELDS,
   usesField,
   type MonitorField,
-} from './monitors/monitor-fields.ts';
+} from './monitors/fields-and-defaults.ts';
 export {
   MonitorDefaults,
   MonitorInput,
@@ -45,7 +45,7 @@ export * from './monitors/shards.ts';
 export * from './parsing/settings.ts';
 export * from './resources/slo.ts';
 export * from './values/slug.ts';
-export { looksSecret, secretFieldsIn, secretPartsOf } from './checks/looks-secret.ts';
+export { looksSecret, secretFieldsIn, secretPartsOf } from './check-definitions/looks-secret.ts';
 export * from './resources/status-page.ts';
 export * from './resources/status-update.ts';
 export * from './api/weekly-digest.ts';
@@ -96,8 +96,8 @@ export {
   SentText,
   TlsSettings,
   TlsVersion,
-} from './checks/common.ts';
-export { firstPageOf } from './checks/browser.ts';
+} from './check-definitions/common.ts';
+export { firstPageOf } from './check-definitions/browser.ts';
 export {
   ARIA_ROLES,
   BROWSER_ACTIONS,
@@ -108,30 +108,35 @@ export {
   type BrowserStep,
   type BrowserStepInput,
   type Locator,
-} from './checks/browser-schema.ts';
+} from './check-definitions/browser-schema.ts';
 export {
   actionOf,
   browserStepName,
   browserStepsOf,
   isKey,
   locatorOf,
-} from './checks/browser-steps.ts';
+} from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
-export { ALSO_REACHED, type Destination } from './checks/destination.ts';
-export { CHECK_KINDS } from './checks/index.ts';
-export type { Embedded } from './checks/embedded.ts';
-export type { CheckFacts, CheckKind } from './checks/kind.ts';
-export { DnsCheck, DnsInput } from './checks/dns.ts';
-export { DnssecCheck, isInZone, parseTrustAnchor, type TrustAnchor } from './checks/dnssec.ts';
-export type { OAuth2 } from './checks/oauth2.ts';
-export { UdpCheck } from './checks/udp.ts';
-export { GrpcCheck, GrpcInput } from './checks/grpc.ts';
-export { HeartbeatCheck } from './checks/heartbeat.ts';
-export { HttpAuth, HttpCheck, HttpInput } from './checks/http-schema.ts';
-export { HttpProxy } from './checks/proxy.ts';
-export { IcmpCheck } from './checks/icmp.ts';
-export { JourneyCheck, type JourneyStep, StepInput, stepAt } from './checks/journey.ts';
-export { stepWrittenAt } from './checks/complete-journey.ts';
+export { ALSO_REACHED, type Destination } from './check-definitions/destination.ts';
+export { CHECK_KINDS } from './check-definitions/index.ts';
+export type { Embedded } from './check-definitions/embedded.ts';
+export type { CheckFacts, CheckKind } from './check-definitions/kind.ts';
+export { DnsCheck, DnsInput } from './check-definitions/dns.ts';
+export {
+  DnssecCheck,
+  isInZone,
+  parseTrustAnchor,
+  type TrustAnchor,
+} from './check-definitions/dnssec.ts';
+export type { OAuth2 } from './check-definitions/oauth2.ts';
+export { UdpCheck } from './check-definitions/udp.ts';
+export { GrpcCheck, GrpcInput } from './check-definitions/grpc.ts';
+export { HeartbeatCheck } from './check-definitions/heartbeat.ts';
+export { HttpAuth, HttpCheck, HttpInput } from './check-definitions/http-schema.ts';
+export { HttpProxy } from './check-definitions/proxy.ts';
+export { IcmpCheck } from './check-definitions/icmp.ts';
+export { JourneyCheck, type JourneyStep, StepInput, stepAt } from './check-definitions/journey.ts';
+export { stepWrittenAt } from './check-definitions/complete-journey.ts';
 export {
   fillIn,
   formatSaved,
@@ -139,16 +144,16 @@ export {
   referencesTo,
   soleReference,
   type SavedValue,
-} from './checks/saved-values.ts';
-export { BUILT_IN_VALUES, type ValueGenerator } from './checks/generated-values.ts';
-export { FORM_ACTION, isIdempotent } from './checks/step-flow.ts';
+} from './check-definitions/saved-values.ts';
+export { BUILT_IN_VALUES, type ValueGenerator } from './check-definitions/generated-values.ts';
+export { FORM_ACTION, isIdempotent } from './check-definitions/step-flow.ts';
 export { lastOriginOf } from './messages/last-request.ts';
-export { PluginCheck } from './checks/plugin.ts';
-export { DEFAULT_MAX_REDIRECTS, redirectLimitOf } from './checks/redirect-limit.ts';
-export { SmtpCheck, SmtpInput } from './checks/smtp.ts';
-export { TcpCheck, TcpInput, TcpStep } from './checks/tcp.ts';
-export { TlsCheck, TlsCheckInput } from './checks/tls.ts';
-export { WebsocketCheck, WebsocketInput } from './checks/websocket.ts';
+export { PluginCheck } from './check-definitions/plugin.ts';
+export { DEFAULT_MAX_REDIRECTS, redirectLimitOf } from './check-definitions/redirect-limit.ts';
+export { SmtpCheck, SmtpInput } from './check-definitions/smtp.ts';
+export { TcpCheck, TcpInput, TcpStep } from './check-definitions/tcp.ts';
+export { TlsCheck, TlsCheckInput } from './check-definitions/tls.ts';
+export { WebsocketCheck, WebsocketInput } from './check-definitions/websocket.ts';
 export {
   ERROR_CATALOGUE,
   TrustMonitorError,
@@ -191,6 +196,6 @@ export { ServiceLevel } from './resources/service-level.ts';
 export { writtenSlo } from './resources/written-slo.ts';
 
 // Shared input schemas, which the OpenAPI document names.
-export { HeadersInput, TextInput, TlsInput } from './checks/input.ts';
+export { HeadersInput, TextInput, TlsInput } from './check-definitions/input.ts';
 export { exposedSecrets, shownValues } from './monitors/exposed-secrets.ts';
 export { badField, DurationInput, requireTimezone } from './parsing/bad-field.ts';

@@ -3,11 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { URL } from 'node:url';
 
 const FILES = {
-  'protocol/dist/checks/toy.js': 'kind.mjs',
+  'protocol/dist/check-definitions/toy.js': 'kind.mjs',
   'probes/dist/checks/toy.js': 'probe.mjs',
 };
 const LINES = {
-  'protocol/dist/checks/index.js': "import { TOY } from './toy.js'; CHECK_KINDS.push(TOY);",
+  'protocol/dist/check-definitions/index.js':
+    "import { TOY } from './toy.js'; CHECK_KINDS.push(TOY);",
   'probes/dist/registry.js': "import { probeToy } from './checks/toy.js'; PROBES.toy = probeToy;",
 };
 

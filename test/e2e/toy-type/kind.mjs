@@ -1,4 +1,4 @@
-// Stands at packages/protocol/src/checks/toy.ts: a server must greet with a word.
+// Stands at packages/protocol/src/check-definitions/toy.ts: a server must greet with a word.
 import Type from 'typebox';
 import { Strict } from '../schema.js';
 import { CheckCommon, Host, Port } from './common.js';

@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { canonicalText } from '../canonical.ts';
 import { invalidKeyRing } from '../errors.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import type { TrustedKeyRing } from './ring.ts';
 
 /** How long a coordinator may take to notice a new key ring. */

@@ -15,7 +15,7 @@ import {
 import { canonicalText } from '../canonical.ts';
 import { invalidKeyRing } from '../errors.ts';
 import { parsePolicy } from '../log/policy.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { agentPolicyOf } from './agent-policy.ts';
 
 const ROOT_ONLY = [

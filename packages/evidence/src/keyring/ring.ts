@@ -8,7 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import { publicKeyOf } from '../ed25519/public-key.ts';
 import { parsePolicy, type WitnessPolicy } from '../log/policy.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import type { KeySource, TrustedKey } from './types.ts';
 
 export interface Voter {

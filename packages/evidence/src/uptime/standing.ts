@@ -1,6 +1,6 @@
 /** Derives an incident's down and partial spans from its records. */
 import { parseTimestamp, type IncidentPredicate } from '@trustmonitor/protocol';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 
 export interface Standing {
   readonly verdict: 'down' | 'partial';

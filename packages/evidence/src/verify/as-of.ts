@@ -2,7 +2,7 @@
 import { formatTimestamp, parseTimestamp, type IncidentPredicate } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { parseTlogProof } from '../log/proof.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { readCheckpoint } from './log.ts';
 import { witnessedByMs } from './maintenance.ts';
 import type { AsOf, VerifyOptions } from './report.ts';

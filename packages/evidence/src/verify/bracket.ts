@@ -6,7 +6,7 @@ import { encodeUtf8 } from '../encoding/text.ts';
 import { mayBeLost } from '../keyring/continuity.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { meetsQuorum, type WitnessPolicy } from '../log/policy.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { readCheckpoint, requireSignedByLog, type NotedCheckpoint } from './log.ts';
 import { CheckFailed, checked, nothingChecked, type Checked } from './report.ts';
 import { countOf } from './records.ts';

@@ -36,7 +36,7 @@ import { rootFileOf } from '../keyring/sign.ts';
 import { ringSignersOf } from '../keyring/signers.ts';
 import { verifyKeyRings } from '../keyring/verify.ts';
 import { verifyConsistency } from '../merkle/verify.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { isIncluded, readCheckpoint, type NotedCheckpoint } from './log.ts';
 import { cosignedBy } from './witnesses.ts';
 import { requireLogSignature } from '../log/checkpoint.ts';

@@ -1,6 +1,6 @@
 /** Checks agents' signed timestamps against the recorded rounds. */
 import { parseTimestamp } from '@trustmonitor/protocol';
-import { MAX_CLOCK_SKEW_MS, isFresh } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS, isFresh } from '../record/clock-skew-limit.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import type { ProvenVote } from './votes.ts';
 

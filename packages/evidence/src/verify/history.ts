@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { canonicalText } from '../canonical.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { parseRule } from '../rule/statement.ts';
 import type { IncidentSteps } from '../uptime/standing.ts';
 import { openLogged, type Logged } from './logged.ts';

@@ -13,7 +13,7 @@ import { canonicalText } from '../canonical.ts';
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { heldSpan, occurrenceDigest, parseMaintenance } from '../maintenance/statement.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import type { Span } from '../uptime/account.ts';
 import { endOfOutageAt, type IncidentSteps } from '../uptime/standing.ts';
 import { existedBySeconds } from './bracket.ts';

@@ -16,7 +16,7 @@ import {
   type Checked,
   type VerifyContext,
 } from './report.ts';
-import { MAX_UNSEEN_MS } from '../record/fresh.ts';
+import { MAX_UNSEEN_MS } from '../record/clock-skew-limit.ts';
 import { checkWitnessPolicy } from './witnesses.ts';
 
 export function checkOpened(

@@ -15,7 +15,7 @@ import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { ringSignersOf } from '../keyring/signers.ts';
 import { anchorOf, isStrict, needsRules } from '../keyring/strict.ts';
 import { parseTlogProof } from '../log/proof.ts';
-import { MAX_CLOCK_SKEW_MS, MAX_UNSEEN_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS, MAX_UNSEEN_MS } from '../record/clock-skew-limit.ts';
 import { existedBySeconds } from './bracket.ts';
 import { checkLogSignature, isIncluded, readCheckpoint } from './log.ts';
 import { witnessedByMs } from './maintenance.ts';

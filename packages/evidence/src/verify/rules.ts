@@ -3,7 +3,7 @@ import { parseTimestamp, type LoggedEnvelope, type RuleStatement } from '@trustm
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import { invalidSignature } from '../errors.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { regionsMissed, regionsOutside } from '../rule/regions.ts';
 import { parseRule, termsOf } from '../rule/statement.ts';
 import { openLogged, type Logged } from './logged.ts';

@@ -3,7 +3,7 @@ import { formatDuration, parseTimestamp, type LogTimestamp } from '@trustmonitor
 import { decodeBase64 } from '../encoding/base64.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
 import { parseCheckpoint } from '../log/checkpoint.ts';
-import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { isIncluded, type SignedStatement } from './log.ts';
 import {
   CheckFailed,

@@ -1,8 +1,8 @@
 import Type, { type Static } from 'typebox';
 import { Member } from '../evidence/record.ts';
 import { Result } from '../messages/result.ts';
-import { CHECK_KINDS } from '../checks/index.ts';
-import type { MONITOR_FIELDS } from '../monitors/monitor-fields.ts';
+import { CHECK_KINDS } from '../check-definitions/index.ts';
+import type { MONITOR_FIELDS } from '../monitors/fields-and-defaults.ts';
 import { ownFields, sharedFields } from '../monitors/monitor-input.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../votes/verdict.ts';

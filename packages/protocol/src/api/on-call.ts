@@ -1,6 +1,6 @@
 /** Rotations, who is on call, and a person's own channels. */
 import Type, { type Static } from 'typebox';
-import { ChannelInput } from '../channels/channel.ts';
+import { ChannelInput } from '../channel-definitions/channel.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
 import { PersonEmail } from './users.ts';

@@ -1,6 +1,6 @@
 /** Monitors as code: the input and result of plan and apply. */
 import Type, { type Static } from 'typebox';
-import { ChannelInput } from '../channels/channel.ts';
+import { ChannelInput } from '../channel-definitions/channel.ts';
 import { MaintenanceInput } from '../resources/maintenance.ts';
 import { MonitorDefaults, MonitorInput } from '../monitors/monitor-input.ts';
 import { RoutingInput } from '../resources/routing.ts';

@@ -3,7 +3,7 @@
  * difference in a plan and the audit entry follow from it. The coordinator adds how each is stored.
  */
 import type { Static, TSchema } from 'typebox';
-import { Channel, ChannelInput, channelParser } from '../channels/channel.ts';
+import { Channel, ChannelInput, channelParser } from '../channel-definitions/channel.ts';
 import {
   MaintenanceInput,
   writtenMaintenance,

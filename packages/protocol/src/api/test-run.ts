@@ -1,13 +1,13 @@
 /** Turns a written monitor into the one-off check that gives the same verdict. */
 import { CheckInput } from './checks.ts';
-import { checkKindOf } from '../checks/check.ts';
+import { checkKindOf } from '../check-definitions/check.ts';
 import { completeMonitor } from '../monitors/complete-monitor.ts';
 import { formatDuration } from '../values/duration.ts';
-import { FIELD_ROWS, MONITOR_FIELDS, usesField } from '../monitors/monitor-fields.ts';
+import { FIELD_ROWS, MONITOR_FIELDS, usesField } from '../monitors/fields-and-defaults.ts';
 import type { MonitorDefaults, MonitorInput } from '../monitors/monitor-input.ts';
 import { pickBy } from '../values/objects.ts';
 import { isTrafficAssertion } from '../assertions/traffic-assertion.ts';
-import { given, type Fields } from '../checks/written-fields.ts';
+import { given, type Fields } from '../check-definitions/written-fields.ts';
 import { badField } from '../parsing/bad-field.ts';
 
 /** Those of the fields that a one-off check takes. */

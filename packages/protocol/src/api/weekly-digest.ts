@@ -1,6 +1,6 @@
 /** Recipients of the weekly email digest. */
 import Type, { type Static } from 'typebox';
-import { EMAIL } from '../channels/email.ts';
+import { EMAIL } from '../channel-definitions/email.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 export const WeeklyDigestInput = Strict({

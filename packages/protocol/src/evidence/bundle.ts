@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { CheckDefinition } from '../checks/check.ts';
+import { CheckDefinition } from '../check-definitions/check.ts';
 import { Base64, Count, Nullable, Sha256Hex, Strict } from '../schema.ts';
 import { Envelope } from './envelope.ts';
 import { Since5 } from '../evidence-formats.ts';

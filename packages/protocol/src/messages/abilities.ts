@@ -1,9 +1,13 @@
 /** What agents have learned since the first release. They announce it in `Beat.laterChecks`. */
 import { isAboutUrl } from '../assertions/assertion-grammar.ts';
-import { checkKindOf, LATER_CHECK_TYPES, type CheckDefinition } from '../checks/check.ts';
-import { bypassesCache } from '../checks/cache.ts';
-import type { CheckRequest } from '../checks/kind.ts';
-import { TCP_BYTES_ABILITY } from '../checks/tcp.ts';
+import {
+  checkKindOf,
+  LATER_CHECK_TYPES,
+  type CheckDefinition,
+} from '../check-definitions/check.ts';
+import { bypassesCache } from '../check-definitions/cache.ts';
+import type { CheckRequest } from '../check-definitions/kind.ts';
+import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
 
 export { bypassesCache };
 

@@ -1,6 +1,6 @@
 /** What a browser saw when a check failed. It travels beside the vote, which signs its digests. */
 import Type, { type Static } from 'typebox';
-import { checkKindOf, type CheckDefinition } from '../checks/check.ts';
+import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
 import { messageParserOf, parserOf } from '../parsing/parse.ts';
 import { Count, Millis, Nullable, Slug, Strict, Uuid7 } from '../schema.ts';
 import type { Result } from './result.ts';

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Assertion } from '../assertions/assertion.ts';
-import { CheckDefinition } from '../checks/check.ts';
-import { Secrets } from '../checks/common.ts';
+import { CheckDefinition } from '../check-definitions/check.ts';
+import { Secrets } from '../check-definitions/common.ts';
 import { messageParserOf } from '../parsing/parse.ts';
 import { CoordinatorId, Millis, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 

@@ -1,7 +1,7 @@
 /** Where the last request of an attempt went: redirects and the steps of a journey change hosts. */
-import { checkKindOf, type CheckDefinition } from '../checks/check.ts';
+import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
 import type { Step } from './result.ts';
-import type { CheckRequest } from '../checks/kind.ts';
+import type { CheckRequest } from '../check-definitions/kind.ts';
 
 interface Course {
   readonly response: { readonly redirects: readonly string[] } | null;

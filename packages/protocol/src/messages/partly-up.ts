@@ -1,5 +1,5 @@
 /** Results of a check that asks each address of a name (`addresses: all`). */
-import type { CheckDefinition } from '../checks/check.ts';
+import type { CheckDefinition } from '../check-definitions/check.ts';
 import type { Failure } from '../votes/failure.ts';
 import type { Result } from './result.ts';
 

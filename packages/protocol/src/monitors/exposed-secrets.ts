@@ -1,5 +1,5 @@
 /** What a check definition, and so its evidence, shows in clear. */
-import { isListed, looksSecret, secretFieldsIn } from '../checks/looks-secret.ts';
+import { isListed, looksSecret, secretFieldsIn } from '../check-definitions/looks-secret.ts';
 import type { Monitor } from './monitor.ts';
 
 export interface ShownValue {

@@ -5,7 +5,7 @@ import type { Monitor } from './monitor.ts';
 import { delayAt, reminderAt } from '../resources/routing.ts';
 import { RecipientName } from '../resources/recipient.ts';
 import { Strict } from '../schema.ts';
-import { given, type Fields } from '../checks/written-fields.ts';
+import { given, type Fields } from '../check-definitions/written-fields.ts';
 import { DurationInput } from '../parsing/bad-field.ts';
 
 type Alert = NonNullable<Monitor['alerts']>[number];

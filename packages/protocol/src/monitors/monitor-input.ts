@@ -6,8 +6,8 @@ import Type, {
   type TSchema,
   type TUnsafe,
 } from 'typebox';
-import { CHECK_KINDS } from '../checks/index.ts';
-import { FIELD_ROWS, MONITOR_FIELDS, type MonitorField } from './monitor-fields.ts';
+import { CHECK_KINDS } from '../check-definitions/index.ts';
+import { FIELD_ROWS, MONITOR_FIELDS, type MonitorField } from './fields-and-defaults.ts';
 import { Strict } from '../schema.ts';
 import { inputParserOf } from '../parsing/text.ts';
 

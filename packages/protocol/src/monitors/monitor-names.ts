@@ -1,10 +1,10 @@
 /** The names of a written monitor: the second names of its fields, and its own name and id. */
 import { TrustMonitorError, isTrustMonitorError } from '../errors.ts';
-import { FIELD_ROWS } from './monitor-fields.ts';
+import { FIELD_ROWS } from './fields-and-defaults.ts';
 import type { MonitorInput } from './monitor-input.ts';
 import { slugOf } from '../values/slug.ts';
 import { cleanText } from '../parsing/text.ts';
-import type { Fields } from '../checks/written-fields.ts';
+import type { Fields } from '../check-definitions/written-fields.ts';
 import { badField, missing } from '../parsing/bad-field.ts';
 
 const SECOND_NAMES = FIELD_ROWS.flatMap(([first, { secondName: second }]) =>

@@ -2,8 +2,8 @@
 import Type, { type Static } from 'typebox';
 import { AnomalyPolicy } from './anomalies.ts';
 import { Assertion } from '../assertions/assertion.ts';
-import { CheckDefinition } from '../checks/check.ts';
-import { PublicFields } from '../checks/common.ts';
+import { CheckDefinition } from '../check-definitions/check.ts';
+import { PublicFields } from '../check-definitions/common.ts';
 import { DecisionPolicy } from '../evidence/record.ts';
 import { parserOf } from '../parsing/parse.ts';
 import { RecipientName } from '../resources/recipient.ts';

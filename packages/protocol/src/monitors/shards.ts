@@ -2,7 +2,7 @@
  * Monitors fall into shards, the units of ownership, by linear hashing: one more shard takes half of the
  * monitors of one other, and nothing else moves.
  */
-import { isProbed } from '../checks/check.ts';
+import { isProbed } from '../check-definitions/check.ts';
 import type { Monitor } from './monitor.ts';
 
 /** The initial count. These shards always exist. */

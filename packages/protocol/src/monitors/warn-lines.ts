@@ -1,6 +1,6 @@
 /** A monitor's `warn`: assertions that raise a warning instead of failing the check. */
 import { parseAssertion } from '../assertions/assertion-grammar.ts';
-import { checkKindOf } from '../checks/check.ts';
+import { checkKindOf } from '../check-definitions/check.ts';
 import type { MonitorDefaults, MonitorInput } from './monitor-input.ts';
 import type { Monitor } from './monitor.ts';
 import { isTrafficAssertion } from '../assertions/traffic-assertion.ts';

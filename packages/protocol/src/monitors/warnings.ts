@@ -1,7 +1,7 @@
 /** The kinds of warning, and a monitor's settings for them. See docs/warnings.md. */
 import Type, { type Static } from 'typebox';
-import { CHECK_KINDS } from '../checks/index.ts';
-import type { CheckFacts } from '../checks/kind.ts';
+import { CHECK_KINDS } from '../check-definitions/index.ts';
+import type { CheckFacts } from '../check-definitions/kind.ts';
 import { DAY_MS, formatDuration, parseDuration } from '../values/duration.ts';
 import { mapValues } from '../values/objects.ts';
 import { Strict } from '../schema.ts';

@@ -1,11 +1,11 @@
 /** Converts a complete monitor to its shortest equivalent input. */
-import { checkKindOf } from '../checks/check.ts';
+import { checkKindOf } from '../check-definitions/check.ts';
 import { completeMonitor } from './complete-monitor.ts';
-import { FIELD_ROWS, usesField } from './monitor-fields.ts';
+import { FIELD_ROWS, usesField } from './fields-and-defaults.ts';
 import { monitorInputParser, type MonitorSpec } from './monitor-input.ts';
 import type { Monitor } from './monitor.ts';
 import { isObject, pickBy } from '../values/objects.ts';
-import { difference, given, type Fields } from '../checks/written-fields.ts';
+import { difference, given, type Fields } from '../check-definitions/written-fields.ts';
 
 /** Without the id a new name would make another monitor. */
 const KEPT: readonly string[] = ['id', 'name'];

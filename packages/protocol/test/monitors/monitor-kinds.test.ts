@@ -5,7 +5,7 @@ import {
   completeMonitorWithSecrets,
 } from '../../src/monitors/complete-monitor.ts';
 import { type MonitorInput, monitorInputParser } from '../../src/monitors/monitor-input.ts';
-import { targetOf } from '../../src/checks/check.ts';
+import { targetOf } from '../../src/check-definitions/check.ts';
 import { isTrustMonitorError } from '../../src/errors.ts';
 import { monitorParser } from '../../src/monitors/monitor.ts';
 

@@ -19,7 +19,7 @@ import { selectWarningPage } from '../warnings/warnings-table.ts';
 import { findPersonalChannel, type Person } from '../on-call/people.ts';
 import { ACK_PURPOSE, alertsFor, isAcknowledgeable } from './personal-message.ts';
 import { claimedId, isSigned } from '../../platform/runtime/signed-id.ts';
-import { LINK_DAYS } from '../../platform/settings.ts';
+import { LINK_DAYS } from '../../platform/settings-and-defaults.ts';
 
 const VALID_MS = LINK_DAYS * DAY_MS;
 /** These post to the link itself, from a button or a program. */

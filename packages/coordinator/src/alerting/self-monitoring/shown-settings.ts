@@ -1,6 +1,6 @@
 /** The settings that the console shows. Addresses of other services may hold credentials, so they are only on or off. */
 import type { ServerSetting } from '@trustmonitor/protocol';
-import type { Retention, SettingName } from '../../platform/settings.ts';
+import type { Retention, SettingName } from '../../platform/settings-and-defaults.ts';
 
 export interface ShownSettings {
   readonly publicUrl: string;

@@ -9,7 +9,7 @@ import { excludedTimes } from '../../history/uptime/excluded-times.ts';
 import { badVerdictsOf, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';
-import type { Retention } from '../../platform/settings.ts';
+import type { Retention } from '../../platform/settings-and-defaults.ts';
 
 /** Far more than it takes to exhaust a budget. */
 const MAX_INCIDENTS = 1_000;

@@ -21,7 +21,7 @@ import { firstKeptMs } from '../../history/retention/retention.ts';
 import { isPermanent } from '../../core/votes/verify-batch.ts';
 import { BanIntake, type BanIntakeDeps } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
-import type { Retention } from '../../platform/settings.ts';
+import type { Retention } from '../../platform/settings-and-defaults.ts';
 
 export interface TrafficIntakeDeps extends BanIntakeDeps {
   readonly bus: Bus;

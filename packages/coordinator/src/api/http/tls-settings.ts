@@ -1,7 +1,7 @@
 /** Settings for serving TLS without a proxy: `TM_TLS_ADDR` and the certificate files. */
 import { readAll } from '@trustmonitor/protocol';
 import { address, given, type Environment } from '../../platform/runtime/environment.ts';
-import type { SettingName } from '../../platform/settings.ts';
+import type { SettingName } from '../../platform/settings-and-defaults.ts';
 import { invalid } from '../../platform/runtime/setting-problem.ts';
 
 export interface TlsSettings {

@@ -2,7 +2,7 @@
 import type { Bus } from '@trustmonitor/bus';
 import { within } from '@trustmonitor/timeouts';
 import type { Cycle } from './cycle.ts';
-import type { DecisionLoop } from './running-loop.ts';
+import type { DecisionLoop } from './loop-view.ts';
 import type { Database } from '../../platform/store/database.ts';
 
 /** Beyond this lag the loop is stuck or far behind. */

@@ -13,7 +13,7 @@ import {
   rewriteSparse,
   selectWholeSince,
 } from '../../platform/store/partitions.ts';
-import type { Retention } from '../../platform/settings.ts';
+import type { Retention } from '../../platform/settings-and-defaults.ts';
 
 const EVERY_MS = 3_600_000;
 

@@ -13,7 +13,7 @@ import type { Database } from '../../platform/store/database.ts';
 import { selectShare, type Shards } from './share-table.ts';
 import type { Pace } from './steps.ts';
 import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
-import type { Retention } from '../../platform/settings.ts';
+import type { Retention } from '../../platform/settings-and-defaults.ts';
 
 const EVERY_MS = 20_000;
 /** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { decodeText } from '@trustmonitor/protocol';
-import { SETTINGS, type DefaultedName, type SettingName } from '../settings.ts';
+import { SETTINGS, type DefaultedName, type SettingName } from '../settings-and-defaults.ts';
 import { invalid } from './setting-problem.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -49,7 +49,7 @@ import {
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
 import { logSigned, signing, type SigningDeps } from '../../core/signing/documents.ts';
-import type { Retention } from '../../platform/settings.ts';
+import type { Retention } from '../../platform/settings-and-defaults.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;

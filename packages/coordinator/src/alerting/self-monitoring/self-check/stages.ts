@@ -16,7 +16,7 @@ import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
-import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
+import type { DecisionLoop } from '../../../core/loop/loop-view.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { countOverdue } from '../notices/notices-table.ts';

@@ -8,7 +8,7 @@ import { isProbed, type Monitor, type UnrecordedVote } from '@trustmonitor/proto
 import { step, suspend, type EngineEvent, type MonitorState } from '@trustmonitor/quorum';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { DecisionLoop } from '../../../core/loop/running-loop.ts';
+import type { DecisionLoop } from '../../../core/loop/loop-view.ts';
 import { buildJobs } from '../../../core/jobs/dispatch.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { listMembers, type ScheduledMonitor } from '../../../core/rounds/scheduler.ts';

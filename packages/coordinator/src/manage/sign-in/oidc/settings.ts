@@ -6,7 +6,7 @@ import {
   valueOf,
   type Environment,
 } from '../../../platform/runtime/environment.ts';
-import type { SettingName } from '../../../platform/settings.ts';
+import type { SettingName } from '../../../platform/settings-and-defaults.ts';
 import { invalid } from '../../../platform/runtime/setting-problem.ts';
 import { readEntry, type Admission } from './admission.ts';
 

@@ -1,6 +1,6 @@
 /** Prometheus Alertmanager. */
 import Type from 'typebox';
-import { requirePair } from '../checks/input.ts';
+import { requirePair } from '../check-definitions/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
 import { badField } from '../parsing/bad-field.ts';

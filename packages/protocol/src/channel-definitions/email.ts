@@ -1,8 +1,8 @@
 /** Email, handed to an SMTP server. */
 import Type from 'typebox';
-import { Host, Port } from '../checks/common.ts';
+import { Host, Port } from '../check-definitions/common.ts';
 import { badField } from '../parsing/bad-field.ts';
-import { requirePair } from '../checks/input.ts';
+import { requirePair } from '../check-definitions/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
 

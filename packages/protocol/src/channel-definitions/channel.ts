@@ -1,12 +1,12 @@
 /**
- * Notification channels: where messages go. Their kinds are in `channels/`.
+ * Notification channels: where messages go. Their kinds are in `channel-definitions/`.
  *
  * Written with secrets as text (`ChannelInput`); stored, shown and digested with references in
  * their place (`Channel`); delivered to with their values (`OpenedChannel`).
  */
 import Type, { type Static, type TSchema } from 'typebox';
 import { CHANNEL_KINDS } from './index.ts';
-import type { SecretRef, Secrets } from '../checks/common.ts';
+import type { SecretRef, Secrets } from '../check-definitions/common.ts';
 import { parserOf, type Parser } from '../parsing/parse.ts';
 import { badField, requireTimezone } from '../parsing/bad-field.ts';
 

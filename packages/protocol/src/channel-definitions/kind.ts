@@ -7,7 +7,7 @@ import Type, {
   type TSchema,
   type TStringOptions,
 } from 'typebox';
-import { SecretRef } from '../checks/common.ts';
+import { SecretRef } from '../check-definitions/common.ts';
 import { Slug, Strict } from '../schema.ts';
 import { mapValues } from '../values/objects.ts';
 

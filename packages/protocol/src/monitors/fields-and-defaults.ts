@@ -5,11 +5,11 @@
 import Type, { type TSchema } from 'typebox';
 import { AnomaliesInput, anomalyPolicyOf } from './anomalies.ts';
 import { AssertionsInput, WarnInput } from '../assertions/assertion.ts';
-import { DEFAULT_CHECK_TYPE } from '../checks/check.ts';
-import { IpFamily, Port, PublicFields } from '../checks/common.ts';
-import { CHECK_KINDS } from '../checks/index.ts';
-import { EvidenceInput } from '../checks/input.ts';
-import type { CheckFacts } from '../checks/kind.ts';
+import { DEFAULT_CHECK_TYPE } from '../check-definitions/check.ts';
+import { IpFamily, Port, PublicFields } from '../check-definitions/common.ts';
+import { CHECK_KINDS } from '../check-definitions/index.ts';
+import { EvidenceInput } from '../check-definitions/input.ts';
+import type { CheckFacts } from '../check-definitions/kind.ts';
 import { formatDuration } from '../values/duration.ts';
 import { AlertsInput, writtenAlert } from './monitor-alerts.ts';
 import type { Monitor } from './monitor.ts';
@@ -19,7 +19,7 @@ import { ServiceLevelInput } from '../resources/service-level.ts';
 import { writtenText } from '../parsing/text.ts';
 import { formatTrafficAssertion } from '../assertions/traffic-assertion.ts';
 import { WarningsInput, writtenWarnings } from './warnings.ts';
-import { writtenAssertion } from '../checks/written-fields.ts';
+import { writtenAssertion } from '../check-definitions/written-fields.ts';
 import { writtenLevel } from '../resources/written-slo.ts';
 import { DurationInput } from '../parsing/bad-field.ts';
 
