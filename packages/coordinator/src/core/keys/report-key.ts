@@ -1,5 +1,5 @@
 /**
- * The key that signs records: the newest on disk that is valid in the key ring. Changed files are
+ * The report key, which signs incident records as well as reports: the newest on disk that is valid in the key ring. Changed files are
  * reloaded, so rotation needs no restart.
  *
  *     <file>          the key, or its successor, which may arrive before the ring that names it

@@ -13,7 +13,7 @@ export interface CycleStats {
   batches: number;
   results: number;
   refusedBatches: number;
-  turnedAwayBatches: number;
+  droppedBatches: number;
   lateVotes: number;
   foreignVotes: number;
   skewedVotes: number;
@@ -34,7 +34,7 @@ export const emptyStats = (): CycleStats => ({
   batches: 0,
   results: 0,
   refusedBatches: 0,
-  turnedAwayBatches: 0,
+  droppedBatches: 0,
   lateVotes: 0,
   foreignVotes: 0,
   skewedVotes: 0,

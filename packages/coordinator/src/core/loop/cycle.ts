@@ -102,7 +102,7 @@ export class Cycle {
    */
   offer(batch: ReceivedBatch): boolean {
     if (this.#stopping || !this.#deps.ownership.holds(batch) || !this.#backlog.add(batch)) {
-      this.stats.turnedAwayBatches += 1;
+      this.stats.droppedBatches += 1;
       return false;
     }
     this.#wakeup.wake();

@@ -3,7 +3,8 @@
  *
  * A round takes at least two turns. In the first, its monitor is due, and its jobs are sent. Agents probe, sign what
  * they saw, and send it in batches. In a later turn, their votes close the round. If that confirms an outage or a
- * recovery, the same commit stores the incident, signs its record, logs it and queues its alert.
+ * recovery, the same commit stores the incident, signs its record, logs it and queues its alert: see
+ * `commit.ts`, and from there `signing/record-incident.ts`.
  *
  * Nothing that rests on a vote leaves the process before the commit. A turn that only opens rounds writes nothing, so
  * a crash loses no more than open rounds.

@@ -9,11 +9,14 @@
  *     fewer than a quorum vote         -> unknown
  *     otherwise, if any vote is down   -> partial
  *     otherwise                        -> up, or degraded if most are slow
+ *     a round would change an incident -> outside places, if any are set up, give a second opinion first (`borrows`),
+ *                                         and can hold the change back
  *     enough rounds in a row agree     -> an incident opens, is updated or is resolved
  *
  * A voting group is a set of regions with one vote. By default, a quorum is a majority of all groups, so silence
  * never counts as down; `partial` opens no incident; and a change takes two rounds that span 5 seconds, or more if the
- * monitor flaps. The rules are in the engine's `decide-round.ts` and `confirm-change.ts`.
+ * monitor flaps. The state that was last confirmed is the monitor's `standing`.
+ * The rules are in the engine's `decide-round.ts` and `confirm-change.ts`.
  *
  * Nothing outside this object changes until `loop/commit.ts` has written it.
  */

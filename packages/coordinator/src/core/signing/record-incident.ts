@@ -13,7 +13,7 @@ import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches, selectResults, type StoredResult } from '../../platform/store/results.ts';
 import type { About, IncidentEffect } from '../rounds/effects.ts';
 import { extendChain, selectChain } from './record-chain-table.ts';
-import { signRecord, type RecordInput, type RingReference } from './sign-record.ts';
+import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';
 
 type Step = About<IncidentEffect>;
 type SignedVotes = Pick<RecordInput, 'results' | 'batches'>;
@@ -112,7 +112,10 @@ async function signStep(
   if (signer === null || (previous === null && step.effect.step !== 'open')) return null;
   // Never earlier than the event, even if the clock was set back between processes.
   const recordedAtMs = Math.max(clock(), step.effect.at, previous?.recordedAtMs ?? 0);
-  const record = signRecord({ step, ...votes, previous, ring, network, recordedAtMs }, signer);
+  const record = buildSignedRecord(
+    { step, ...votes, previous, ring, network, recordedAtMs },
+    signer,
+  );
   if ((await extendChain(tx, chain, record, isDateDoubtful)) === null) return null;
   const { digest, envelope } = record;
   return { kind: 'record', digest, envelope, publicKeys: [signer.publicKey] };

@@ -2,7 +2,7 @@
  * Builds the signed statement of an incident step from the stored votes. Its fields are defined in
  * `packages/protocol/src/evidence/record.ts`, and a new one needs a new format (`evidence-formats.ts` there).
  */
-import { signRecord as signStatement, type Signer } from '@trustmonitor/evidence';
+import { signRecord, type Signer } from '@trustmonitor/evidence';
 import {
   INCIDENT_PREDICATE_TYPE,
   STATEMENT_TYPE,
@@ -41,9 +41,9 @@ export interface RecordInput {
  * Builds and signs the record. Fails with `internal` when a counted vote has no stored result:
  * a record is never signed with less evidence than the decision had.
  */
-export function signRecord(input: RecordInput, signer: Signer): StoredRecord {
+export function buildSignedRecord(input: RecordInput, signer: Signer): StoredRecord {
   const { step, previous, recordedAtMs } = input;
-  const { digest, envelope } = signStatement(buildStatement(input), signer);
+  const { digest, envelope } = signRecord(buildStatement(input), signer);
   return {
     digest,
     incident: step.effect.incident.id,

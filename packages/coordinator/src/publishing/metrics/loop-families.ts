@@ -24,7 +24,7 @@ export function loopFamilies(stats: CycleStats): Family[] {
       byLabel('outcome', {
         stored: stats.batches,
         refused: stats.refusedBatches,
-        turned_away: stats.turnedAwayBatches,
+        turned_away: stats.droppedBatches,
       }),
     ),
     counter(
