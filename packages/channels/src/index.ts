@@ -12,5 +12,5 @@ export {
 export { askArrival, deliver, whyUnreachable } from './registry.ts';
 export { blameRecipient, submitMail } from './smtp.ts';
 export { markOf, type Fact, type Link, type Story } from './story.ts';
-export { checkTemplate } from './template.ts';
+export { checkTemplate } from './senders/template.ts';
 export { cut, escapeHtml, oneLine } from './text.ts';

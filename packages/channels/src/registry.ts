@@ -1,27 +1,27 @@
-/** Channel types. To add one, add a file to this folder and a line here, and describe its fields in `packages/protocol/src/channel-definitions/`. */
+/** Channel types. To add one, add a file to `senders/` and a line here, and describe its fields in `packages/protocol/src/channel-definitions/`. */
 import type { OutboundClient } from '@trustmonitor/outbound';
 import { TrustMonitorError, type ChannelType, type OpenedChannel } from '@trustmonitor/protocol';
-import { deliverAlertmanager } from './alertmanager.ts';
-import { deliverApprise } from './apprise.ts';
+import { deliverAlertmanager } from './senders/alertmanager.ts';
+import { deliverApprise } from './senders/apprise.ts';
 import type { Arrival, Attempt, Deliver, Delivery, Outgoing, Receipt } from './channel.ts';
-import { deliverDiscord } from './discord.ts';
-import { deliverEmail } from './email.ts';
-import { deliverGoogleChat } from './google-chat.ts';
-import { deliverGotify } from './gotify.ts';
-import { deliverMatrix } from './matrix.ts';
-import { deliverNtfy } from './ntfy.ts';
-import { deliverOpsgenie } from './opsgenie.ts';
-import { deliverPagerduty } from './pagerduty.ts';
-import { deliverPushover } from './pushover.ts';
+import { deliverDiscord } from './senders/discord.ts';
+import { deliverEmail } from './senders/email.ts';
+import { deliverGoogleChat } from './senders/google-chat.ts';
+import { deliverGotify } from './senders/gotify.ts';
+import { deliverMatrix } from './senders/matrix.ts';
+import { deliverNtfy } from './senders/ntfy.ts';
+import { deliverOpsgenie } from './senders/opsgenie.ts';
+import { deliverPagerduty } from './senders/pagerduty.ts';
+import { deliverPushover } from './senders/pushover.ts';
 import { withoutSecrets } from './redact.ts';
-import { deliverSlack } from './slack.ts';
-import { deliverTeams } from './teams.ts';
-import { deliverTelegram } from './telegram.ts';
-import { deliverTemplate } from './template.ts';
+import { deliverSlack } from './senders/slack.ts';
+import { deliverTeams } from './senders/teams.ts';
+import { deliverTelegram } from './senders/telegram.ts';
+import { deliverTemplate } from './senders/template.ts';
 import { errorText, cut, oneLine } from './text.ts';
-import { askTwilio, deliverTwilio } from './twilio.ts';
-import { deliverWebPush } from './web-push.ts';
-import { deliverWebhook } from './webhook.ts';
+import { askTwilio, deliverTwilio } from './senders/twilio.ts';
+import { deliverWebPush } from './senders/web-push.ts';
+import { deliverWebhook } from './senders/webhook.ts';
 
 const MAX_ERROR = 400;
 

@@ -1,6 +1,6 @@
 /** Shows Web Push notifications, even while the console is closed. */
 
-/** As `packages/channels/src/web-push.ts` sends it. */
+/** As `packages/channels/src/senders/web-push.ts` sends it. */
 interface Pushed {
   readonly title: string;
   readonly body: string;

@@ -15,7 +15,7 @@
  *
  * Before it closes with a failure or a recovery, a round may ask borrowed places: see `second-opinion.ts`.
  *
- * `whom-to-ask.ts` picks the regions, `count-vote.ts` admits their votes, and `close-round.ts` ends the round.
+ * `whom-to-ask.ts` picks the regions, `accept-vote.ts` admits their votes, and `close-round.ts` ends the round.
  *
  * A quarantined or drained region is a member that is never asked or waited for: it abstains.
  *
@@ -33,7 +33,7 @@ import { requiredOf } from './decide-round.ts';
 import { holdsBack, isRateLimited } from './turned-away.ts';
 import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
-import { countVote } from './count-vote.ts';
+import { countVote } from './accept-vote.ts';
 import { inOrder, nextPrimary, rotates, unaskedOf, type RoundDue } from './whom-to-ask.ts';
 
 /** Opens a round, unless one is open. The membership and k are fixed here. */

@@ -10,7 +10,7 @@ import { remove, write } from '../api/client.ts';
 import { silenceOf, useOpenSilences } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
 import { SecondOpinion } from '../incidents/second-opinion.tsx';
-import { stateOf } from '../model/filters.ts';
+import { stateOf } from '../model/monitor-filter-and-sort.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { AlertTags } from '../parts/alert-tags.tsx';

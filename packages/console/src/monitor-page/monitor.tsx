@@ -12,7 +12,7 @@ import type { FeedEvent } from '../api/feed.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
 import { SharedMachines } from '../parts/shared-machines.tsx';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
-import { readFilters } from '../model/filters.ts';
+import { readFilters } from '../model/monitor-filter-and-sort.ts';
 import { Link, useQuery } from '../navigation.tsx';
 import { ErrorMessage, LoadState, Loading, Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';

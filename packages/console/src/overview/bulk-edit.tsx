@@ -4,7 +4,7 @@ import { useId, useState, type ReactNode } from 'react';
 import { subjectOf } from '../api/actions.ts';
 import { write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
-import { groupsOf } from '../model/filters.ts';
+import { groupsOf } from '../model/monitor-filter-and-sort.ts';
 import { pairsOf } from '../model/selector.ts';
 import { toggled } from '../model/sets.ts';
 import { plural } from '../model/words.ts';

@@ -1,6 +1,12 @@
 /** The overview's search, filters and time range, all kept in the URL. */
 import type { RangeName } from '../model/bars.ts';
-import { HOLDS, SHOWN_STATES, type Filters, type Hold, type ShownState } from '../model/filters.ts';
+import {
+  HOLDS,
+  SHOWN_STATES,
+  type Filters,
+  type Hold,
+  type ShownState,
+} from '../model/monitor-filter-and-sort.ts';
 import { setQuery } from '../navigation.tsx';
 import { Choice } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';

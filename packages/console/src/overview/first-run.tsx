@@ -5,7 +5,7 @@ import { useEffect, useState } from 'react';
 import { write } from '../api/client.ts';
 import { useLive } from '../api/live.ts';
 import { useResource } from '../api/resource.ts';
-import { stateOf } from '../model/filters.ts';
+import { stateOf } from '../model/monitor-filter-and-sort.ts';
 import { latency, plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';

@@ -2,7 +2,7 @@
  * The one-line summary of all monitors. It shows the worst state, and never counts unchecked monitors
  * as up.
  */
-import type { ShownState } from '../model/filters.ts';
+import type { ShownState } from '../model/monitor-filter-and-sort.ts';
 import { plural } from '../model/words.ts';
 
 interface Headline {

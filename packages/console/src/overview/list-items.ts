@@ -1,6 +1,6 @@
 /** Flattens the overview's list into group headers and the monitors of expanded groups. */
 import type { MonitorUptime } from '@trustmonitor/protocol';
-import { countStates, type Group, type ShownState } from '../model/filters.ts';
+import { countStates, type Group, type ShownState } from '../model/monitor-filter-and-sort.ts';
 
 export type ListItem =
   | {

@@ -4,7 +4,7 @@ import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import { useGrid } from '../api/history.ts';
 import type { QuietTimes } from '../api/overview.ts';
-import { groupsOf } from '../model/filters.ts';
+import { groupsOf } from '../model/monitor-filter-and-sort.ts';
 import type { RangeName } from '../model/bars.ts';
 import { foldedGroups, itemsOf, rememberFolded, type ListItem } from './list-items.ts';
 import { toggled } from '../model/sets.ts';

@@ -11,7 +11,7 @@ import {
   readHold,
   type Hold,
   type ShownState,
-} from '../model/filters.ts';
+} from '../model/monitor-filter-and-sort.ts';
 import { headlineOf } from './headline.ts';
 import { plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';

@@ -5,7 +5,7 @@ import { maintenanceUntil, silenceOf, type QuietTimes } from '../api/overview.ts
 import { useRowHistory } from './row-history.ts';
 import type { Grid } from '../model/bars.ts';
 import { lowCoverage } from '../model/coverage.ts';
-import { SHOWN_STATES } from '../model/filters.ts';
+import { SHOWN_STATES } from '../model/monitor-filter-and-sort.ts';
 import type { ListItem } from './list-items.ts';
 import { shortReason } from '../model/reason.ts';
 import { clockOf, latency, percent } from '../model/words.ts';

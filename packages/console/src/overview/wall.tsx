@@ -4,7 +4,7 @@ import { useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
 import { lowCoverage } from '../model/coverage.ts';
-import { countStates, inOrder, matcherOf, readFilters } from '../model/filters.ts';
+import { countStates, inOrder, matcherOf, readFilters } from '../model/monitor-filter-and-sort.ts';
 import { headlineOf } from './headline.ts';
 import { shortReason } from '../model/reason.ts';
 import { capitalised, clockOf, latency, percent } from '../model/words.ts';

@@ -10,7 +10,7 @@ import {
 import { acknowledge, endSilence, setPaused, silence, subjectOf } from '../api/actions.ts';
 import { silenceOf } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
-import { inOrder } from '../model/filters.ts';
+import { inOrder } from '../model/monitor-filter-and-sort.ts';
 import { namesOf } from '../model/selector.ts';
 import type { IconName } from '../parts/icon.tsx';
 import type { Tone } from '../parts/mark.tsx';

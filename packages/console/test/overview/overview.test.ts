@@ -3,7 +3,12 @@ import type { CheckEvent, MonitorUptime } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { CONSOLE_PATHS } from '../../../coordinator/src/api/routes/console/routes.ts';
 import { NOT_STARTED, advance } from '../../src/model/check-run.ts';
-import { groupsOf, matcherOf, readFilters, type ShownState } from '../../src/model/filters.ts';
+import {
+  groupsOf,
+  matcherOf,
+  readFilters,
+  type ShownState,
+} from '../../src/model/monitor-filter-and-sort.ts';
 import { headlineOf } from '../../src/overview/headline.ts';
 import { itemsOf } from '../../src/overview/list-items.ts';
 import { withVote, spread, stateOfRegion, type Votes } from '../../src/model/region-votes.ts';

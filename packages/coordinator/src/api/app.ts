@@ -11,7 +11,7 @@ import { requireTokens } from './http/access/auth.ts';
 import type { ApiContext } from './http/context.ts';
 import { allowOrigins } from './http/cors.ts';
 import { Guard } from './http/defence/guard.ts';
-import { POLICY, countRequests, guardAddresses, guardTokens } from './http/defence/install.ts';
+import { POLICY, countRequests, guardAddresses, guardTokens } from './http/defence/rate-limits.ts';
 import { startHousekeeping } from './http/housekeeping.ts';
 import { installIdempotency } from './http/idempotency.ts';
 import { SWAGGER, describeRoutes } from './http/openapi/document.ts';

@@ -3,7 +3,7 @@ import * as channels from '@trustmonitor/channels';
 import { OutboundClient, outbound } from '@trustmonitor/outbound';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../messages/announce.ts';
-import { storiesOf, storyOf } from '../messages/story.ts';
+import { storiesOf, storyOf } from '../messages/alert-text.ts';
 import { inTimezone } from '../messages/timezone.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 

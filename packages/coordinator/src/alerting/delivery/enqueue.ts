@@ -4,7 +4,7 @@ import { isIncident } from '../messages/message.ts';
 import type { Message } from '../messages/announce.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertOutbox } from '../channels/outbox-table.ts';
-import { storyOf } from '../messages/story.ts';
+import { storyOf } from '../messages/alert-text.ts';
 import { readAwaitingChannels, readNoticeChannels } from '../on-call/notice-channels.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
 

@@ -1,7 +1,7 @@
 /** What a team's channel gets in place of a message that is not its own: a page, but no details. Pure. */
 import type { Message } from './announce.ts';
 import type { Story } from './story-facts.ts';
-import { storyOf } from './story.ts';
+import { storyOf } from './alert-text.ts';
 import { pagesOf } from './links.ts';
 import type { WithheldMessage } from './message.ts';
 

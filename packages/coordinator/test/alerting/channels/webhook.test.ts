@@ -1,7 +1,7 @@
 /** Standard Webhooks: signatures that an independent receiver can verify. */
 import { createHmac, generateKeyPairSync, verify } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { webhookHeaders } from '../../../../channels/src/webhook.ts';
+import { webhookHeaders } from '../../../../channels/src/senders/webhook.ts';
 
 const attempt = {
   id: 'msg_p5jXN8AQM9LWM0D4loKWxJek',

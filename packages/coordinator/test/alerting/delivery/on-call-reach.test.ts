@@ -3,7 +3,7 @@ import type { MonitorResource, OnCallResource, IncidentDetail } from '@trustmoni
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { enqueueForAll } from '../../../src/alerting/delivery/enqueue.ts';
 import type { Message } from '../../../src/alerting/messages/announce.ts';
-import { storyOf } from '../../../src/alerting/messages/story.ts';
+import { storyOf } from '../../../src/alerting/messages/alert-text.ts';
 import { selectSubjects } from '../../../src/alerting/routing/subjects-table.ts';
 import { reachOfChannel, teamMessage } from '../../../src/alerting/delivery/team-message.ts';
 import { withhold } from '../../../src/alerting/messages/withheld.ts';

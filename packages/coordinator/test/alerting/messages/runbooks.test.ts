@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import Fastify from 'fastify';
 import { runbookRoutes } from '../../../src/api/routes/alerts/runbooks.ts';
 import type { Message } from '../../../src/alerting/messages/announce.ts';
-import { storiesOf, storyOf } from '../../../src/alerting/messages/story.ts';
+import { storiesOf, storyOf } from '../../../src/alerting/messages/alert-text.ts';
 import { RUNBOOK_BY_TYPE, RUNBOOK_NAMES } from '../../../src/alerting/messages/runbooks.ts';
 import { PAYLOADS } from '../../support/messages.ts';
 

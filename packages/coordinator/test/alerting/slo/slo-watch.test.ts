@@ -10,7 +10,7 @@ import { loadObjectives, type SloSelection } from '../../../src/alerting/slo/obj
 import { budgetSpending } from '../../../src/alerting/slo/spending.ts';
 import { statusesOf } from '../../../src/alerting/slo/status.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';
-import { storyOf } from '../../../src/alerting/messages/story.ts';
+import { storyOf } from '../../../src/alerting/messages/alert-text.ts';
 import { markMonitorsDeleted } from '../../../src/platform/store/monitors.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';

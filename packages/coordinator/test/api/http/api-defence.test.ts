@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import { afterAll, describe, expect, test } from 'vitest';
 import { BanList } from '../../../src/manage/bans/ban-list.ts';
 import { Guard } from '../../../src/api/http/defence/guard.ts';
-import { POLICY } from '../../../src/api/http/defence/install.ts';
+import { POLICY } from '../../../src/api/http/defence/rate-limits.ts';
 import { SharedCounts } from '../../../src/api/http/defence/shared-counts.ts';
 import type { ApiClient, List } from '../../support/api-client.ts';
 import { testStore } from '../../support/database.ts';

@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/alerting';
 import { describe, expect, test } from 'vitest';
 import { subjectOf } from '../../../src/api/http/defence/caller.ts';
-import { POLICY } from '../../../src/api/http/defence/install.ts';
+import { POLICY } from '../../../src/api/http/defence/rate-limits.ts';
 
 const SMALL: CallerPolicy = {
   ...POLICY,

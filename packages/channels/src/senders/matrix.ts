@@ -1,9 +1,9 @@
 /** Matrix: a message in a room, as text and as HTML. */
-import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './story.ts';
-import { PICTURE } from './picture.ts';
-import { parseObject, post, under, type Answer, type Judgement } from './post.ts';
-import { cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, markOf, type Story } from '../story.ts';
+import { PICTURE } from '../picture.ts';
+import { parseObject, post, under, type Answer, type Judgement } from '../post.ts';
+import { cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from '../text.ts';
 
 /** An event has 65,536 bytes at most (https://spec.matrix.org/latest/client-server-api/#size-limits). */
 const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };

@@ -1,8 +1,8 @@
 /** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
-import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Link, type Story } from './story.ts';
-import { post } from './post.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, markOf, type Link, type Story } from '../story.ts';
+import { post } from '../post.ts';
+import { cut, oneLine, plainUrl } from '../text.ts';
 
 /** A card has 28 KB at most. */
 const MAX = { title: 600, value: 500, facts: 12, actions: 6 };

@@ -1,11 +1,11 @@
 /** Pushover: https://pushover.net/api. */
 import { createHash } from 'node:crypto';
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Deliver } from './channel.ts';
-import type { Story } from './story.ts';
-import { PICTURE } from './picture.ts';
-import { FORM, formOf, postAll, under, type Post } from './post.ts';
-import { cut, linesOf, oneLine, plainUrl } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import type { Story } from '../story.ts';
+import { PICTURE } from '../picture.ts';
+import { FORM, formOf, postAll, under, type Post } from '../post.ts';
+import { cut, linesOf, oneLine, plainUrl } from '../text.ts';
 
 const API = 'https://api.pushover.net';
 const MAX = { title: 250, message: 1_024, url: 512 };

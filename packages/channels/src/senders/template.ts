@@ -5,10 +5,10 @@ import {
   type ChannelInput,
   type OpenedChannel,
 } from '@trustmonitor/protocol';
-import { failedDelivery, type Deliver, type Outgoing } from './channel.ts';
-import { errorText, linesOf, oneLine } from './text.ts';
-import { render } from './liquid.ts';
-import { post } from './post.ts';
+import { failedDelivery, type Deliver, type Outgoing } from '../channel.ts';
+import { errorText, linesOf, oneLine } from '../text.ts';
+import { render } from '../liquid.ts';
+import { post } from '../post.ts';
 
 type Template = Pick<OpenedChannel<'template'>, 'body' | 'headers' | 'token'>;
 

@@ -1,9 +1,9 @@
 /** Discord: one embed, sent to a channel webhook. */
-import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './story.ts';
-import { formWithPicture, PICTURE } from './picture.ts';
-import { post } from './post.ts';
-import { cut, linkAfter, markdownLink, oneLine } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, markOf, type Story } from '../story.ts';
+import { formWithPicture, PICTURE } from '../picture.ts';
+import { post } from '../post.ts';
+import { cut, linkAfter, markdownLink, oneLine } from '../text.ts';
 
 /** https://discord.com/developers/docs/resources/message#embed-object; 6000 in all. */
 const MAX = { title: 256, description: 2_000, name: 256, value: 300, linked: 250, fields: 10 };

@@ -1,9 +1,9 @@
 /** Telegram: the Bot API's `sendMessage`, with HTML. */
-import type { Deliver } from './channel.ts';
-import { factsWithin, markOf } from './story.ts';
-import { formWithPicture } from './picture.ts';
-import { parseObject, post, under, type Answer, type Judgement } from './post.ts';
-import { cut, oneLine, htmlLink, linkAfter, escapeTags } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, markOf } from '../story.ts';
+import { formWithPicture } from '../picture.ts';
+import { parseObject, post, under, type Answer, type Judgement } from '../post.ts';
+import { cut, oneLine, htmlLink, linkAfter, escapeTags } from '../text.ts';
 
 interface Moved {
   readonly migrate_to_chat_id?: unknown;

@@ -1,8 +1,8 @@
 /** Twilio: a text message (Messages) or a call (Calls) to each number. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Arrival, Attempt, Deliver, Receipt } from './channel.ts';
-import { sendToEach } from './each.ts';
-import type { Story } from './story.ts';
+import type { Arrival, Attempt, Deliver, Receipt } from '../channel.ts';
+import { sendToEach } from '../each.ts';
+import type { Story } from '../story.ts';
 import {
   FORM,
   formOf,
@@ -12,8 +12,8 @@ import {
   basicAuth,
   type Answer,
   type Judgement,
-} from './post.ts';
-import { cut, oneLine, plainUrl, escapeHtml } from './text.ts';
+} from '../post.ts';
+import { cut, oneLine, plainUrl, escapeHtml } from '../text.ts';
 
 const API = 'https://api.twilio.com';
 /** 1600 characters are billed as ten SMS, so keep it short. */

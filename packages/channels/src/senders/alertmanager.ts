@@ -1,9 +1,9 @@
 /** Alertmanager, API v2. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Deliver, Outgoing } from './channel.ts';
-import type { Story } from './story.ts';
-import { post, under, basicAuth } from './post.ts';
-import { linesOf, oneLine, plainUrl } from './text.ts';
+import type { Deliver, Outgoing } from '../channel.ts';
+import type { Story } from '../story.ts';
+import { post, under, basicAuth } from '../post.ts';
+import { linesOf, oneLine, plainUrl } from '../text.ts';
 
 /**
  * Alertmanager resolves an alert that is not repeated (`resolve_timeout`) unless it has an end time.

@@ -1,8 +1,8 @@
 /** Opsgenie and Jira Service Management: alerts are created and closed by alias. */
-import type { Deliver } from './channel.ts';
-import type { Story } from './story.ts';
-import { postAll, under } from './post.ts';
-import { cut, linesOf, oneLine } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import type { Story } from '../story.ts';
+import { postAll, under } from '../post.ts';
+import { cut, linesOf, oneLine } from '../text.ts';
 
 const OPSGENIE_API = 'https://api.opsgenie.com';
 /** https://developer.atlassian.com/cloud/jira/service-desk-ops/rest/v1/api-group-integration-events/ */

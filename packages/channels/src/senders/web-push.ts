@@ -1,10 +1,10 @@
 /** Web Push: encrypted for one browser (RFC 8291), and shown by the console's service worker. */
 import { createHash } from 'node:crypto';
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Deliver, Outgoing } from './channel.ts';
-import { markOf, pagesIn, type Story } from './story.ts';
-import { post, type Judgement, type Answer } from './post.ts';
-import { cutBytes, linesOf, oneLine, plainUrl } from './text.ts';
+import type { Deliver, Outgoing } from '../channel.ts';
+import { markOf, pagesIn, type Story } from '../story.ts';
+import { post, type Judgement, type Answer } from '../post.ts';
+import { cutBytes, linesOf, oneLine, plainUrl } from '../text.ts';
 
 /** A push service takes 4096 bytes, encrypted (RFC 8030 section 7.2). */
 const MAX_BYTES = { title: 400, body: 1_800, url: 1_000 };

@@ -2,8 +2,8 @@
  * Mattermost and Rocket.Chat accept Slack's webhooks but ignore Block Kit, and read `text` as Markdown with
  * mentions (https://developers.mattermost.com/integrate/slash-commands/slack).
  */
-import { factsWithin, markOf, type Story } from './story.ts';
-import { cut, linkAfter, markdownLink, oneLine, plainUrl } from './text.ts';
+import { factsWithin, markOf, type Story } from '../story.ts';
+import { cut, linkAfter, markdownLink, oneLine, plainUrl } from '../text.ts';
 
 /** Rocket.Chat refuses more than 5,000 characters by default. */
 const MAX = { title: 500, value: 200, facts: 10, url: 300 };

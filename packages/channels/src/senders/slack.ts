@@ -1,9 +1,9 @@
 /** Slack: Block Kit, sent to an incoming webhook. */
-import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Fact, type Link, type Story } from './story.ts';
-import { post } from './post.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, markOf, type Fact, type Link, type Story } from '../story.ts';
+import { post } from '../post.ts';
 import { isSlackCompatible, markdownPayloadOf } from './slack-compatible.ts';
-import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
+import { cut, oneLine, plainUrl, escapeTags } from '../text.ts';
 
 /** https://docs.slack.dev/reference/block-kit/blocks */
 const MAX = { header: 150, text: 3_000, field: 2_000, fields: 10 };

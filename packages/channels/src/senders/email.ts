@@ -7,10 +7,10 @@ import {
   type Delivery,
   type Message,
   type Outgoing,
-} from './channel.ts';
-import { PICTURE } from './picture.ts';
-import { submitMail, type Refusal } from './smtp.ts';
-import { cut, linesOf, oneLine } from './text.ts';
+} from '../channel.ts';
+import { PICTURE } from '../picture.ts';
+import { submitMail, type Refusal } from '../smtp.ts';
+import { cut, linesOf, oneLine } from '../text.ts';
 
 const MAX_SUBJECT = 200;
 

@@ -3,12 +3,12 @@
  * README ("API Response Codes") and in `apprise_api/api/views.py`.
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Deliver, Delivery } from './channel.ts';
-import { sendToEach } from './each.ts';
-import type { Story } from './story.ts';
-import { formWithPicture } from './picture.ts';
-import { post, under, type Answer, type Judgement } from './post.ts';
-import { cut, linesOf, oneLine } from './text.ts';
+import type { Deliver, Delivery } from '../channel.ts';
+import { sendToEach } from '../each.ts';
+import type { Story } from '../story.ts';
+import { formWithPicture } from '../picture.ts';
+import { post, under, type Answer, type Judgement } from '../post.ts';
+import { cut, linesOf, oneLine } from '../text.ts';
 
 const MAX = { title: 250, body: 10_000 };
 

@@ -2,10 +2,10 @@
  * PagerDuty, Events API v2: alerts are triggered, acknowledged and resolved under the incident's id.
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Deliver } from './channel.ts';
-import { factsWithin, type Story } from './story.ts';
-import { postAll, under } from './post.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, type Story } from '../story.ts';
+import { postAll, under } from '../post.ts';
+import { cut, oneLine, plainUrl } from '../text.ts';
 
 const EVENTS = 'https://events.pagerduty.com';
 /** https://developer.pagerduty.com/docs/events-api-v2/trigger-events */

@@ -1,8 +1,8 @@
 /** Gotify: https://gotify.net/api-docs. */
-import type { Deliver } from './channel.ts';
-import { post, under } from './post.ts';
-import { cut, linesOf, oneLine, plainUrl } from './text.ts';
-import { pagesIn } from './story.ts';
+import type { Deliver } from '../channel.ts';
+import { post, under } from '../post.ts';
+import { cut, linesOf, oneLine, plainUrl } from '../text.ts';
+import { pagesIn } from '../story.ts';
 
 const MAX = { title: 250, message: 10_000 };
 /** Android plays a sound from priority 4, and shows a pop-up from 8. */

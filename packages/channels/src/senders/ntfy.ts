@@ -1,9 +1,9 @@
 /** ntfy: published as JSON, so that no text has to pass through a header. */
-import type { Deliver } from './channel.ts';
-import { PICTURE } from './picture.ts';
-import { formOf, post, under } from './post.ts';
-import { cutBytes, linesOf, oneLine, plainUrl } from './text.ts';
-import { pagesIn } from './story.ts';
+import type { Deliver } from '../channel.ts';
+import { PICTURE } from '../picture.ts';
+import { formOf, post, under } from '../post.ts';
+import { cutBytes, linesOf, oneLine, plainUrl } from '../text.ts';
+import { pagesIn } from '../story.ts';
 
 const SERVER = 'https://ntfy.sh';
 /** https://docs.ntfy.sh/publish/#limitations: in bytes; a longer message becomes an attachment. */

@@ -1,7 +1,7 @@
 /** Webhook: the message as JSON, with the headers of Standard Webhooks, version 1.0.0. */
 import { createHmac, createPrivateKey, sign } from 'node:crypto';
-import type { Deliver } from './channel.ts';
-import { post } from './post.ts';
+import type { Deliver } from '../channel.ts';
+import { post } from '../post.ts';
 
 export const deliverWebhook: Deliver<'webhook'> = async (channel, message, attempt) => {
   const body = JSON.stringify(message.payload);

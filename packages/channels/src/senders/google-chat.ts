@@ -1,9 +1,9 @@
 /** Google Chat: one card per message, and one thread per alert. */
 import { createHash } from 'node:crypto';
-import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './story.ts';
-import { post } from './post.ts';
-import { cut, oneLine, plainUrl, escapeHtml, htmlLink, linkAfter } from './text.ts';
+import type { Deliver } from '../channel.ts';
+import { factsWithin, markOf, type Story } from '../story.ts';
+import { post } from '../post.ts';
+import { cut, oneLine, plainUrl, escapeHtml, htmlLink, linkAfter } from '../text.ts';
 
 /** 32,000 bytes in all (https://developers.google.com/workspace/chat/api/reference/rest/v1/spaces.messages/create). */
 const MAX = { title: 300, value: 300, facts: 12, links: 5 };
