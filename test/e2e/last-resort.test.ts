@@ -54,7 +54,13 @@ test('one agent notifies once its own network works, and resolves when the serve
 
   // Whoever does not know the secret cannot have it sent to another agent.
   const kept = { ...channel, secrets: [{ secretRef: 'secrets.0' }] };
-  expect(await put({ ...kept, lastResort: [eu, ap] })).toBe(422);
+  const made = await api.call<{ token: string }>('POST', '/v1/tokens', {
+    name: 'editor',
+    scopes: ['channels:write'],
+  });
+  const asEditor = { authorization: `Bearer ${made.body.token}` };
+  const widened = { ...kept, lastResort: [eu, ap] };
+  expect((await api.call('PUT', `/v1/channels/${channel.id}`, widened, asEditor)).status).toBe(422);
 
   await network.coordinator.end('SIGKILL');
   // Its orders survive a restart without the server.

@@ -117,7 +117,6 @@ export {
   locatorOf,
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
-export { ALSO_REACHED, type Destination } from './check-definitions/destination.ts';
 export { CHECK_KINDS } from './check-definitions/index.ts';
 export type { Embedded } from './check-definitions/embedded.ts';
 export type { CheckFacts, CheckKind } from './check-definitions/kind.ts';
@@ -199,3 +198,6 @@ export { writtenSlo } from './resources/written-slo.ts';
 export { HeadersInput, TextInput, TlsInput } from './check-definitions/input.ts';
 export { exposedSecrets, shownValues } from './monitors/exposed-secrets.ts';
 export { badField, DurationInput, requireTimezone } from './parsing/bad-field.ts';
+
+/** Exported by 0.3.0. Nothing uses it: a secret is bound to its whole check. */
+export const ALSO_REACHED = 'steps that reach ';

@@ -2,7 +2,7 @@
 import Type from 'typebox';
 import { Strict } from '../schema.js';
 import { CheckCommon, Host, Port } from './common.js';
-import { describeEndpoint, endpointOf } from './destination.js';
+import { describeEndpoint } from './endpoint.js';
 import { hostOf, portOf } from './input.js';
 import { checkKind, PROBE_SUBJECTS } from './kind.js';
 
@@ -33,5 +33,4 @@ export const TOY = checkKind('toy', {
   }),
   written: ({ toy }) => ({ toy }),
   describeTarget: describeEndpoint,
-  destinationOf: endpointOf,
 });

@@ -1,4 +1,5 @@
 /** A client that calls the API over real HTTP. */
+import { randomUUID } from 'node:crypto';
 import type {
   AgentResource,
   IncidentDetail,
@@ -40,6 +41,12 @@ export class ApiClient {
 
   as(token: string | null): ApiClient {
     return new ApiClient(this.url, token);
+  }
+
+  /** A client with a new token that has only these scopes. */
+  async withScopes(...scopes: string[]): Promise<ApiClient> {
+    const body = { name: `scoped-${randomUUID()}`, scopes };
+    return this.as((await this.call<{ token: string }>('POST', '/v1/tokens', { body })).body.token);
   }
 
   async call<T = Problem>(method: string, path: string, request: Request = {}): Promise<Answer<T>> {

@@ -17,7 +17,6 @@ import {
   locatorOf,
   stepMillis,
 } from './browser-steps.ts';
-import type { Destination, SecretPlace } from './destination.ts';
 import type { TargetInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
@@ -82,30 +81,6 @@ function written({ browser }: BrowserCheck) {
 /** The URL of the first page. */
 export const firstPageOf = (check: BrowserCheck): string => browserStepsOf(check)[0]?.open ?? '';
 
-/** Any action can lead to another site, so a secret is bound to all that come before its own. */
-function destinationOf(check: BrowserCheck, { pointer, originOf }: SecretPlace): Destination {
-  const { url, query, steps, verifyTls } = check.browser;
-  const index = Number(/^\/browser\/steps\/(\d+)/.exec(pointer)?.[1] ?? -1);
-  const leading = steps.slice(0, index + 1).flatMap((step, i) => {
-    const { open, select, press, expect } = step;
-    if (expect !== undefined) return [];
-    const element = Object.entries(locatorOf(step) ?? {}).filter(([name]) => name !== 'with');
-    const what = [actionOf(step), open, select?.option, press?.key, element.toSorted(byName)];
-    return [[`steps/${i}`, JSON.stringify([what, namesIn(step.query)])] as const];
-  });
-  return {
-    url: index < 0 ? originOf(firstPageOf(check)) : url,
-    'browser/query': index < 0 ? null : namesIn(query),
-    'browser/verifyTls': verifyTls,
-    ...Object.fromEntries(leading),
-  };
-}
-
-/** A further parameter, such as `next`, can lead to another site too. */
-const namesIn = (query: object = {}): string => JSON.stringify(Object.keys(query).toSorted());
-
-const byName = ([a]: [string, unknown], [b]: [string, unknown]): number => (a < b ? -1 : 1);
-
 function embeddedIn({ browser: { url, steps, mask } }: BrowserCheck): Embedded[] {
   const inSteps = steps.flatMap((step, i): Embedded[] => {
     const at = `/browser/steps/${i}/${actionOf(step)}`;
@@ -154,6 +129,5 @@ export const BROWSER = checkKind('browser', {
   urlsOf: (check) => [firstPageOf(check)],
   stepsOf: (check) =>
     browserStepsOf(check).map((step, i) => ({ name: browserStepName(step, i), assertions: [] })),
-  destinationOf,
   embeddedIn,
 });

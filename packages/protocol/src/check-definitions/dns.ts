@@ -84,5 +84,4 @@ export const DNS = checkKind('dns', {
     completeDns('dns', input, { ipFamily, ...input.dns }, common),
   written: ({ dns }) => ({ dns: withoutNull(dns) }),
   describeTarget: ({ host, dns }) => `dns:${host}?type=${dns.recordType}`,
-  destinationOf: ({ host, dns }) => ({ host, 'dns/server': dns.server }),
 });

@@ -98,5 +98,4 @@ export const DNSSEC = checkKind('dnssec', {
   },
   written: ({ dnssec }) => ({ dnssec: withoutNull(dnssec) }),
   describeTarget: ({ host, dnssec }) => `dnssec:${host}?type=${dnssec.recordType}`,
-  destinationOf: ({ host, dnssec }) => ({ host, 'dnssec/server': dnssec.server }),
 });

@@ -12,7 +12,7 @@ import {
   type TargetInput,
   TlsInput,
 } from './input.ts';
-import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { describeEndpoint } from './endpoint.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 import { withoutNull } from './written-fields.ts';
 
@@ -81,9 +81,5 @@ export const GRPC = checkKind('grpc', {
     completeGrpc(input, { ipFamily, ...input.grpc }, common, secrets),
   written: ({ grpc }) => ({ grpc: withoutNull({ ...grpc, tls: grpc.tls ?? false }) }),
   describeTarget: describeEndpoint,
-  destinationOf: (check) => ({
-    ...endpointOf(check),
-    ...serverIdentity('grpc/tls', check.grpc.tls),
-  }),
   embeddedIn: ({ grpc }) => [{ pointer: '/grpc/tls', tls: grpc.tls }],
 });

@@ -115,5 +115,4 @@ export const HEARTBEAT = checkKind('heartbeat', {
     'cron' in heartbeat
       ? `heartbeat at ${heartbeat.cron} (${heartbeat.timezone})`
       : `heartbeat every ${heartbeat.periodMs / 1_000}s`,
-  destinationOf: () => ({}),
 });

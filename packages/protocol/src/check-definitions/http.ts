@@ -10,12 +10,11 @@ import {
 import { completeProxy } from './proxy.ts';
 import { concealQuery } from './query.ts';
 import { splitCredentials } from './url-credentials.ts';
-import { serverIdentity, virtualHost, type Destination, type SecretPlace } from './destination.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull, type Fields } from './written-fields.ts';
 import { storedDefaultLimit, withLiteralLimits, writtenLimit } from './redirect-limit.ts';
-import { completeOAuth2, embeddedInOAuth2, providerDestination, writtenOAuth2 } from './oauth2.ts';
+import { completeOAuth2, embeddedInOAuth2, writtenOAuth2 } from './oauth2.ts';
 import { HttpCheck, HttpInput, type HttpAuth } from './http-schema.ts';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
@@ -105,21 +104,6 @@ function writtenAuth(auth: HttpAuth | null): Fields | null {
   return { [auth.scheme]: { username: auth.username, password: auth.password } };
 }
 
-export function requestDestination(
-  { url, http }: Pick<HttpCheck, 'url' | 'http'>,
-  { originOf, pointer }: SecretPlace,
-): Destination {
-  // A client secret goes to its provider, and the token that it buys to the target.
-  const isClient = pointer.includes('/http/auth/oauth2/');
-  return {
-    ...(isClient && http.auth?.scheme === 'oauth2' ? providerDestination(http.auth.oauth2) : {}),
-    url: originOf(url),
-    'http/proxy': http.proxy?.url,
-    ...virtualHost('http', http.headers),
-    ...serverIdentity('http/tls', http.tls),
-  };
-}
-
 export const embeddedInAuth = (auth: HttpAuth | null, at: string): Embedded[] =>
   auth?.scheme === 'oauth2' ? embeddedInOAuth2(auth.oauth2, at) : [];
 
@@ -155,7 +139,6 @@ export const HTTP = checkKind('http', {
   },
   requestsOf: (check) => [check],
   describeTarget: ({ url }) => url,
-  destinationOf: requestDestination,
   embeddedIn: ({ url, http }) => [
     { pointer: '/url', url },
     { pointer: '/http/tls', tls: http.tls },

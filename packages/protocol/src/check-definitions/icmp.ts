@@ -49,5 +49,4 @@ export const ICMP = checkKind('icmp', {
     completeIcmp(input, { ipFamily, ...input.icmp }, common),
   written: ({ icmp }) => ({ icmp: withoutNull(icmp) }),
   describeTarget: ({ host }) => `icmp://${host}`,
-  destinationOf: ({ host }) => ({ host }),
 });

@@ -1,9 +1,7 @@
 /** `journey`: a sequence of HTTP requests that can reuse values from responses. */
-import { slugOf } from '../values/slug.ts';
 import { writtenSteps } from './written-steps.ts';
 import { completeJourney } from './complete-journey.ts';
-import { ALSO_REACHED, type Destination, type SecretPlace } from './destination.ts';
-import { embeddedInAuth, requestDestination } from './http.ts';
+import { embeddedInAuth } from './http.ts';
 import { JourneyCheck, StepsInput, type JourneyStep } from './journey-schema.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
@@ -19,15 +17,6 @@ export function stepAt(
   const [, index, rest = ''] = /^\/journey\/steps\/(\d+)(.*)$/.exec(pointer) ?? [];
   const step = journey.steps[Number(index)];
   return step === undefined ? null : { step, rest };
-}
-
-/** A step's response may hold data obtained with a secret, and can be sent to any other step. */
-function journeyDestination(check: JourneyCheck, place: SecretPlace): Destination {
-  const found = stepAt(check, place.pointer);
-  const reached = check.journey.steps
-    .flatMap(({ url }) => /^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? [])
-    .map((url) => [`${ALSO_REACHED}${place.originOf(url)}`, true] as const);
-  return { ...(found && requestDestination(found.step, place)), ...Object.fromEntries(reached) };
 }
 
 function embeddedInStep(step: JourneyStep, i: number): Embedded[] {
@@ -79,10 +68,5 @@ export const JOURNEY = checkKind('journey', {
   stepsOf: ({ journey }) => journey.steps,
   requestsOf: ({ journey }) => journey.steps,
   urlsOf: ({ journey }) => journey.steps.map(({ url }) => url),
-  placeNameOf(check, pointer) {
-    const found = stepAt(check, pointer);
-    return found === null ? null : `${slugOf(found.step.name)}${found.rest}`;
-  },
-  destinationOf: journeyDestination,
   embeddedIn: ({ journey }) => journey.steps.flatMap(embeddedInStep),
 });

@@ -3,7 +3,6 @@ import type { Static, TObject, TProperties, TSchema } from 'typebox';
 import type { Assertion } from '../assertions/assertion.ts';
 import type { Fields } from './written-fields.ts';
 import type { CheckCommon, IpFamily } from './common.ts';
-import type { Destination, SecretPlace } from './destination.ts';
 import type { Embedded } from './embedded.ts';
 import type { HttpCheck } from './http-schema.ts';
 import type { EvidenceInput, SecretCollector, TargetInput } from './input.ts';
@@ -121,8 +120,6 @@ interface Behaviour<Input, Check> {
   written(check: Check): Fields;
   /** For display, and for the subject of signed records. */
   describeTarget(check: Check): string;
-  /** Decides where a stored secret may go, so it has no default. */
-  destinationOf(check: Check, place: SecretPlace): Destination;
   embeddedIn?(check: Check): Embedded[];
   /** Whether excerpts of a failed response may enter the votes, which anyone with the evidence can read. */
   publishesExcerpts?(check: Check): boolean;
@@ -139,8 +136,6 @@ interface Behaviour<Input, Check> {
   nameQueryOf?(check: Check): NameQuery;
   /** What agents must announce for its own settings: see `messages/abilities.ts`. */
   abilitiesOf?(check: Check): readonly string[];
-  /** Another name for a secret's place, which stays the same when steps are moved. */
-  placeNameOf?(check: Check, pointer: string): string | null;
   /** Pointer prefixes that differ between the definition and the input. */
   readonly writtenAt?: Readonly<Record<string, string>>;
 }

@@ -5,7 +5,6 @@ import { escapePointer } from '../values/pointer.ts';
 import { Strict, HTTP_URL } from '../schema.ts';
 import { difference, type Fields } from './written-fields.ts';
 import { SecretRef, SentText, TlsSettings } from './common.ts';
-import { type Destination, serverIdentity } from './destination.ts';
 import { completeTls, SecretCollector, TextInput, TlsInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { badField } from '../parsing/bad-field.ts';
@@ -85,11 +84,6 @@ export function writtenOAuth2(client: OAuth2): Fields {
   const { tokenUrl, clientId, clientSecret } = client;
   const required = { tokenUrl, clientId, clientSecret };
   return { ...required, ...difference(client, completeOAuth2(required, new SecretCollector())) };
-}
-
-/** The whole URL counts, because providers give each tenant a path. */
-export function providerDestination({ tokenUrl, tls }: OAuth2): Destination {
-  return { 'http/auth/oauth2/tokenUrl': tokenUrl, ...serverIdentity('http/auth/oauth2/tls', tls) };
 }
 
 export function embeddedInOAuth2({ tokenUrl, tls }: OAuth2, at: string): Embedded[] {

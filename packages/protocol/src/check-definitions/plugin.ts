@@ -134,10 +134,4 @@ export const PLUGIN = checkKind('plugin', {
   writtenAt: { '/plugin/arguments/': '/arguments/', '/plugin/name': '/plugin' },
   hasMeasurements: true,
   describeTarget: pluginTarget,
-  // Any argument may determine where the plugin sends its secret.
-  destinationOf: ({ plugin }) => {
-    const open = Object.entries(plugin.arguments).filter(([, value]) => typeof value === 'string');
-    const known = open.map(([name, value]) => [`arguments/${name}`, value] as const);
-    return { plugin: plugin.name, ...Object.fromEntries(known) };
-  },
 });

@@ -10,7 +10,7 @@ import {
   type TargetInput,
   TlsInput,
 } from './input.ts';
-import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { describeEndpoint } from './endpoint.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull } from './written-fields.ts';
 
@@ -85,10 +85,5 @@ export const SMTP = checkKind('smtp', {
     completeSmtp(input, { ipFamily, ...input.smtp }, common, secrets),
   written: ({ smtp }) => ({ smtp: withoutNull(smtp) }),
   describeTarget: describeEndpoint,
-  destinationOf: (check) => ({
-    ...endpointOf(check),
-    'smtp/security': check.smtp.security,
-    ...serverIdentity('smtp/tls', check.smtp.tls),
-  }),
   embeddedIn: ({ smtp }) => [{ pointer: '/smtp/tls', tls: smtp.tls }],
 });

@@ -11,7 +11,7 @@ import {
   TextInput,
   TlsInput,
 } from './input.ts';
-import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { describeEndpoint } from './endpoint.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull } from './written-fields.ts';
 import { OfFormat5 } from '../evidence-formats.ts';
@@ -118,12 +118,6 @@ export const TCP = checkKind('tcp', {
   written: ({ tcp }) => ({ tcp: withoutNull(tcp) }),
   abilitiesOf: ({ tcp }) => (tcp.script.some(isByteStep) ? [TCP_BYTES_ABILITY] : []),
   describeTarget: describeEndpoint,
-  destinationOf: (check) => ({
-    ...endpointOf(check),
-    'tcp/implicitTls': check.tcp.implicitTls,
-    'tcp/script': check.tcp.script.findIndex((step) => 'startTls' in step),
-    ...serverIdentity('tcp/tls', check.tcp.tls),
-  }),
   embeddedIn: ({ tcp }) => [
     ...tcp.script.flatMap((step, i) =>
       'expect' in step ? [{ pointer: `/tcp/script/${i}/expect`, pattern: step.expect }] : [],

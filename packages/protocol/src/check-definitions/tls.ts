@@ -10,7 +10,7 @@ import {
   type TargetInput,
   TlsInput,
 } from './input.ts';
-import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { describeEndpoint } from './endpoint.ts';
 import { checkKind, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull } from './written-fields.ts';
 
@@ -76,6 +76,5 @@ export const TLS = checkKind('tls', {
     completeTlsCheck(input, { ipFamily, ...input.tls }, common, secrets),
   written: ({ tls }) => ({ tls: withoutNull(tls) }),
   describeTarget: describeEndpoint,
-  destinationOf: (check) => ({ ...endpointOf(check), ...serverIdentity('tls', check.tls) }),
   embeddedIn: ({ tls }) => [{ pointer: '/tls', tls }],
 });

@@ -2,7 +2,7 @@ import Type, { type Static } from 'typebox';
 import { OfFormat5 } from '../evidence-formats.ts';
 import { Strict } from '../schema.ts';
 import { CheckCommon, Hex, Host, IpFamily, Port, SentText } from './common.ts';
-import { describeEndpoint, endpointOf } from './destination.ts';
+import { describeEndpoint } from './endpoint.ts';
 import { hostOf, IpFamilyInput, portOf, TextInput } from './input.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS } from './kind.ts';
 import { badField } from '../parsing/bad-field.ts';
@@ -92,7 +92,6 @@ export const UDP = checkKind('udp', {
   },
   written: ({ udp }) => ({ udp }),
   describeTarget: describeEndpoint,
-  destinationOf: endpointOf,
   embeddedIn: ({ udp: { expect } }) =>
     expect === undefined ? [] : [{ pointer: '/udp/expect', pattern: expect }],
 });

@@ -12,7 +12,6 @@ import {
   type TargetInput,
 } from './input.ts';
 import { credentialIn } from './query.ts';
-import { serverIdentity, virtualHost } from './destination.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull } from './written-fields.ts';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
@@ -103,11 +102,6 @@ export const WEBSOCKET = checkKind('websocket', {
     completeWebsocket(input, { ipFamily, ...input.websocket }, common, secrets),
   written: ({ websocket }) => ({ websocket: withoutNull(websocket) }),
   describeTarget: ({ url }) => url,
-  destinationOf: ({ url, websocket }, { originOf }) => ({
-    url: originOf(url),
-    ...virtualHost('websocket', websocket.headers),
-    ...serverIdentity('websocket/tls', websocket.tls),
-  }),
   embeddedIn: ({ url, websocket: { expect, tls } }) => [
     { pointer: '/url', url },
     ...(expect === null ? [] : [{ pointer: '/websocket/expect', pattern: expect }]),

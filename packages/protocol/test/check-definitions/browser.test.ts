@@ -44,26 +44,6 @@ test('only its evidence needs format 5', () => {
   expect([isNew('browser'), isNew('http')]).toEqual([true, false]);
 });
 
-test('a stored secret is bound to the actions before it, and to its field', () => {
-  const destination = (steps: readonly object[]) => {
-    const { check } = complete({ steps }).monitor;
-    return checkKindOf(check).destinationOf(check, {
-      pointer: '/browser/steps/1/fill/with',
-      originOf: String,
-    });
-  };
-  const steps: readonly object[] = SIGN_IN;
-  expect(destination(steps.with(2, { expect: { text: 'A' } }))).toEqual(destination(steps));
-  expect(destination(steps.with(0, { open: 'https://other.example/' }))).not.toEqual(
-    destination(steps),
-  );
-  const led = { open: `${url}?token=abcd`, query: { next: 'https://other.example/' } };
-  expect(destination(steps.with(0, led))).not.toEqual(destination(steps));
-  expect(destination(steps.with(1, { fill: { label: 'Comment', with: 'a' } }))).not.toEqual(
-    destination(steps),
-  );
-});
-
 test.each([
   [{ steps: [{ click: { text: 'A' } }] }, '/url is required, unless the first step is `open`'],
   [{ url, steps: [{ click: { name: 'A' } }] }, '/steps/0/click/role is required with `name`'],

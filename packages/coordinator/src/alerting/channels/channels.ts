@@ -1,5 +1,6 @@
 /** Seals a channel's secrets for storage, and unseals them for delivery. */
 import { createHmac } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
   CHANNEL_KIND,
@@ -17,7 +18,7 @@ import { checkTemplate } from '@trustmonitor/channels';
 import { auditedFields, type View } from '../../platform/resources/index.ts';
 import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
-import { isAdmin } from '../../platform/accounts/tokens-table.ts';
+import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import {
   approveChannel,
@@ -27,8 +28,14 @@ import {
 } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
-/** The fields that determine where a channel's secret is sent. */
-const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca', 'oauth'] as const;
+/**
+ * Changes that keep a stored secret: they choose among the service's recipients, or how a message looks. Any other
+ * field, also one that is added later, might send the secret elsewhere or put it into the message.
+ */
+const HARMLESS: ReadonlySet<string> = new Set([
+  ...['id', 'timezone', 'from', 'to', 'cc', 'bcc', 'by', 'chatId', 'threadId', 'roomId', 'device'],
+  ...['tag', 'tags', 'labels', 'critical', 'contact', 'clientName'],
+]);
 
 /**
  * Writes the channel if it has changed. `stored` must be locked. A secret reference keeps its
@@ -41,7 +48,8 @@ export async function writeChannel(
   box: SecretBox,
   actor: Actor,
 ): Promise<StoredChannel> {
-  const channel = sealChannel(input, stored, box);
+  const byAdmin = await isByAdmin(tx, actor);
+  const channel = sealChannel(input, stored, box, byAdmin);
   const before = stored === null ? null : digestOfChannel(stored);
   const after = digestOfChannel(channel);
   if (before !== after) {
@@ -51,7 +59,7 @@ export async function writeChannel(
     await insertAudit(tx, { ...entry, detail, before, after });
   }
   const { token } = actor;
-  if (input.type === 'email' && token !== undefined && (await isAdmin(tx, token))) {
+  if (input.type === 'email' && token !== undefined && byAdmin) {
     const isNew = await approveChannel(tx, input.id, token);
     if (isNew && before === after) {
       await insertAudit(tx, { actor, action: 'channel.approved', subject: input.id });
@@ -91,19 +99,22 @@ export const isSensitive = (type: Channel['type'], field: string, value: unknown
   sensitiveFieldsOf(type).includes(field) ||
   (typeof value === 'string' && /^https?:\/\/(?:[^/]*@|.*\?)/.test(value));
 
-/** The channel as it would be stored. Throws `input.invalid` for a reference to a missing secret. */
+/**
+ * The channel as it would be stored. Throws `input.invalid` for a reference to a secret that is missing, or that only
+ * an admin of everything may keep through this change.
+ */
 export function sealChannel(
   input: ChannelInput,
   stored: StoredChannel | null,
   box: SecretBox,
+  isUnbound = false,
 ): StoredChannel {
   const keep = (secret: KeptSecret): string => {
-    const sealed = stored?.sealedSecrets[secret.name];
-    if (sealed === undefined) {
+    if (stored === null || !Object.hasOwn(stored.sealedSecrets, secret.name)) {
       throw refused(secret, `there is no stored secret ${secret.name}`, 'Write its value.');
     }
-    requireSameDestination(secret, input, stored);
-    return box.open(ownerOf(input), secret.name, sealed);
+    if (!isUnbound) requireBound(secret, input, stored, box);
+    return box.open(ownerOf(input), secret.name, stored.sealedSecrets[secret.name] ?? '');
   };
   if (input.type === 'template') checkTemplate(input);
   const { channel, secrets } = publishChannel(input, keep);
@@ -116,28 +127,48 @@ export function sealChannel(
   return { definition: channel, sealedSecrets: Object.fromEntries(sealedSecrets) };
 }
 
-/** Otherwise anyone who may edit channels could redirect a stored secret to themselves. */
-function requireSameDestination(
+/** Otherwise anyone who may edit channels could send a stored secret to themselves. */
+function requireBound(
   secret: KeptSecret,
   input: ChannelInput,
-  stored: StoredChannel | null,
+  stored: StoredChannel,
+  box: SecretBox,
 ): void {
-  const agent = input.lastResort?.find((one) => !stored?.definition.lastResort?.includes(one));
+  const agent = input.lastResort?.find((one) => !stored.definition.lastResort?.includes(one));
   if (agent !== undefined) {
     const hint = 'Write its value: the agents in lastResort get the channel’s secrets.';
     throw refused(secret, `/lastResort gains ${agent}, so ${secret.name} cannot be kept`, hint);
   }
   // Webhook secrets are only used for signing, and never sent.
-  if (input.type === 'webhook' && stored?.definition.type === 'webhook') return;
-  const now: Readonly<Record<string, unknown>> = input;
-  const before: Readonly<Record<string, unknown>> = stored?.definition ?? {};
-  // A secret destination is either kept, or entered again.
-  const moved = DESTINATION.find(
-    (field) => typeof now[field] !== 'object' && now[field] !== before[field],
-  );
-  if (moved === undefined) return;
-  const hint = 'Write its value: a stored secret is sent only to its original destination.';
-  throw refused(secret, `/${moved} changes, so ${secret.name} cannot be kept`, hint);
+  if (input.type === 'webhook' && stored.definition.type === 'webhook') return;
+  const hint =
+    'Write its value, or ask an admin to make the change: a stored secret stays with the settings that it was given for.';
+  if (secret.name.split('.')[0] !== secret.pointer.split('/')[1]) {
+    throw refused(secret, `the secret ${secret.name} was stored for another field`, hint);
+  }
+  const changed = findBoundChange(input, stored, box);
+  if (changed === undefined) return;
+  throw refused(secret, `/${changed} changes, so ${secret.name} cannot be kept`, hint);
+}
+
+/** A secret changes if it gets a new value, which may be an address. Dropping one sends nothing anywhere. */
+function findBoundChange(
+  input: ChannelInput,
+  { definition, sealedSecrets }: StoredChannel,
+  box: SecretBox,
+): string | undefined {
+  const [now, before]: Readonly<Record<string, unknown>>[] = [input, definition];
+  const isStored = (field: string, value: string): boolean =>
+    Object.entries(sealedSecrets).some(
+      ([name, sealed]) =>
+        name.split('.')[0] === field && isSealedValue(box, ownerOf(input), name, sealed, value),
+    );
+  return ['type', ...Object.keys({ ...definition, ...input })].find((field) => {
+    if (HARMLESS.has(field) || field === 'lastResort') return false;
+    if (!secretFieldsOf(input.type).includes(field))
+      return !isDeepStrictEqual(now?.[field], before?.[field]);
+    return [now?.[field]].flat().some((one) => typeof one === 'string' && !isStored(field, one));
+  });
 }
 
 function refused({ pointer }: KeptSecret, message: string, hint: string): TrustMonitorError {

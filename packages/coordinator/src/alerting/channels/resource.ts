@@ -7,7 +7,7 @@ import {
   secretFieldsOf,
   type ChannelInput,
 } from '@trustmonitor/protocol';
-import type { Resource } from '../../platform/resources/index.ts';
+import type { Resource, Run } from '../../platform/resources/index.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import {
   selectChannelUsers,
@@ -19,6 +19,9 @@ import {
 import { selectRouting } from '../messages/alerts-table.ts';
 import { isSensitive, removeChannel, sealChannel, viewOf, writeChannel } from './channels.ts';
 
+/** A caller who may only plan sends nothing, and a refusal would tell it whether it has guessed a hidden value. */
+const isUnbound = ({ isAdmin, may }: Run): boolean => isAdmin || !may(CHANNEL_KIND.scopes.write);
+
 export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
   kind: CHANNEL_KIND,
   prepare: (input) => input,
@@ -27,7 +30,7 @@ export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
   select: selectChannelsById,
   selectOwned: selectChannelsOwned,
 
-  validate: ({ item, stored }, { box }) => void sealChannel(item, stored, box),
+  validate: ({ item, stored }, run) => void sealChannel(item, stored, run.box, isUnbound(run)),
   async requireUnused(db, { pruned }, settles) {
     const routed = channelsOf((await selectRouting(db)) ?? {}).map(({ channel }) => channel);
     for (const channel of pruned) {
@@ -43,7 +46,7 @@ export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
   },
 
   before: viewOf,
-  after: ({ item, stored }, { box }) => viewOf(sealChannel(item, stored, box)),
+  after: ({ item, stored }, run) => viewOf(sealChannel(item, stored, run.box, isUnbound(run))),
   guesses: (input) =>
     Object.entries(input)
       .filter(([field, value]) =>

@@ -11,6 +11,7 @@ import { sealChannel, unsealChannel } from './channels.ts';
 import { insertReceipts } from './receipts-table.ts';
 import { deliver } from './registry.ts';
 import { vapidKeysOf } from './vapid.ts';
+import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import { channelIdOf, selectChannel, type StoredChannel } from '../../platform/store/channels.ts';
 import { insertDone, type StoredDelivery } from './deliveries-table.ts';
@@ -54,7 +55,8 @@ export async function testSettings(
   actor: Actor,
 ): Promise<ChannelTest> {
   const { database, secretBox } = deps;
-  const unsaved = sealChannel(input, await selectChannel(database, input.id), secretBox);
+  const stored = await selectChannel(database, input.id);
+  const unsaved = sealChannel(input, stored, secretBox, await isByAdmin(database, actor));
   const { error } = await deliverTest(deps, unsaved, actor);
   const detail = { delivered: error === null, saved: false };
   await insertAudit(database, { actor, action: 'channel.tested', subject: input.id, detail });

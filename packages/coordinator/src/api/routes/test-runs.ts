@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { openSecrets } from '../../manage/monitors/monitor-secrets.ts';
 import { prepareCheck } from '../../manage/monitors/monitors.ts';
 import { listMembers } from '../../core/rounds/scheduler.ts';
-import { reachFor } from '../http/access/auth.ts';
+import { isAdminIn, reachFor } from '../http/access/auth.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { asReleased } from '../http/released/clients.ts';
@@ -82,8 +82,8 @@ export function checkRoutes(app: Router, context: ApiContext): void {
 }
 
 /**
- * With `secretsOf`, the check reuses a stored monitor's secrets as a new revision would: each goes
- * only to its original destination (`openSecrets`). It reveals no more than saving that revision, and
+ * With `secretsOf`, the check reuses a stored monitor's secrets as a new revision would
+ * (`openSecrets`). It reveals no more than saving that revision, and
  * needs the same permission.
  */
 async function prepare(
@@ -100,7 +100,7 @@ async function prepare(
     throw limitExceeded('check-seconds', limits, 'input.invalid', '/timeout');
   }
   const stored = secretsOf === undefined ? null : await secretsOwner(database, caller, secretsOf);
-  const secrets = openSecrets(prepared, stored, secretBox);
+  const secrets = openSecrets(prepared, stored, { box: secretBox, isAdmin: isAdminIn(caller) });
   const named = listMembers(prepared.definition, keyRings.members);
   const unable = roster.unable(check);
   const able = named.filter(({ region }) => !unable.has(region));

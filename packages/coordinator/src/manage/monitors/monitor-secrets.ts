@@ -1,23 +1,22 @@
 /**
- * Carries a monitor's secrets across revisions. A reference keeps its stored value only for the
- * same destination; otherwise anyone who can edit monitors could send a secret to themselves.
- * Redirects do not matter, since agents never forward secrets to another host.
+ * Carries a monitor's secrets across revisions, and into test runs.
+ *
+ * A run's state flows on: cookies, saved values, a browser's clipboard, an excerpt in a failed assertion. So a stored
+ * secret is bound to its field and to everything else that the run does (`secret-binding.ts`). Otherwise anyone who can
+ * edit a monitor could send it to themselves. An admin of everything is not bound, and could add an agent to read it.
  */
 import {
-  ALSO_REACHED,
   TrustMonitorError,
-  checkKindOf,
   escapePointer,
   isTrustMonitorError,
-  type Destination,
-  type CheckDefinition,
   type FieldError,
   type Monitor,
   type Secrets,
 } from '@trustmonitor/protocol';
 import { validateClientKeys, writtenAt } from '@trustmonitor/probes/validate';
-import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import { isSealedValue, type SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
+import { findBoundChange } from './secret-binding.ts';
 
 export interface PreparedMonitor {
   readonly definition: Monitor;
@@ -25,16 +24,23 @@ export interface PreparedMonitor {
   readonly secrets: Secrets;
 }
 
+export interface Keeping {
+  /** Whether the caller is an admin of everything. */
+  readonly isAdmin: boolean;
+  /** Absent in a plan, which must not tell whether a guess equals a stored value. */
+  readonly box?: SecretBox;
+}
+
 /** Seals new values, and carries over those still referenced. */
 export function sealSecrets(
   prepared: PreparedMonitor,
   stored: StoredMonitor | null,
-  box: SecretBox,
+  keeping: Required<Keeping>,
 ): Record<string, string> {
   const { definition, secrets } = prepared;
-  const kept = sealedOf(prepared, stored);
-  if (stored !== null) requireMatchingKeys(prepared, stored, box);
-  return { ...kept, ...box.sealAll(definition.id, secrets) };
+  const kept = findKept(prepared, stored, keeping);
+  if (stored !== null) requireMatchingKeys(prepared, stored, keeping.box);
+  return { ...kept, ...keeping.box.sealAll(definition.id, secrets) };
 }
 
 /** A new client certificate must belong to the stored key that it keeps. */
@@ -64,16 +70,20 @@ function requireMatchingKeys(
 export function openSecrets(
   prepared: PreparedMonitor,
   stored: StoredMonitor | null,
-  box: SecretBox,
+  keeping: Required<Keeping>,
 ): Secrets {
-  const kept = sealedOf(prepared, stored);
-  const opened = stored === null ? {} : box.openAll(stored.definition.id, kept);
+  const kept = findKept(prepared, stored, keeping);
+  const opened = stored === null ? {} : keeping.box.openAll(stored.definition.id, kept);
   return { ...opened, ...prepared.secrets };
 }
 
 /** The stored secrets that the definition refers to, and may keep. */
-function sealedOf(prepared: PreparedMonitor, stored: StoredMonitor | null): Record<string, string> {
-  requireKept(prepared, stored);
+function findKept(
+  prepared: PreparedMonitor,
+  stored: StoredMonitor | null,
+  keeping: Keeping,
+): Record<string, string> {
+  requireKept(prepared, stored, keeping);
   const kept = referencesIn(prepared.definition.check).flatMap(({ name }) => {
     const sealed = stored?.sealedSecrets[name];
     return sealed === undefined ? [] : [[name, sealed] as const];
@@ -81,47 +91,47 @@ function sealedOf(prepared: PreparedMonitor, stored: StoredMonitor | null): Reco
   return Object.fromEntries(kept);
 }
 
-/**
- * Throws `input.invalid` for references whose value is not stored, or was stored for another
- * target or another place of the definition. Pointers are relative to the monitor.
- */
+/** Throws `input.invalid` for references whose value is not stored, or may not be kept. Pointers are relative to the monitor. */
 export function requireKept(
-  { definition, secrets }: PreparedMonitor,
+  prepared: PreparedMonitor,
   stored: StoredMonitor | null,
+  { isAdmin, box }: Keeping,
 ): void {
+  const { definition, secrets } = prepared;
   const kept = referencesIn(definition.check).filter(({ name }) => !Object.hasOwn(secrets, name));
+  if (kept.length === 0) return;
+  const change = stored === null || isAdmin ? null : findChange(prepared, stored, box);
+  const explain = (name: string): string | null => {
+    if (stored === null || !Object.hasOwn(stored.sealedSecrets, name))
+      return `there is no stored secret ${name}`;
+    return change === null ? null : `${change} changes, so the secret ${name} cannot be kept`;
+  };
   const fields = kept.flatMap(({ name, pointer }): FieldError[] => {
-    const why = whyNotKept(name, pointer, definition.check, stored);
-    return why === null ? [] : [{ pointer: writtenAt(`/check${pointer}`), detail: why }];
+    const detail = explain(name);
+    return detail === null ? [] : [{ pointer: writtenAt(`/check${pointer}`), detail }];
   });
   const [first] = fields;
   if (first === undefined) return;
   throw new TrustMonitorError('input.invalid', first.detail, {
     where: first.pointer,
     fields,
-    hint: 'Write its value as { secret: VALUE }: a stored secret is sent only to its original destination.',
+    hint: 'Write its value as { secret: VALUE }, or ask an admin to make the change: a stored secret stays with the check that it was given for.',
   });
 }
 
-function whyNotKept(
-  name: string,
-  pointer: string,
-  check: CheckDefinition,
-  stored: StoredMonitor | null,
+/** Another secret counts too: it may be an address, or a header that picks the receiver. */
+function findChange(
+  { definition, secrets }: PreparedMonitor,
+  { definition: before, sealedSecrets }: StoredMonitor,
+  box: SecretBox | undefined,
 ): string | null {
-  if (stored === null || !Object.hasOwn(stored.sealedSecrets, name)) {
-    return `there is no stored secret ${name}`;
-  }
-  const before = stored.definition.check;
-  const places = namesOfPlace(check, pointer);
-  const was = referencesIn(before).find(
-    (reference) =>
-      reference.name === name &&
-      namesOfPlace(before, reference.pointer).some((place) => places.includes(place)),
+  const pointer = findBoundChange(before, definition);
+  if (pointer !== null) return writtenAt(pointer);
+  if (box === undefined) return null;
+  const replaced = Object.entries(secrets).find(
+    ([name, value]) => !isSealedValue(box, before.id, name, sealedSecrets[name] ?? '', value),
   );
-  if (was === undefined) return `the secret ${name} was stored for another place`;
-  const moved = movedBetween(destinationOf(before, was.pointer), destinationOf(check, pointer));
-  return moved === null ? null : `${moved} changes, so the secret ${name} cannot be kept`;
+  return replaced === undefined ? null : `the secret ${replaced[0]}`;
 }
 
 interface Reference {
@@ -138,28 +148,4 @@ function referencesIn(value: unknown, pointer = ''): Reference[] {
   return Object.entries(value).flatMap(([key, member]) =>
     referencesIn(member, `${pointer}/${escapePointer(key)}`),
   );
-}
-
-/** Identifies a location by index and by name, so that a moved or renamed step keeps its secrets. */
-function namesOfPlace(check: CheckDefinition, pointer: string): string[] {
-  const name = checkKindOf(check).placeNameOf?.(check, pointer) ?? null;
-  return name === null ? [pointer] : [pointer, name];
-}
-
-function destinationOf(check: CheckDefinition, pointer: string): Destination {
-  return { type: check.type, ...checkKindOf(check).destinationOf(check, { pointer, originOf }) };
-}
-
-function originOf(url: string): string {
-  return URL.canParse(url) ? new URL(url).origin : url;
-}
-
-/** The first field that differs. Stricter settings do not count as a change. */
-function movedBetween(before: Destination, now: Destination): string | null {
-  const fields = [...new Set([...Object.keys(before), ...Object.keys(now)])];
-  const isStricter = (field: string): boolean =>
-    (field.endsWith('/verify') && now[field] === true) ||
-    (field.startsWith(ALSO_REACHED) && now[field] === undefined);
-  const moved = fields.find((field) => before[field] !== now[field] && !isStricter(field));
-  return moved === undefined ? null : `/${moved}`;
 }

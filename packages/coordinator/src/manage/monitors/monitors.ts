@@ -19,6 +19,7 @@ import {
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import { isDeepStrictEqual } from 'node:util';
 import type { Closings } from '../../alerting/incidents/close-incidents.ts';
+import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from '../../fleet/heartbeats/expected.ts';
 import { expectReports } from '../../fleet/heartbeats/expect.ts';
@@ -203,11 +204,15 @@ export async function writeRevisions(
   changed: readonly Changed[],
   writing: Writing,
 ): Promise<void> {
+  const hasSecrets = changed.some(
+    ({ stored }) => Object.keys(stored?.sealedSecrets ?? {}).length > 0,
+  );
+  const keeping = { box: writing.box, isAdmin: hasSecrets && (await isByAdmin(tx, writing.actor)) };
   const revisions = changed.map(({ item, stored }): NewRevision => ({
     definition: item.definition,
     revision: nextRevision(item, writing),
     checkDigest: checkDigest(item.definition.check),
-    sealedSecrets: sealSecrets(item, stored, writing.box),
+    sealedSecrets: sealSecrets(item, stored, keeping),
   }));
   await insertRevisions(tx, revisions);
   const updated = changed.flatMap(({ item, stored }) =>

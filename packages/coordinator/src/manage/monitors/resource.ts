@@ -33,9 +33,9 @@ export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Ap
     new Map((await selectMonitors(db, ids)).map((stored) => [stored.definition.id, stored])),
   selectOwned: selectOwnedBeside,
 
-  validate({ item, stored }, { channels }) {
+  validate({ item, stored }, { channels, isAdmin }) {
     requireChannels(item, channels);
-    requireKept(item, stored);
+    requireKept(item, stored, { isAdmin });
   },
   async validateAll(db, listed, run) {
     const faults = await faultyDependencies(db, dependencyChange(listed, run.reach));

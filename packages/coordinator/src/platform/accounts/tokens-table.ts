@@ -1,5 +1,6 @@
 /** API tokens: only their SHA-256 is stored. */
 import { covers, type Uuid7 } from '@trustmonitor/protocol';
+import type { Actor } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
 import { TOKEN_COLUMNS, toToken, type StoredToken, type TokenRow } from './permissions-table.ts';
 
@@ -160,4 +161,9 @@ export async function selectTokensMadeBy(db: Queryable, account: Uuid7): Promise
     [account],
   );
   return rows;
+}
+
+/** Whether an admin of everything asked for a change. */
+export async function isByAdmin(db: Queryable, { token }: Pick<Actor, 'token'>): Promise<boolean> {
+  return token !== undefined && isAdmin(db, token);
 }

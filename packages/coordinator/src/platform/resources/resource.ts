@@ -30,6 +30,8 @@ export interface Run extends Ownership {
   readonly reach: Reach;
   /** Whether the caller holds the scope, in all of `reach`. */
   readonly may: (scope: Scope) => boolean;
+  /** Whether the caller is an admin of everything. */
+  readonly isAdmin: boolean;
 }
 
 /** What only an apply has. */

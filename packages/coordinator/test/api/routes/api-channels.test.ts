@@ -152,16 +152,39 @@ describe('a secret', () => {
     expect((await put(moved)).status).toBe(200);
   });
 
-  test('must be entered again for a new destination', async () => {
+  test('must be entered again by an editor, unless the change is harmless', async () => {
+    const editor = await api.withScopes('channels:write', 'read');
+    const edit = (channel: { id: string }) =>
+      editor.call('PUT', `/v1/channels/${channel.id}`, { body: channel });
     const channel = { id: 'bound', type: 'opsgenie', apiUrl: origin, apiKey: PLANTED };
     const { body } = await put(channel);
-    const stolen = await put({ ...body, apiUrl: NOWHERE });
+    const stolen = await edit({ ...body, apiUrl: NOWHERE });
     expect([stolen.status, stolen.body]).toMatchObject([
       422,
       { code: 'input.invalid', errors: [{ pointer: '/apiKey' }] },
     ]);
-    expect((await put({ ...body, tags: ['shop'] })).status).toBe(200);
-    expect((await put({ ...channel, apiUrl: NOWHERE })).status).toBe(200);
+    expect((await edit({ ...body, tags: ['shop'] })).status).toBe(200);
+    expect((await edit({ ...channel, apiUrl: NOWHERE })).status).toBe(200);
+    expect((await put({ ...body, apiUrl: origin })).status).toBe(200);
+
+    const desk = {
+      id: 'desk',
+      type: 'template',
+      body: '{}',
+      url: `${origin}/${PLANTED}`,
+      token: 't',
+    };
+    const [url, token] = [{ secretRef: 'url' }, { secretRef: 'token' }];
+    expect((await put(desk)).status).toBe(200);
+    for (const [change, why] of [
+      [{ url: token, token: url }, 'the secret token was stored for another field'],
+      [{ url, token: NOWHERE }, '/token changes, so url cannot be kept'],
+      [{ url: NOWHERE, token }, '/url changes, so token cannot be kept'],
+      [{ url, token, body: '{{ token | json }}' }, '/body changes, so url cannot be kept'],
+    ] as const) {
+      expect((await edit({ ...desk, ...change })).body.detail).toBe(why);
+    }
+    expect((await edit({ ...desk, url })).status).toBe(200);
   });
 
   test('that was never written cannot be referred to', async () => {

@@ -168,7 +168,7 @@ describe('a one-off check', () => {
     expect([answer.status, answer.body.errors[0]?.pointer]).toEqual([422, pointer]);
   });
 
-  test('reuses stored secrets only with write access, and for their original destination', async () => {
+  test('reuses stored secrets only with write access, and an editor only in their check', async () => {
     const url = 'https://kept.example/';
     const withToken = (value: unknown) => ({ headers: { authorization: value } });
     const http = withToken({ secret: 'Bearer s3cret' });
@@ -187,10 +187,12 @@ describe('a one-off check', () => {
     const { body: runner } = await api.call<CreatedToken>('POST', '/v1/tokens', {
       body: { name: 'runner', scopes: ['checks:run', 'monitors:read'] },
     });
+    const editor = await api.withScopes('checks:run', 'monitors:write');
     for (const [settings, status, by] of [
       [{ ...asked, secretsOf: undefined }, 422, api],
       [{ ...asked, secretsOf: 'nobody' }, 404, api],
-      [{ ...asked, url: 'https://elsewhere.example/' }, 422, api],
+      [{ ...asked, url: 'https://kept.example/echo' }, 422, editor],
+      [asked, 200, editor],
       [asked, 403, api.as(runner.token)],
     ] as const) {
       const answer = await by.call('POST', '/v1/checks', {

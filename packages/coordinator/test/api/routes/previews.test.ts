@@ -94,7 +94,9 @@ describe('a test of unsaved settings', () => {
   test('sends a stored secret only to its stored destination', async () => {
     const stored = await api.get<object>('/v1/channels/pager');
     expect((await tested(stored)).status).toBe(200);
-    const moved = await tested({ ...stored, apiUrl: new URL(receiver.url).origin });
+    const editor = await api.withScopes('channels:write');
+    const body = { ...stored, apiUrl: new URL(receiver.url).origin };
+    const moved = await editor.call('POST', '/v1/channel-tests', { body });
     expect([moved.status, moved.text]).toEqual([422, expect.stringContaining('cannot be kept')]);
   });
 });

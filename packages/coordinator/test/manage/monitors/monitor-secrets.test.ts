@@ -1,26 +1,42 @@
 /** Which edits keep a stored secret, and which require entering it again. */
-import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
+import {
+  completeMonitorWithSecrets,
+  testRunOf,
+  writtenMonitor,
+  type MonitorInput,
+} from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { requireKept } from '../../../src/manage/monitors/monitor-secrets.ts';
+import { findBoundChange } from '../../../src/manage/monitors/secret-binding.ts';
+import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../../src/platform/store/monitors.ts';
 
-type Input = Omit<MonitorInput, 'name'>;
+type Input = Partial<MonitorInput>;
+
+const box = new SecretBox(Buffer.alloc(32));
 
 const PEM = '-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----';
 const SECRET = { secret: 'planted' };
 const client = (key: object) => ({ certificate: PEM, key: key as { secretRef: string } });
 
 function prepare(input: Input) {
-  const { monitor, secrets } = completeMonitorWithSecrets({ ...input, name: 'M' });
+  const { monitor, secrets } = completeMonitorWithSecrets({ id: 'm', name: 'M', ...input });
   return { definition: monitor, secrets };
 }
 
 /** The faults of writing `now` where `before` is stored: pointers, and why. */
-function faults(before: Input, now: Input): readonly (readonly [string, string])[] {
+function faults(
+  before: Input,
+  now: Input,
+  isAdmin = false,
+): readonly (readonly [string, string])[] {
   const { definition, secrets } = prepare(before);
-  const stored = { definition, sealedSecrets: secrets } as unknown as StoredMonitor;
+  const stored = {
+    definition,
+    sealedSecrets: box.sealAll('m', secrets),
+  } as unknown as StoredMonitor;
   try {
-    requireKept(prepare(now), stored);
+    requireKept(prepare(now), stored, { isAdmin, box });
     return [];
   } catch (error) {
     const { fields, hint } = error as {
@@ -60,20 +76,38 @@ const ELSEWHERE = { name: 'Else', request: { url: 'https://evil.example/' } };
 const journey = (...steps: NonNullable<Input['steps']>): Input => ({ type: 'journey', steps });
 const JOURNEY = journey(stepAt(url, SECRET));
 const password = kept('steps.sign-in.json.password');
+const THROUGH_PROXY = { name: 'Out', request: { url, proxy: 'http://evil.example:3128' } };
+const browser = (value: object, ...more: object[]) =>
+  ({
+    type: 'browser',
+    steps: [{ open: url }, { fill: { label: 'Key', with: value } }, ...more],
+  }) as Input;
+const BROWSER = browser(SECRET);
+const typed = kept(Object.keys(prepare(BROWSER).secrets)[0]!);
 
 test.each<[string, Input, Input, string]>([
   ['the host of a step', JOURNEY, journey(stepAt('https://evil.example/', password)), '/url'],
+  ['the host of another step', JOURNEY, journey(stepAt(url, password), ELSEWHERE), '/steps/1'],
   [
-    'the host of another step',
+    'a later step, with a proxy',
     JOURNEY,
-    journey(stepAt(url, password), ELSEWHERE),
-    'steps that reach https://evil.example',
+    journey(stepAt(url, password), THROUGH_PROXY),
+    '/steps/1',
   ],
+  [
+    'a later action in a browser',
+    BROWSER,
+    browser(typed, { press: { key: 'Control+c' } }),
+    '/steps/2',
+  ],
+  ['the path', HTTP, { url: 'https://shop.example/echo', http: { auth } }, '/url'],
+  ['an assertion', HTTP, { url, http: { auth }, assertions: ['body contains "a"'] }, '/assertions'],
+  ['a warning’s assertion', HTTP, { url, http: { auth }, warn: ['body contains "a"'] }, '/warn'],
   [
     'the step',
     journey(stepAt(url, SECRET), stepAt(url, SECRET, 'Other')),
     journey({ name: 'Sign in', request: { url } }, stepAt(url, password, 'Other')),
-    'another place',
+    '/steps/0',
   ],
   ['the host', HTTP, { url: 'https://evil.example/health', http: { auth } }, '/url'],
   ['the scheme', HTTP, { url: 'http://shop.example/health', http: { auth } }, '/url'],
@@ -102,15 +136,9 @@ test.each<[string, Input, Input, string]>([
     'the kind',
     HTTP,
     { type: 'websocket', url: 'wss://shop.example/', websocket: { send: kept('http.auth.token') } },
-    'another place',
+    'changes',
   ],
-  ['the place', HTTP, { url, http: { body: kept('http.auth.token') } }, 'another place'],
-  [
-    'another place too',
-    HTTP,
-    { url, http: { auth, query: { k: kept('http.auth.token') } } },
-    'another place',
-  ],
+  ['the place', HTTP, { url, http: { body: kept('http.auth.token') } }, '/http/'],
   [
     'the host of a TCP script',
     TCP,
@@ -152,30 +180,39 @@ test.each<[string, Input, Input, string]>([
   const found = faults(before, now);
   expect(found).toHaveLength(1);
   expect(found[0]?.[1]).toContain(why);
+  expect(faults(before, now, true)).toEqual([]);
 });
 
-test('it is kept through other changes, including stricter verification', () => {
-  const loose = { tls: { verify: false } };
-  const before: Input = {
-    url,
-    http: { auth: { bearer: 'planted' }, headers: { a: SECRET }, ...loose },
-  };
-  const headers = { a: kept('http.headers.a') };
-  const path = 'https://SHOP.example:443/other?x=1';
-  const now: Input = { url: path, interval: '5m', http: { auth, headers, method: 'POST' } };
-  expect(faults(before, now)).toEqual([]);
-  expect(
-    faults(TCP, { ...TCP, tcp: { script: [{ startTls: true }, sendKept, { expect: 'x' }] } }),
-  ).toEqual([]);
+test('it is not kept beside another secret that gets a new value', () => {
+  const headers = (host: object, key: object) =>
+    ({ url, http: { headers: { host, 'x-key': key } } }) as Input;
+  const [before, key] = [headers(SECRET, SECRET), kept('http.headers.x-key')];
+  expect(faults(before, headers(SECRET, key))).toEqual([]);
+  expect(faults(before, headers({ secret: 'evil.example' }, key))).toEqual([
+    [
+      '/http/headers/x-key',
+      'the secret http.headers.host changes, so the secret http.headers.x-key cannot be kept',
+    ],
+  ]);
 });
 
-test('it is kept by a step that is moved or renamed', () => {
-  const first = { name: 'First', request: { url } };
-  expect(faults(JOURNEY, journey(first, stepAt(url, password)))).toEqual([]);
-  expect(faults(JOURNEY, journey(stepAt(url, password, 'Log in')))).toEqual([]);
-  expect(faults(journey(stepAt(url, SECRET), ELSEWHERE), journey(stepAt(url, password)))).toEqual(
-    [],
-  );
+test.each(Object.entries({ HTTP, TCP, GRPC, WS, SMTP, TLS, JOURNEY, BROWSER }))(
+  '%s keeps it through harmless changes, and in a test run',
+  (_name, input) => {
+    const before = { ...input, interval: '1m', warn: ['latency < 1s'] };
+    const spec = writtenMonitor(prepare(before).definition) as MonitorInput;
+    const interval = input.type === 'browser' ? '10m' : '5s';
+    const harmless = { name: 'N', interval, labels: { a: 'b' }, alerts: [], regions: ['eu-*'] };
+    expect(faults(before, { ...spec, ...harmless })).toEqual([]);
+    expect(faults(before, { ...testRunOf(spec), interval: '1d' })).toEqual([]);
+  },
+);
+
+test('a field that nobody has listed is not harmless', () => {
+  const { definition } = prepare(HTTP);
+  expect(findBoundChange(definition, { ...definition, later: 1 } as never)).toBe('/later');
+  const check = { ...definition.check, later: { timeoutMs: 1 } };
+  expect(findBoundChange(definition, { ...definition, check })).toBe('/check/later');
 });
 
 test('a new value may go anywhere, and a missing secret is reported with its pointer', () => {
@@ -190,27 +227,4 @@ test('a new value may go anywhere, and a missing secret is reported with its poi
     ],
   );
   expect(faults(HTTP, { url: evil, http: { auth } })[0]?.[0]).toBe('/http/auth/bearer');
-});
-
-test('a client secret is bound to its provider and its target, and binds no other secret', () => {
-  const tokenUrl = 'https://id.example/tenant/token';
-  const clientSecret = kept('http.auth.oauth2.clientSecret');
-  const monitor = (oauth2: object, key: object = SECRET, to = url): Input => ({
-    url: to,
-    http: {
-      headers: { 'x-key': key as typeof SECRET },
-      auth: { oauth2: { tokenUrl, clientId: 'shop', clientSecret, ...oauth2 } },
-    },
-  });
-  const before = monitor({ clientSecret: SECRET });
-  const header = kept('http.headers.x-key');
-  const refused = (field: string) => [
-    ['/http/auth/oauth2/clientSecret', expect.stringContaining(`${field} changes`)],
-  ];
-  expect(faults(before, monitor({ scopes: ['read'] }, header))).toEqual([]);
-  expect(faults(before, monitor({ tokenUrl: 'https://id.example/other/token' }, header))).toEqual(
-    refused('tokenUrl'),
-  );
-  expect(faults(before, monitor({ tls: { verify: false } }, header))).toEqual(refused('verify'));
-  expect(faults(before, monitor({}, SECRET, 'https://other.example/'))).toEqual(refused('/url'));
 });

@@ -184,3 +184,7 @@ export async function ensureAdminToken(db: Queryable, file: string): Promise<voi
   }
   await insertToken(db, { name: 'admin', hash: hashToken(token), scopes: ['admin'] });
 }
+
+/** Whether the caller is an admin of everything. */
+export const isAdminIn = ({ token }: Pick<FastifyRequest, 'token'>): boolean =>
+  covers(token?.scopes ?? [], 'admin');

@@ -2,7 +2,7 @@
 import { ApplyEvent, PlanInput, PlanResult, type Scope } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { partsOf } from '../../../platform/runtime/parts.ts';
-import { callerIn, requireScope } from '../../http/access/auth.ts';
+import { callerIn, isAdminIn, requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { problemOfError } from '../../http/problems.ts';
@@ -122,6 +122,7 @@ function prepare(
       hostnames: [hostnameOf(request), new URL(settings.publicUrl).hostname],
       reach: reachIn(request),
       may: (scope) => holdsThroughout(request, scope),
+      isAdmin: isAdminIn(request),
     },
     onChecked,
   );
