@@ -126,6 +126,7 @@ test('docker compose reads its file', { tags: 'scenario' }, (context) => {
 
 test.each(['compose/nats.conf', 'nats/supercluster.conf', 'nats/leaf.conf'])(
   'nats-server reads %s',
+  { tags: 'scenario' },
   async (file) => {
     const state = join(scratch, 'state');
     mkdirSync(state, { recursive: true });

@@ -3,6 +3,7 @@
  * install, three agents, a verdict, a failed upgrade, a successful one, uninstall. `test/machines`
  * does the same with packages and systemd.
  */
+// @module-tag scenario
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import {

@@ -175,14 +175,18 @@ describe('tls', () => {
     expect(attempt).toMatchObject({ outcome: 'up', response: { tlsVersion: 'TLSv1.1' } });
   });
 
-  it('accepts a certificate with an empty subject (RFC 5280 section 4.1.2.6)', async () => {
-    const { stdout: pem } = await promisify(exec)(
-      'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj / -addext subjectAltName=DNS:localhost',
-    );
-    const certificate = pem.slice(pem.indexOf('-----BEGIN CERTIFICATE'));
-    const { port } = await serving([{ ...identity, certificate, key: pem }]);
-    expect((await at(port, { ca: certificate })).failure).toBeNull();
-  });
+  it(
+    'accepts a certificate with an empty subject (RFC 5280 section 4.1.2.6)',
+    { tags: 'scenario' },
+    async () => {
+      const { stdout: pem } = await promisify(exec)(
+        'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj / -addext subjectAltName=DNS:localhost',
+      );
+      const certificate = pem.slice(pem.indexOf('-----BEGIN CERTIFICATE'));
+      const { port } = await serving([{ ...identity, certificate, key: pem }]);
+      expect((await at(port, { ca: certificate })).failure).toBeNull();
+    },
+  );
 
   it('honours maxVersion', async () => {
     const { port } = await serving([identity]);

@@ -1,4 +1,5 @@
 /** Revoked certificates, issued and judged by openssl. */
+// @module-tag scenario
 import { createServer } from 'node:tls';
 import { listen, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, it, vi } from 'vitest';
