@@ -161,6 +161,10 @@ const SIGN_IN = {
   TM_OIDC_NAME: { unset: 'the issuer’s host', what: 'The label of the button.' },
   TM_OIDC_SCOPES: { fallback: 'openid email profile', what: 'The scopes to request.' },
   TM_OIDC_GROUPS_CLAIM: { fallback: 'groups', what: 'The claim that holds a person’s groups.' },
+  TM_OIDC_TRUST_EMAIL: {
+    fallback: 'off',
+    what: '`on` takes the provider’s addresses [without `email_verified`](console.md#email-addresses).',
+  },
   TM_OIDC_ADMINS: { what: 'Users and groups with full access.' },
   TM_OIDC_OPERATORS: {
     what: 'Those who may read, run checks, and change monitors, incidents, maintenance and channels.',

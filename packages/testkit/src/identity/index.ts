@@ -85,7 +85,7 @@ function configurationOf(
     ],
     claims: {
       openid: ['sub'],
-      email: ['email', 'email_verified'],
+      email: ['email', 'email_verified', 'xms_edov'],
       profile: ['name'],
       groups: ['groups'],
     },

@@ -14,7 +14,7 @@ import {
 import type { StoredToken } from '../../platform/accounts/tokens-table.ts';
 import { hashToken, newSecret } from '../../platform/runtime/token.ts';
 import { findToken } from './find-token.ts';
-import { admit, nameOf } from './oidc/people.ts';
+import { admit, nameOf, whyRefused } from './oidc/people.ts';
 import type { Person } from './oidc/provider.ts';
 import type { OidcSettings } from './oidc/settings.ts';
 import type { Visitor } from './visitor.ts';
@@ -58,12 +58,12 @@ export async function signInPerson(
     );
   } catch (error) {
     if (isTrustMonitorError(error, 'oidc.unlisted')) {
-      const actor = visitor.actorNamed(nameOf(person));
+      const actor = visitor.actorNamed(nameOf(person, oidc));
       await insertAudit(database, {
         actor,
         action: 'session.refused',
         subject: actor.name,
-        detail,
+        detail: { ...detail, why: whyRefused(person, oidc) },
       });
     }
     throw error;

@@ -9,7 +9,7 @@ import {
   mergeClaims,
   readEntry,
   scopesOf,
-  verifiedEmail,
+  trustedEmail,
 } from '../../../src/manage/sign-in/oidc/admission.ts';
 import { nextPath, openPending, sealPending } from '../../../src/manage/sign-in/oidc/pending.ts';
 import { readOidcSettings } from '../../../src/manage/sign-in/oidc/settings.ts';
@@ -21,12 +21,13 @@ const ADMISSION = {
   reader: ['group:staff', 'group:team@example.com'],
 };
 const scopesFor = (claims: Record<string, unknown>, groups = 'groups') =>
-  scopesOf(entriesOf(claims, groups, ADMISSION), ADMISSION);
+  scopesOf(
+    entriesOf(claims, { groupsClaim: groups, trustsEmail: false, admission: ADMISSION }),
+    ADMISSION,
+  );
 
 test('admits by verified address or group, with the highest matching role', () => {
   const ada = { email: 'Ada@Example.com', email_verified: true };
-  // The format of Amazon Cognito's UserInfo endpoint.
-  expect(verifiedEmail({ ...ada, email_verified: 'true' })).toBe('ada@example.com');
   expect(scopesFor(ada)).toEqual(['admin']);
   expect(scopesFor({ groups: ['staff', 'sre'] })).toContain('incidents:write');
   expect(scopesFor({ groups: ['staff'] })).toEqual(['read']);
@@ -47,6 +48,58 @@ test.each([
   ['an address in a list', { email: ['ada@example.com'], email_verified: true }],
 ])('does not admit %s', (_who, claims) => {
   expect(scopesFor(claims)).toEqual([]);
+});
+
+const email = 'Ada@Example.com';
+const ENTRA = { sub: 'AAAA', tid: '72f988bf', preferred_username: email, email };
+// Each row: the ID token, UserInfo, and whether the address counts without and with the setting.
+test.each([
+  [
+    'Google',
+    { email, email_verified: true, hd: 'example.com' },
+    { email, email_verified: true },
+    true,
+    true,
+  ],
+  ['Okta, whose ID token is thin', { email }, { email, email_verified: true }, true, true],
+  ['Keycloak', { email, email_verified: true }, { email, email_verified: true }, true, true],
+  [
+    'Keycloak, not verified',
+    { email, email_verified: false },
+    { email, email_verified: false },
+    false,
+    true,
+  ],
+  ['authentik', { email, email_verified: false }, { email, email_verified: false }, false, true],
+  [
+    'Amazon Cognito',
+    { email, email_verified: true },
+    { email, email_verified: 'true' },
+    true,
+    true,
+  ],
+  ['Entra ID', ENTRA, { email }, false, true],
+  [
+    'Entra ID with xms_edov',
+    { ...ENTRA, xms_edov: true },
+    { email: 'ada@example.com' },
+    true,
+    true,
+  ],
+  ['Entra ID with xms_edov as text', { ...ENTRA, xms_edov: '1' }, { email }, true, true],
+  ['Entra ID, an unverified domain', { ...ENTRA, xms_edov: false }, { email }, false, false],
+  [
+    'Entra ID, another address',
+    { email: 'eve@example.com', xms_edov: true },
+    { email },
+    false,
+    true,
+  ],
+])('the address from %s', (_provider, idToken, userInfo, ...counts) => {
+  const claims = mergeClaims(idToken, userInfo);
+  expect([false, true].map((trustsEmail) => trustedEmail(claims, { trustsEmail }))).toEqual(
+    counts.map((isTrusted) => (isTrusted ? 'ada@example.com' : null)),
+  );
 });
 
 test('an address and its verification come from the same place', () => {
@@ -79,6 +132,7 @@ test('applies defaults, and is off without an issuer', () => {
     name: 'id.example',
     scope: 'openid email profile',
     groupsClaim: 'groups',
+    trustsEmail: false,
     admission: { admin: [], operator: [], reader: ['group:staff', 'email:ada@example.com'] },
     sessionHours: 12,
   });
@@ -98,6 +152,7 @@ test.each([
   ['TM_OIDC_ISSUER', 'https://id.example/.well-known/openid-configuration'],
   ['TM_OIDC_CLIENT_ID', ''],
   ['TM_OIDC_SCOPES', 'email profile'],
+  ['TM_OIDC_TRUST_EMAIL', 'yes please'],
   ['TM_OIDC_SESSION_HOURS', '0'],
   ['TM_OIDC_SESSION_HOURS', '169'],
 ])('refuses %s=%s', (name, value) => {

@@ -27,6 +27,7 @@ const oidc: OidcSettings = {
   name: 'Example ID',
   scope: 'openid email groups',
   groupsClaim: 'groups',
+  trustsEmail: false,
   admission: { admin: ['email:ada@example.com'], operator: ['group:sre'], reader: ['group:staff'] },
   sessionHours: 2,
 };
@@ -192,6 +193,53 @@ describe('sign-in is refused', () => {
     expect(browser.cookie(SESSION)).toBeNull();
     const noted = await network.api.get<List<AuditResource>>('/v1/audit?action=session.refused');
     expect(noted.data[0]).toMatchObject({ detail: { issuer: provider.issuer, subject: 'eve-1' } });
+  });
+});
+
+describe('an address without email_verified', () => {
+  const signIn = async (sub: string, claims: Record<string, unknown>) => {
+    provider.become(sub, claims);
+    const { browser, back } = await onItsWay();
+    await browser.go(back);
+    return sessionOf(browser);
+  };
+  const invite = (email: string) =>
+    network.api.call('POST', '/v1/users', {
+      body: { email, roles: [{ role: 'editor' }], mail: false },
+    });
+
+  test('opens no invited account, and the audit log names the claim and the setting', async () => {
+    expect((await invite('cy@example.com')).status).toBe(201);
+    expect((await signIn('not-cy', { email: 'cy@example.com' })).status).toBe(401);
+    const noted = await network.api.get<List<AuditResource>>('/v1/audit?action=session.refused');
+    expect(noted.data[0]?.detail['why']).toMatch(/email_verified.*TM_OIDC_TRUST_EMAIL=on/);
+    const byGroup = await signIn('not-cy', { email: 'cy@example.com', groups: ['staff'] });
+    expect(byGroup.body).toMatchObject({ name: 'oidc:not-cy', scopes: ['read'] });
+  });
+
+  test('counts with xms_edov', async () => {
+    await invite('di@example.com');
+    const { body } = await signIn('di', { email: 'di@example.com', xms_edov: true });
+    expect(body.scopes).toContain('monitors:write');
+  });
+
+  test('counts with the setting: on a list, for an invitation, and in a rotation', async () => {
+    const restart = async (trustsEmail: boolean) => {
+      await network.stop();
+      await network.start({ trustedProxies, oidc: { ...oidc, trustsEmail } });
+    };
+    await restart(true);
+    onTestFinished(() => restart(false));
+    const listed = await signIn('ada-1', { email: 'ada@example.com', email_verified: false });
+    expect(listed.body).toMatchObject({ name: 'oidc:ada@example.com', scopes: ['admin'] });
+    await invite('ed@example.com');
+    expect((await signIn('ed', { email: 'ed@example.com' })).body.scopes).toContain(
+      'monitors:write',
+    );
+    await signIn('fay', { email: 'fay@example.com', groups: ['sre'] });
+    const turns = { people: ['fay@example.com'], start: '2026-01-05T09:00' };
+    const body = { id: 'sre', timezone: 'UTC', ...turns };
+    expect((await network.api.call('PUT', '/v1/rotations/sre', { body })).body).toEqual(body);
   });
 });
 

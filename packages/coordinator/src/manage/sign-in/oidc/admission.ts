@@ -37,27 +37,43 @@ export function readEntry(text: string): string {
   return text.includes('@') ? `email:${text.toLowerCase()}` : `group:${text}`;
 }
 
-/** The email address if the provider has verified it, else null. An unverified one could be anyone's. */
-export function verifiedEmail({ email, email_verified }: Claims): string | null {
-  // Amazon Cognito sends the text "true" (https://docs.aws.amazon.com/cognito/latest/developerguide/userinfo-endpoint.html).
-  const isVerified = email_verified === true || email_verified === 'true';
-  return typeof email === 'string' && isVerified ? email.toLowerCase() : null;
+/** How the claims of the provider are read. */
+export interface Reading {
+  /** The claim that holds a person's groups. */
+  readonly groupsClaim: string;
+  /** Whether an address counts without a claim that it is verified. */
+  readonly trustsEmail: boolean;
+  readonly admission: Admission;
 }
 
+/** Amazon Cognito sends its booleans as text, and Entra ID sometimes sends "1" and "0". */
+const isYes = (claim: unknown): boolean => claim === true || claim === 'true' || claim === '1';
+
 /**
- * Merges ID token and UserInfo claims. The email address and its verification come from the same
- * source.
+ * The email address, or null if it could be anyone's. Entra ID has no `email_verified`; its optional
+ * `xms_edov` says whether the owner of the address's domain vouches for it, and a no from it stands.
  */
+export function trustedEmail(
+  { email, email_verified, xms_edov }: Claims,
+  { trustsEmail }: Pick<Reading, 'trustsEmail'>,
+): string | null {
+  const isTrusted = isYes(email_verified) || isYes(xms_edov ?? trustsEmail);
+  return typeof email === 'string' && email !== '' && isTrusted ? email.toLowerCase() : null;
+}
+
+/** Merges ID token and UserInfo claims. What the ID token says of one address is not said of another. */
 export function mergeClaims(idToken: Claims, userInfo: Claims): Claims {
-  const merged = { ...idToken, ...userInfo };
-  return userInfo['email'] === undefined
-    ? merged
-    : { ...merged, email_verified: userInfo['email_verified'] };
+  const addressIn = ({ email }: Claims) =>
+    typeof email === 'string' ? email.toLowerCase() : email;
+  const isSame = userInfo['email'] === undefined || addressIn(userInfo) === addressIn(idToken);
+  const ofAnother = isSame ? {} : { email_verified: undefined, xms_edov: undefined };
+  return { ...idToken, ...ofAnother, ...userInfo };
 }
 
 /** The list entries that match the user. */
-export function entriesOf(claims: Claims, groupsClaim: string, admission: Admission): string[] {
-  const email = verifiedEmail(claims);
+export function entriesOf(claims: Claims, reading: Reading): string[] {
+  const { groupsClaim, admission } = reading;
+  const email = trustedEmail(claims, reading);
   const groups = [claims[groupsClaim]].flat().filter((group) => typeof group === 'string');
   const held = new Set([
     ...(email === null ? [] : [`email:${email}`]),

@@ -18,26 +18,36 @@ import {
   revokeToken,
   type StoredToken,
 } from '../../../platform/accounts/tokens-table.ts';
-import { entriesOf, scopesOf, verifiedEmail } from './admission.ts';
+import { entriesOf, scopesOf, trustedEmail } from './admission.ts';
 import type { Person } from './provider.ts';
 import type { OidcSettings } from './settings.ts';
 import { findAccount, upsertProviderAccount } from '../../../platform/accounts/accounts-table.ts';
 import { deleteLinks } from '../../../platform/accounts/credentials-table.ts';
 
-/** The name for the audit log. An unverified email address is never used. */
-export function nameOf({ subject, claims }: Person): string {
-  return `oidc:${cleanText(verifiedEmail(claims) ?? subject)}`;
+/** The name for the audit log. An untrusted email address is never used. */
+export function nameOf({ subject, claims }: Person, settings: OidcSettings): string {
+  return `oidc:${cleanText(trustedEmail(claims, settings) ?? subject)}`;
+}
+
+/** For the person who is refused, and for the operator who reads the audit log. */
+export function whyRefused({ claims }: Person, settings: OidcSettings): string {
+  if (trustedEmail(claims, settings) !== null) return 'neither the address nor a group has access';
+  const noGroup = 'no group has access, and the provider';
+  if (typeof claims['email'] !== 'string') return `${noGroup} sent no claim email`;
+  return claims['xms_edov'] === undefined
+    ? `${noGroup} did not send email_verified: true. If people cannot choose their address there, set TM_OIDC_TRUST_EMAIL=on`
+    : `${noGroup} says in xms_edov that the address’s domain is not verified`;
 }
 
 /** Admits a user by the lists, or else by an invitation. Throws `oidc.unlisted` for all others. */
 export async function admit(
   tx: Queryable,
   person: Person,
-  { admission, groupsClaim, sessionHours, name: provider }: OidcSettings,
+  settings: OidcSettings,
 ): Promise<Pick<StoredToken, 'id' | 'name'>> {
-  const entries = entriesOf(person.claims, groupsClaim, admission);
-  const [name, scopes] = [nameOf(person), scopesOf(entries, admission)];
-  const email = verifiedEmail(person.claims);
+  const entries = entriesOf(person.claims, settings);
+  const [name, scopes] = [nameOf(person, settings), scopesOf(entries, settings.admission)];
+  const email = trustedEmail(person.claims, settings);
   if (scopes.length === 0) {
     const invited = email === null ? null : await findAccount(tx, email);
     if (invited?.kind === 'account' && invited.email === email) {
@@ -45,14 +55,14 @@ export async function admit(
       return { id: invited.token, name: invited.actorName };
     }
     throw new TrustMonitorError('oidc.unlisted', `${name} is not allowed to sign in`, {
-      hint: `${provider} authenticated you, but neither your verified address nor a group of yours has access here.`,
+      hint: `${settings.name} authenticated you, but ${whyRefused(person, settings)}.`,
     });
   }
   const { issuer, subject } = person;
   await lockById(tx, 'person', `${issuer} ${subject}`);
   const id =
     (await selectPersonToken(tx, issuer, subject)) ?? (await makeToken(tx, { name, scopes }));
-  await renewPersonToken(tx, { id, name, scopes }, sessionHours);
+  await renewPersonToken(tx, { id, name, scopes }, settings.sessionHours);
   await upsertPerson(tx, { issuer, subject, entries, token: id });
   const { name: claimed } = person.claims;
   const shown = typeof claimed === 'string' && claimed !== '' ? claimed : (email ?? subject);

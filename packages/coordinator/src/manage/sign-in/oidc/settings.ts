@@ -1,6 +1,7 @@
 /** The `TM_OIDC_*` settings: the identity provider, and who may sign in. */
 import {
   given,
+  oneOf,
   optionalFile,
   required,
   valueOf,
@@ -8,9 +9,9 @@ import {
 } from '../../../platform/runtime/environment.ts';
 import type { SettingName } from '../../../platform/settings-and-defaults.ts';
 import { invalid } from '../../../platform/runtime/setting-problem.ts';
-import { readEntry, type Admission } from './admission.ts';
+import { readEntry, type Admission, type Reading } from './admission.ts';
 
-export interface OidcSettings {
+export interface OidcSettings extends Reading {
   /** The provider's URL, without `/.well-known/openid-configuration`. */
   readonly issuer: string;
   readonly clientId: string;
@@ -22,9 +23,6 @@ export interface OidcSettings {
   readonly name: string;
   /** The scopes to request, separated by spaces. */
   readonly scope: string;
-  /** The claim that holds a person's groups. */
-  readonly groupsClaim: string;
-  readonly admission: Admission;
   /** How long a session lasts at most. */
   readonly sessionHours: number;
 }
@@ -50,6 +48,7 @@ export function readOidcSettings(env: Environment): OidcSettings | null {
     name: given(env, 'TM_OIDC_NAME') ?? new URL(issuer).host,
     scope: scopeOf(valueOf(env, 'TM_OIDC_SCOPES')),
     groupsClaim: valueOf(env, 'TM_OIDC_GROUPS_CLAIM'),
+    trustsEmail: oneOf(env, 'TM_OIDC_TRUST_EMAIL', ['on', 'off']) === 'on',
     admission: readAdmission(env),
     sessionHours: hoursOf(valueOf(env, 'TM_OIDC_SESSION_HOURS')),
   };
