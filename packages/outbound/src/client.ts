@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import type { Agent, Dispatcher } from 'undici';
 import { Dialer, proxyRefusal, type DialOptions } from './dialer.ts';
 import { authority, failureAt, OutboundError } from './failure.ts';
+import { NO_METADATA } from './guard.ts';
 import { credentialsHeader } from './proxy.ts';
 import { Reply } from './reply.ts';
 
@@ -16,6 +17,8 @@ const MAX_FETCH_BYTES = 4 * 1024 * 1024;
 
 export interface ClientOptions extends DialOptions {
   readonly limits?: Pick<Agent.Options, 'headersTimeout' | 'bodyTimeout' | 'maxResponseSize'>;
+  /** Follows the redirects from the first one that leads to another host, with its own guard. */
+  readonly otherHosts?: OutboundClient;
 }
 
 export interface OutboundRequest {
@@ -47,12 +50,14 @@ export class OutboundClient {
   /** Returns the response, whatever its status. Throws `OutboundError` if there is none. */
   async request(target: string | URL, request: OutboundRequest = {}): Promise<Reply> {
     let [url, next] = [parseUrl(target), request];
+    let other: OutboundClient | undefined;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      const reply = await this.#send(url, next);
+      const reply = await (other ?? this).#send(url, next);
       const location = REDIRECTS.has(reply.status) ? reply.header('location') : null;
       if (request.followRedirects !== true || location === null) return reply;
       reply.discard();
       const to = parseUrl(location, url);
+      if (to.hostname !== url.hostname) other = this.#options.otherHosts;
       [url, next] = [to, redirected(next, reply.status, to.origin === url.origin)];
     }
     throw new OutboundError('EREDIRECTS', `${url.host}: more than ${MAX_REDIRECTS} redirects`);
@@ -119,10 +124,9 @@ export class OutboundClient {
     const common = { method, body, signal };
     try {
       const { toOrigins, toProxies } = await (this.#pools ??= this.#openPools());
-      // Proxies often allow tunnels only to port 443. A guard needs one, to pin the address.
-      const isForwarded = url.protocol === 'http:' && this.#options.guard === undefined;
-      const proxy = isForwarded ? this.#dialer.proxyFor(url) : null;
-      if (proxy === null) {
+      // Proxies often allow tunnels only to port 443. Only a pinned address needs one.
+      const proxy = url.protocol === 'http:' ? this.#dialer.proxyFor(url) : null;
+      if (proxy === null || !(await this.#dialer.passesToProxy(url))) {
         return await dispatch(toOrigins, { ...common, origin: url.origin, path, headers }, signal);
       }
       const forwarded = {
@@ -158,8 +162,8 @@ export class OutboundClient {
   }
 }
 
-/** The client with the process's settings. */
-export const outbound = new OutboundClient();
+/** For addresses that the user of this process chose. */
+export const outbound = new OutboundClient({ guard: NO_METADATA });
 
 type Connected = (...result: [null, Socket] | [Error, null]) => void;
 

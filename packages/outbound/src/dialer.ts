@@ -5,6 +5,7 @@ import { isIP, type Socket } from 'node:net';
 import tls from 'node:tls';
 import { trustedAuthorities } from './authorities.ts';
 import { authority, endpoint, failureAt, OutboundError } from './failure.ts';
+import type { Guard } from './guard.ts';
 import { chooseProxy, credentialsHeader, type Environment } from './proxy.ts';
 import { CONNECT_TIMEOUT_MS, connectTcp, systemResolve, type Resolve } from './race.ts';
 
@@ -15,8 +16,7 @@ export interface DialOptions {
   readonly ca?: string | undefined;
   /** Accepts any certificate: only for content that the caller verifies otherwise. */
   readonly insecure?: boolean;
-  /** For untrusted URLs: says why an address may not be reached, or null if it may. */
-  readonly guard?: { refusal(address: string, host: string): string | null };
+  readonly guard?: Guard;
   readonly resolve?: Resolve;
   /** For each step: TCP, the tunnel, TLS. */
   readonly connectTimeoutMs?: number;
@@ -63,15 +63,26 @@ export class Dialer {
   async #allowedAddresses(host: string): ReturnType<Resolve> {
     const { guard, resolve = systemResolve } = this.#options;
     const found = await resolve(host);
-    const refusals = found.map(({ address }) => guard?.refusal(address, host) ?? null);
+    const refusals = await Promise.all(
+      found.map(async ({ address }) => (await guard?.refusal(address, host)) ?? null),
+    );
     if (refusals.includes(null)) return found.filter((_, i) => refusals[i] === null);
     throw new OutboundError('EFORBIDDEN', `${host} has no public address: ${refusals.join(', ')}`);
   }
 
-  /** With a guard, the proxy gets a checked address: it might resolve the name to another. */
+  /** Whether a proxy may be given the URL's host as it is. Throws `OutboundError` if it is refused. */
+  async passesToProxy(url: URL): Promise<boolean> {
+    const { guard } = this.#options;
+    if (guard === undefined) return true;
+    const { host } = endpoint(url);
+    if (isIP(host) !== 0) await this.#allowedAddresses(host);
+    return guard.trustsProxy === true;
+  }
+
+  /** A proxy that is not trusted gets a checked address: it might resolve the name to another. */
   async #tunnel(proxy: URL, url: URL): Promise<Socket> {
     const { host, port } = endpoint(url);
-    if (this.#options.guard === undefined) return this.#askForTunnel(proxy, authority(host, port));
+    if (await this.passesToProxy(url)) return this.#askForTunnel(proxy, authority(host, port));
     const allowed = await this.#allowedAddresses(host).catch((error: unknown) => {
       throw failureAt(`cannot resolve ${host}`, error);
     });

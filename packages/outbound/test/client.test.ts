@@ -150,3 +150,32 @@ test('libraries on node:http use the proxy too', async () => {
   expect(await text(response)).toBe('hook.test');
   expect(proxy.asked).toEqual(['CONNECT hook.test:80']);
 });
+
+test('another client, with its guard, follows a redirect to another host and all after it', async () => {
+  const asked: string[] = [];
+  const { port } = await receiver(({ url = '' }, response) => {
+    asked.push(url);
+    const location = { '/here': '/end', '/away': `http://other.test:${port}/end` }[url];
+    response
+      .writeHead(location === undefined ? 200 : 302, location === undefined ? {} : { location })
+      .end();
+  });
+  const client = clientWith({ otherHosts: clientWith({ guard: { refusal: () => 'private' } }) });
+  const follow = (path: string) =>
+    client.request(`http://hook.test:${port}${path}`, { followRedirects: true });
+  expect((await follow('/here')).status).toBe(200);
+  await expect(follow('/away')).rejects.toMatchObject({ code: 'EFORBIDDEN' });
+  expect(asked).toEqual(['/here', '/end', '/away']);
+});
+
+test('a guard that trusts the proxy leaves names to it, and still checks addresses', async () => {
+  const proxy = await proxyTo((await receiver()).port);
+  const guard = { trustsProxy: true, refusal: () => 'private' };
+  const client = new OutboundClient({ env: proxy.env, guard });
+  onTestFinished(() => client.close());
+  expect(await read(client, 'http://hook.test/')).toBe('hook.test');
+  for (const url of ['http://192.0.2.1/', 'https://192.0.2.1/']) {
+    await expect(client.request(url)).rejects.toMatchObject({ code: 'EFORBIDDEN' });
+  }
+  expect(proxy.asked).toEqual(['GET http://hook.test/']);
+});

@@ -1,5 +1,5 @@
 /** Scrapes a service's metrics, and counts the increase between scrapes. */
-import { outbound } from '@trustmonitor/outbound';
+import { OutboundClient } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { messageOf } from '../errors.ts';
 import type { MetricsSource } from './settings.ts';
@@ -19,6 +19,9 @@ const TIMEOUT_MS = 3_000;
 const MAX_BYTES = 32 * 1024 * 1024;
 const PROTOBUF = 'application/vnd.google.protobuf';
 const ACCEPT = `${PROTOBUF};proto=io.prometheus.client.MetricFamily;encoding=delimited;q=0.9,text/plain;version=0.0.4;q=0.5`;
+
+/** Unguarded: a node's own services may listen on link-local addresses. */
+const client = new OutboundClient();
 
 /** Common names of request histograms; the first one found is used. */
 const LATENCIES = [
@@ -107,7 +110,7 @@ export class MetricsReader {
 
 async function readMetrics(url: string): Promise<Series[]> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const response = await outbound.request(url, { headers: { accept: ACCEPT }, signal });
+  const response = await client.request(url, { headers: { accept: ACCEPT }, signal });
   if (!response.ok) {
     response.discard();
     throw new Error(`HTTP ${response.status}`);

@@ -1,11 +1,11 @@
 /** Delivers the coordinator's messages through `@trustmonitor/channels`. */
 import * as channels from '@trustmonitor/channels';
-import { OutboundClient, outbound } from '@trustmonitor/outbound';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../messages/announce.ts';
 import { storiesOf, storyOf } from '../messages/alert-text.ts';
 import { inTimezone } from '../messages/timezone.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 export type Message = channels.Message<Payload>;
 
@@ -28,15 +28,8 @@ export async function deliver(
       return storiesOf(message.payload).map((story) => inTimezone(story, channel.timezone));
     },
   };
-  const attempt = { signal, vapid, nowMs };
-  if (!isPublicOnly) return channels.deliver(channel, outgoing, { ...attempt, client: outbound });
-  const { createGuard } = await import('@trustmonitor/probes');
-  const client = new OutboundClient({ guard: createGuard({ allow: [] }) });
-  try {
-    return await channels.deliver(channel, outgoing, { ...attempt, client });
-  } finally {
-    await client.close();
-  }
+  const client = isPublicOnly ? outside.personalChannel : outside.channel;
+  return channels.deliver(channel, outgoing, { signal, vapid, nowMs, client });
 }
 
 /** First, because an SMS has room for one link. */

@@ -1,10 +1,10 @@
 /** Mail that is not an alert, sent through the server of an email channel. */
 import { blameRecipient, submitMail } from '@trustmonitor/channels';
-import { outbound } from '@trustmonitor/outbound';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { selectChannel, type StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { unsealChannel } from './channels.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 /** Includes the wait behind other mail. */
 const TIMEOUT_MS = 120_000;
@@ -60,7 +60,7 @@ export async function sendMailThrough(
   };
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const { failure, refused } = await submitMail(channel, mail, 'bulk', {
-    client: outbound,
+    client: outside.channel,
     signal,
   });
   if (failure === null) return;

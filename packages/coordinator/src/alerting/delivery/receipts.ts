@@ -3,7 +3,6 @@
  * given up, which is notified; sending it again could overtake its recovery.
  */
 import { askArrival, type Arrival } from '@trustmonitor/channels';
-import { outbound } from '@trustmonitor/outbound';
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import { Repeater } from '../../platform/runtime/repeater.ts';
@@ -18,6 +17,7 @@ import {
   type OpenReceipt,
 } from '../channels/receipts-table.ts';
 import { findPersonalChannel } from '../on-call/people.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 const TIMEOUT_MS = 10_000;
 const BUSY_MS = 2_000;
@@ -84,7 +84,7 @@ export class ReceiptChecker {
     if (stored === null) return { state: 'unknown', detail: 'the channel is gone' };
     const channel = unsealChannel(stored, this.#deps.secretBox);
     return askArrival(channel, receipt, {
-      client: outbound,
+      client: stored.isPublicOnly === true ? outside.personalChannel : outside.channel,
       signal: timeLimit(TIMEOUT_MS, this.#stop.signal),
     });
   }

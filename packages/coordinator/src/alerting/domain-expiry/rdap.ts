@@ -1,9 +1,11 @@
 /** Asks a domain's registry about its registration (RFC 9082, 9083), found through RFC 9224. */
-import { outbound } from '@trustmonitor/outbound';
+import type { OutboundClient } from '@trustmonitor/outbound';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import Type from 'typebox';
 import { Value } from 'typebox/value';
+import { valueOf } from '../../platform/runtime/environment.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 const TIMEOUT_MS = 10_000;
 const MAX_BYTES = 1_048_576;
@@ -41,7 +43,7 @@ export class RdapClient {
   /** Reads the list of registries, once a day. */
   async prepare(nowMs: number, signal: AbortSignal): Promise<void> {
     if (Math.abs(nowMs - this.#readAtMs) < DAY_MS) return;
-    const list = await getJson(this.#bootstrapUrl, signal);
+    const list = await getJson(outside.setting, this.#bootstrapUrl, signal);
     if (!Value.Check(Bootstrap, list)) {
       throw new Error(`${this.#bootstrapUrl} is not a list of RDAP registries`);
     }
@@ -59,7 +61,9 @@ export class RdapClient {
     const [base] = labels.flatMap((_, i) => this.#registries.get(labels.slice(i).join('.')) ?? []);
     if (base === undefined) return { state: 'no_rdap' };
     const url = `${base.replace(/\/$/, '')}/domain/${encodeURIComponent(domain)}`;
-    const answer = await getJson(url, signal);
+    // The operator's own list may name registries in their network.
+    const isOwnList = this.#bootstrapUrl !== valueOf({}, 'TM_RDAP_BOOTSTRAP_URL');
+    const answer = await getJson(isOwnList ? outside.setting : outside.registry, url, signal);
     if (answer === null) return { state: 'not_found' };
     if (!Value.Check(Domain, answer)) throw new Error(`${url} does not describe a domain`);
     // Past its end, a registry may renew a domain in advance while the registrar's date stands.
@@ -77,10 +81,10 @@ export class RdapClient {
 }
 
 /** Null for status 404. Throws for any other answer that is not JSON with status 200. */
-function getJson(url: string, stopping: AbortSignal): Promise<unknown> {
+function getJson(client: OutboundClient, url: string, stopping: AbortSignal): Promise<unknown> {
   return withTimeLimit(TIMEOUT_MS, stopping, async (signal) => {
     const headers = { accept: 'application/rdap+json, application/json' };
-    const reply = await outbound.request(url, { headers, signal, followRedirects: true });
+    const reply = await client.request(url, { headers, signal, followRedirects: true });
     const body = await reply.bytes(MAX_BYTES);
     if (reply.status === 404) return null;
     if (reply.status !== 200) throw new Error(`${url} answered HTTP ${reply.status}`);

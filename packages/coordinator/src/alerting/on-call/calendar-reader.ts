@@ -1,8 +1,9 @@
 /** Keeps the rotations that follow a calendar up to date. While one fails, its last events stay in force. */
-import { OutboundError, outbound } from '@trustmonitor/outbound';
-import { DAY_MS, MINUTE_MS, type Rotation } from '@trustmonitor/protocol';
+import { OutboundError, type OutboundClient } from '@trustmonitor/outbound';
+import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { selectDueCalendars, updateCalendar } from './rotations-table.ts';
+import { selectDueCalendars, updateCalendar, type CalendarSource } from './rotations-table.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 const READ_EVERY_MS = 5 * MINUTE_MS;
 const TIMEOUT_MS = 10_000;
@@ -26,7 +27,7 @@ export class CalendarReader extends PeriodicTask {
 /** Stores its events, or why there are none. */
 export async function readCalendar(
   { database, clock }: TaskDeps,
-  rotation: Rotation,
+  { definition: rotation, isPublicOnly }: CalendarSource,
 ): Promise<void> {
   const { ical, timezone } = rotation;
   if (ical === undefined) return;
@@ -35,7 +36,10 @@ export async function readCalendar(
     untilMs: clock() + CALENDAR.aheadMs,
     timezone,
   };
-  const outcome = await download(ical)
+  const outcome = await download(
+    isPublicOnly ? outside.editorsCalendar : outside.adminsCalendar,
+    ical,
+  )
     .then(async (text) => ({ events: (await import('./ical.ts')).readEvents(text, period) }))
     .catch((error: unknown) => ({ error: wordsOf(error) }));
   await updateCalendar(database, rotation, outcome);
@@ -43,12 +47,15 @@ export async function readCalendar(
 
 /** Without the address, which is a credential. */
 function wordsOf(error: unknown): string {
+  if (error instanceof OutboundError && error.code === 'EFORBIDDEN') {
+    return 'its address is private, or redirects to one. Use a public address, or have an admin save the private one';
+  }
   if (error instanceof OutboundError) return `its server cannot be reached (${error.code})`;
   return error instanceof Error ? error.message : 'unknown error';
 }
 
-async function download(url: string): Promise<string> {
-  const reply = await outbound.request(url.replace(/^webcal:/, 'https:'), {
+async function download(client: OutboundClient, url: string): Promise<string> {
+  const reply = await client.request(url.replace(/^webcal:/, 'https:'), {
     headers: { accept: 'text/calendar, */*' },
     followRedirects: true,
     signal: AbortSignal.timeout(TIMEOUT_MS),

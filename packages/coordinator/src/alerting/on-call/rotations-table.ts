@@ -7,6 +7,8 @@ export interface StoredRotation {
   readonly definition: Rotation;
   readonly owner: OwnerName | null;
   readonly events: readonly Span[];
+  /** Whether its calendar may only be on a public address, because no admin has written it. */
+  readonly isPublicOnly: boolean;
   /** Why its calendar could not be read the last time. */
   readonly error: string | null;
   /** Oldest first. */
@@ -19,7 +21,7 @@ export async function selectRotations(
   ids: readonly string[] | null = null,
 ): Promise<StoredRotation[]> {
   const { rows } = await db.query<StoredRotation>(
-    `select definition, owner, events, error,
+    `select definition, owner, events, error, is_public_only as "isPublicOnly",
             (select coalesce(jsonb_agg(jsonb_build_object('id', o.id, 'person', person,
                       'fromMs', (extract(epoch from from_at) * 1000)::bigint,
                       'untilMs', (extract(epoch from until_at) * 1000)::bigint) order by o.id), '[]')
@@ -42,14 +44,21 @@ export async function selectRotationsOwned(
   return rows.map(({ id }) => id);
 }
 
-export async function upsertRotation(tx: Queryable, rotation: Rotation, owner: OwnerName | null) {
+export async function upsertRotation(
+  tx: Queryable,
+  {
+    definition: rotation,
+    owner,
+    isPublicOnly,
+  }: Pick<StoredRotation, 'definition' | 'owner' | 'isPublicOnly'>,
+): Promise<void> {
   await tx.query(
-    `insert into rotation as r (id, definition, owner) values ($1, $2, $3)
+    `insert into rotation as r (id, definition, owner, is_public_only) values ($1, $2, $3, $4)
      on conflict (id) do update set definition = excluded.definition, owner = excluded.owner,
        events = case when r.definition -> 'ical' = excluded.definition -> 'ical'
                      then r.events else '[]' end,
-       tried_at = null, error = null`,
-    [rotation.id, rotation, owner],
+       is_public_only = excluded.is_public_only, tried_at = null, error = null`,
+    [rotation.id, rotation, owner, isPublicOnly],
   );
 }
 
@@ -65,14 +74,16 @@ export async function deleteRotation(tx: Queryable, id: string): Promise<void> {
   await tx.query('delete from rotation where id = $1', [id]);
 }
 
+export type CalendarSource = Pick<StoredRotation, 'definition' | 'isPublicOnly'>;
+
 /** Those with a calendar that was not tried since `before`. */
-export async function selectDueCalendars(db: Queryable, before: Date): Promise<Rotation[]> {
-  const { rows } = await db.query<{ definition: Rotation }>(
-    `select definition from rotation
+export async function selectDueCalendars(db: Queryable, before: Date): Promise<CalendarSource[]> {
+  const { rows } = await db.query<CalendarSource>(
+    `select definition, is_public_only as "isPublicOnly" from rotation
       where definition ->> 'ical' is not null and (tried_at is null or tried_at < $1)`,
     [before],
   );
-  return rows.map(({ definition }) => definition);
+  return rows;
 }
 
 /** A failure keeps the last events. Does nothing if the rotation has changed since. */

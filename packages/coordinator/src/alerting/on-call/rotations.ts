@@ -14,6 +14,7 @@ import {
 import { selectRouting } from '../messages/alerts-table.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { selectAccounts } from '../../platform/accounts/index.ts';
+import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { auditedFields, requireNoFaults, type View } from '../../platform/resources/index.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
@@ -90,8 +91,10 @@ export async function writeRotation(
   actor: Actor,
 ): Promise<void> {
   const [before, after] = [stored && digestOfState(stored.definition), digestOfState(rotation)];
-  if (before === after) return;
-  await upsertRotation(tx, rotation, owner);
+  const keepsReach = stored?.isPublicOnly === false && stored.definition.ical === rotation.ical;
+  const isPublicOnly = rotation.ical !== undefined && !keepsReach && !(await isByAdmin(tx, actor));
+  if (before === after && isPublicOnly === stored?.isPublicOnly) return;
+  await upsertRotation(tx, { definition: rotation, owner, isPublicOnly });
   const detail = auditedFields(
     ROTATION_KIND,
     stored && viewOf(stored.definition),

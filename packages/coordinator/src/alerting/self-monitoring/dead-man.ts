@@ -2,10 +2,11 @@
  * The dead man's switch: pings an external service while this coordinator is deciding. If the whole
  * system is dead, cut off or stuck, the pings stop and that service alerts.
  */
-import { outbound, OutboundError } from '@trustmonitor/outbound';
+import { OutboundError } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 /** The timeout for the health check, and for the ping. */
 const LIMIT_MS = 10_000;
@@ -60,7 +61,7 @@ export class DeadMan {
     try {
       const signal = timeLimit(LIMIT_MS, this.#stopped.signal);
       const headers = { ...(authorization !== null && { authorization }) };
-      const response = await outbound.request(url, {
+      const response = await outside.setting.request(url, {
         method: 'POST',
         headers,
         signal,

@@ -1,5 +1,5 @@
 /** What Globalping and the functions have in common: a question, a budget, and a connection that may fail. */
-import { OutboundError, outbound, type OutboundRequest, type Reply } from '@trustmonitor/outbound';
+import { OutboundError, type OutboundRequest, type Reply } from '@trustmonitor/outbound';
 import { cleanText, formatTimestamp, type OwnView, type Uuid7 } from '@trustmonitor/protocol';
 import type { Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
@@ -7,6 +7,7 @@ import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { PlaceId } from './borrowed-table.ts';
 import { Budget } from './budget.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 const MAX_REPLY_BYTES = 2_097_152;
 const REACH_MS = 3_000;
@@ -82,7 +83,7 @@ export abstract class Place<Deps extends PlaceDeps = PlaceDeps> {
     let reply: Reply;
     let body: Buffer;
     try {
-      reply = await outbound.request(url, request);
+      reply = await outside.setting.request(url, request);
       body = await reply.start(MAX_REPLY_BYTES);
     } catch (error) {
       throw new Unreachable(this.#note(`it cannot be reached (${reasonOf(error)})`), {

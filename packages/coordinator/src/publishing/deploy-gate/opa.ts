@@ -5,7 +5,6 @@
  *
  * Anything but a clear decision is `undecided`, which keeps the gate closed.
  */
-import { outbound } from '@trustmonitor/outbound';
 import Type from 'typebox';
 import {
   isTrustMonitorError,
@@ -16,6 +15,7 @@ import {
 import { cut, oneLine } from '@trustmonitor/channels';
 import { boundedBody } from '../../platform/runtime/bounded-body.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
+import { outside } from '../../platform/runtime/outside.ts';
 
 export interface OpaSettings {
   /** The URL of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */
@@ -60,7 +60,7 @@ export async function askOpa(
 ): Promise<OpaAnswer> {
   const signal = AbortSignal.timeout(LIMIT_MS);
   try {
-    const response = await outbound.request(url, {
+    const response = await outside.setting.request(url, {
       method: 'POST',
       headers: {
         'content-type': 'application/json',

@@ -217,6 +217,23 @@ test("SMS goes through the team's account, with the link that acknowledges", asy
   await end('refunds');
 });
 
+test('only an admin puts a calendar on a private address, which then outlasts edits', async () => {
+  const editor = await joined(api, 'ed@example.com', { role: 'editor' });
+  let reads = 0;
+  receiver.always('/hook/own.ics', (response) => (reads++, response.end(writeCalendar([], 0))));
+  const rotation = { id: 'own', timezone: 'UTC', ical: `${receiver.url}/own.ics` };
+  const put = async (by: typeof api | typeof editor, changes = {}) => {
+    await ok(by, 'PUT', '/v1/rotations/own', { ...rotation, ...changes });
+    return (await onCall()).find(({ id }) => id === 'own')?.warning;
+  };
+  expect([await put(editor), reads]).toEqual([expect.stringContaining('have an admin save'), 0]);
+  expect(await put(api)).not.toContain('private');
+  expect(await put(editor, { timezone: 'Europe/Berlin' })).not.toContain('private');
+  expect(reads).toBeGreaterThanOrEqual(2);
+  expect(await put(editor, { ical: `${rotation.ical}?other` })).toContain('private');
+  await ok(api, 'DELETE', '/v1/rotations/own');
+});
+
 test('a calendar says who is on call; its gap is a warning and falls back; a failure keeps its shifts', async () => {
   const shift = {
     uid: '1',

@@ -1,9 +1,8 @@
 /** Private pages, custom domains, webhook subscribers and retired monitors, over a running coordinator. */
-import { createGuard } from '@trustmonitor/probes';
 import type { CreatedToken, PageSubscriber, StatusPageFiles } from '@trustmonitor/protocol';
 import { request } from 'undici';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { guardedPost } from '../../../src/alerting/channels/guarded-post.ts';
+import { postToSubscriber } from '../../../src/platform/runtime/outside.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
@@ -192,7 +191,7 @@ test.each(['127.0.0.1', 'localhost'])(
   async (host) => {
     const url = new URL(`${receiver.url.replace('127.0.0.1', host)}/${host}`);
     const post = (allow: string[]) =>
-      guardedPost(url, {}, createGuard({ allow }), new AbortController().signal);
+      postToSubscriber(url, {}, allow, new AbortController().signal);
     await expect(post([])).rejects.toThrow(/loopback|no public address/);
     expect(receiver.of(url.pathname)).toEqual([]);
     await post(['127.0.0.1']);

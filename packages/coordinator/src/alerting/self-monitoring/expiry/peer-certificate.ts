@@ -1,7 +1,9 @@
 /** Reads a server's certificate: over HTTPS, or after the NATS or PostgreSQL greeting. */
 import { X509Certificate } from 'node:crypto';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
+// oxlint-disable-next-line no-restricted-imports -- It only secures a socket that is open.
 import { connect as connectTls, type DetailedPeerCertificate } from 'node:tls';
+import { outside } from '../../../platform/runtime/outside.ts';
 
 const LIMIT_MS = 5_000;
 
@@ -19,7 +21,7 @@ export async function certificateChain({
   port,
   greeting,
 }: Peer): Promise<X509Certificate[] | null> {
-  const socket = connectTcp({ host, port });
+  const socket = await outside.setting.connect(host, port);
   // Aborts any of the waits below.
   const limit = setTimeout(() => socket.destroy(new Error('no answer in time')), LIMIT_MS);
   try {

@@ -71,7 +71,7 @@ export function rotationRoutes(app: Router, context: ApiContext): void {
       await saveRotation(context, body, actor, (stored) =>
         requireUnchanged(headers, stored && etagOf(stored), id),
       );
-      await readCalendar(context, body);
+      await readCalendar(context, await requireRotation(database, id));
       reply.header('etag', etagOf(body));
       return body;
     },

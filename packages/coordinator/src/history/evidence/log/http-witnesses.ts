@@ -7,12 +7,12 @@
  *     no response, 5xx, 429 ---> exponential backoff
  *     any other refusal -------> logged as an error, then backoff
  */
-import { outbound } from '@trustmonitor/outbound';
 import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
+import { outside } from '../../../platform/runtime/outside.ts';
 
 /** A witness that is not an agent. */
 export interface HttpWitness {
@@ -106,7 +106,7 @@ export class HttpWitnesses {
 
   async #post({ url }: HttpWitness, oldSize: number, { size, note }: Head): Promise<Reply> {
     const proof = await consistencyPath(this.#deps.database, oldSize, size);
-    const response = await outbound.request(`${url}/add-checkpoint`, {
+    const response = await outside.setting.request(`${url}/add-checkpoint`, {
       method: 'POST',
       headers: { 'content-type': 'text/plain; charset=utf-8' },
       body: formatAddCheckpoint({ oldSize, proof, note }),

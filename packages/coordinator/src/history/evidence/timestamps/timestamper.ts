@@ -2,7 +2,6 @@
  * Gets RFC 3161 time-stamps of the latest checkpoint from one authority: after each new record or
  * report, and otherwise hourly. The authority sees only a hash.
  */
-import { outbound } from '@trustmonitor/outbound';
 import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
@@ -14,6 +13,7 @@ import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
+import { outside } from '../../../platform/runtime/outside.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
@@ -70,7 +70,7 @@ export class Timestamper implements LeaderTask {
   }
 
   async #ask(data: Uint8Array): Promise<Uint8Array> {
-    const response = await outbound.request(this.#url, {
+    const response = await outside.setting.request(this.#url, {
       method: 'POST',
       headers: { 'content-type': 'application/timestamp-query' },
       body: Buffer.from(timestampRequest(data)),

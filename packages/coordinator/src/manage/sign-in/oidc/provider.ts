@@ -2,13 +2,14 @@
  * The client of the identity provider: authorization code with PKCE, state and nonce (OpenID Connect
  * Core 3.1, RFC 7636, RFC 9700). Its library is loaded at the first sign-in.
  */
-import { outbound, OutboundError } from '@trustmonitor/outbound';
+import { OutboundError } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type * as openid from 'openid-client';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { mergeClaims, type Claims } from './admission.ts';
 import { CLIENT_AUTHS, isPlain, type ClientAuth, type OidcSettings } from './settings.ts';
+import { outside } from '../../../platform/runtime/outside.ts';
 
 type Library = typeof openid;
 
@@ -151,7 +152,7 @@ export class OidcProvider {
         this.#authentication(library, clientSecret),
         {
           timeout: TIMEOUT_SECONDS,
-          [library.customFetch]: outbound.fetch,
+          [library.customFetch]: outside.setting.fetch,
           // Verify the ID token's signature even over TLS.
           execute: [
             library.enableNonRepudiationChecks,

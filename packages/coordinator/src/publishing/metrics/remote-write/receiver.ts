@@ -1,10 +1,10 @@
 /** The remote write endpoint. */
-import { outbound } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
 import { byLabel, counter, type Family } from '../exposition.ts';
 import { writeRequests } from './encode.ts';
+import { outside } from '../../../platform/runtime/outside.ts';
 
 export interface RemoteWriteSettings {
   /** Without credentials. */
@@ -62,7 +62,7 @@ export class Receiver {
 
   async #post(body: Uint8Array, stopping: AbortSignal): Promise<'accepted' | 'rejected'> {
     const { url, authorization, tenant } = this.#settings;
-    const response = await outbound.request(url, {
+    const response = await outside.setting.request(url, {
       method: 'POST',
       body,
       signal: timeLimit(TIMEOUT_MS, stopping),

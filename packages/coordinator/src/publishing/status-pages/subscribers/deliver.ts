@@ -1,6 +1,6 @@
 /** Sends one message to one subscriber, by email, Slack or webhook. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import { guardedPost } from '../../../alerting/channels/guarded-post.ts';
+import { postToSubscriber } from '../../../platform/runtime/outside.ts';
 import { RecipientRefused, sendMail } from '../../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Database } from '../../../platform/store/database.ts';
@@ -54,12 +54,10 @@ export async function deliver(
       headers: { ...headers, 'content-language': wordsOf(page).tag },
     });
   }
-  // Loaded on demand: nothing else in a coordinator needs the probes.
-  const { createGuard } = await import('@trustmonitor/probes');
-  const status = await guardedPost(
+  const status = await postToSubscriber(
     new URL(openUrl(sealedUrl, page, deps.secretBox)),
     kind === 'slack' ? slackMessage(message) : message.event,
-    createGuard({ allow: deps.subscriberNetworks }),
+    deps.subscriberNetworks,
     AbortSignal.timeout(TIMEOUT_MS),
   );
   if (status < 300) return;
