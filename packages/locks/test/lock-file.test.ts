@@ -33,7 +33,10 @@ async function startContender(wrapper: readonly string[] = []) {
   const [command, ...args] = [...wrapper, process.execPath, '--input-type=module', '-e', CONTENDER];
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
-  onTestFinished(async () => void (child.stdin.end(), await exited));
+  onTestFinished(async () => {
+    child.stdin.end();
+    await exited;
+  });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   await lines.next();
   return {
@@ -82,7 +85,7 @@ test('of several that find a stale file at once, one gets the lock', async () =>
   for (let round = 0; round < 10; round += 1) {
     const file = await scratchFile();
     await writeFile(file, JSON.stringify({ pid: 2 ** 22 - 1, birth: '1' }));
-    const outcomes = await Promise.all(contenders.map(({ tryLock }) => tryLock(file)));
+    const outcomes = await Promise.all(contenders.map((one) => one.tryLock(file)));
     expect(outcomes.filter((outcome) => outcome === 'locked')).toHaveLength(1);
   }
 });

@@ -112,7 +112,7 @@ describe('a body without assertions', () => {
       'content-type: application/json\r\ntransfer-encoding: chunked\r\n\r\n1\r\n{\r\n',
     ],
     ['a page that is never closed', 'content-type: text/html\r\n\r\n<html>'],
-  ])('times out for %s, as in curl', async (_what, rest) => {
+  ])('times out for %s, as in curl', { tags: 'scenario' }, async (_what, rest) => {
     const target = await using(
       startRawTarget((socket) => socket.once('data', () => socket.write(`${OK}${rest}`))),
     );

@@ -29,7 +29,7 @@ describe('digest authentication', () => {
     expect(answer).toContain('qop=auth, nc=00000001');
   });
 
-  it('authenticates exactly when curl does', async () => {
+  it('authenticates exactly when curl does', { tags: 'scenario' }, async () => {
     const target = await using(startHttpTarget(digestServer('me', 'secret "word"')));
     const url = `${target.url}/a?b=c`;
     for (const [password, status] of [

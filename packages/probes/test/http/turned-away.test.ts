@@ -1,7 +1,6 @@
 /** Challenges and rate limits measure nothing. */
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
-import { askCurl } from '../support/differential/curl.ts';
 import { attemptsAt, probeAt, using, wordFor } from '../support/probing.ts';
 
 /** Challenges every client that lacks the cookie which solving the challenge would set. */
@@ -27,8 +26,8 @@ describe('a challenge', () => {
     'abstains with %i and %o, while a client that passes it gets the page',
     async (status, marks) => {
       const { url } = await challenging(status, marks);
-      const [passed] = await askCurl([{ url, options: ['header = "cookie: passed=1"'] }]);
-      expect(passed?.content.toString()).toBe('shop');
+      const passed = await fetch(url, { headers: { cookie: 'passed=1' } });
+      expect(await passed.text()).toBe('shop');
       const attempts = await attemptsAt({ url: new URL('/old', url).href, retries: 2 });
       expect(attempts).toMatchObject([
         { outcome: 'abstain', failure: { class: 'blocked' }, response: { status, headers: marks } },

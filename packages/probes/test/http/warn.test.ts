@@ -3,7 +3,6 @@ import { completeMonitor, writtenMonitor } from '@trustmonitor/protocol';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
 import { validateMonitor } from '../../src/validate/index.ts';
-import { askCurl } from '../support/differential/curl.ts';
 import { probeAt, using, wordFor } from '../support/probing.ts';
 
 describe('url', () => {
@@ -15,7 +14,7 @@ describe('url', () => {
       }),
     );
     const app = new URL('/app', url).href;
-    expect((await askCurl([{ url: app }]))[0]?.content.toString()).toBe('/sign-in?state=s3cret');
+    expect(await (await fetch(app)).text()).toBe('/sign-in?state=s3cret');
     expect(wordFor(await probeAt({ url: app, assertions: ['url contains "in?state"'] }))).toBe(
       'up',
     );

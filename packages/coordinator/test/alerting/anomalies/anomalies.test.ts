@@ -32,8 +32,6 @@ import { until } from '../../support/until.ts';
 import { roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 import { resultOf } from '../../support/rows.ts';
 
-const CLOSED_PORT = await closedPort();
-
 /** The shard of all monitors here. The test holds it, so that no real loop watches them. */
 const SHARD = 1;
 const OWNER = 'the test';
@@ -49,7 +47,7 @@ beforeAll(async () => {
     [SHARD, OWNER, EPOCH],
   );
   await network.start();
-  const hook = { id: 'ops', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
+  const hook = { id: 'ops', type: 'webhook', url: `http://127.0.0.1:${await closedPort()}/` };
   await network.api.call('PUT', '/v1/channels/ops', { body: hook });
 });
 afterAll(() => database.close());

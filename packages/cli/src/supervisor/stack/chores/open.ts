@@ -103,6 +103,7 @@ export function openChores<C extends Chores>({
 }
 
 /** For chores of a running stack, which its stop cuts short. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- A server's chores extend a stack's.
 export async function withChores<T, C extends Chores>(
   options: ChoreOptions & { readonly signal: AbortSignal },
   work: (chores: C) => Promise<T>,
