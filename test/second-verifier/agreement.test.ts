@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeEach, expect, test } from 'vitest';
 import { ATTEMPTS, play } from '../../packages/evidence/test/fixture/attempts.ts';
+import { CLAIMS } from '../../packages/evidence/test/fixture/claims.ts';
 import { CONTINUITY_CASES } from '../../packages/evidence/test/fixture/continuity.ts';
 import { workedExample } from '../../packages/evidence/test/fixture/example.ts';
 import {
@@ -26,6 +27,15 @@ import {
   reissued,
   vouch,
 } from '../../packages/evidence/test/fixture/history.ts';
+import {
+  Outage,
+  SHORTENINGS,
+  WORLDS,
+  announce,
+  backdated,
+  bundleIn,
+  reportIn,
+} from '../../packages/evidence/test/fixture/long-outage.ts';
 import { T0 } from '../../packages/evidence/test/fixture/network.ts';
 import { RELAYED_CASES, relayedFile } from '../../packages/evidence/test/fixture/relayed.ts';
 import { forge, honest, type Forged } from './forge.ts';
@@ -42,10 +52,14 @@ beforeEach(({ skip }) => skip(!hasPython, 'needs python3 (3.11 or later) on PATH
 type Case = Omit<Forged, 'change'>;
 
 /** For each case `ok`, or the code of the check that fails and the reason. */
-async function answersTo(cases: readonly Case[], kind?: Kind): Promise<string[][]> {
+async function answersTo(
+  cases: readonly Case[],
+  kind?: Kind,
+  program = 'main.py',
+): Promise<string[][]> {
   const running = promisify(execFile)('python3', [
     '-B',
-    join(import.meta.dirname, 'python/main.py'),
+    join(import.meta.dirname, 'python', program),
   ]);
   const lines = cases.map(({ root, bytes }) =>
     JSON.stringify({
@@ -104,6 +118,37 @@ test("it refuses an operator's attempts as the specification's table says", asyn
   const wanted = attempts.map(({ refusedBy }) => refusedBy ?? 'ok');
   expect(await theirsOfAny(files)).toEqual(wanted);
 });
+
+test("it judges each forged field as the specification's table says", async () => {
+  const files = CLAIMS.map(([, , , , , make]) => make());
+  const wanted = CLAIMS.map(([, , , , outcome]) => (typeof outcome === 'string' ? outcome : 'ok'));
+  expect(await theirsOfAny(files)).toEqual(wanted);
+});
+
+test('both refuse a shortened outage, or show the same times and downtime', async () => {
+  const played = SHORTENINGS.map(({ steps, refusedBy }) => {
+    const world = WORLDS[5]();
+    const windows = steps === backdated ? [announce(world, T0 + HOUR_MS)] : [];
+    const bundle = { root: world.root, bytes: bundleIn(world, steps(new Outage(world))) };
+    return { refusedBy, bundle, report: () => reportIn(world, bundle.bytes, windows) };
+  });
+  const wanted = played.map(({ refusedBy }) => refusedBy ?? 'ok');
+  expect(await theirs(played.map(({ bundle }) => bundle))).toEqual(wanted);
+  const passing = played
+    .filter(({ refusedBy }) => refusedBy === null)
+    .flatMap(({ bundle, report }) => [bundle, { ...bundle, bytes: report() }]);
+  const shown = await answersTo(passing, undefined, 'times.py');
+  expect(shown.map(([line = '']) => JSON.parse(line) as unknown)).toEqual(passing.map(shownOf));
+});
+
+function shownOf({ root, bytes }: Case): unknown {
+  if (isReportFile(bytes)) {
+    const { statement, uncountedMs } = verifyReport(bytes, root, { verifier: nodeVerifier });
+    return statement!.predicate.figure.downMs + uncountedMs;
+  }
+  const last = verifyBundle(bytes, root, { verifier: nodeVerifier }).bounded?.steps.at(-1);
+  return [last?.openedAt, last?.resolvedAt];
+}
 
 test('both accept the older evidence of a strict network, however it is spelled', async () => {
   const files = (['bundle', 'report'] as const).flatMap((kind) => {
@@ -178,9 +223,9 @@ test(`they agree on ${CASES} seeded mutations`, { tags: 'long', timeout: 10_800_
   const { differences, reached } = await compare('bundle', CASES);
   expect(differences).toBe('');
   // The mutations get past the signatures: in the long run each check refuses some.
-  // The checks of the reader's root file and clock have their own cases above.
+  // The checks of the reader's root file, clock and options have their own cases above.
   const all = ['ok', ...Object.keys({ ...CHECKS, ...FURTHER_CHECKS })].filter(
-    (code) => code !== 'keyring.strict' && code !== 'time.future',
+    (code) => !['keyring.strict', 'time.future', 'time.bounds'].includes(code),
   );
   const wanted = CASES < 10_000 ? ['ok', 'quorum.verdict'] : all;
   expect(wanted.filter((code) => !reached.has(code))).toEqual([]);

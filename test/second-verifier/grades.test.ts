@@ -6,6 +6,12 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ATTEMPTS, OPENED, RESOLVED } from '../../packages/evidence/test/fixture/attempts.ts';
+import {
+  Outage,
+  WORLDS,
+  backdated,
+  bundleIn,
+} from '../../packages/evidence/test/fixture/long-outage.ts';
 import { AGENTS, signerOf } from '../../packages/evidence/test/fixture/network.ts';
 import { World, firstRing, type When } from '../../packages/evidence/test/fixture/world.ts';
 import { honest } from './forge.ts';
@@ -23,6 +29,11 @@ function witnessedAfter(delayMs: number) {
   return { root: world.root, bytes: world.incident(AGENTS, seen(OPENED), seen(RESOLVED)) };
 }
 
+const backdatedIn = (world: World) => ({
+  root: world.root,
+  bytes: bundleIn(world, backdated(new Outage(world))),
+});
+
 test('they agree on honest evidence, and on what an operator gets past the checks', ({ skip }) => {
   skip(!hasPython, 'needs python3 (3.11 or later) on PATH');
   const possible = ATTEMPTS.filter(({ refusedBy }) => refusedBy === null).map(({ make }) => {
@@ -34,6 +45,7 @@ test('they agree on honest evidence, and on what an operator gets past the check
     honest(1),
     witnessedAfter(0),
     witnessedAfter(3 * 3_600_000),
+    backdatedIn(WORLDS[5]()),
     ...possible,
   ]
     .map(({ root, bytes }) => ({

@@ -18,6 +18,7 @@ import {
 import { ResultV1, ResultV2 } from '@trustmonitor/protocol';
 import { rowsOf } from './fixture/schema-table.ts';
 import { OPERATOR_ROWS } from './fixture/attempts.ts';
+import { CLAIM_COLUMNS, CLAIM_ROWS } from './fixture/claims.ts';
 import { REPORT_ROWS } from './fixture/report-attempts.ts';
 import { workedExample } from './fixture/example.ts';
 
@@ -60,6 +61,7 @@ function written(page: string): string {
       'operator',
       [['who holds', 'tries', 'result'], ['---', '---', '---'], ...OPERATOR_ROWS, ...REPORT_ROWS],
     ],
+    ['claims', [CLAIM_COLUMNS, CLAIM_COLUMNS.map(() => '---'), ...CLAIM_ROWS]],
     ['limits', [['what', 'limit'], ['---', '---'], ...LIMITS]],
   ] as const) {
     const place = new RegExp(`<!-- ${name} -->\\n\\n(?:\\|.*\\n)*`);

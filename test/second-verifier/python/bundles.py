@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+import bounds
 import quorum
 import records
 import votes
@@ -48,6 +49,8 @@ class Incident:
         self.first, self.newest = self.records[0], self.records[-1]
         self._definitions: dict[Statement, Json] = {}
         self._votes: list[votes.Vote] = []
+        self._existed_by: int | None = None
+        self._indexes: dict[Envelope, int] = {}
 
     def checks(self) -> Iterator[str]:
         yield from self._record_checks()
@@ -61,6 +64,17 @@ class Incident:
         records.check_rules(self.records, self._file.get("rules", []), self._trust)
         yield "time.authority"
         check_timestamps(self._file.get("timestamps", []), [self.first, self.newest])
+
+    def bounded(self) -> list[Json]:
+        """The predicates with their times moved. Call it after `checks`."""
+        steps = [
+            (record.says, [vote.result for vote in self._votes_of(record)], definition)
+            for record, definition in self._definitions.items()
+        ]
+        return bounds.move_times(steps, self._existed_by)
+
+    def is_moved(self) -> bool:
+        return self.bounded() != [record.says for record in self.records]
 
     def _record_checks(self) -> Iterator[str]:
         yield "keyring.expiry"
@@ -93,6 +107,7 @@ class Incident:
         yield "votes.freshness"
         for vote in self._votes:
             vote.check_freshness()
+        votes.check_order([self._votes_of(record) for record in self.records])
         yield "votes.distinct"
         for record in self.records:
             votes.check_distinct(record)
@@ -111,6 +126,7 @@ class Incident:
         for record, definition in self._definitions.items():
             says = record.says
             if says["step"] == "amend":
+                require(not says["rounds"] and not says["votes"], "an amend has votes")
                 for field in ("verdict", "policy", "members"):
                     require(says[field] == before[field], f"an amend changed {field}")
             else:
@@ -124,28 +140,27 @@ class Incident:
     def _checks_without_log(self) -> Iterator[str]:
         yield "log.inclusion"
         require(self._file["tlogProof"] is None, "a proof without a log")
-        yield "log.places"
         require(not self._file["places"], "places without a log")
+        require(not self._file["seenNotes"], "seen notes without a log")
+        require(not any(vote.batch.body["seen"] for vote in self._votes), "seen without a log")
         yield "keyring.revocation"
         for envelope in [*self.records, *(vote.batch for vote in self._votes)]:
             self._trust.check_not_revoked(envelope, None)
-        yield "time.bracket"
-        require(not self._file["seenNotes"], "seen notes without a log")
 
     def _log_checks(self) -> Iterator[str]:
         yield "log.inclusion"
         proof = Proof(self._file["tlogProof"], self.newest.log_leaf())
         yield "log.places"
-        indexes = self._locate(proof)
+        indexes = self._indexes = self._locate(proof)
         yield "log.signature"
         self.newest.ring.policy.check_proof_note(proof.note)
         yield "keyring.revocation"
         for envelope, index in indexes.items():
             self._trust.check_not_revoked(envelope, index)
         yield "witness.policy"
-        existed_by = self._trust.existed_by(self.newest.ring, proof.note)
+        existed_by = self._existed_by = self._trust.existed_by(self.newest.ring, proof.note)
         yield "time.bracket"
-        latest = max(self.newest.recorded_at, *(max(vote.times) for vote in self._votes), 0)
+        latest = max(self.newest.recorded_at, *(vote.times[1] for vote in self._votes), 0)
         require(existed_by is None or latest <= existed_by + CLOCK_SKEW_MS, "a time is postdated")
         self._check_seen_notes()
 
@@ -177,7 +192,7 @@ class Incident:
             note = notes[seen["note"]]
             require((note.size, note.root.hex()) == (seen["size"], seen["root"]), "another tree")
             not_before = self._trust.not_before(self.newest.ring, note)
-            earliest = min(*vote.times, vote.record.recorded_at)
+            earliest = vote.times[1]
             require(not_before is None or earliest >= not_before - CLOCK_SKEW_MS, "backdated vote")
 
     def _check_opening(self) -> None:
@@ -188,6 +203,7 @@ class Incident:
         proofs = {self.first: self._file.get("openProof"), self.newest: self._file["tlogProof"]}
         for record, proof in proofs.items():
             seen_at = self._trust.logged_by(record, proof)
+            require(Proof(proof, record.log_leaf()).index == self._indexes[record], "logged twice")
             since = witnessable_from(record.recorded_at, record.ring.body, self._trust.newest.body)
             deadline = since + MAX_WITNESS_DELAY_MS
             require(seen_at is not None and seen_at <= deadline, "witnesses saw it too late")

@@ -7,6 +7,7 @@ Each line of output is its grade.
 import json
 import sys
 
+from bundles import Incident
 from documents import HOUR_MS, Json, canonical, from_base64, from_base64url, parse, parse_file
 from tlog import Proof
 from trust import Statement, Trust
@@ -16,8 +17,12 @@ MAX_DELAY_MS = 2 * HOUR_MS
 
 def grade_of(file: Json, root: Json) -> int:
     trust = Trust(file["keyrings"], root)
-    envelopes = [*file["chain"], file["incident"]]
-    records = [Statement(one, "IncidentStatement", trust.rings) for one in envelopes]
+    trust.check_succession(file.get("keyringProofs"))
+    incident = Incident(file, trust)
+    list(incident.checks())
+    if incident.is_moved():
+        return 1
+    records = incident.records
     kids = {}
     for vote in file["votes"]:
         result = json.loads(vote["leaf"])

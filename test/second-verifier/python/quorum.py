@@ -46,6 +46,7 @@ def decide(recorded: Json, results: list[Json], record: Json, definition: Json) 
     group_of = {member["region"]: member["group"] for member in record["members"]}
     k = groups_needed(record["policy"]["quorum"], len(set(group_of.values())))
     cast, up, fast, failing = set(), set(), set(), set()
+    failed_at: dict[str, set[int]] = {}
     for result in results:
         if result["round"] != recorded["round"] or result["outcome"] == "abstain":
             continue
@@ -57,7 +58,11 @@ def decide(recorded: Json, results: list[Json], record: Json, definition: Json) 
             up.add(group)
             if not _is_slow(result, definition):
                 fast.add(group)
-    if len(cast - up) >= k:
+        else:
+            steps = result.get("steps", []) if definition["type"] == "browser" else []
+            failed_at.setdefault(group, set()).add(sum(one["outcome"] == "up" for one in steps))
+    down = [failed_at[group] for group in cast - up]
+    if any(len(steps) == 1 and down.count(steps) >= k for steps in down):
         verdict = "down"
     elif len(cast) < k:
         verdict = "unknown"

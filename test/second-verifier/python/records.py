@@ -18,8 +18,6 @@ def check_chain(records: list[Statement]) -> None:
         record.check_network()
         is_amend = record.says["step"] == "amend"
         require(("amendment" in record.says) == is_amend, "amendment does not fit the step")
-        if is_amend:
-            require(not record.says["rounds"] and not record.says["votes"], "an amend has votes")
     for before, record in pairwise(records):
         old, new = before.says, record.says
         require(new["previous"] == before.digest, "previous is not the record before")
@@ -62,6 +60,10 @@ def _target(definition: Json) -> str:
             return f"icmp://{host}"
         case {"journey": {"steps": steps}}:
             return f"{steps[0]['url']} ({len(steps)} step{'' if len(steps) == 1 else 's'})"
+        case {"browser": {"url": url, "steps": steps}}:
+            count = len(steps) + (url is not None)
+            page = url or (steps[0].get("open", "") if steps else "")
+            return f"{page} (browser{'' if count == 1 else f', {count} steps'})"
         case {"heartbeat": {"periodMs": period}}:
             return f"heartbeat every {str(period / 1000).removesuffix('.0')}s"
         case {"heartbeat": {"cron": cron, "timezone": timezone}}:
@@ -80,6 +82,7 @@ def check_times(records: list[Statement]) -> None:
     require(all(a.recorded_at <= b.recorded_at for a, b in pairwise(records)), "out of order")
     for record in records:
         says = record.says
+        require((says["resolvedAt"] or says["openedAt"]) >= says["openedAt"], "ends too early")
         _check_round_times(record)
         for time in (says["openedAt"], says["resolvedAt"] or says["openedAt"]):
             require(millis(time) <= record.recorded_at, "a time is after recordedAt")

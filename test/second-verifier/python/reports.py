@@ -20,7 +20,15 @@ from formats import is_format_5
 from strictness import check_strict
 from tlog import Proof
 from trust import Statement, Trust, check_timestamps
-from uptime import Span, check_history, check_least_downtime, covered_ms, credit_of, excluded_in
+from uptime import (
+    Span,
+    check_history,
+    check_least_downtime,
+    covered_ms,
+    credit_of,
+    excluded_in,
+    moved_least_ms,
+)
 
 
 def check_report(data: bytes, root: Json) -> Iterator[str]:
@@ -43,6 +51,7 @@ def check_report(data: bytes, root: Json) -> Iterator[str]:
     proofs, occurrences = file.get("maintenance", []), report.says["maintenance"]
     require(len(proofs) == len(occurrences), "not the maintenance that the report names")
     require_distinct([named["occurrence"] for named in occurrences], "occurrence")
+    require(all(a["startsAt"] <= b["startsAt"] for a, b in pairwise(occurrences)), "out of order")
     for named, logged in zip(occurrences, proofs):
         starts, ends = named["startsAt"], named["endsAt"]
         require(starts < report.says["to"] and ends > report.says["from"], "outside the period")
@@ -60,6 +69,29 @@ def check_report(data: bytes, root: Json) -> Iterator[str]:
     check_timestamps(file.get("timestamps", []), [report])
     yield "keyring.strict"
     check_strict(file, root, trust, report)
+
+
+def shown_down_ms(file: Json, root: Json) -> int:
+    """The downtime that a reader shows for a `proven-down` report that verifies."""
+    trust = Trust(file["keyrings"], root)
+    trust.check_succession(file.get("keyringProofs"))
+    says = Statement(file["report"], "UptimeStatement", trust.rings).says
+    incidents = [Incident(one, trust) for one in file["incidents"]]
+    _check_incidents(says, incidents)
+    if not any(incident.is_moved() for incident in incidents):
+        return int(says["figure"]["downMs"])
+    moved = [incident.bounded() for incident in incidents]
+    excluded: list[Span] = []
+    for named, logged in zip(says["maintenance"], file.get("maintenance", [])):
+        if named["excludedFrom"]:
+            announced_at = _check_occurrence(says["monitor"], named, logged, trust)
+            start, end = millis(named["excludedFrom"]), millis(named["endsAt"])
+            for steps in moved:
+                ended = millis(steps[-1]["resolvedAt"] or named["endsAt"])
+                if millis(steps[0]["rounds"][0]["openedAt"]) < announced_at < ended:
+                    start = max(start, ended)
+            excluded.append((start, end))
+    return max(int(says["figure"]["downMs"]), moved_least_ms(says, moved, excluded))
 
 
 def _is_measured(says: Json) -> bool:
@@ -117,8 +149,8 @@ def _check_exclusion(
     report: Statement, named: Json, announced_at: int, incidents: list[Incident]
 ) -> None:
     is_counted = named["uptime"] == "counted"
-    require((named["excludedFrom"] is None) == is_counted, "excludedFrom does not fit the effect")
-    if is_counted:
+    require(not is_counted or named["excludedFrom"] is None, "counted, and excluded")
+    if named["excludedFrom"] is None:
         return
     start = millis(named["excludedFrom"])
     require(start >= max(millis(named["startsAt"]), announced_at), "excluded too early")
@@ -151,6 +183,9 @@ def _check_time(report: Statement, incidents: list[Incident]) -> None:
     require(sum(time.values()) == end - start, "the time does not add up to the period")
     excluded = excluded_in(says)
     require(time.get("maintenanceMs", 0) == covered_ms(period, excluded), "wrong maintenanceMs")
+    may_exclude = says["policy"]["excluded"] != "unknown-and-unmeasured"
+    require(may_exclude or not time.get("maintenanceMs"), "the policy excludes no maintenance")
+    require(time["partialMs"] >= sum(one["partialMs"] for one in says["incidents"]), "partialMs")
     for named, incident in zip(says["incidents"], incidents):
         for field in ("openedAt", "resolvedAt"):
             require(named[field] == incident.newest.says[field], f"another {field}")

@@ -41,10 +41,13 @@ class Trust:
         for before, ring, text in zip(self.rings, self.rings[1:], proofs[1:]):
             if not before.is_witnessed:
                 require(text is None, "a key ring has a proof that it does not need")
-            elif ring.body["version"] > pinned:
+            elif text is None and ring.body["version"] <= pinned:
+                self._earliest[ring] = self._earliest.get(before, 0)
+            else:
                 proof = Proof(text, ring.log_leaf())
                 before.policy.check_proof_note(proof.note)
-                self._earliest[ring] = self.existed_by(before, proof.note, before) or 0
+                seen_at = self.existed_by(before, proof.note) or 0
+                self._earliest[ring] = max(seen_at, self._earliest.get(before, 0))
                 added = [one for one in ring.set_aside if one not in before.set_aside]
                 for size in (one["logSize"] for one in added):
                     is_again = was_logged_again(ring.body, self.newest.body, size, proof.index)
@@ -70,17 +73,17 @@ class Trust:
             size = self.revoked_at(envelope)
             require(size is None or index < size, "logged after the key was revoked")
 
-    def cosigned_at(self, ring: Ring, note: Note, revoking: Ring | None = None) -> list[int]:
+    def cosigned_at(self, ring: Ring, note: Note) -> list[int]:
         revoked = {
             from_base64url(key["x"])
-            for key in (revoking or self.newest).keys_of("agent-witness")
+            for key in self.newest.keys_of("agent-witness")
             if is_revoked(key) and note.size > key["revokedAtLogSize"]
         }
         return ring.policy.cosigned_at(note, revoked)
 
-    def existed_by(self, ring: Ring, note: Note, revoking: Ring | None = None) -> int | None:
+    def existed_by(self, ring: Ring, note: Note) -> int | None:
         """Requires the ring's quorum on a proof's note. None if too few witnesses give a time."""
-        times = self.cosigned_at(ring, note, revoking)
+        times = self.cosigned_at(ring, note)
         return max(times[ring.f], self._earliest.get(ring, 0)) if len(times) > ring.f else None
 
     def not_before(self, preferred: Ring, note: Note) -> int | None:

@@ -1,5 +1,6 @@
 """Least downtime, History and Credits of uptime reports."""
 
+from itertools import pairwise
 from math import ceil, inf
 
 from documents import CLOCK_SKEW_MS, Json, millis, require
@@ -31,10 +32,12 @@ def counting_ms(says: Json, span: Span, without: list[Span] | None = None) -> in
 
 
 def _began(one: Json) -> int:
-    return min(int(one["round"].replace("-", "")[:12], 16), millis(one["openedAt"]))
+    opened = millis(one["openedAt"])
+    return max(min(int(one["round"].replace("-", "")[:12], 16), opened), opened - 5000)
 
 
-def _least_ms(says: Json, steps: list[Json]) -> int:
+def _down_spans(says: Json, steps: list[Json]) -> tuple[list[Span], list[Span]]:
+    """When an incident was down, and the rounds to take out of that."""
     revisions = says.get("history", {}).get("revisions", [])
     hold = 2 * max((one["intervalMs"] for one in revisions), default=inf)
     not_down: list[Span] = []
@@ -48,7 +51,29 @@ def _least_ms(says: Json, steps: list[Json]) -> int:
     starts = [millis(step["rounds"][-1]["closedAt"]) for step in changes]
     ends = [*starts[1:], millis(steps[-1]["resolvedAt"] or says["to"])]
     spans = [span for step, span in zip(changes, zip(starts, ends)) if step["verdict"] == "down"]
+    return spans, not_down
+
+
+def _least_ms(says: Json, steps: list[Json]) -> int:
+    spans, not_down = _down_spans(says, steps)
     return sum(counting_ms(says, span, not_down) for span in spans)
+
+
+def moved_least_ms(says: Json, incidents: list[list[Json]], excluded: list[Span]) -> int:
+    """Of all incidents together: each stretch between two edges counts or does not."""
+    down = [_down_spans(says, steps) for steps in incidents]
+    period = millis(says["from"]), millis(says["to"])
+    every = [period, *excluded, *(span for both in down for spans in both for span in spans)]
+
+    def holds(spans: list[Span], time: int) -> bool:
+        return any(start <= time < end for start, end in spans)
+
+    return sum(
+        end - start
+        for start, end in pairwise(sorted({edge for span in every for edge in span}))
+        if holds([period], start) and not holds(excluded, start)
+        if any(holds(spans, start) and not holds(not_down, start) for spans, not_down in down)
+    )
 
 
 def check_least_downtime(says: Json, incidents: list[list[Json]]) -> None:

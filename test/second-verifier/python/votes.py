@@ -73,6 +73,24 @@ class Vote:
         require(all(start <= time <= end for time in self.times), "made outside its round")
 
 
+def check_order(by_record: list[list[Vote]]) -> None:
+    latest: dict[str, Vote] = {}
+    closed = ""
+    for votes in by_record:
+        own = [vote for vote in votes if vote.key["region"] != "push"]
+        if not own:
+            continue
+        rounds = own[0].record.says["rounds"]
+        is_set_back = any(one["openedAt"] < closed for one in rounds)
+        pairs = [(vote, latest[vote.key["kid"]]) for vote in own if vote.key["kid"] in latest]
+        require(pairs or not is_set_back, "a round of an earlier time")
+        for vote, before in pairs:
+            is_later = not is_set_back and vote.times[0] >= before.times[0]
+            require(vote.batch.body["seq"] > before.batch.body["seq"] or is_later, "an earlier vote")
+        latest |= {vote.key["kid"]: vote for vote in sorted(own, key=lambda one: one.times[0])}
+        closed = rounds[-1]["closedAt"]
+
+
 def _had_its_time(result: Json, definition: Json) -> bool:
     def lasted(part: Json, timeout_ms: int) -> bool:
         return bool(part["phases"]["totalUs"] >= (timeout_ms - TIMEOUT_SLACK_MS) * 1000)

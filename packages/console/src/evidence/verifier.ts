@@ -22,7 +22,7 @@ export interface ShownCheck {
 export interface Verified {
   readonly passed: boolean;
   readonly checks: readonly ShownCheck[];
-  /** Null unless all checks pass. */
+  /** With the times that agents and witnesses allow. Null unless all checks pass. */
   readonly statement: IncidentStatement | null;
   readonly grade: Grade | null;
   readonly asOf: string | null;
@@ -44,6 +44,7 @@ export function verify(text: string, root: RootFile): Verified {
     verifier: nobleVerifier,
     nowMs: Date.now(),
   });
+  const { statement, bounded } = report;
   const made = new Map(report.checks.map((check) => [check.code, check]));
   return {
     passed: report.passed,
@@ -54,7 +55,10 @@ export function verify(text: string, root: RootFile): Verified {
       if (report.passed || code in FURTHER_CHECKS) return [];
       return [{ code, title, state: 'not-made' as const, detail: 'each check builds on the last' }];
     }),
-    statement: report.statement,
+    statement: statement && {
+      ...statement,
+      predicate: bounded?.steps.at(-1) ?? statement.predicate,
+    },
     grade: report.grade,
     asOf: report.asOf?.at ?? null,
     digest: report.bundleDigest,

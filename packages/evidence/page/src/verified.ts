@@ -49,24 +49,27 @@ export function verifyFile(bytes: Uint8Array, root: RootFile, authorities?: Auth
     nowMs: Date.now(),
   });
   const { statement } = report;
-  const uncountedMs = 'uncountedMs' in report ? report.uncountedMs : 0;
   return {
     report,
     codes: codesOf(isReport ? REPORT_CHECKS : CHECKS, report),
-    facts: statement === null ? [] : [...factsOf(statement, uncountedMs), ...asOfFacts(report)],
+    facts: statement === null ? [] : [...factsOf(statement, report), ...asOfFacts(report)],
     openEnds: isReport ? [['What this takes on trust', TAKEN_ON_TRUST], UNPROVEN] : [UNPROVEN],
   };
 }
 
-const factsOf = (statement: IncidentStatement | UptimeStatement, uncountedMs: number): Facts =>
+const factsOf = (
+  statement: IncidentStatement | UptimeStatement,
+  { uncountedMs = 0, bounded }: Verified['report'] & { readonly uncountedMs?: number },
+): Facts =>
   statement.predicateType === UPTIME_PREDICATE_TYPE
     ? uptimeFacts(statement, uncountedMs)
-    : incidentFacts(statement);
+    : incidentFacts(statement, bounded?.steps.at(-1));
 
 const asOfFacts = ({ asOf }: Verified['report']): Facts =>
   asOf === null ? [] : [['As of', `${asOf.at} (${sourceOfAsOf(asOf)})`]];
 
-function incidentFacts({ subject, predicate }: IncidentStatement): Facts {
+/** `counted` has the times that agents and witnesses allow. */
+function incidentFacts({ subject, predicate }: IncidentStatement, counted = predicate): Facts {
   const last = predicate.rounds.at(-1)?.round;
   const votes = predicate.votes.filter(({ round }) => round === last);
   const summary = votes.map(({ region, vote }) => `${region}: ${vote}`).join(', ');
@@ -81,8 +84,8 @@ function incidentFacts({ subject, predicate }: IncidentStatement): Facts {
           `${summary}; of ${predicate.members.length} regions, by ${predicate.policy.quorum}`,
         ]
       : ['By hand', amendment.reason],
-    ['Opened', predicate.openedAt],
-    ['Resolved', predicate.resolvedAt ?? 'not in this file'],
+    ['Opened', counted.openedAt],
+    ['Resolved', counted.resolvedAt ?? 'not in this file'],
     ['Network', predicate.network],
     ['Incident', predicate.incident],
   ];

@@ -4,9 +4,12 @@ import {
   isPush,
   type Bundle,
   type IncidentPredicate,
+  type IncidentStatement,
   type Result,
   type Vote,
 } from '@trustmonitor/protocol';
+import { checkDigest } from '../digest.ts';
+import { boundIncident, type BoundedIncident } from '../uptime/bounds.ts';
 import { statementsOf } from './build.ts';
 
 export interface Story {
@@ -27,6 +30,8 @@ export interface Story {
   readonly regions: readonly Witnessing[];
   readonly steps: readonly Step[];
   readonly phases: readonly Phase[];
+  /** Some of the records' times rest on the operator's word. Those above are the bounded ones. */
+  readonly isMoved: boolean;
 }
 
 export interface Phase {
@@ -63,16 +68,23 @@ export interface Answer {
   readonly seen: string | null;
 }
 
-export function storyOf(bundle: Bundle): Story {
+/** `bounded` is from the bundle's verification. Without it, only the votes bound the times, and no witness. */
+export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
   const records = statementsOf([...bundle.chain, bundle.incident]);
-  const steps = records.map(({ predicate }) => predicate);
-  const [first, last] = [steps[0], steps.at(-1)];
-  if (first === undefined || last === undefined) throw new Error('a bundle has a record');
-  const target = records.at(-1)?.subject[0]?.name ?? last.monitor;
   const results = bundle.votes.map(({ leaf }) => JSON.parse(leaf) as Result);
-  const told = steps.map((step, i) => stepOf(step, steps[i - 1], results));
+  const { steps, doubts } = bounded ?? boundByVotes(records, results, bundle);
+  const [first, last] = [steps[0], steps.at(-1) ?? steps[0]];
+  const target = records.at(-1)?.subject[0]?.name ?? last.monitor;
+  let latestMs = 0;
+  const told = steps.map((predicate, i) => {
+    const step = stepOf(predicate, steps[i - 1], results);
+    // The network's clock may have been set back between two steps.
+    latestMs = Math.max(latestMs, step.atMs);
+    return { ...step, atMs: latestMs };
+  });
   const phases = phasesOf(told, Date.parse(last.resolvedAt ?? last.recordedAt));
-  const happened = whatHappened(phases, last);
+  const isMoved = doubts.length > 0;
+  const happened = whatHappened(phases, last, isMoved);
   const day = last.resolvedAt === null ? '' : ` on ${dayOf(last.openedAt)}`;
   const confirmation = confirmationOf(steps.find(({ verdict }) => verdict === 'down') ?? first);
   return {
@@ -87,7 +99,23 @@ export function storyOf(bundle: Bundle): Story {
     regions: regionsOf(steps, first, results),
     steps: told,
     phases,
+    isMoved,
   };
+}
+
+function boundByVotes(
+  records: readonly IncidentStatement[],
+  results: readonly Result[],
+  { definitions }: Bundle,
+): BoundedIncident {
+  const timeouts = new Map(definitions.map((one) => [checkDigest(one), one.timeoutMs]));
+  const [first, ...later] = records.map(({ subject, predicate }) => ({
+    predicate,
+    results,
+    timeoutMs: timeouts.get(subject[0]?.digest.sha256 ?? '') ?? 0,
+  }));
+  if (first === undefined) throw new Error('a bundle has a record');
+  return boundIncident([first, ...later], null);
 }
 
 /** Records that repeat a verdict continue its phase. An open incident's last phase ends at its newest record. */
@@ -104,7 +132,7 @@ function phasesOf(steps: readonly Step[], endMs: number): Phase[] {
 
 const STATES = { down: 'down', partial: 'unreachable from some regions' } as const;
 
-function whatHappened(phases: readonly Phase[], last: IncidentPredicate): string {
+function whatHappened(phases: readonly Phase[], last: IncidentPredicate, isMoved: boolean): string {
   const now = phases.at(-1);
   if (last.resolvedAt === null && now !== undefined) {
     return `has been ${STATES[now.verdict]} since ${timeOf(now.fromMs)} UTC on ${dayOf(now.fromMs)}`;
@@ -113,10 +141,10 @@ function whatHappened(phases: readonly Phase[], last: IncidentPredicate): string
     const own = phases.filter(({ verdict }) => verdict === state);
     const ms = own.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
     // A pause or a person ended the incident, and nobody saw the outage end.
-    const bound = last.verdict === state ? 'at least ' : '';
+    const bound = last.verdict === state && !isMoved ? 'at least ' : '';
     return own.length === 0 ? [] : [`${STATES[state]} for ${bound}${spanOf(ms)}`];
   });
-  return `was ${parts.join(' and ')}`;
+  return `${isMoved ? 'counts as' : 'was'} ${parts.join(' and ')}`;
 }
 
 /** At least a second, so that no outage reads as `0 s`. */
@@ -144,7 +172,7 @@ function stepOf(
   before: IncidentPredicate | undefined,
   results: readonly Result[],
 ): Step {
-  const { step, verdict, openedAt, recordedAt, resolvedAt, amendment, rounds } = predicate;
+  const { step, verdict, recordedAt, resolvedAt, amendment, rounds } = predicate;
   const endedAt = before?.resolvedAt === null ? resolvedAt : null;
   const { down, members } = countOf(predicate);
   const count = `${down} of ${regions(members)}`;
@@ -155,7 +183,7 @@ function stepOf(
     amend: endedAt === null ? 'Noted manually' : 'Closed, without being seen up again',
   }[step];
   return {
-    atMs: Date.parse(step === 'open' ? openedAt : (endedAt ?? recordedAt)),
+    atMs: Date.parse(endedAt ?? rounds.at(-1)?.closedAt ?? recordedAt),
     words: amendment === undefined ? words : `${words}: ${amendment.reason}`,
     verdict,
     isManual: step === 'amend',

@@ -9,9 +9,10 @@ import {
   type UptimeHistory,
   type UptimePredicate,
 } from '@trustmonitor/protocol';
-import { UPTIME_POLICY, type VerdictSpan } from './account.ts';
+import { ROUND_ID_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { UPTIME_POLICY, excludedMs, type VerdictSpan } from './account.ts';
 import { intersection, outsideOf, timeWithin, total, type Span } from './spans.ts';
-import { standingsOf, type IncidentSteps } from './standing.ts';
+import { endOfOutageAt, standingsOf, type IncidentSteps } from './standing.ts';
 
 /** No monitor is checked more often. */
 const SHORTEST_INTERVAL_MS = 1_000;
@@ -37,9 +38,32 @@ function reliefIn({ rounds, policy }: IncidentPredicate, holdMs: number): Span[]
   });
 }
 
-/** A confirming round may be asked before it opens. */
-const startOf = ({ round, openedAt }: IncidentPredicate['rounds'][number]): number =>
-  Math.min(uuid7Time(round), parseTimestamp(openedAt));
+/** A confirming round may be asked before it opens. An opening that its votes have moved leaves the id behind. */
+function startOf({ round, openedAt }: IncidentPredicate['rounds'][number]): number {
+  const openedMs = parseTimestamp(openedAt);
+  return Math.min(Math.max(uuid7Time(round), openedMs - ROUND_ID_SKEW_MS), openedMs);
+}
+
+/** Excluded maintenance, with when its plan was signed and witnessed (0 without witnesses). */
+export interface Exclusion extends Span {
+  readonly recordedMs: number;
+  readonly witnessedMs: number;
+}
+
+/** The least downtime of all incidents by their bounded times, which may overlap. */
+export function boundedDownMs(
+  predicate: UptimePredicate,
+  incidents: readonly IncidentSteps[],
+  exclusions: readonly Exclusion[],
+): number {
+  const down = incidents.flatMap((steps) => provenDown(steps, predicate.history));
+  const excluded = exclusions.map(({ fromMs, toMs, recordedMs, witnessedMs }) => ({
+    fromMs: Math.max(fromMs, endOfOutageAt(recordedMs, witnessedMs, incidents)),
+    toMs,
+  }));
+  const counted = outsideOf(periodIn(predicate), excluded);
+  return total(counted.map((part) => excludedMs(part, down)));
+}
 
 /** The rounds' verdicts, overruled wherever downtime is proven. */
 export function withProvenDown(

@@ -12,7 +12,7 @@ import { intervalsInWords, ruleInWords, changesInWords } from './history-words.t
 
 export type ReportFact = readonly [name: string, text: string];
 
-/** The report as it is shown: with the proven downtime that an older one does not count. */
+/** The report as it is shown: with the least downtime that it does not count. */
 export function corrected(predicate: UptimePredicate, uncountedMs: number): UptimePredicate {
   if (uncountedMs === 0) return predicate;
   const downMs = predicate.figure.downMs + uncountedMs;
@@ -29,8 +29,8 @@ export function corrected(predicate: UptimePredicate, uncountedMs: number): Upti
 export function headlineFacts(signed: UptimePredicate, uncountedMs: number): ReportFact[] {
   const predicate = corrected(signed, uncountedMs);
   const correction =
-    `this older report states ${formatPercent(signed.figure.availabilityPpm)}; its incidents ` +
-    `prove ${formatSpan(uncountedMs)} more downtime, which is counted here`;
+    `the report states ${formatPercent(signed.figure.availabilityPpm)}; by the signed times, its ` +
+    `incidents have ${formatSpan(uncountedMs)} more downtime, which is counted here`;
   return [
     ['Uptime', uptimeInWords(predicate)],
     ...(uncountedMs === 0 ? [] : [['Corrected', correction] as const]),

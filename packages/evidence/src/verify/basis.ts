@@ -5,6 +5,7 @@ import { continuityNotes } from '../keyring/continuity.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { parseTlogProof } from '../log/proof.ts';
 import type { PolicyWitness } from '../log/policy.ts';
+import { describeDoubt, type Doubt } from '../uptime/bounds.ts';
 import { machineIn } from './findings.ts';
 import { readCheckpoint } from './log.ts';
 import type { Proven } from './proven.ts';
@@ -24,23 +25,41 @@ interface Logged {
 export const isLocalGroup = (group: string | null): boolean =>
   /^local-(?:eu|us|ap)$/.test(group ?? '');
 
-export function incidentBasis(proven: Proven, stamps: Stamps, options: VerifyOptions): Basis {
+export function incidentBasis(
+  proven: Proven,
+  doubts: readonly Doubt[],
+  stamps: Stamps,
+  options: VerifyOptions,
+): Basis {
   const { bundle, records, votes, newest } = proven;
   const byAgents = votes.filter(({ batch }) => !isPush(batch.key));
   const isUnnamed = byAgents.some(({ record, batch }) => !record.ring.vouchesFor(batch.key.kid));
   const [first, last] = [records[0], records.at(-1) ?? records[0]];
   const atEnd = outsideWitnesses(last, bundle.tlogProof, newest, options);
   const atStart = outsideWitnesses(first, bundle.openProof ?? bundle.tlogProof, newest, options);
+  const ofVotes = isUnnamed ? 'unnamed' : doubts.length > 0 ? 'undated' : null;
   return {
-    weakness:
-      byAgents.length === 0
-        ? 'heartbeat'
-        : (ringWeakness(records, options) ?? (isUnnamed ? 'unnamed' : null)),
+    weakness: byAgents.length === 0 ? 'heartbeat' : (ringWeakness(records, options) ?? ofVotes),
     voters: mergeVoters(byAgents.map(({ batch, result }) => voterOf(batch.key, machineIn(result)))),
     witnesses: atStart.filter((name) => atEnd.includes(name)),
     ...stamps,
-    continuity: continuityNotes(records, newest),
+    continuity: [
+      ...doubts.map(describeDoubt),
+      ...operatorsSteps(proven),
+      ...continuityNotes(records, newest),
+    ],
   };
+}
+
+/** What the operator did to the incident, which no vote can show to be right. */
+function operatorsSteps({ bundle, records }: Proven): string[] {
+  const isAmended = records.some(({ predicate }) => predicate.step === 'amend');
+  return [
+    ...(bundle.definitions.length > 1
+      ? ['The operator changed the check during the incident: later steps are about the new one.']
+      : []),
+    ...(isAmended ? ["A step without a check, and its reason, are the operator's statement."] : []),
+  ];
 }
 
 /** A report is worth as much as the weakest of its parts. */

@@ -7,6 +7,7 @@ import {
   type UptimeTime,
 } from '@trustmonitor/protocol';
 import { canonicalText } from '../canonical.ts';
+import type { BoundedIncident } from '../uptime/bounds.ts';
 import {
   excludedMs,
   figureOf,
@@ -15,18 +16,19 @@ import {
   type Span,
 } from '../uptime/account.ts';
 import { creditFor } from '../uptime/credit.ts';
-import { shortfallOf } from '../uptime/least-downtime.ts';
+import { boundedDownMs, shortfallOf, type Exclusion } from '../uptime/least-downtime.ts';
 import { openedMs, resolvedMs, standingsOf, type IncidentSteps } from '../uptime/standing.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 
 /**
- * `incidents` are verified and in the report's order; `excluded` is announced maintenance. Returns the proven
- * downtime that an older report does not count.
+ * `incidents` are verified and in the report's order; `excluded` is announced maintenance. Returns the least
+ * downtime that the report does not count: it is of an older release, or goes by times that were moved.
  */
 export function checkFigure(
   predicate: UptimePredicate,
   incidents: readonly IncidentSteps[],
-  excluded: readonly Span[],
+  bounded: readonly BoundedIncident[],
+  excluded: readonly Exclusion[],
 ): Checked<number> {
   const period = periodOf(predicate);
   requireInOrder(incidents, period);
@@ -41,8 +43,12 @@ export function checkFigure(
   requireTime(predicate.time, found, period);
   requireFigure(predicate);
   requireCredit(predicate);
-  const { uncountedMs, fault } = shortfallOf(predicate, incidents);
+  const { uncountedMs: missingMs, fault } = shortfallOf(predicate, incidents);
   if (fault !== null) throw new CheckFailed(`the report ${fault}`);
+  const boundedSteps = bounded.map(({ steps }) => steps);
+  const isMoved = bounded.some(({ doubts }) => doubts.length > 0);
+  const leastMs = isMoved ? boundedDownMs(predicate, boundedSteps, excluded) : 0;
+  const uncountedMs = Math.max(missingMs, leastMs - predicate.figure.downMs);
   const more = uncountedMs === 0 ? '' : `; its incidents prove ${uncountedMs} ms more`;
   return checked(uncountedMs, describe(predicate) + more);
 }

@@ -3,7 +3,7 @@
  * claims more than another.
  */
 
-export type Weakness = 'unvouched' | 'unnamed' | 'heartbeat' | 'unchecked' | 'unsigned';
+export type Weakness = 'unvouched' | 'unnamed' | 'undated' | 'heartbeat' | 'unchecked' | 'unsigned';
 
 export interface Basis {
   /** Why it is only the operator's word; null if it is more. */
@@ -16,7 +16,7 @@ export interface Basis {
   readonly witnesses: readonly string[];
   /** It has time-stamps, and the reader pinned no authority. */
   readonly hasUnreadStamps: boolean;
-  /** Gaps of the log and late renewals, in sentences. */
+  /** Times that were moved, the operator's own steps, gaps of the log and late renewals, in sentences. */
   readonly continuity?: readonly string[];
 }
 
@@ -43,6 +43,10 @@ const BECAUSE: Readonly<Record<Weakness, readonly [because: string, raise: strin
   unnamed: [
     'the root had not named every agent that votes',
     'Later evidence rises once the root names the new agents: `trustmonitor keys vouch`.',
+  ],
+  undated: [
+    'agents and witnesses do not confirm all of its duration',
+    'Ask the operator why. An honest cause is that the database or the agents were offline.',
   ],
   heartbeat: [
     'only the coordinator receives and judges heartbeats',

@@ -3,12 +3,20 @@ import type { IncidentEvidence } from '@trustmonitor/protocol';
 import { incidentBasis, stampsFound } from './basis.ts';
 import type { Basis } from './grade.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { boundIncident, type BoundedIncident, type VotedStep } from '../uptime/bounds.ts';
+import { checkBounds } from './bounds.ts';
 import { checkChain } from './chain.ts';
 import { checkVoteFreshness } from './freshness.ts';
-import { checkRecordSignatures, checkRingExpiry, type VerifiedRecords } from './records.ts';
+import type { Proven } from './proven.ts';
+import {
+  checkRecordSignatures,
+  checkRingExpiry,
+  type VerifiedRecord,
+  type VerifiedRecords,
+} from './records.ts';
 import type { Checklist, VerifyContext } from './report.ts';
 import { checkRules } from './rules.ts';
-import { checkSubject } from './subject.ts';
+import { checkSubject, requireSubject, type Subjects } from './subject.ts';
 import { checkMembers, checkVerdicts, checkVotesDistinct } from './tally.ts';
 import { checkTimes } from './times.ts';
 import { checkTimestamps } from './timestamps.ts';
@@ -23,6 +31,7 @@ import { runWithLog, runWithoutLog } from './with-log.ts';
 
 export interface VerifiedIncident {
   readonly records: VerifiedRecords;
+  readonly bounded: BoundedIncident;
   readonly basis: Basis;
 }
 
@@ -54,8 +63,11 @@ export function verifyIncident(
   list.run('quorum.verdict', () => checkVerdicts(records, votes, subjects));
 
   const proven = { bundle: evidence, records, votes, ring, newest };
+  let witnessedMs: number | null = null;
   if (ring.policy === null) runWithoutLog(list, proven);
-  else runWithLog(list, proven, ring.policy, options);
+  else witnessedMs = runWithLog(list, proven, ring.policy, options);
+  const bounded = boundIncident(votedSteps(proven, subjects), witnessedMs);
+  if (bounded.doubts.length > 0) list.run('time.bounds', () => checkBounds(bounded, options));
   if (evidence.rules !== undefined || ring.isWitnessed || options.requireRule === true) {
     list.run('record.rule', () => checkRules(proven, options));
   }
@@ -67,5 +79,17 @@ export function verifyIncident(
     );
   }
   const stamps = stampsFound(evidence.timestamps, stampedBy);
-  return { records, basis: incidentBasis(proven, stamps, options) };
+  return { records, bounded, basis: incidentBasis(proven, bounded.doubts, stamps, options) };
+}
+
+function votedSteps(
+  { records: [first, ...later], votes }: Proven,
+  subjects: Subjects,
+): [VotedStep, ...VotedStep[]] {
+  const voted = (record: VerifiedRecord): VotedStep => ({
+    predicate: record.predicate,
+    results: votes.filter((vote) => vote.record === record).map(({ result }) => result),
+    timeoutMs: requireSubject(subjects, record).definition.timeoutMs,
+  });
+  return [voted(first), ...later.map(voted)];
 }

@@ -14,7 +14,7 @@ import type { SignatureVerifier } from '../ed25519/types.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { heldSpan, occurrenceDigest, parseMaintenance } from '../maintenance/statement.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
-import type { Span } from '../uptime/account.ts';
+import type { Exclusion } from '../uptime/least-downtime.ts';
 import { endOfOutageAt, type IncidentSteps } from '../uptime/standing.ts';
 import { existedBySeconds } from './bracket.ts';
 import { readCheckpoint } from './log.ts';
@@ -36,7 +36,7 @@ export function checkMaintenance(
   incidents: readonly IncidentSteps[],
   newest: TrustedKeyRing,
   options: VerifyContext,
-): Checked<readonly Span[]> {
+): Checked<readonly Exclusion[]> {
   const named = predicate.maintenance;
   if (proofs.length !== named.length) {
     throw new CheckFailed(
@@ -50,7 +50,7 @@ export function checkMaintenance(
     newest.at(predicate.keyring.version)?.isWitnessed !== true;
   let undated = 0;
   let shortestMs = Number.POSITIVE_INFINITY;
-  const excluded = named.flatMap((claim, i): Span[] => {
+  const excluded = named.flatMap((claim, i): Exclusion[] => {
     const proof = proofs[i];
     if (proof === undefined) throw new CheckFailed(`${claim.window} is not proven`);
     const announced = openAnnouncement(proof, claim, newest, options);
@@ -60,7 +60,14 @@ export function checkMaintenance(
     if (!isLenient) requireBeforeOutage(announced, claim.excludedFrom, incidents);
     shortestMs = Math.min(shortestMs, requireNotice(announced, options.minNoticeMs ?? 0));
     if (announced.existedByMs === null) undated += 1;
-    return [{ fromMs: parseTimestamp(claim.excludedFrom), toMs: parseTimestamp(claim.endsAt) }];
+    return [
+      {
+        fromMs: parseTimestamp(claim.excludedFrom),
+        toMs: parseTimestamp(claim.endsAt),
+        recordedMs: parseTimestamp(announced.plan.predicate.recordedAt),
+        witnessedMs: announced.existedByMs ?? 0,
+      },
+    ];
   });
   return checked(excluded, describe(named.length, excluded.length, undated, shortestMs));
 }

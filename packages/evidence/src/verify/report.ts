@@ -5,6 +5,7 @@ import {
   type UptimeStatement,
 } from '@trustmonitor/protocol';
 import type { SignatureVerifier } from '../ed25519/types.ts';
+import type { BoundedIncident } from '../uptime/bounds.ts';
 import type { Grade } from './grade.ts';
 import type { ReportedFinding } from './findings.ts';
 
@@ -56,6 +57,7 @@ export const REPORT_CHECKS = {
 
 /** Run last, if the file has data for them or the reader requires them. */
 export const FURTHER_CHECKS = {
+  'time.bounds': 'Votes and witnesses bound every time that the duration depends on',
   'record.rule': 'The rule that was applied had been logged beforehand',
   'time.authority': 'A pinned authority time-stamped it soon after it was recorded',
   'keyring.strict': "It was made under the reader's strict rules, or proves that it is older",
@@ -97,10 +99,12 @@ export interface VerificationReport<S = IncidentStatement> {
   readonly bundleDigest: string;
   /** Diagnostics that may explain the incident. They never affect the verdict. */
   readonly findings?: readonly ReportedFinding[];
+  /** The incident by the times that agents and witnesses allow; only for a bundle that passes. Show these. */
+  readonly bounded?: BoundedIncident;
 }
 
 export interface UptimeVerification extends VerificationReport<UptimeStatement> {
-  /** Proven downtime that an older report does not count. Show it with `corrected`. */
+  /** Least downtime that the report does not count. Show it with `corrected`. */
   readonly uncountedMs: number;
 }
 
@@ -112,7 +116,7 @@ export interface VerifyOptions {
   readonly insecureIgnoreWitnesses?: boolean;
   /** The notice that excluded maintenance needs. Default: 0. */
   readonly minNoticeMs?: number;
-  /** Refuse an incident whose rule is not shown to have been logged beforehand. */
+  /** Refuse an incident whose rule is not shown to have been logged beforehand, or whose rounds outlast it. */
   readonly requireRule?: boolean;
   /** If set, evidence needs a time-stamp by one of them. */
   readonly authorities?: Authorities | undefined;
@@ -139,6 +143,7 @@ export interface VerifyContext extends VerifyOptions {
 /** The limits of a verified bundle, shown with every result. */
 export const NOT_PROVEN: readonly string[] = [
   'that the agents told the truth about what they saw',
+  'what happened before, between and after the checks in the file: only the ends of an outage are checked',
   'that the operators of different regions or voting groups are different people',
   'that the coordinator asked every region it has, and kept every answer',
   'that the key rings in the file are the newest: a later one may have revoked a key',
@@ -151,7 +156,8 @@ export const TAKEN_ON_TRUST: readonly string[] = [
   'that no incident is left out: the file cannot show that, and an audit of the log can ' +
     '(`trustmonitor log audit`, check `report.complete`)',
   'that no revision at the end of the period is left out, which an audit of the whole log shows',
-  'the drains, and the words for how a check changed',
+  'the drains, the number of checks, and the words for how a check changed',
+  "the SLA's terms: compare them with your contract",
   'that a window of maintenance was not ended earlier than the file says: the same audit looks for that',
 ];
 

@@ -1,10 +1,8 @@
 /** Checks that the records' timestamps are consistent. */
 import { parseTimestamp, uuid7Time } from '@trustmonitor/protocol';
+import { ROUND_ID_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import type { VerifiedRecord, VerifiedRecords } from './records.ts';
-
-/** A round's id is made when it opens. */
-const ROUND_ID_SKEW_MS = 5_000;
 
 export function checkTimes(records: VerifiedRecords): Checked<null> {
   let latest = Number.NEGATIVE_INFINITY;

@@ -6,6 +6,7 @@ import type { ReportFile, RootFile } from '@trustmonitor/protocol';
 import { reportBasis, stampsFound } from './basis.ts';
 import type { Basis } from './grade.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
+import type { BoundedIncident } from '../uptime/bounds.ts';
 import type { IncidentSteps } from '../uptime/standing.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';
 import { checkExistedBy } from './bracket.ts';
@@ -49,7 +50,7 @@ export function verifyReport(
     const { newest, context } = runKeyRingChecks(list, file, root, options);
     const report = list.run('report.signature', () => checkSignature(file, newest, options));
     list.run('keyring.expiry', () => checkRingExpiry([report], newest));
-    const { incidents, bases } = list.run('report.incidents', () =>
+    const { incidents, bounded, bases } = list.run('report.incidents', () =>
       checkIncidents(file, report, newest, context),
     );
     const excluded = list.run('report.maintenance', () =>
@@ -59,7 +60,7 @@ export function verifyReport(
       checkHistory(report.statement, file.revisionRules ?? [], incidents, newest, context),
     );
     uncountedMs = list.run('report.figure', () =>
-      checkFigure(report.predicate, incidents, excluded),
+      checkFigure(report.predicate, incidents, bounded, excluded),
     );
     runLogChecks(list, file, report, newest, context);
     let stampedBy: readonly string[] = [];
@@ -91,28 +92,35 @@ function checkSignature(file: ReportFile, newest: TrustedKeyRing, { verifier }: 
   return checked(report, `signed by ${signed.key.kid} at ${predicate.recordedAt}`);
 }
 
-/** The steps of each incident, in the report's order. */
+/** Each in the report's order. */
+interface ProvenIncidents {
+  readonly incidents: readonly IncidentSteps[];
+  readonly bounded: readonly BoundedIncident[];
+  readonly bases: readonly Basis[];
+}
+
 function checkIncidents(
   { incidents }: ReportFile,
   { predicate }: VerifiedReport,
   newest: TrustedKeyRing,
   options: VerifyContext,
-): Checked<{ readonly incidents: readonly IncidentSteps[]; readonly bases: readonly Basis[] }> {
+): Checked<ProvenIncidents> {
   const named = predicate.incidents;
   if (incidents.length !== named.length) {
     throw new CheckFailed(
       `the report names ${countOf(named.length, 'incident')}, the file proves ${incidents.length}`,
     );
   }
-  const bases: Basis[] = [];
+  const verified: VerifiedIncident[] = [];
   const steps = incidents.map((evidence, i): IncidentSteps => {
     const claim = named[i];
     if (claim === undefined) throw new CheckFailed('the file proves an incident too many');
-    const { records, basis } = verifiedRecords(
+    const one = verifiedRecords(
       (list) => verifyIncident(list, evidence, newest, options),
       claim.incident,
     );
-    bases.push(basis);
+    verified.push(one);
+    const { records } = one;
     const [first, ...later] = records;
     if (
       first.predicate.incident !== claim.incident ||
@@ -128,7 +136,11 @@ function checkIncidents(
   });
   const votes = incidents.reduce((sum, evidence) => sum + evidence.votes.length, 0);
   return checked(
-    { incidents: steps, bases },
+    {
+      incidents: steps,
+      bounded: verified.map(({ bounded }) => bounded),
+      bases: verified.map(({ basis }) => basis),
+    },
     steps.length === 0
       ? nothingChecked('the report names no incident')
       : `${countOf(steps.length, 'incident')} proven by ${countOf(votes, 'vote')}`,

@@ -5,7 +5,7 @@
  * verified, and the first failure stops the run.
  */
 import type { RootFile } from '@trustmonitor/protocol';
-import { findingsIn, type ReportedFinding } from './findings.ts';
+import { findingsIn } from './findings.ts';
 import { checkFormat } from './format.ts';
 import { verifyIncident } from './incident.ts';
 import { asOfFile } from './as-of.ts';
@@ -20,16 +20,16 @@ export function verifyBundle(
   root: RootFile,
   options: VerifyOptions,
 ): VerificationReport {
-  let findings: readonly ReportedFinding[] = [];
+  let found: Pick<VerificationReport, 'findings' | 'bounded'> = { findings: [] };
   const report = conclude(bytes, options, (list) => {
     const bundle = list.run('bundle.format', () => checkFormat(bytes));
     const { newest, context } = runKeyRingChecks(list, bundle, root, options);
-    const { records, basis } = verifyIncident(list, bundle, newest, context);
+    const { records, bounded, basis } = verifyIncident(list, bundle, newest, context);
     const { statement, predicate } = records.at(-1) ?? records[0];
     const asOf = asOfFile(bundle, predicate, newest, options);
     const label = runReaderChecks(list, { file: bundle, predicate, newest, root }, options);
-    findings = findingsIn(bundle);
+    found = { findings: findingsIn(bundle), bounded };
     return { statement, asOf, basis, label };
   });
-  return { ...report, findings };
+  return { ...report, ...found };
 }

@@ -1,7 +1,7 @@
 /** The log and witness checks of an incident. */
 import type { IncidentEvidence } from '@trustmonitor/protocol';
 import type { WitnessPolicy } from '../log/policy.ts';
-import { checkTimeBracket } from './bracket.ts';
+import { checkTimeBracket, existedBySeconds } from './bracket.ts';
 import { checkLogInclusion, checkLogSignature } from './log.ts';
 import { checkOpened } from './opened.ts';
 import { checkPlacedRevocation, checkPlaces } from './places.ts';
@@ -18,12 +18,13 @@ import type { VerifiedRecords } from './records.ts';
 import type { ProvenVote } from './votes.ts';
 import { checkWitnessPolicy } from './witnesses.ts';
 
+/** Returns when witnesses had seen the newest record, in milliseconds; null if none gave a time. */
 export function runWithLog(
   list: Checklist,
   proven: Proven,
   policy: WitnessPolicy,
   options: VerifyContext,
-): void {
+): number | null {
   const { verifier, insecureIgnoreWitnesses = false, succession } = options;
   const { bundle, records, ring, newest } = proven;
   const record = records.at(-1) ?? records[0];
@@ -38,7 +39,7 @@ export function runWithLog(
       'time.bracket',
       'time.opened',
     );
-    return;
+    return null;
   }
   const witnessed = list.run('witness.policy', () =>
     checkWitnessPolicy(logged, { policy, newest, verifier }, succession.seenS(ring.version)),
@@ -46,6 +47,8 @@ export function runWithLog(
   const { f } = ring.document.policy;
   list.run('time.bracket', () => checkTimeBracket({ ...proven, policy, witnessed, f, verifier }));
   list.run('time.opened', () => checkOpened(proven, places, options));
+  const seenS = existedBySeconds(witnessed, f);
+  return seenS === null ? null : seenS * 1_000;
 }
 
 /** Without a log, these checks are reported as vacuous. */

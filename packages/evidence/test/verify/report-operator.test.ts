@@ -101,7 +101,7 @@ describe('the least downtime', () => {
       });
       expect(Object.fromEntries(headlineFacts(predicate!, uncountedMs))).toMatchObject({
         Corrected: expect.stringMatching(
-          /states 93\.\d+ %; its incidents prove 20 s more downtime/,
+          /states 93\.\d+ %; by the signed times, its incidents have 20 s more downtime/,
         ),
         Changes: 'this older report does not list edits, pauses or drains',
       });

@@ -95,7 +95,7 @@ describe('an uptime report', () => {
     const json = JSON.parse((await verify(report, flags)).stdout) as object;
     expect(json).toMatchObject({
       passed: true,
-      takenOnTrust: Array.from({ length: 5 }, () => expect.any(String) as string),
+      takenOnTrust: Array.from({ length: 6 }, () => expect.any(String) as string),
       statement: { predicate: { figure: { availabilityPpm: 886_792 } } },
     });
   });

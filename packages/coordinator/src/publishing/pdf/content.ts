@@ -4,7 +4,6 @@ import {
   dayOf,
   decodeUtf8,
   digestOf,
-  isReportFile,
   NOT_PROVEN,
   rootFingerprint,
   sourceOfAsOf,
@@ -12,8 +11,8 @@ import {
   timeOf,
   verifyBundle,
   verifyKeyRings,
-  verifyReport,
   type Grade,
+  type VerificationReport,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
@@ -47,9 +46,10 @@ export interface EvidenceDocument {
 
 export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDocument {
   const bundle = JSON.parse(decodeUtf8(bytes)) as Bundle;
-  const predicate = predicateOf(bundle.incident);
+  const verified = verifyBundle(bytes, root, { verifier: nodeVerifier });
+  const predicate = verified.bounded?.steps.at(-1) ?? predicateOf(bundle.incident);
   const { incident, monitor, openedAt, resolvedAt, recordedAt, policy } = predicate;
-  const { headline, target, regions, steps } = storyOf(bundle);
+  const { headline, target, regions, steps } = storyOf(bundle, verified.bounded);
   const evidence = { name: `incident-${incident}`, bytes };
   const facts: Row[] = [
     ['Monitor', monitor],
@@ -69,7 +69,7 @@ export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDoc
       rows: regions.map(({ region, group, seen }) => [`${region} (${group})`, seen ?? 'no answer']),
     },
     { heading: 'Timeline', rows: steps.map(({ atMs, words }) => [moment(atMs), words]) },
-    verification(evidence, root, []),
+    verification(evidence, verified, root, []),
   ];
   return { title: headline, asOf: new Date(recordedAt), sections, evidence };
 }
@@ -86,13 +86,14 @@ export function asOfRow(
 
 export function verification(
   { name, bytes }: EvidenceDocument['evidence'],
+  verified: VerificationReport<object>,
   root: RootFile,
   limits: readonly Row[],
 ): Section {
   return {
     heading: 'Verification',
     rows: [
-      ...gradeRows(bytes, root),
+      ...gradeRows(verified),
       ['Evidence', `The attached file ${name}.json is signed. This text is not: verify the file.`],
       ['Command', `trustmonitor verify ${name}.json --root root.json`],
       ['SHA-256 of the file', digestOf(bytes)],
@@ -107,9 +108,7 @@ export function verification(
 }
 
 /** As `verify` grades the attached file. */
-function gradeRows(bytes: Uint8Array, root: RootFile): Row[] {
-  const verify = isReportFile(bytes) ? verifyReport : verifyBundle;
-  const { grade, checks } = verify(bytes, root, { verifier: nodeVerifier });
+function gradeRows({ grade, checks }: VerificationReport<object>): Row[] {
   if (grade === null) return [['No grade', `The file does not verify: ${checks.at(-1)?.detail}`]];
   const { level, sentence, colour, notes, raise } = grade;
   const points = [...notes, ...(raise === null ? [] : [raise])];

@@ -10,8 +10,10 @@ import {
   payloadOf,
   shortfallOf,
   TAKEN_ON_TRUST,
+  verifyReport,
   type IncidentSteps,
 } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   formatPercent,
   formatSpan,
@@ -47,7 +49,8 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): ReportDocumen
     payloadOf(file.report, PAYLOAD_TYPES.record),
   );
   const steps = file.incidents.map(stepsOf);
-  const { uncountedMs } = shortfallOf(signed, steps);
+  const verified = verifyReport(bytes, root, { verifier: nodeVerifier });
+  const { uncountedMs } = verified.passed ? verified : shortfallOf(signed, steps);
   const predicate = corrected(signed, uncountedMs);
   const { monitor, from, to, recordedAt, figure, time } = predicate;
   const evidence = { name: `uptime-${monitor}-${from.slice(0, 10)}`, bytes };
@@ -64,7 +67,7 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): ReportDocumen
   ];
   const days = [...new Set([dayOf(from), dayOf(Date.parse(to) - 1)])].join(' to ');
   const figures = figuresOf(predicate);
-  const { heading, rows } = verification(evidence, root, [
+  const { heading, rows } = verification(evidence, verified, root, [
     ['Taken on trust', listOf(TAKEN_ON_TRUST)],
   ]);
   const graded = rows.findIndex(([label]) => label === 'Evidence');

@@ -39,7 +39,7 @@ function show(given: Given, inputs: Inputs): void {
     return;
   }
   const bundle = JSON.parse(new TextDecoder().decode(given.bytes)) as Bundle;
-  const story = storyOf(bundle);
+  const story = storyOf(bundle, verified.report.bounded);
   document.title = `${nameOf(story, given.about)} ${story.happened} · Proof`;
   find('notice', HTMLElement).hidden = true;
   find('owner', HTMLElement).replaceChildren(...ownerOf(given.about));

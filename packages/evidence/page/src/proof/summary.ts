@@ -35,7 +35,7 @@ export function summaryOf(story: Story, about: About): Node {
 }
 
 function periodOf(story: Story): Node {
-  const { openedAtMs, resolvedAtMs, recordedAtMs, phases, steps } = story;
+  const { openedAtMs, resolvedAtMs, recordedAtMs, phases, steps, isMoved } = story;
   const endMs = resolvedAtMs ?? recordedAtMs;
   const isManual = resolvedAtMs !== null && steps.every(({ verdict }) => verdict !== 'up');
   const ending = resolvedAtMs === null ? 'open' : isManual ? 'manual' : 'up';
@@ -56,7 +56,11 @@ function periodOf(story: Story): Node {
       fact('Confirmed', `${timeOf(openedAtMs)} UTC`, dayOf(openedAtMs)),
       resolvedAtMs === null
         ? fact('Duration', isLasting ? `at least ${lasted}` : 'not known', '')
-        : fact('Duration', isManual ? `at least ${lasted}` : lasted, ''),
+        : fact(
+            'Duration',
+            isManual && !isMoved ? `at least ${lasted}` : lasted,
+            isMoved ? 'partly on the operator’s word' : '',
+          ),
       fact(ENDINGS[ending], `${timeOf(endMs)} UTC`, dayOf(endMs)),
     ),
   );

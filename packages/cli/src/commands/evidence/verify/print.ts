@@ -36,7 +36,8 @@ export interface Presented {
 }
 
 export function presentBundle(report: VerificationReport, nowMs: number): Presented {
-  const { statement, findings = [] } = report;
+  const { statement, bounded, findings = [] } = report;
+  const counted = bounded?.steps.at(-1);
   const open = {
     ...(findings.length === 0
       ? {}
@@ -49,8 +50,16 @@ export function presentBundle(report: VerificationReport, nowMs: number): Presen
     incident: statement?.predicate.incident ?? null,
     checks: (paint) =>
       renderChecks(report, open, `incident ${incident} of ${monitor} (${step})`, paint),
-    facts: statement === null ? [] : [...factsOf(statement), ...asOfFacts(report.asOf, nowMs)],
-    json: asJson(report, findings.length === 0 ? {} : { findings }),
+    facts:
+      statement === null ? [] : [...factsOf(statement, counted), ...asOfFacts(report.asOf, nowMs)],
+    json: asJson(report, {
+      ...(findings.length > 0 && { findings }),
+      ...(counted && {
+        openedAt: counted.openedAt,
+        resolvedAt: counted.resolvedAt,
+        doubts: bounded?.doubts,
+      }),
+    }),
   };
 }
 
@@ -106,9 +115,10 @@ function lastLine(
   return `${paint('red', 'FAILED:')} ${failed?.code ?? 'bundle.format'}: ${printable(failed?.detail ?? '')}`;
 }
 
-function factsOf({ subject, predicate }: IncidentStatement): Fact[] {
-  const { incident, monitor, step, verdict, network, openedAt, resolvedAt } = predicate;
-  const { amendment } = predicate;
+/** `counted` has the times that agents and witnesses allow. */
+function factsOf({ subject, predicate }: IncidentStatement, counted = predicate): Fact[] {
+  const { incident, monitor, step, verdict, network, amendment } = predicate;
+  const { openedAt, resolvedAt } = counted;
   return [
     { name: 'Incident', text: incident },
     { name: 'Network', text: network },
