@@ -17,6 +17,7 @@ import {
 import { Mark } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { More, useList } from '../parts/more.tsx';
+import { StrictAdvice } from './strict-advice.tsx';
 import { ConsistencyCheck } from './transparency-consistency.tsx';
 import { serverUrl } from '../base.ts';
 
@@ -32,6 +33,7 @@ export function TransparencyPage() {
         title="Transparency log"
         lead="An append-only Merkle tree over every batch of votes, every record and every key ring. The agents cosign only heads that extend the one that they saw last: the past cannot be rewritten for one reader alone."
       />
+      {system.data?.keyring.isStrict === false && <StrictAdvice />}
       <LoadState of={checkpoint} />
       {note !== null && (
         <div className="columns">

@@ -66,6 +66,8 @@ export const SystemResource = Strict({
     delegationExpiresAt: Nullable(Timestamp),
     /** Whether monitors' rules and markers are logged. Older coordinators omit it. */
     logsRules: Type.Optional(Type.Boolean()),
+    /** Whether readers of the root file refuse what the server's keys alone can sign. Older coordinators omit it. */
+    isStrict: Type.Optional(Type.Boolean()),
     /** The key that this coordinator signs records with. Older coordinators omit it. */
     reportKey: Type.Optional(
       Strict({

@@ -36,10 +36,16 @@ async function made(...args: readonly string[]): Promise<Network> {
 }
 
 describe('keys init', () => {
+  test('still accepts --strict', async () => {
+    const { ring } = await made('--no-passphrase', '--strict');
+    expect((await ring()).ring.strict).toBe(true);
+  });
+
   test('creates an encrypted root, a ring without agents, and joinable regions', async () => {
     const { ring, path, keys } = await made(...REGIONS);
     const { ring: first, policy } = await ring();
     expect(first).toMatchObject({ network: 'acme', version: 1, root: { threshold: 1 } });
+    expect(first.strict).toBe(true);
     expect(first.keys.map(({ role }) => role)).toEqual(['coordinator-report', 'log', 'agent-vote']);
     expect(first.delegation?.regions).toEqual([
       { region: 'eu', group: 'hetzner', operator: 'acme' },

@@ -215,6 +215,11 @@ describe('the network', () => {
       { system: { keyring: { ...SYSTEM.keyring, logsRules: false } } },
       /^warn rules: not logged/,
     ],
+    [
+      'a network that is not strict',
+      { system: { keyring: { ...SYSTEM.keyring, isStrict: false } } },
+      /^warn root file: not strict/,
+    ],
     ['no log', { stored: { log: null } }, /^warn log: the network has no log/],
     [
       'a log without cosignatures',

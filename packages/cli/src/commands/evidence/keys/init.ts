@@ -4,7 +4,7 @@ import { jwkOf, rootFileOf, signKeyRing } from '@trustmonitor/evidence';
 import { generateSigner, saveSigner, type NodeSigner } from '@trustmonitor/evidence/node';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { join } from 'node:path';
 import type { Context } from '../../../platform/context.ts';
 import {
@@ -32,7 +32,6 @@ interface Options {
   readonly threshold?: number;
   readonly passphrase: boolean;
   readonly passphraseFile?: string;
-  readonly strict?: boolean;
 }
 
 export function initCommand(context: Context): Command {
@@ -47,7 +46,7 @@ export function initCommand(context: Context): Command {
     )
     .option('--roots <n>', 'root keys', positiveInteger, 1)
     .option('--threshold <n>', 'how many of them must sign (a majority)', positiveInteger)
-    .option('--strict', 'issue no evidence until the root has vouched for the agents')
+    .addOption(new Option('--strict', 'no effect: every new network is strict').hideHelp())
     .option('--passphrase-file <file>', 'file whose first line locks the root keys')
     .option('--no-passphrase', 'leave the root keys unlocked: for testing only')
     .addHelpText('after', NOTES)
@@ -63,12 +62,14 @@ export function initCommand(context: Context): Command {
         roots: options.roots,
         threshold: options.threshold ?? Math.floor(options.roots / 2) + 1,
         passphrase,
-        strict: options.strict,
       });
       terminal.print(made.rootFile);
       terminal.say(`\nMade ${made.rootKeyFiles.length} root key(s): move them off this machine.`);
       for (const file of made.rootKeyFiles) terminal.say(`  ${file}`);
       terminal.say('A running coordinator does not need them. Outsiders pin the root file above.');
+      terminal.say(
+        `Evidence is issued once the agents have joined and you run "${settings.commandName} keys vouch".`,
+      );
     });
 }
 
@@ -84,15 +85,13 @@ interface CeremonyOptions {
   readonly threshold: number;
   /** Encrypts the root keys, if set. */
   readonly passphrase: string | undefined;
-  /** No evidence counts until the root has vouched. */
-  readonly strict?: boolean | undefined;
   /** An agent on this machine, which the root vouches for at once. */
   readonly own?: Member | undefined;
 }
 
 /** Throws `key.invalid` if the folder already has a network: its root must never be replaced. */
 export async function holdCeremony(options: CeremonyOptions) {
-  const { network, threshold, roots, regions, passphrase, own, strict = false } = options;
+  const { network, threshold, roots, regions, passphrase, own } = options;
   const paths = pathsOf(options.dataDirectory);
   if (threshold > roots) {
     throw new TrustMonitorError('config.invalid', `${threshold} of ${roots} roots cannot sign`, {
@@ -117,7 +116,7 @@ export async function holdCeremony(options: CeremonyOptions) {
   await writeAtomically(paths.rootFile, rootFile, 0o644);
   const stackKeys = await ensureKeys(paths, network);
   const ring = firstRing(stackKeys, [...regions], Date.now(), own && [own]);
-  const first = own === undefined ? { ...ring, ...(strict && { strict }) } : vouchedFromStart(ring);
+  const first = own === undefined ? { ...ring, strict: true as const } : vouchedFromStart(ring);
   const envelope = signKeyRing(first, signers);
   // Imported here, so that the other `keys` commands do not load the coordinator.
   const { ensureSharedSecrets } = await import('@trustmonitor/coordinator');

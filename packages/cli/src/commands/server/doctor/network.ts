@@ -57,6 +57,7 @@ export function examineNetwork(seen: NetworkSnapshot): Finding[] {
     ...credentialFindings(seen.system),
     logFinding(seen.system),
     ...ruleFindings(seen.system),
+    ...strictFindings(seen.system),
     outboxFinding(seen.system),
   ];
 }
@@ -306,6 +307,14 @@ function ruleFindings({ keyring, stored }: SystemResource): Finding[] {
   const advice =
     'run `trustmonitor keys vouch`; readers of your evidence then need a current verifier';
   return [warn('rules', seen, advice)];
+}
+
+function strictFindings({ keyring }: SystemResource): Finding[] {
+  if (keyring.isStrict !== false) return [];
+  const seen = "not strict: readers accept an outage that this server's keys have invented";
+  const advice =
+    'run `trustmonitor keys strict --root-key FILE`, and give your readers the new root.json';
+  return [warn('root file', seen, advice)];
 }
 
 function outboxFinding({ stored }: SystemResource): Finding {

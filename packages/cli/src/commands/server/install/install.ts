@@ -140,7 +140,6 @@ async function createNetwork(
       roots: 1,
       threshold: 1,
       passphrase,
-      strict: true,
     });
   }
   const rootKey = await readIfExists(paths.rootKeyFile);

@@ -1,5 +1,5 @@
 /** System status, for `trustmonitor doctor` and operators. */
-import { logsRules } from '@trustmonitor/evidence';
+import { isStrict, logsRules } from '@trustmonitor/evidence';
 import { ServerSetting, Strict, SystemResource, formatTimestamp } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
@@ -69,6 +69,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
       root: { threshold: ring.root.threshold, keys: ring.root.keys.length },
       delegationExpiresAt: ring.delegation?.expires ?? null,
       logsRules: logsRules(context.keyRings.ring),
+      isStrict: isStrict(keyRings.ring, await keyRings.rereadRoot()),
       reportKey: { kid, endsAt, missing: [...missing] },
     },
     endings: context.expiries.known.map(({ name, endsAtMs }) => ({
