@@ -15,6 +15,12 @@ import {
   incidentFixture,
   resultOf,
 } from '../../packages/evidence/test/fixture/incident.ts';
+import {
+  Outage,
+  WORLDS,
+  backdated,
+  bundleIn,
+} from '../../packages/evidence/test/fixture/long-outage.ts';
 import { AGENTS } from '../../packages/evidence/test/fixture/network.ts';
 import { reportFile } from '../../packages/evidence/test/fixture/uptime.ts';
 import { World } from '../../packages/evidence/test/fixture/world.ts';
@@ -92,10 +98,23 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     expect(await page.locator('.map .pin').count()).toBe(2);
     expect(await textOf('figcaption')).toContain('Not signed');
     const { grade } = verifyBundle(named, world.root, { verifier: nodeVerifier });
+    expect(await textOf('#grade .sentence')).toBe(grade!.trust);
+    expect(await textOf('#limits')).toContain('Only the start and the end of the outage');
+    const unfolded = await page.locator('.summary, .worth, #limits, #timeline').allInnerTexts();
+    expect(unfolded.join()).not.toMatch(/key ring|witness|checkpoint|\broot\b|forge/i);
+    await page.click('#grade summary');
     for (const words of [grade!.sentence, grade!.raise]) {
       expect(await textOf('#grade.blue')).toContain(words);
     }
     await review('proof');
+  });
+
+  test('shows a backdated end by the time of the witnesses, and says so', async () => {
+    const strict = WORLDS[5]();
+    await open(bundleIn(strict, backdated(new Outage(strict))), strict.root);
+    expect(await textOf('#headline')).toBe('Checkout counts as down for 1 h 16 min');
+    expect(await textOf('#grade.amber')).toContain("in between rest on the operator's word");
+    await review('proof-backdated');
   });
 
   test('is amber until the reader names the key, and red for another key', async () => {
@@ -150,6 +169,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     await open(bundleOf(net, steps.slice(0, 1)), net.root, { names });
     expect(await textOf('#headline')).toContain(`${names.checkout} has been down since 12:00:10`);
     expect(await textOf('#grade.amber')).toContain('All 3 agents run on one machine');
+    expect(await textOf('.when')).toContain('seen from one machine only');
     expect(await page.locator('.shared').count()).toBe(3);
     expect(await page.locator('.map, img').count()).toBe(0);
     await review('proof-one-machine');

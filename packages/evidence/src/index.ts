@@ -136,7 +136,8 @@ export { markerPayload, saltDigestOf } from './rule/marker.ts';
 export { buildReportFile } from './bundle/report-file.ts';
 export { parseGateStatement, signGate } from './gate/statement.ts';
 
-export { isLocalGroup, networkBasis } from './verify/basis.ts';
+export { isLocalGroup } from './record/machine.ts';
+export { networkBasis } from './verify/basis.ts';
 export { computeGrade, type Grade } from './verify/grade.ts';
 export { verifyBundle } from './verify/verify.ts';
 export { verifyReport } from './verify/uptime.ts';

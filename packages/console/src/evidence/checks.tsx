@@ -49,14 +49,14 @@ export function Verdict({ verified, trust, forgery }: VerdictProps) {
 
 function GradeCard({ grade }: Pick<Verified, 'grade'>) {
   if (grade === null) return null;
-  const { level, colour, sentence, notes, raise } = grade;
+  const { level, colour, sentence, trust, notes, raise } = grade;
   return (
     <div className={`grade ${colour}`}>
       <h2>
         Grade {level} of 3: {sentence}
       </h2>
       <ul className="plain">
-        {[...notes, ...(raise === null ? [] : [raise])].map((line) => (
+        {[trust, ...notes, ...(raise === null ? [] : [raise])].map((line) => (
           <li key={line}>{line.replaceAll('`', '')}</li>
         ))}
       </ul>

@@ -20,8 +20,8 @@ export function RevealedByIncident(incident: IncidentProps) {
   return (
     <div className="revealed">
       <p>
-        Anyone with the link sees the monitor’s name, the places of its regions, and everything
-        below. The link also shows later steps of this incident.
+        Anyone with the link sees the monitor’s name and address, the places of its regions, and
+        everything below. The link also shows later steps of this incident.
       </p>
       <IncidentValues {...incident} />
     </div>
@@ -89,9 +89,9 @@ export function RevealedByMonitors({ monitors }: { readonly monitors: readonly N
   return (
     <div className="revealed">
       <p>
-        Evidence shows the names of your regions and agents, the reasons for manual steps, and what
-        the agents saw: addresses, status, some response headers, certificates and failures. It
-        shows each check as it was then, which today is:
+        Each monitor’s address becomes public. Evidence shows the names of your regions and agents,
+        the reasons for manual steps, and what the agents saw: addresses, status, some response
+        headers, certificates and failures. It shows each check as it was then, which today is:
       </p>
       {monitors.map(({ id, name }) => (
         <Folded key={id} title={name} isOpen={monitors.length <= MAX_UNFOLDED}>

@@ -75,7 +75,7 @@ function Appearance({ page, accent, change }: OptionsProps) {
           onCheck={(showBlips) => change({ showBlips })}
         />
         <Checkbox
-          label="Visitors may download the evidence of incidents"
+          label="Visitors may download the evidence of incidents, which shows each monitor’s address"
           checked={page.evidence === true}
           onCheck={(evidence) => change({ evidence })}
         />

@@ -10,6 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import { checkDigest } from '../digest.ts';
 import { boundIncident, type BoundedIncident } from '../uptime/bounds.ts';
+import { isLocalGroup, machineIn } from '../record/machine.ts';
 import { statementsOf } from './build.ts';
 
 export interface Story {
@@ -86,7 +87,10 @@ export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
   const isMoved = doubts.length > 0;
   const happened = whatHappened(phases, last, isMoved);
   const day = last.resolvedAt === null ? '' : ` on ${dayOf(last.openedAt)}`;
-  const confirmation = confirmationOf(steps.find(({ verdict }) => verdict === 'down') ?? first);
+  const confirmation = confirmationOf(
+    steps.find(({ verdict }) => verdict === 'down') ?? first,
+    results,
+  );
   return {
     headline: `${target} ${happened}${day}, ${confirmation}`,
     happened,
@@ -150,12 +154,22 @@ function whatHappened(phases: readonly Phase[], last: IncidentPredicate, isMoved
 /** At least a second, so that no outage reads as `0 s`. */
 const spanOf = (ms: number): string => formatSpan(Math.max(1_000, ms));
 
-function confirmationOf(first: IncidentPredicate): string {
+function confirmationOf(first: IncidentPredicate, results: readonly Result[]): string {
   if (first.members.every(isPush)) {
     return 'according to the coordinator that receives its heartbeats';
   }
   const { down, members } = countOf(first);
+  if (down > 1 && isOneMachine(first, results)) return 'seen from one machine only';
   return `confirmed from ${down === members ? regions(down) : `${down} of ${regions(members)}`}`;
+}
+
+/** Regions that share a machine are one point of view, whatever their names. */
+function isOneMachine({ rounds, members }: IncidentPredicate, results: readonly Result[]): boolean {
+  const last = rounds.at(-1)?.round;
+  const failed = results.filter(({ round, outcome }) => round === last && outcome === 'down');
+  const machines = new Set(failed.map(machineIn));
+  const isShared = machines.size === 1 && !machines.has(undefined);
+  return isShared || members.every(({ group }) => isLocalGroup(group));
 }
 
 const regions = (count: number): string => `${count} ${count === 1 ? 'region' : 'regions'}`;

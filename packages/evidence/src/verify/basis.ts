@@ -6,13 +6,13 @@ import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { parseTlogProof } from '../log/proof.ts';
 import type { PolicyWitness } from '../log/policy.ts';
 import { describeDoubt, type Doubt } from '../uptime/bounds.ts';
-import { machineIn } from './findings.ts';
+import { isLocalGroup, machineIn } from '../record/machine.ts';
 import { readCheckpoint } from './log.ts';
 import type { Proven } from './proven.ts';
 import { printable, type VerifyOptions } from './report.ts';
 import { DEFAULT_DELAY_MS } from './timestamps.ts';
 import { cosignedBy } from './witnesses.ts';
-import type { Basis, Weakness } from './grade.ts';
+import { ON_SERVER, type Basis, type Weakness } from './grade.ts';
 
 type Stamps = Pick<Basis, 'authorities' | 'hasUnreadStamps'>;
 
@@ -20,10 +20,6 @@ interface Logged {
   readonly ring: TrustedKeyRing;
   readonly predicate: { readonly recordedAt: string };
 }
-
-/** The voting groups of the agents that `trustmonitor up` starts beside the coordinator. */
-export const isLocalGroup = (group: string | null): boolean =>
-  /^local-(?:eu|us|ap)$/.test(group ?? '');
 
 export function incidentBasis(
   proven: Proven,
@@ -121,7 +117,9 @@ function ringWeakness(
 }
 
 function voterOf({ agent, group }: Pick<RingKey, 'agent' | 'group'>, machine?: string) {
-  const machines = [...(isLocalGroup(group) ? ['local'] : []), ...(machine ? [machine] : [])];
+  // `server install` and `up --no-demo` start one agent.
+  const isOnServer = isLocalGroup(group) || (agent === 'local-1' && group === 'local');
+  const machines = [...(isOnServer ? [ON_SERVER] : []), ...(machine ? [machine] : [])];
   return { agent: agent ?? '', machines };
 }
 

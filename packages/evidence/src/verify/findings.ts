@@ -1,15 +1,9 @@
 /** Agents' diagnostic findings. They may explain an outage, but never affect a verdict. */
-import { MACHINE_FINDING, type Bundle, type Finding, type Result } from '@trustmonitor/protocol';
+import { MACHINE_FINDING, type Bundle, type Finding } from '@trustmonitor/protocol';
 import { parseResult } from '../batch/result.ts';
 
 export interface ReportedFinding extends Finding {
   readonly region: string;
-}
-
-/** The machine that the agent says it ran on. */
-export function machineIn(result: Result): string | undefined {
-  const { findings = [] } = result.v === 1 ? {} : result;
-  return findings.find(({ code }) => code === MACHINE_FINDING)?.values['id']?.[0];
 }
 
 /** The findings of a verified bundle, deduplicated per region. */

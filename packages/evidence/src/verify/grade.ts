@@ -5,6 +5,9 @@
 
 export type Weakness = 'unvouched' | 'unnamed' | 'undated' | 'heartbeat' | 'unchecked' | 'unsigned';
 
+/** The machine of agents that run beside the coordinator, which keeps their keys. */
+export const ON_SERVER = 'local';
+
 export interface Basis {
   /** Why it is only the operator's word; null if it is more. */
   readonly weakness: Weakness | null;
@@ -27,6 +30,8 @@ export interface Grade {
   /** A few words, for a badge. */
   readonly title: string;
   readonly sentence: string;
+  /** Whom the reader has to trust, in one plain sentence. */
+  readonly trust: string;
   /** What would raise it; null at the top. */
   readonly raise: string | null;
   /** Agents that run on one machine, each list sorted. */
@@ -76,10 +81,32 @@ export function computeGrade(basis: Basis): Grade {
       ? ["The root chose the witnesses' names: compare their keys with those that they publish."]
       : []),
   ];
-  return { ...worth, sharedMachines, notes };
+  return {
+    ...worth,
+    trust: describeTrust(basis, worth.level, sharedMachines),
+    sharedMachines,
+    notes,
+  };
 }
 
-function judge(basis: Basis): Omit<Grade, 'sharedMachines' | 'notes'> {
+function describeTrust(
+  { voters }: Basis,
+  level: Grade['level'],
+  sharedMachines: Grade['sharedMachines'],
+): string {
+  if (level === 1)
+    return 'You have to trust the operator, because nobody else confirms all of this.';
+  const times = level === 3 ? '; outsiders confirm only the times' : '';
+  if (voters.length > 0 && voters.every(({ machines }) => machines.includes(ON_SERVER))) {
+    return `You have to trust the operator, whose one server made every check and holds every key that signed it${times}.`;
+  }
+  if (voters.length === 1 || sharedMachines.some(({ length }) => length === voters.length)) {
+    return `You have to trust the owner of the one machine that made every check, who may be the operator${times}.`;
+  }
+  return `You have to trust the owners of the machines that made the checks, who may all be the operator${times}.`;
+}
+
+function judge(basis: Basis): Omit<Grade, 'trust' | 'sharedMachines' | 'notes'> {
   const { weakness, authorities, witnesses, hasUnreadStamps } = basis;
   if (weakness !== null) {
     const [because, raise] = BECAUSE[weakness];

@@ -16,7 +16,7 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { OPENED, RESOLVED } from '../fixture/attempts.ts';
-import { AGENTS, T0, signerOf } from '../fixture/network.ts';
+import { AGENTS, T0, agentOf, ringKey, signerOf, type FixtureAgent } from '../fixture/network.ts';
 import { ENROLMENT, World, firstRing, type When } from '../fixture/world.ts';
 
 function gradeOf(world: World, bytes: Uint8Array, options: Partial<VerifyOptions> = {}) {
@@ -45,6 +45,8 @@ describe('the grade', () => {
       title: 'Signed by named agents',
       sentence: 'Signed by agents that the root named beforehand.',
       raise: 'Time-stamps by an outside authority, or an external witness, would raise it.',
+      trust:
+        'You have to trust the owners of the machines that made the checks, who may all be the operator.',
       sharedMachines: [],
       notes: ["Regions and places are the operator's statement."],
     });
@@ -113,6 +115,22 @@ describe('the grade', () => {
     const broken = canonicalBytes({ ...bundle, votes: bundle.votes.slice(1) });
     expect(verifyBundle(broken, world.root, { verifier: nodeVerifier }).grade).toBeNull();
     expect(verifyReport(broken, world.root, { verifier: nodeVerifier }).grade).toBeNull();
+  });
+
+  it('says whom the reader has to trust where one machine made every check', () => {
+    const trustIn = (...voters: readonly FixtureAgent[]) => {
+      const ring = firstRing();
+      const keys = [
+        ...ring.keys.filter(({ role }) => role !== 'agent-vote'),
+        ...voters.map((voter) => ringKey(voter.signer, 'agent-vote', voter)),
+      ];
+      return now(new World(vouchedRing({ ...ring, keys }))).trust;
+    };
+    const demo = ['local-eu', 'local-us'].map((name) => agentOf(name, name));
+    expect(trustIn(agentOf('local', 'local'))).toContain('one server made every check and holds');
+    expect(trustIn(...demo)).toContain('one server made every check and holds');
+    expect(trustIn(AGENTS[0]!)).toContain('the one machine that made every check');
+    expect(trustIn(...demo, AGENTS[0]!)).toContain('the owners of the machines');
   });
 
   it('names the agents that share a machine, once', () => {

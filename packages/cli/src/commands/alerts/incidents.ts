@@ -116,6 +116,9 @@ function shareCommand(context: Context): Command {
       context.terminal.say(`The proof of ${id} is no longer shared.`);
       return;
     }
+    if (json !== true) {
+      context.terminal.say("The link makes the monitor's address public. --stop disables it.");
+    }
     const link = await api.put(path, ProofLinkResource, undefined);
     if (json === true) context.terminal.json(link);
     else context.terminal.print(link.url);
@@ -125,8 +128,8 @@ function shareCommand(context: Context): Command {
     .addHelpText(
       'after',
       `
-Anyone with the link sees the target, the regions and their votes. The page
-verifies the evidence in the visitor's browser.`,
+Anyone with the link sees the monitor's address, the regions and their votes.
+The page verifies the evidence in the visitor's browser.`,
     );
 }
 

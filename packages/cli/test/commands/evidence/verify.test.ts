@@ -40,6 +40,7 @@ describe('a valid bundle', () => {
     expect(code).toBe(EXIT.ok);
     expect(stderr).toMatch(/^ok {4}bundle\.format /);
     expect(stderr).toContain('This does not prove:');
+    expect(stderr).toMatch(/^You have to trust the operator, /m);
     expect(stderr).toMatch(/^Grade 1 of 3: This is the operator's word.*\n.*\n.*keys vouch/m);
     expect(stderr.trimEnd().split('\n').at(-1)).toMatch(/^PASSED: incident \S+ of checkout/);
     expect(stdout).toContain('https://shop.example/checkout');

@@ -110,8 +110,8 @@ export function verification(
 /** As `verify` grades the attached file. */
 function gradeRows({ grade, checks }: VerificationReport<object>): Row[] {
   if (grade === null) return [['No grade', `The file does not verify: ${checks.at(-1)?.detail}`]];
-  const { level, sentence, colour, notes, raise } = grade;
-  const points = [...notes, ...(raise === null ? [] : [raise])];
+  const { level, sentence, trust, colour, notes, raise } = grade;
+  const points = [trust, ...notes, ...(raise === null ? [] : [raise])];
   return [
     [`Grade ${level} of 3`, sentence, colour],
     ['Notes on the grade', listOf(points)],

@@ -6,6 +6,7 @@ import { definitions, element, find, markOf } from '../dom.ts';
 import { gradeCard } from '../grade.ts';
 import { checksOf, endsOf, holdingOf } from '../result.ts';
 import { verifyFile, type Verified } from '../verified.ts';
+import { limitsSection } from './limits.ts';
 import { regionsOf } from './regions.ts';
 import { screenshotsOf } from './screenshots.ts';
 import { ASKED, SOURCE, fetchProof, type Given } from './source.ts';
@@ -47,6 +48,7 @@ function show(given: Given, inputs: Inputs): void {
   proof.replaceChildren(
     summaryOf(story, given.about),
     element('div', { class: 'worth' }, verdict, gradeCard(grade)),
+    limitsSection(),
     ...screenshotsOf(bundle),
     timelineOf(story),
     ...regionsOf(story, grade, given.places),
@@ -68,8 +70,8 @@ function isAskedFor(statement: Partial<IncidentStatement> | null): boolean {
 const VERDICTS = {
   unknown: [
     'warn',
-    'Signatures hold, under a key from this site',
-    'Whoever forges a proof can supply its key too.',
+    'The signatures are valid. One step is left',
+    'They match a key from this site, so for now you rely on this site. Find the operator’s fingerprint in your contract, or ask them for it.',
   ],
   known: ['pass', 'Verified with the key that you know', 'You need not trust this site.'],
   other: ['fail', 'Signed with another key than yours', 'Do not rely on this page.'],
@@ -81,7 +83,7 @@ function showKey(key: KeyState): void {
   const verdict = document.getElementById('verdict');
   if (verdict === null) return;
   const [mark, title, text] = VERDICTS[key];
-  const compare = element('a', { href: '#fingerprint' }, 'Compare its fingerprint.');
+  const compare = element('a', { href: '#fingerprint' }, 'Enter the fingerprint.');
   verdict.className = `banner ${mark}`;
   verdict.replaceChildren(
     markOf(mark),
@@ -122,12 +124,12 @@ function fileOf(verified: Verified): Node {
       ['SHA-256', bundleDigest],
       ['This page', location.href.replace(/#.*/, '')],
     ]),
-    ...(passed ? openEnds.flatMap(([title, ends]) => endsOf(title, ends)) : []),
     element(
       'details',
       { class: 'all-checks', ...(!passed && { open: '' }) },
       element('summary', {}, `All ${report.checks.length} checks`),
       checksOf(verified),
+      ...(passed ? openEnds.flatMap(([, ends]) => endsOf('Technical limits', ends)) : []),
     ),
   );
 }
@@ -143,7 +145,7 @@ async function start(): Promise<void> {
   try {
     const given = await fetchProof();
     if (given === null) {
-      showState('The witnesses are still signing. This takes a moment.', 'wait');
+      showState('The proof is still being signed. This takes a moment.', 'wait');
       setTimeout(() => void start(), PENDING_MS);
       return;
     }
@@ -166,6 +168,7 @@ if (SOURCE.back !== null) {
 }
 // Paper cannot be unfolded.
 addEventListener('beforeprint', () => {
-  for (const one of document.querySelectorAll('#timeline details')) one.setAttribute('open', '');
+  for (const one of document.querySelectorAll('#timeline details, .on-paper'))
+    one.setAttribute('open', '');
 });
 void start();

@@ -48,7 +48,7 @@ export const SOURCE =
         screenshots: null,
         back: `incidents/${onPage[0]}.html`,
         missing:
-          'This status page has no proof of the incident. It follows once the witnesses have signed, and stays for 90 days.',
+          'This status page has no proof of the incident. It follows once it is signed, and stays for 90 days.',
       };
 
 /** Null until the witnesses have cosigned. Error messages are shown to the reader. */

@@ -22,7 +22,7 @@ export function vouchingOf(root: RootFile, onChange: (key: KeyState) => void): N
   };
   showState(
     'warn',
-    `So far only this site vouches for the key. Compare its fingerprint with the one in your contract, or from another source.`,
+    'A fingerprint is a short code that identifies the operator’s key. Enter the one from your contract or from the operator, not the one on this page.',
   );
   input.addEventListener('input', () => {
     const named = rootNamedBy(input.value, root);
@@ -36,7 +36,7 @@ export function vouchingOf(root: RootFile, onChange: (key: KeyState) => void): N
       // A pin waives proofs, so the site must not add one by itself.
       showState(
         'warn',
-        'These are the keys that you know, but this site adds a key ring that your fingerprint does not cover. Ask the owner for the current fingerprint.',
+        'These are the keys that you know, but this site adds a list of keys that your fingerprint does not cover. Ask the owner for the current fingerprint.',
       );
     } else
       showState(
@@ -47,7 +47,7 @@ export function vouchingOf(root: RootFile, onChange: (key: KeyState) => void): N
   return element(
     'section',
     { class: 'vouching' },
-    element('h2', {}, 'Who vouches for it'),
+    element('h2', {}, 'Who signed it'),
     element(
       'p',
       {},
