@@ -121,6 +121,9 @@ test('a pinned key ring brings evidence back', { tags: 'long' }, async () => {
   expect(await verify(later, oldRoot)).toBe('keyring.witnessed');
   expect(await verify(await api.evidence(vouched))).toBe('verified');
   expect(await verify(await api.evidence(between))).toBe('witness.policy');
+  const download = async (id: string) => (await command('evidence', id, '-o', at('out.json'))).said;
+  expect(await download(between)).toContain('Warning: This file does not verify (witness.policy)');
+  expect(await download(vouched)).not.toContain('Warning');
   expect(await verify(await api.evidence(ended))).toBe('witness.policy');
   expect(await verify(await api.evidence(earlier))).toBe('verified');
   expect(await verify(saved)).toBe('keyring.strict');

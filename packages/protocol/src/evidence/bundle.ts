@@ -132,3 +132,6 @@ export const Bundle = Strict({
   ...KeyRingEvidence.properties,
 });
 export type Bundle = Static<typeof Bundle>;
+
+/** The response header that says why a downloaded bundle or report does not verify. */
+export const WARNING_HEADER = 'x-trustmonitor-warning';

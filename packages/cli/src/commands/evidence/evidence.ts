@@ -5,6 +5,7 @@ import { connectApi } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApi } from '../../platform/input/options.ts';
+import { printable } from '../../platform/output/printable.ts';
 import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';
 import { until } from '../../platform/until.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
@@ -34,11 +35,16 @@ export function command(context: Context): Command {
       const incident = await resolveIncident(api, id);
       await writeOutput(
         options.output,
-        await whenWitnessed(() => api.evidence(incident, options.format), context),
+        await whenWitnessed(() => api.evidence(incident, options.format, warnOn(context)), context),
         context,
       );
     });
 }
+
+export const warnOn =
+  ({ terminal }: Context) =>
+  (warning: string): void =>
+    terminal.say(`Warning: ${printable(warning)}`);
 
 /** Witnesses cosign within a second or two, so wait for them instead of failing. */
 const WITNESS_LIMIT_MS = 15_000;

@@ -64,8 +64,11 @@ export class ApiClient {
     this.#send = transportTo(location);
   }
 
-  bytes<P extends PathWith<'get'>>(path: Address<P>): Promise<Uint8Array> {
-    return this.#send({ method: 'GET', path });
+  bytes<P extends PathWith<'get'>>(
+    path: Address<P>,
+    onWarning?: ApiRequest['onWarning'],
+  ): Promise<Uint8Array> {
+    return this.#send({ method: 'GET', path, onWarning });
   }
 
   get<P extends PathWith<'get'>, S extends Schema>(
@@ -174,8 +177,9 @@ export class ApiClient {
   evidence(
     id: string,
     format: QueryOf<'/v1/incidents/{id}/evidence'>['format'],
+    onWarning?: ApiRequest['onWarning'],
   ): Promise<Uint8Array> {
-    return this.bytes(route('/v1/incidents/{id}/evidence', { id, format }));
+    return this.bytes(route('/v1/incidents/{id}/evidence', { id, format }), onWarning);
   }
 
   agents(): Promise<AgentResource[]> {

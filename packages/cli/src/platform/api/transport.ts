@@ -4,6 +4,7 @@ import {
   certificateProblem,
   problemParser,
   TrustMonitorError,
+  WARNING_HEADER,
   type ErrorCode,
   type Problem,
 } from '@trustmonitor/protocol';
@@ -28,6 +29,8 @@ export interface ApiRequest {
   readonly accept?: string;
   readonly lastEventId?: string | undefined;
   readonly signal?: AbortSignal;
+  /** Takes what the server says beside a file whose bytes it cannot change. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
 /** Returns the response body. */
@@ -81,7 +84,9 @@ export async function open(
     body: body === undefined ? null : JSON.stringify(body),
     signal: what.signal,
   });
-  const { status } = response;
+  const { status, headers } = response;
+  const warning = headers[WARNING_HEADER];
+  if (typeof warning === 'string') what.onWarning?.(warning);
   if (status < 300 || expect.includes(status)) return response.body;
   throw errorOfResponse(status, await response.body.text(), target.origin + target.pathname);
 }

@@ -121,6 +121,11 @@ function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
     const monitors = link.monitors.filter((monitor) => monitor === params.monitor);
     const [bytes = null] = await filesOf({ ...link, monitors });
     const name = `uptime-${params.monitor}-${link.from.slice(0, 10)}`;
-    return sendBundle(reply.header('cache-control', 'no-store'), found(bytes, what), name);
+    return sendBundle(
+      reply.header('cache-control', 'no-store'),
+      found(bytes, what),
+      name,
+      keyRings.root,
+    );
   });
 }

@@ -114,7 +114,7 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       }
       const bytes = await reportFileOf(database, report, keyRings);
       if (query.format === 'pdf') return sendPdf(reply, reportDocument(bytes, keyRings.root));
-      return sendBundle(reply, bytes, `uptime-${monitor}`);
+      return sendBundle(reply, bytes, `uptime-${monitor}`, keyRings.root);
     },
   });
 

@@ -1,7 +1,9 @@
 /** Evidence downloads. Signed bytes are sent unchanged, and their schema is the verifier's. */
 import { SIGSTORE_MEDIA_TYPE, mediaTypeIn } from '@trustmonitor/evidence';
+import { WARNING_HEADER, type RootFile } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { FastifyReply } from 'fastify';
+import { warningAbout } from '../../../history/evidence/unverifiable.ts';
 import type { EvidenceDocument } from '../../../publishing/pdf/content.ts';
 import { renderPdf } from '../../../publishing/pdf/pdf.ts';
 
@@ -21,8 +23,11 @@ export function evidenceResponse(description: string, mediaTypes: readonly strin
 const attachment = (reply: FastifyReply, name: string) =>
   reply.header('content-disposition', `attachment; filename="${name}"`);
 
-export const sendBundle = (reply: FastifyReply, bytes: Uint8Array, name: string) =>
-  attachment(reply.type(mediaTypeIn(bytes)), `${name}.json`).send(Buffer.from(bytes));
+export function sendBundle(reply: FastifyReply, bytes: Uint8Array, name: string, root: RootFile) {
+  const warning = warningAbout(bytes, root);
+  if (warning !== null) reply.header(WARNING_HEADER, warning);
+  return attachment(reply.type(mediaTypeIn(bytes)), `${name}.json`).send(Buffer.from(bytes));
+}
 
 export const sendSigstore = (reply: FastifyReply, bundle: string | Uint8Array) =>
   reply.type(SIGSTORE_MEDIA_TYPE).send(Buffer.from(bundle));

@@ -127,7 +127,7 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       const bundle = await bundleOf(database, params.id, keyRings);
       if (bundle === null) throw await noEvidence(database, params.id);
       if (format === 'pdf') return sendPdf(reply, incidentDocument(bundle, keyRings.root));
-      return sendBundle(reply, bundle, `incident-${params.id}`);
+      return sendBundle(reply, bundle, `incident-${params.id}`, keyRings.root);
     },
   });
 }

@@ -1,0 +1,16 @@
+/** Warns of a file that the network's lost witnesses would have had to cosign. */
+import { isReportFile, verifyBundle, verifyReport } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
+import type { RootFile } from '@trustmonitor/protocol';
+
+/** Null for a file that verifies. A network continues without its witnesses only by a pin, so others skip the work. */
+export function warningAbout(bytes: Uint8Array, root: RootFile): string | null {
+  if (root.keyring === undefined) return null;
+  const verify = isReportFile(bytes) ? verifyReport : verifyBundle;
+  const failed = verify(bytes, root, { verifier: nodeVerifier }).checks.find(({ ok }) => !ok);
+  if (failed === undefined) return null;
+  return (
+    `This file does not verify (${failed.code}), so do not hand it out as proof. Incidents between a loss ` +
+    'of witnesses and `keys vouch` never do: see "If witnesses are lost permanently" in docs/log.md.'
+  );
+}
