@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import {
   Bundle,
-  checkKindOf,
   completeMonitor,
   completeMonitorWithSecrets,
   hasFieldSince5,
