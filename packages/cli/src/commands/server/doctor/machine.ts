@@ -59,7 +59,7 @@ async function processFinding({ pids }: StackDescription): Promise<Finding> {
     : fail(
         'processes',
         `not running: ${dead.join(', ')}`,
-        'see logs/ in the data folder; `trustmonitor up` starts what is missing',
+        'a running stack keeps restarting them: see logs/ and postgres/postgres.log in the data folder',
       );
 }
 
