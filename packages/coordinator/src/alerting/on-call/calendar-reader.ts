@@ -41,14 +41,16 @@ export async function readCalendar(
     ical,
   )
     .then(async (text) => ({ events: (await import('./ical.ts')).readEvents(text, period) }))
-    .catch((error: unknown) => ({ error: wordsOf(error) }));
+    .catch((error: unknown) => ({ error: wordsOf(error, isPublicOnly) }));
   await updateCalendar(database, rotation, outcome);
 }
 
 /** Without the address, which is a credential. */
-function wordsOf(error: unknown): string {
+function wordsOf(error: unknown, isPublicOnly: boolean): string {
   if (error instanceof OutboundError && error.code === 'EFORBIDDEN') {
-    return 'its address is private, or redirects to one. Use a public address, or have an admin save the private one';
+    return isPublicOnly
+      ? 'its address is private, or redirects to one. Use a public address, or have an admin save the rotation in the console'
+      : 'it is on a link-local address, or redirects to another host that is private. Save that host’s address instead';
   }
   if (error instanceof OutboundError) return `its server cannot be reached (${error.code})`;
   return error instanceof Error ? error.message : 'unknown error';

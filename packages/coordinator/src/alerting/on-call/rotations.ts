@@ -1,5 +1,7 @@
 /** Validates, writes and deletes rotations and their overrides. */
+import { isIP } from 'node:net';
 import { readOverride, readRota, type Span } from '@trustmonitor/alerting';
+import { endpoint } from '@trustmonitor/outbound';
 import {
   ROTATION_KIND,
   ROUTING_KIND,
@@ -12,6 +14,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { selectRouting } from '../messages/alerts-table.ts';
+import { publicOnly } from '../../platform/runtime/outside.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { selectAccounts } from '../../platform/accounts/index.ts';
 import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
@@ -94,6 +97,7 @@ export async function writeRotation(
   const keepsReach = stored?.isPublicOnly === false && stored.definition.ical === rotation.ical;
   const isPublicOnly = rotation.ical !== undefined && !keepsReach && !(await isByAdmin(tx, actor));
   if (before === after && isPublicOnly === stored?.isPublicOnly) return;
+  if (isPublicOnly) await requirePublic(rotation);
   await upsertRotation(tx, { definition: rotation, owner, isPublicOnly });
   const detail = auditedFields(
     ROTATION_KIND,
@@ -102,6 +106,22 @@ export async function writeRotation(
   );
   const entry = { actor, action: 'rotation.written', subject: rotation.id };
   await insertAudit(tx, { ...entry, detail, before, after });
+}
+
+/** Refuses what is plainly private, before it replaces a calendar that works. A name is judged when it is read. */
+async function requirePublic({ id, ical = '' }: Rotation): Promise<void> {
+  const { host } = endpoint(new URL(ical.replace(/^webcal:/, 'https:')));
+  const isPrivate =
+    isIP(host) === 0 ? host === 'localhost' : (await publicOnly().refusal(host, host)) !== null;
+  if (!isPrivate) return;
+  throw new TrustMonitorError(
+    'auth.forbidden',
+    `the calendar of rotation ${id} is on a private address`,
+    {
+      where: '/ical',
+      hint: 'Use a public address, or have an admin save this one.',
+    },
+  );
 }
 
 export async function dropRotation(tx: Queryable, { definition }: StoredRotation, actor: Actor) {

@@ -222,15 +222,17 @@ test('only an admin puts a calendar on a private address, which then outlasts ed
   let reads = 0;
   receiver.always('/hook/own.ics', (response) => (reads++, response.end(writeCalendar([], 0))));
   const rotation = { id: 'own', timezone: 'UTC', ical: `${receiver.url}/own.ics` };
-  const put = async (by: typeof api | typeof editor, changes = {}) => {
-    await ok(by, 'PUT', '/v1/rotations/own', { ...rotation, ...changes });
-    return (await onCall()).find(({ id }) => id === 'own')?.warning;
-  };
-  expect([await put(editor), reads]).toEqual([expect.stringContaining('have an admin save'), 0]);
-  expect(await put(api)).not.toContain('private');
-  expect(await put(editor, { timezone: 'Europe/Berlin' })).not.toContain('private');
+  const put = async (by: ApiClient, changes = {}) =>
+    (await by.call('PUT', '/v1/rotations/own', { body: { ...rotation, ...changes } })).status;
+  expect([await put(editor), reads]).toEqual([403, 0]);
+  expect([await put(api), await put(editor, { timezone: 'Europe/Berlin' })]).toEqual([200, 200]);
   expect(reads).toBeGreaterThanOrEqual(2);
-  expect(await put(editor, { ical: `${rotation.ical}?other` })).toContain('private');
+  expect(await put(editor, { ical: `${rotation.ical}?other` })).toBe(403);
+
+  const location = rotation.ical.replace('127.0.0.1', 'localhost');
+  receiver.always('/hook/moved.ics', status(302, { location }));
+  await put(api, { ical: `${receiver.url}/moved.ics` });
+  expect((await onCall()).find(({ id }) => id === 'own')?.warning).toContain('another host');
   await ok(api, 'DELETE', '/v1/rotations/own');
 });
 
