@@ -1,5 +1,5 @@
 export * from './api/index.ts';
-export * from './evidence/index.ts';
+export * from './evidence-schemas/index.ts';
 export * from './messages/index.ts';
 
 export * from './assertions/assertion-grammar.ts';
@@ -11,7 +11,7 @@ export * from './monitors/dependencies.ts';
 export * from './values/duration.ts';
 export * from './votes/failure.ts';
 export * from './monitors/filed-monitor.ts';
-export * from './evidence/log-names.ts';
+export * from './evidence-schemas/log-names.ts';
 export * from './resources/maintenance.ts';
 export * from './monitors/complete-monitor.ts';
 export {

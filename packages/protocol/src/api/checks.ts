@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { Member } from '../evidence/record.ts';
+import { Member } from '../evidence-schemas/incident-record.ts';
 import { Result } from '../messages/result.ts';
 import { CHECK_KINDS } from '../check-definitions/index.ts';
 import type { MONITOR_FIELDS } from '../monitors/fields-and-defaults.ts';

@@ -1,6 +1,6 @@
 /** Deployments and DORA metrics. */
 import Type, { type Static } from 'typebox';
-import { DeployedVersion } from '../evidence/gate.ts';
+import { DeployedVersion } from '../evidence-schemas/gate.ts';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';
 import { writtenText } from '../parsing/text.ts';

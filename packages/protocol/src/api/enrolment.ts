@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
-import { Envelope } from '../evidence/envelope.ts';
-import { Nkey } from '../evidence/join.ts';
-import { RootFile } from '../evidence/keyring.ts';
+import { Envelope } from '../evidence-schemas/envelope.ts';
+import { Nkey } from '../evidence-schemas/join.ts';
+import { RootFile } from '../evidence-schemas/keyring.ts';
 import { Base64, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 /** `tmj_<secret>_<claims>_<checksum>`; older coordinators make them without claims. */

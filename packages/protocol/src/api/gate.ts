@@ -1,6 +1,6 @@
 /** The gate decides whether a deployment may proceed. */
 import Type, { type Static } from 'typebox';
-import { Envelope } from '../evidence/envelope.ts';
+import { Envelope } from '../evidence-schemas/envelope.ts';
 import {
   DeployedVersion,
   GateFacts,
@@ -9,7 +9,7 @@ import {
   GateRuleResult,
   GateStage,
   GateThresholds,
-} from '../evidence/gate.ts';
+} from '../evidence-schemas/gate.ts';
 import { Sha256Hex, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';
 import { writtenText } from '../parsing/text.ts';

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
-import { Envelope } from '../evidence/envelope.ts';
-import { AmendmentReason } from '../evidence/record.ts';
+import { Envelope } from '../evidence-schemas/envelope.ts';
+import { AmendmentReason } from '../evidence-schemas/incident-record.ts';
 import { Finding, Warning } from '../messages/result.ts';
 import { HOLD_KINDS } from '../resources/routing.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';

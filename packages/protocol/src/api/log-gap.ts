@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { LogGap, RingCover } from '../evidence/continuity.ts';
+import { LogGap, RingCover } from '../evidence-schemas/continuity.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
 
 /** Versions of the key ring that the backup lacked, and that witnesses gave back. */

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
-import { LoggedEnvelope } from '../evidence/bundle.ts';
-import { Envelope } from '../evidence/envelope.ts';
+import { LoggedEnvelope } from '../evidence-schemas/bundle.ts';
+import { Envelope } from '../evidence-schemas/envelope.ts';
 import { Count, Nullable, Strict } from '../schema.ts';
 
 /** A monitor's logged documents, with the data to check that they are complete. */

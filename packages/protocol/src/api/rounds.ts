@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { Member } from '../evidence/record.ts';
+import { Member } from '../evidence-schemas/incident-record.ts';
 import { Result, Warning } from '../messages/result.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../votes/verdict.ts';

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { RootKey } from '../evidence/keyring.ts';
+import { RootKey } from '../evidence-schemas/keyring.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { Vote } from '../votes/verdict.ts';
 

@@ -1,6 +1,6 @@
 /** Metrics of a service's user traffic. */
 import Type, { type Static } from 'typebox';
-import { GateStage } from '../evidence/gate.ts';
+import { GateStage } from '../evidence-schemas/gate.ts';
 import { TrafficBan } from '../messages/traffic.ts';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { Nkey } from '../evidence/join.ts';
+import { Nkey } from '../evidence-schemas/join.ts';
 import { LastResortOrders, LastResortReport } from './last-resort.ts';
 import { MAX_SHORT_JOBS } from './job.ts';
 import { ServerMove } from './server-move.ts';

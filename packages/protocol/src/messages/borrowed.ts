@@ -1,6 +1,6 @@
 /** Places that are asked only to verify a failure or a recovery. See docs/second-opinion.md. */
 import Type, { type Static } from 'typebox';
-import type { RingKey, RootKey } from '../evidence/keyring.ts';
+import type { RingKey, RootKey } from '../evidence-schemas/keyring.ts';
 import type { Result } from './result.ts';
 import { Code, Nullable } from '../schema.ts';
 

@@ -3,7 +3,7 @@
  * has stored them. Numbers are integers.
  */
 import Type, { type Static } from 'typebox';
-import { GateStage } from '../evidence/gate.ts';
+import { GateStage } from '../evidence-schemas/gate.ts';
 import { messageParserOf, signedMessageParserOf } from '../parsing/parse.ts';
 import { Count, Micros, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';

@@ -3,9 +3,9 @@
  * share the subjects of cosigning, and go only to agents that announce `TAIL_ABILITY`.
  */
 import Type, { type Static } from 'typebox';
-import { LogPlace } from '../evidence/bundle.ts';
-import { TreeHead } from '../evidence/continuity.ts';
-import { Envelope } from '../evidence/envelope.ts';
+import { LogPlace } from '../evidence-schemas/bundle.ts';
+import { TreeHead } from '../evidence-schemas/continuity.ts';
+import { Envelope } from '../evidence-schemas/envelope.ts';
 import { isObject } from '../values/objects.ts';
 import { messageParserOf, parserFrom, type Parser } from '../parsing/parse.ts';
 import { Base64, Count, Nullable, Sha256Hex, Slug, Strict } from '../schema.ts';

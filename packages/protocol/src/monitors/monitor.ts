@@ -4,7 +4,7 @@ import { AnomalyPolicy } from './anomalies.ts';
 import { Assertion } from '../assertions/assertion.ts';
 import { CheckDefinition } from '../check-definitions/check.ts';
 import { PublicFields } from '../check-definitions/common.ts';
-import { DecisionPolicy } from '../evidence/record.ts';
+import { DecisionPolicy } from '../evidence-schemas/incident-record.ts';
 import { parserOf } from '../parsing/parse.ts';
 import { RecipientName } from '../resources/recipient.ts';
 import { Nullable, Slug, Strict } from '../schema.ts';

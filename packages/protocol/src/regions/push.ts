@@ -2,8 +2,8 @@
  * The voter for heartbeat monitors. They cannot be probed, so the coordinator votes on the pings it
  * received, with a dedicated key in the key ring.
  */
-import type { Member } from '../evidence/record.ts';
-import type { RingKey } from '../evidence/keyring.ts';
+import type { Member } from '../evidence-schemas/incident-record.ts';
+import type { RingKey } from '../evidence-schemas/keyring.ts';
 
 /** The names that this key has in the key ring. No real agent, region or group may have them. */
 export const PUSH = { agent: 'push', region: 'push', group: 'push' } as const;

@@ -1,5 +1,5 @@
 /** Region patterns: a name, or a name with `*` for any run of characters. */
-import type { Member } from '../evidence/record.ts';
+import type { Member } from '../evidence-schemas/incident-record.ts';
 
 /** The members of `all` that any of `patterns` names, in order of region name. */
 export function matchRegions<T extends Pick<Member, 'region'>>(

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Millis, Sha256Hex, Strict } from '../schema.ts';
-import { IncidentPredicate } from './record.ts';
+import { IncidentPredicate } from './incident-record.ts';
 import { StatementOf, TargetName } from './statement.ts';
 
 export const RULE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/rule/v1';

@@ -8,7 +8,7 @@ export * from './gate.ts';
 export * from './join.ts';
 export * from './keyring.ts';
 export * from './maintenance.ts';
-export * from './record.ts';
+export * from './incident-record.ts';
 export * from './report-file.ts';
 export { STATEMENT_TYPE } from './statement.ts';
 export * from './rule.ts';
