@@ -1,4 +1,7 @@
-/** A message in a neutral form: plain text with untrusted parts, which each format must escape. */
+/**
+ * A message in a neutral form: plain text with untrusted parts, which each format must escape. The coordinator
+ * writes the words, in its `alerting/messages/alert-text.ts`.
+ */
 import type { Severity } from '@trustmonitor/alerting';
 import type { Timestamp } from '@trustmonitor/protocol';
 
