@@ -1,6 +1,6 @@
 /**
  * Builds the signed statement of an incident step from the stored votes. Its fields are defined in
- * `packages/protocol/src/evidence-schemas/incident-record.ts`, and a new one needs a new format (`evidence-formats.ts` there).
+ * the protocol's `evidence-schemas/incident-record.ts`, and a new one needs a new format (`evidence-formats.ts`).
  */
 import { signRecord, type Signer } from '@trustmonitor/evidence';
 import {
