@@ -143,6 +143,8 @@ test('every coordinator and agent setting is either set or configurable', () => 
   const never = ['DATABASE_URL', 'TM_GLOBALPING_TOKEN', 'TM_OPA_TOKEN', 'TM_OIDC_CLIENT_SECRET'];
   // The root key stays out of the cluster.
   never.push('TM_ROOT_KEY_FILE');
+  // Only the supervisor of `up` reads it.
+  never.push('TM_CHANNELS_FILE');
   // The ingress ends TLS.
   never.push('TM_TLS_ADDR', 'TM_TLS_CERT_FILE', 'TM_TLS_KEY_FILE', 'TM_TLS_FALLBACK_FILE');
   never.push('TM_TLS_DOMAINS_DIR');
