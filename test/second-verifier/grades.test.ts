@@ -11,6 +11,7 @@ import {
   WORLDS,
   backdated,
   bundleIn,
+  softenedByStaleVotes,
 } from '../../packages/evidence/test/fixture/long-outage.ts';
 import { AGENTS, signerOf } from '../../packages/evidence/test/fixture/network.ts';
 import { World, firstRing, type When } from '../../packages/evidence/test/fixture/world.ts';
@@ -29,9 +30,9 @@ function witnessedAfter(delayMs: number) {
   return { root: world.root, bytes: world.incident(AGENTS, seen(OPENED), seen(RESOLVED)) };
 }
 
-const backdatedIn = (world: World) => ({
+const shortened = (steps: typeof backdated, world = WORLDS[5]()) => ({
   root: world.root,
-  bytes: bundleIn(world, backdated(new Outage(world))),
+  bytes: bundleIn(world, steps(new Outage(world))),
 });
 
 test('they agree on honest evidence, and on what an operator gets past the checks', ({ skip }) => {
@@ -45,7 +46,8 @@ test('they agree on honest evidence, and on what an operator gets past the check
     honest(1),
     witnessedAfter(0),
     witnessedAfter(3 * 3_600_000),
-    backdatedIn(WORLDS[5]()),
+    shortened(backdated),
+    shortened(softenedByStaleVotes),
     ...possible,
   ]
     .map(({ root, bytes }) => ({

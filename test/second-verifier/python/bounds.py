@@ -51,3 +51,14 @@ def move_times(steps: list[tuple[Json, list[Json], Json]], existed_by: int | Non
             resolved = _text(max(millis(says["resolvedAt"]), (existed_by or 0) - CLOCK_SKEW_MS))
         moved.append(says | {"rounds": rounds, "openedAt": opened, "resolvedAt": resolved})
     return moved
+
+
+def has_stale_vote(steps: list[tuple[Json, list[Json], Json]]) -> bool:
+    opening, *later = (results for _, results, _ in steps)
+    agents = {result["agent"] for result in opening}
+    failed = min((millis(one["startedAt"]) for one in opening if one["outcome"] == "down"), default=0)
+    return any(
+        one["outcome"] == "up" and one["agent"] not in agents and millis(one["startedAt"]) < failed
+        for results in later
+        for one in results
+    )

@@ -65,13 +65,18 @@ class Incident:
         yield "time.authority"
         check_timestamps(self._file.get("timestamps", []), [self.first, self.newest])
 
-    def bounded(self) -> list[Json]:
-        """The predicates with their times moved. Call it after `checks`."""
-        steps = [
+    def _voted_steps(self) -> list[tuple[Json, list[Json], Json]]:
+        return [
             (record.says, [vote.result for vote in self._votes_of(record)], definition)
             for record, definition in self._definitions.items()
         ]
-        return bounds.move_times(steps, self._existed_by)
+
+    def bounded(self) -> list[Json]:
+        """The predicates with their times moved. Call it after `checks`."""
+        return bounds.move_times(self._voted_steps(), self._existed_by)
+
+    def has_stale_vote(self) -> bool:
+        return bounds.has_stale_vote(self._voted_steps())
 
     def is_moved(self) -> bool:
         return self.bounded() != [record.says for record in self.records]

@@ -20,7 +20,7 @@ def grade_of(file: Json, root: Json) -> int:
     trust.check_succession(file.get("keyringProofs"))
     incident = Incident(file, trust)
     list(incident.checks())
-    if incident.is_moved():
+    if incident.is_moved() or incident.has_stale_vote():
         return 1
     records = incident.records
     kids = {}

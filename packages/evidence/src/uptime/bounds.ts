@@ -26,15 +26,18 @@ const EXTRA_ROUNDS = 4;
 export interface VotedStep {
   readonly predicate: IncidentPredicate;
   /** The signed results of its rounds. */
-  readonly results: readonly Pick<Result, 'round' | 'outcome' | 'startedAt'>[];
+  readonly results: readonly Pick<Result, 'agent' | 'round' | 'outcome' | 'startedAt'>[];
   /** Of its check. */
   readonly timeoutMs: number;
 }
 
 /** A time that only the coordinator states, and the nearest one that other signatures allow. */
 export interface Doubt {
-  /** `round`: far from its votes. `confirmation`: long after the first failure. `closing`: witnessed late. */
-  readonly kind: 'round' | 'confirmation' | 'closing';
+  /**
+   * `round`: far from its votes. `confirmation`: long after the first failure. `closing`: witnessed late.
+   * `order`: an up vote from before the first failure, which is then `bound`; no time can be moved for it.
+   */
+  readonly kind: 'round' | 'confirmation' | 'closing' | 'order';
   readonly stated: string;
   readonly bound: string;
 }
@@ -42,7 +45,7 @@ export interface Doubt {
 export interface BoundedIncident {
   /** The records' predicates, with each time within its bounds. */
   readonly steps: IncidentSteps;
-  /** Empty where no time was moved. */
+  /** Empty where agents and witnesses confirm every time. */
   readonly doubts: readonly Doubt[];
 }
 
@@ -69,7 +72,29 @@ export function boundIncident(
     resolvedAt = endedAt !== null && endedAt < openedAt ? openedAt : endedAt;
     return { ...step, openedAt, resolvedAt };
   });
-  return { steps: [{ ...first, openedAt }, ...steps], doubts };
+  return {
+    steps: [{ ...first, openedAt }, ...steps],
+    doubts: [...doubts, ...findStaleVote(open, later)],
+  };
+}
+
+/** An agent's own earlier vote orders its later ones. An agent without one has only its clock. */
+function findStaleVote(open: VotedStep, later: readonly VotedStep[]): Doubt[] {
+  const resultsOf = ({ predicate, results }: VotedStep) =>
+    results.filter(({ round }) => predicate.rounds.some((one) => one.round === round));
+  const opening = resultsOf(open);
+  const [failedAt] = opening
+    .filter(({ outcome }) => outcome === 'down')
+    .map(({ startedAt }) => startedAt)
+    .toSorted();
+  if (failedAt === undefined) return [];
+  const stale = later
+    .flatMap(resultsOf)
+    .find(
+      ({ agent, outcome, startedAt }) =>
+        outcome === 'up' && startedAt < failedAt && !opening.some((one) => one.agent === agent),
+    );
+  return stale === undefined ? [] : [{ kind: 'order', stated: stale.startedAt, bound: failedAt }];
 }
 
 type Move = (kind: Doubt['kind'], stated: string, earliestMs: number, latestMs: number) => string;
@@ -117,7 +142,9 @@ function endOf(
   return move('closing', resolvedAt, (witnessedMs ?? -Infinity) - MAX_CLOCK_SKEW_MS, Infinity);
 }
 
-const DOUBTS: Readonly<Record<Doubt['kind'], (stated: string, bound: string) => string>> = {
+const DOUBTS: Readonly<
+  Record<Exclude<Doubt['kind'], 'order'>, (stated: string, bound: string) => string>
+> = {
   round: (stated, bound) =>
     `The operator dates a check at ${stated}, but its signed results put it at ${bound}`,
   confirmation: (stated, bound) =>
@@ -129,6 +156,12 @@ const DOUBTS: Readonly<Record<Doubt['kind'], (stated: string, bound: string) => 
 /** Two sentences for readers. */
 export function describeDoubt({ kind, stated, bound }: Doubt): string {
   const moment = (at: string): string => `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
+  if (kind === 'order') {
+    return (
+      `A check that passed is dated ${moment(stated)}, before the first failed one at ${moment(bound)}, and counts towards the recovery. ` +
+      "Unless that agent's clock was behind, the outage lasted longer: its end rests on the operator's word."
+    );
+  }
   const apartMs = Math.abs(parseTimestamp(stated) - parseTimestamp(bound));
   return (
     `${DOUBTS[kind](moment(stated), moment(bound))}, which is the time that counts. ` +

@@ -54,7 +54,11 @@ function operatorsSteps({ bundle, records }: Proven): string[] {
     ...(bundle.definitions.length > 1
       ? ['The operator changed the check during the incident: later steps are about the new one.']
       : []),
-    ...(isAmended ? ["A step without a check, and its reason, are the operator's statement."] : []),
+    ...(isAmended
+      ? [
+          'The operator closed or annotated the incident by hand or by a pause. No check confirms that step, or its reason.',
+        ]
+      : []),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** Checks that a report's maintenance was logged before it took effect. */
 import {
   formatDuration,
+  formatSpan,
   parseTimestamp,
   type MaintenanceEvidence,
   type MaintenancePredicate,
@@ -14,7 +15,8 @@ import type { SignatureVerifier } from '../ed25519/types.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { heldSpan, occurrenceDigest, parseMaintenance } from '../maintenance/statement.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
-import type { Exclusion } from '../uptime/least-downtime.ts';
+import { excludedIn, periodIn, provenDown, type Exclusion } from '../uptime/least-downtime.ts';
+import { timeWithin } from '../uptime/spans.ts';
 import { endOfOutageAt, type IncidentSteps } from '../uptime/standing.ts';
 import { existedBySeconds } from './bracket.ts';
 import { readCheckpoint } from './log.ts';
@@ -70,6 +72,21 @@ export function checkMaintenance(
     ];
   });
   return checked(excluded, describe(named.length, excluded.length, undated, shortestMs));
+}
+
+/** For the grade's notes: how much proven downtime the figure leaves out. */
+export function describeExcused(
+  predicate: UptimePredicate,
+  incidents: readonly IncidentSteps[],
+): string[] {
+  const down = incidents.flatMap((steps) => provenDown(steps, predicate.history));
+  const period = periodIn(predicate);
+  const excusedMs = timeWithin(down, period, []) - timeWithin(down, period, excludedIn(predicate));
+  if (excusedMs < 1_000) return [];
+  return [
+    `It was down for ${formatSpan(excusedMs)} more, which the operator announced as maintenance and the figure leaves out. ` +
+      'Maintenance at short notice can hide an outage: check that it had the notice that you agreed on.',
+  ];
 }
 
 function describe(named: number, excluded: number, undated: number, noticeMs: number): string {
@@ -187,7 +204,7 @@ function requireNotice({ plan, existedByMs }: Announcement, minNoticeMs: number)
   const noticeMs = Math.max(0, parseTimestamp(startsAt) - knownMs);
   if (noticeMs >= minNoticeMs) return noticeMs;
   throw new CheckFailed(
-    `${window} was announced ${formatNotice(noticeMs)} before it began; ` +
+    `${window} was announced ${noticeMs === 0 ? 'no time' : formatDuration(noticeMs)} before it began; ` +
       `${formatNotice(minNoticeMs)} are required`,
   );
 }

@@ -17,7 +17,7 @@ import { checkReportFormat } from './format.ts';
 import { checkHistory } from './history.ts';
 import { verifyIncident, type VerifiedIncident } from './incident.ts';
 import { checkLogInclusion, checkLogSignature, checkRevocation } from './log.ts';
-import { checkMaintenance } from './maintenance.ts';
+import { checkMaintenance, describeExcused } from './maintenance.ts';
 import { runReaderChecks } from './reader.ts';
 import { checkRingExpiry, countOf, verifyStatement } from './records.ts';
 import {
@@ -70,11 +70,13 @@ export function verifyReport(
       );
     }
     const logged = { ...report, tlogProof: file.tlogProof, newest };
+    const basis = reportBasis(logged, bases, stampsFound(file.timestamps, stampedBy), options);
+    const excused = describeExcused(report.predicate, incidents);
     return {
       statement: report.statement,
       label: runReaderChecks(list, { file, predicate: report.predicate, newest, root }, options),
       asOf: asOfFile(file, report.predicate, newest, options),
-      basis: reportBasis(logged, bases, stampsFound(file.timestamps, stampedBy), options),
+      basis: { ...basis, continuity: [...excused, ...(basis.continuity ?? [])] },
     };
   });
   return { ...result, uncountedMs };

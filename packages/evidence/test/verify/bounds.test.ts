@@ -21,6 +21,7 @@ import {
   closingAt,
   confirmedLate,
   reportIn,
+  softenedByStaleVotes,
 } from '../fixture/long-outage.ts';
 import { T0, at } from '../fixture/network.ts';
 import type { World } from '../fixture/world.ts';
@@ -62,6 +63,24 @@ it('refuses rounds from before the outage also where other agents voted in them'
     return [real.open(down), resolve].map(alone);
   }, WORLDS[2]());
   expect(failedCheck(bytes, world.root)).toBe('votes.freshness');
+});
+
+it('doubts up votes from before the outage, by an agent that did not vote for its opening', () => {
+  const { verified } = play(softenedByStaleVotes);
+  expect(verified.checks.filter(({ ok }) => !ok)).toEqual([]);
+  expect(verified.grade?.level).toBe(1);
+  expect(verified.grade?.notes[0]).toMatch(/before the first failed one.*the operator's word/);
+  expect(play((real) => softenedByStaleVotes(real, T0 + 15_000)).verified.grade?.level).toBe(2);
+});
+
+it('says how much downtime a report leaves out as maintenance', () => {
+  const world = WORLDS[5]();
+  const window = announce(world, T0 - 1_000);
+  const { bytes } = play((real) => [real.open(), real.resolve()], world);
+  const { grade } = verifyReport(reportIn(world, bytes, [window]), world.root, { verifier });
+  expect(grade?.notes[0]).toMatch(
+    /^It was down for 1 h 1[78] min more, which the operator announced/,
+  );
 });
 
 describe('a time that was moved', () => {

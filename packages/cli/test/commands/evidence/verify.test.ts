@@ -46,6 +46,10 @@ describe('a valid bundle', () => {
     expect(stdout).toContain('https://shop.example/checkout');
   });
 
+  test('says how long the outage lasted', async () => {
+    expect((await verify(bytes)).stdout).toMatch(/^Lasted +down for \d/m);
+  });
+
   test('passes after PowerShell has re-encoded it', async () => {
     const saved = (text: string) => Buffer.from(`\ufeff${text.trimEnd()}\r\n`, 'utf16le');
     const folder = await scratchFolder();

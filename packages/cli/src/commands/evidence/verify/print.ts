@@ -5,6 +5,7 @@ import {
   historyOf,
   NOT_PROVEN,
   sourceOfAsOf,
+  standingsOf,
   TAKEN_ON_TRUST,
   uptimeInWords,
   type AsOf,
@@ -14,6 +15,7 @@ import {
 import {
   DAY_MS,
   formatDuration,
+  formatSpan,
   type IncidentPredicate,
   type IncidentStatement,
   type UptimeStatement,
@@ -51,7 +53,13 @@ export function presentBundle(report: VerificationReport, nowMs: number): Presen
     checks: (paint) =>
       renderChecks(report, open, `incident ${incident} of ${monitor} (${step})`, paint),
     facts:
-      statement === null ? [] : [...factsOf(statement, counted), ...asOfFacts(report.asOf, nowMs)],
+      statement === null
+        ? []
+        : [
+            ...factsOf(statement, counted),
+            ...durationFacts(bounded),
+            ...asOfFacts(report.asOf, nowMs),
+          ],
     json: asJson(report, {
       ...(findings.length > 0 && { findings }),
       ...(counted && {
@@ -135,6 +143,25 @@ function factsOf({ subject, predicate }: IncidentStatement, counted = predicate)
     { name: 'Quorum', text: predicate.policy.quorum },
     { name: 'Opened', text: instant(openedAt) },
     { name: 'Resolved', text: resolvedAt === null ? 'not by then' : instant(resolvedAt) },
+  ];
+}
+
+/** How long an incident that has ended was down, and partly so. */
+function durationFacts(bounded: VerificationReport['bounded']): Fact[] {
+  const last = bounded?.steps.at(-1);
+  if (bounded === undefined || last === undefined || last.resolvedAt === null) return [];
+  const standings = standingsOf(bounded.steps);
+  const spans = (['down', 'partial'] as const).flatMap((state) => {
+    const own = standings.filter(({ verdict }) => verdict === state);
+    const ms = own.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+    return own.length === 0 ? [] : [`${state} for ${formatSpan(Math.max(1_000, ms))}`];
+  });
+  const isSeenUp = bounded.steps.some(({ step }) => step === 'resolve');
+  return [
+    {
+      name: 'Lasted',
+      text: spans.join(', ') + (isSeenUp ? '' : '; closed without being seen up again'),
+    },
   ];
 }
 
