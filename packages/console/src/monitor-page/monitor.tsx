@@ -30,7 +30,7 @@ import { MonitorNow } from './now.tsx';
 import { MonitorSlos } from '../slo/monitor-slo.tsx';
 import { MonitorTraffic } from '../traffic/monitor-traffic.tsx';
 import { MonitorSteps } from './steps.tsx';
-import { RangeChoice } from '../overview/filters.tsx';
+import { RangeChoice } from '../overview/filter-bar.tsx';
 import { TrafficBans } from '../traffic/bans.tsx';
 import { OpenWarnings } from '../warnings/list.tsx';
 import { ChangeList } from '../changes/history.tsx';

@@ -21,7 +21,7 @@ import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { FirstRun, useWelcome } from './first-run.tsx';
-import { FilterBar } from './filters.tsx';
+import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
 import { Outages } from './outages.tsx';
 import { RegionStrip } from './regions.tsx';

@@ -6,7 +6,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { textOf } from '../pdf/content.ts';
 import { renderPdf } from '../pdf/pdf.ts';
 import { reportDocument } from '../pdf/report.ts';
-import { reportFileOf } from '../reports/report-file.ts';
+import { reportFileOf } from '../reports/signed-report.ts';
 import { selectReport } from '../reports/reports-table.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
 import { sendMail } from '../../alerting/channels/send-mail.ts';

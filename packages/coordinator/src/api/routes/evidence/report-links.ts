@@ -14,7 +14,7 @@ import {
   type ReportLink,
 } from '../../../publishing/reports/links-table.ts';
 import { shareReports, withdrawReports } from '../../../publishing/reports/links.ts';
-import { reportFilesOf } from '../../../publishing/reports/report-file.ts';
+import { reportFilesOf } from '../../../publishing/reports/signed-report.ts';
 import { selectReport } from '../../../publishing/reports/reports-table.ts';
 import { isOwnLink } from '../../../publishing/reports/teams.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';

@@ -17,7 +17,7 @@ import { mapInSlices } from '../../../platform/runtime/map-in-slices.ts';
 import { reportDocument, selectionDocument } from '../../../publishing/pdf/report.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
 import { periodOfMonth } from '../../../publishing/reports/period.ts';
-import { reportFileOf, reportFilesOf } from '../../../publishing/reports/report-file.ts';
+import { reportFileOf, reportFilesOf } from '../../../publishing/reports/signed-report.ts';
 import {
   selectionOf,
   signAll,
