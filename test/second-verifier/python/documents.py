@@ -13,7 +13,10 @@ from typing import Any
 Json = dict[str, Any]
 
 CLOCK_SKEW_MS = 120_000
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 HOUR_MS = 3_600_000
+MAX_COMMAS = 1_500_000
+MAX_CONTAINERS = 500_000
 MAX_DEPTH = 16
 MAX_FILE_BYTES = 64 * 1024 * 1024
 SCHEMA = json.loads((Path(__file__).parents[3] / "docs/evidence.schema.json").read_bytes())
@@ -68,10 +71,15 @@ def from_base64url(text: str) -> bytes:
 
 def millis(time: str) -> int:
     try:
-        since_epoch = datetime.fromisoformat(time) - datetime(1970, 1, 1, tzinfo=UTC)
+        since_epoch = datetime.fromisoformat(time) - EPOCH
     except ValueError as error:
         raise Refused(f"{time} is not a time") from error
     return since_epoch // timedelta(milliseconds=1)
+
+
+def to_time(since_epoch_ms: int) -> str:
+    time = EPOCH + timedelta(milliseconds=since_epoch_ms)
+    return time.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 def canonical(value: object) -> bytes:
@@ -106,6 +114,9 @@ def parse(data: bytes, kind: str) -> Json:
 
 def parse_file(data: bytes, kind: str) -> Json:
     require(len(data) <= MAX_FILE_BYTES, "the file is too large")
+    bare = re.sub(rb'(?s)"(?:[^"\\]++|\\.)*+"?', b"", data)
+    require(bare.count(b"{") + bare.count(b"[") <= MAX_CONTAINERS, "too many objects and lists")
+    require(bare.count(b",") <= MAX_COMMAS, "too many values")
     try:
         text = data.decode().removeprefix("\ufeff")
         value = json.loads(text, object_pairs_hook=_each_name_once, parse_float=_whole_number)

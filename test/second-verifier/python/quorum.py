@@ -1,5 +1,6 @@
 """Replay: the verdict of a round, and whether a step follows from its rounds."""
 
+from collections import Counter
 from dataclasses import dataclass
 from fractions import Fraction
 from itertools import pairwise
@@ -42,27 +43,35 @@ def _is_slow(result: Json, definition: Json) -> bool:
     return late or (warned and definition["type"] == "plugin")
 
 
+def _most_alike(downs: list[tuple[str, Json]]) -> int:
+    """The most groups whose down votes all have the same number of steps that are up."""
+    passed: dict[str, set[int]] = {}
+    for group, result in downs:
+        count = sum(step["outcome"] == "up" for step in result.get("steps", []))
+        passed.setdefault(group, set()).add(count)
+    alike = Counter(min(counts) for counts in passed.values() if len(counts) == 1)
+    return max(alike.values(), default=0)
+
+
 def decide(recorded: Json, results: list[Json], record: Json, definition: Json) -> Round:
     group_of = {member["region"]: member["group"] for member in record["members"]}
     k = groups_needed(record["policy"]["quorum"], len(set(group_of.values())))
     cast, up, fast, failing = set(), set(), set(), set()
-    failed_at: dict[str, set[int]] = {}
+    voted: list[tuple[str, Json]] = []
     for result in results:
         if result["round"] != recorded["round"] or result["outcome"] == "abstain":
             continue
         group = group_of[result["region"]]
         cast.add(group)
+        voted.append((group, result))
         if is_failing(result, definition):
             failing.add(group)
         if result["outcome"] == "up":
             up.add(group)
             if not _is_slow(result, definition):
                 fast.add(group)
-        else:
-            steps = result.get("steps", []) if definition["type"] == "browser" else []
-            failed_at.setdefault(group, set()).add(sum(one["outcome"] == "up" for one in steps))
-    down = [failed_at[group] for group in cast - up]
-    if any(len(steps) == 1 and down.count(steps) >= k for steps in down):
+    downs = [(group, result) for group, result in voted if group not in up]
+    if (_most_alike(downs) if definition["type"] == "browser" else len(cast - up)) >= k:
         verdict = "down"
     elif len(cast) < k:
         verdict = "unknown"

@@ -60,10 +60,8 @@ def _target(definition: Json) -> str:
             return f"icmp://{host}"
         case {"journey": {"steps": steps}}:
             return f"{steps[0]['url']} ({len(steps)} step{'' if len(steps) == 1 else 's'})"
-        case {"browser": {"url": url, "steps": steps}}:
-            count = len(steps) + (url is not None)
-            page = url or (steps[0].get("open", "") if steps else "")
-            return f"{page} (browser{'' if count == 1 else f', {count} steps'})"
+        case {"type": "browser"}:
+            return _browser_target(definition | definition.get("browser", {}))
         case {"heartbeat": {"periodMs": period}}:
             return f"heartbeat every {str(period / 1000).removesuffix('.0')}s"
         case {"heartbeat": {"cron": cron, "timezone": timezone}}:
@@ -78,14 +76,20 @@ def _target(definition: Json) -> str:
     raise NotImplementedError(f"checks of type {definition['type']}")
 
 
+def _browser_target(check: Json) -> str:
+    url, steps = check.get("url"), check.get("steps", [])
+    count = len(steps) + bool(url)
+    return f"{url or steps[0]['open']} (browser{'' if count == 1 else f', {count} steps'})"
+
+
 def check_times(records: list[Statement]) -> None:
     require(all(a.recorded_at <= b.recorded_at for a, b in pairwise(records)), "out of order")
     for record in records:
         says = record.says
-        require((says["resolvedAt"] or says["openedAt"]) >= says["openedAt"], "ends too early")
         _check_round_times(record)
         for time in (says["openedAt"], says["resolvedAt"] or says["openedAt"]):
             require(millis(time) <= record.recorded_at, "a time is after recordedAt")
+        require((says["resolvedAt"] or says["openedAt"]) >= says["openedAt"], "ends too early")
         if field := {"open": "openedAt", "resolve": "resolvedAt"}.get(says["step"]):
             last_close = says["rounds"] and says["rounds"][-1]["closedAt"]
             require(says[field] == last_close, f"{field} is not the close of the last round")

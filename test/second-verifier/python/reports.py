@@ -20,15 +20,7 @@ from formats import is_format_5
 from strictness import check_strict
 from tlog import Proof
 from trust import Statement, Trust, check_timestamps
-from uptime import (
-    Span,
-    check_history,
-    check_least_downtime,
-    covered_ms,
-    credit_of,
-    excluded_in,
-    moved_least_ms,
-)
+from uptime import Span, check_history, check_least_downtime, covered_ms, credit_of, excluded_in
 
 
 def check_report(data: bytes, root: Json) -> Iterator[str]:
@@ -55,8 +47,8 @@ def check_report(data: bytes, root: Json) -> Iterator[str]:
     for named, logged in zip(occurrences, proofs):
         starts, ends = named["startsAt"], named["endsAt"]
         require(starts < report.says["to"] and ends > report.says["from"], "outside the period")
-        announced_at = _check_occurrence(report.says["monitor"], named, logged, trust)
-        _check_exclusion(report, named, announced_at, incidents)
+        announced = announced_at(report.says["monitor"], named, logged, trust)
+        _check_exclusion(report, named, announced, incidents)
     steps = [[one.says for one in incident.records] for incident in incidents]
     yield "report.history"
     check_history(report, file.get("revisionRules", []), sum(steps, []), trust)
@@ -69,29 +61,6 @@ def check_report(data: bytes, root: Json) -> Iterator[str]:
     check_timestamps(file.get("timestamps", []), [report])
     yield "keyring.strict"
     check_strict(file, root, trust, report)
-
-
-def shown_down_ms(file: Json, root: Json) -> int:
-    """The downtime that a reader shows for a `proven-down` report that verifies."""
-    trust = Trust(file["keyrings"], root)
-    trust.check_succession(file.get("keyringProofs"))
-    says = Statement(file["report"], "UptimeStatement", trust.rings).says
-    incidents = [Incident(one, trust) for one in file["incidents"]]
-    _check_incidents(says, incidents)
-    if not any(incident.is_moved() for incident in incidents):
-        return int(says["figure"]["downMs"])
-    moved = [incident.bounded() for incident in incidents]
-    excluded: list[Span] = []
-    for named, logged in zip(says["maintenance"], file.get("maintenance", [])):
-        if named["excludedFrom"]:
-            announced_at = _check_occurrence(says["monitor"], named, logged, trust)
-            start, end = millis(named["excludedFrom"]), millis(named["endsAt"])
-            for steps in moved:
-                ended = millis(steps[-1]["resolvedAt"] or named["endsAt"])
-                if millis(steps[0]["rounds"][0]["openedAt"]) < announced_at < ended:
-                    start = max(start, ended)
-            excluded.append((start, end))
-    return max(int(says["figure"]["downMs"]), moved_least_ms(says, moved, excluded))
 
 
 def _is_measured(says: Json) -> bool:
@@ -118,8 +87,8 @@ def _check_incidents(says: Json, incidents: list[Incident]) -> None:
         require([one.digest for one in incident.records] == named["records"], "other records")
 
 
-def _check_occurrence(monitor: str, named: Json, logged: Json, trust: Trust) -> int:
-    """Returns the plan's time."""
+def announced_at(monitor: str, named: Json, logged: Json, trust: Trust) -> int:
+    """Checks the statements of an occurrence, and returns the plan's time."""
     steps: list[Statement] = []
     times = []
     for step in ("plan", "end") if logged["end"] else ("plan",):
@@ -146,20 +115,19 @@ def _check_occurrence(monitor: str, named: Json, logged: Json, trust: Trust) -> 
 
 
 def _check_exclusion(
-    report: Statement, named: Json, announced_at: int, incidents: list[Incident]
+    report: Statement, named: Json, announced: int, incidents: list[Incident]
 ) -> None:
-    is_counted = named["uptime"] == "counted"
-    require(not is_counted or named["excludedFrom"] is None, "counted, and excluded")
     if named["excludedFrom"] is None:
         return
+    require(named["uptime"] == "excluded", "maintenance that counts is excluded")
     start = millis(named["excludedFrom"])
-    require(start >= max(millis(named["startsAt"]), announced_at), "excluded too early")
+    require(start >= max(millis(named["startsAt"]), announced), "excluded too early")
     if not _is_measured(report.says) and not report.ring.is_witnessed:
         return
     for incident in incidents:
         began = millis(incident.first.says["rounds"][0]["openedAt"])
         ended = millis(incident.newest.says["resolvedAt"] or named["endsAt"])
-        require(not began < announced_at < ended or start >= ended, "announced into an outage")
+        require(not began < announced < ended or start >= ended, "announced into an outage")
 
 
 def _lasted(incident: Incident, period: Span, excluded: list[Span]) -> dict[str, int]:
@@ -183,9 +151,8 @@ def _check_time(report: Statement, incidents: list[Incident]) -> None:
     require(sum(time.values()) == end - start, "the time does not add up to the period")
     excluded = excluded_in(says)
     require(time.get("maintenanceMs", 0) == covered_ms(period, excluded), "wrong maintenanceMs")
-    may_exclude = says["policy"]["excluded"] != "unknown-and-unmeasured"
-    require(may_exclude or not time.get("maintenanceMs"), "the policy excludes no maintenance")
-    require(time["partialMs"] >= sum(one["partialMs"] for one in says["incidents"]), "partialMs")
+    if time.get("maintenanceMs"):
+        require(says["policy"]["excluded"] != "unknown-and-unmeasured", "against its own policy")
     for named, incident in zip(says["incidents"], incidents):
         for field in ("openedAt", "resolvedAt"):
             require(named[field] == incident.newest.says[field], f"another {field}")
@@ -198,6 +165,8 @@ def _check_time(report: Statement, incidents: list[Incident]) -> None:
         resolved_at = earlier["resolvedAt"]
         require(resolved_at and resolved_at <= later["openedAt"], "incidents overlap")
     require(time["downMs"] == sum(one["downMs"] for one in says["incidents"]), "wrong downMs")
+    partial = sum(one["partialMs"] for one in says["incidents"])
+    require(time["partialMs"] >= partial, "wrong partialMs")
 
 
 def _check_figure(says: Json) -> None:
@@ -225,6 +194,6 @@ def _log_checks(report: Statement, text: str | None, trust: Trust) -> Iterator[s
     yield "keyring.revocation"
     trust.check_not_revoked(report, proof.index)
     yield "witness.policy"
-    seen_at = trust.existed_by(report.ring, proof.note)
+    trust.existed_by(report.ring, proof.note)
     yield "time.bracket"
-    require(seen_at is None or report.recorded_at <= seen_at + CLOCK_SKEW_MS, "postdated report")
+    trust.check_bracket(report.ring, proof.note, [report.recorded_at])

@@ -1,7 +1,7 @@
 """Checks statements against a file's key rings: signer, succession, revocation and time."""
 
 from continuity import covered_until, was_logged_again
-from documents import HOUR_MS, Json, Refused, from_base64url, millis, require
+from documents import CLOCK_SKEW_MS, HOUR_MS, Json, Refused, from_base64url, millis, require
 from envelopes import Envelope
 from keyrings import Ring, is_revoked, read_chain
 from tlog import Checkpoint, Note, Proof
@@ -41,13 +41,10 @@ class Trust:
         for before, ring, text in zip(self.rings, self.rings[1:], proofs[1:]):
             if not before.is_witnessed:
                 require(text is None, "a key ring has a proof that it does not need")
-            elif text is None and ring.body["version"] <= pinned:
-                self._earliest[ring] = self._earliest.get(before, 0)
-            else:
+            elif text is not None or ring.body["version"] > pinned:
                 proof = Proof(text, ring.log_leaf())
                 before.policy.check_proof_note(proof.note)
-                seen_at = self.existed_by(before, proof.note) or 0
-                self._earliest[ring] = max(seen_at, self._earliest.get(before, 0))
+                self._earliest[ring] = self.existed_by(before, proof.note) or 0
                 added = [one for one in ring.set_aside if one not in before.set_aside]
                 for size in (one["logSize"] for one in added):
                     is_again = was_logged_again(ring.body, self.newest.body, size, proof.index)
@@ -85,6 +82,13 @@ class Trust:
         """Requires the ring's quorum on a proof's note. None if too few witnesses give a time."""
         times = self.cosigned_at(ring, note)
         return max(times[ring.f], self._earliest.get(ring, 0)) if len(times) > ring.f else None
+
+    def check_bracket(self, ring: Ring, note: Note, times: list[int]) -> None:
+        seen_at = self.existed_by(ring, note)
+        if seen_at is None:
+            require(not self.cosigned_at(ring, note), "no more than f witnesses give a time")
+        else:
+            require(max(times) <= seen_at + CLOCK_SKEW_MS, "a time is postdated")
 
     def not_before(self, preferred: Ring, note: Note) -> int | None:
         """The time of a note that an agent had seen, by the first ring that accepts it."""

@@ -1,9 +1,9 @@
 """Least downtime, History and Credits of uptime reports."""
 
-from itertools import pairwise
 from math import ceil, inf
 
 from documents import CLOCK_SKEW_MS, Json, millis, require
+from records import ROUND_ID_SKEW_MS
 from trust import Statement, Trust
 
 # Start and end in milliseconds, without the end.
@@ -25,19 +25,26 @@ def excluded_in(says: Json) -> list[Span]:
     return [(millis(one["excludedFrom"]), millis(one["endsAt"])) for one in windows]
 
 
-def counting_ms(says: Json, span: Span, without: list[Span] | None = None) -> int:
-    """The part of a span that lies in the period, outside excluded maintenance and `without`."""
+def counting_ms(says: Json, span: Span) -> int:
+    """The part of a span that lies in the period, outside excluded maintenance."""
     start, end = max(span[0], millis(says["from"])), min(span[1], millis(says["to"]))
-    return max(0, end - start) - covered_ms((start, end), excluded_in(says) + (without or []))
+    return max(0, end - start) - covered_ms((start, end), excluded_in(says))
 
 
 def _began(one: Json) -> int:
-    opened = millis(one["openedAt"])
-    return max(min(int(one["round"].replace("-", "")[:12], 16), opened), opened - 5000)
+    in_id, opened = int(one["round"].replace("-", "")[:12], 16), millis(one["openedAt"])
+    return max(min(in_id, opened), opened - ROUND_ID_SKEW_MS)
 
 
-def _down_spans(says: Json, steps: list[Json]) -> tuple[list[Span], list[Span]]:
-    """When an incident was down, and the rounds to take out of that."""
+def _without(span: Span, holes: list[Span]) -> list[Span]:
+    (reached, limit), parts = span, []
+    for start, end in sorted(hole for hole in holes if hole[0] < hole[1]):
+        parts.append((reached, min(start, limit)))
+        reached = max(reached, end)
+    return [(start, end) for start, end in [*parts, (reached, limit)] if start < end]
+
+
+def _proven_down(says: Json, steps: list[Json]) -> list[Span]:
     revisions = says.get("history", {}).get("revisions", [])
     hold = 2 * max((one["intervalMs"] for one in revisions), default=inf)
     not_down: list[Span] = []
@@ -51,41 +58,30 @@ def _down_spans(says: Json, steps: list[Json]) -> tuple[list[Span], list[Span]]:
     starts = [millis(step["rounds"][-1]["closedAt"]) for step in changes]
     ends = [*starts[1:], millis(steps[-1]["resolvedAt"] or says["to"])]
     spans = [span for step, span in zip(changes, zip(starts, ends)) if step["verdict"] == "down"]
-    return spans, not_down
+    return [part for span in spans for part in _without(span, not_down)]
 
 
-def _least_ms(says: Json, steps: list[Json]) -> int:
-    spans, not_down = _down_spans(says, steps)
-    return sum(counting_ms(says, span, not_down) for span in spans)
+def joint_least_ms(says: Json, incidents: list[list[Json]]) -> int:
+    """Time in which incidents overlap counts once."""
+    spans = [span for steps in incidents for span in _proven_down(says, steps)]
+    counting = _without((millis(says["from"]), millis(says["to"])), excluded_in(says))
+    return sum(covered_ms(part, spans) for part in counting)
 
 
-def moved_least_ms(says: Json, incidents: list[list[Json]], excluded: list[Span]) -> int:
-    """Of all incidents together: each stretch between two edges counts or does not."""
-    down = [_down_spans(says, steps) for steps in incidents]
-    period = millis(says["from"]), millis(says["to"])
-    every = [period, *excluded, *(span for both in down for spans in both for span in spans)]
-
-    def holds(spans: list[Span], time: int) -> bool:
-        return any(start <= time < end for start, end in spans)
-
-    return sum(
-        end - start
-        for start, end in pairwise(sorted({edge for span in every for edge in span}))
-        if holds([period], start) and not holds(excluded, start)
-        if any(holds(spans, start) and not holds(not_down, start) for spans, not_down in down)
-    )
+def missing_ms(says: Json, incidents: list[list[Json]]) -> int:
+    pairs = zip(says["incidents"], incidents)
+    return sum(max(0, joint_least_ms(says, [steps]) - named["downMs"]) for named, steps in pairs)
 
 
 def check_least_downtime(says: Json, incidents: list[list[Json]]) -> None:
-    missing = unexplained = 0
+    if missing_ms(says, incidents) == 0:
+        return
+    unexplained = 0
     for named, steps in zip(says["incidents"], incidents):
-        least = _least_ms(says, steps)
+        least = joint_least_ms(says, [steps])
         policies = [step["policy"] for step in steps]
         n = max(max(one["recoverRounds"], 1 + ceil(one["confirmAfterMs"] / 1000)) for one in policies)
-        missing += max(0, least - named["downMs"])
         unexplained += max(0, least // n - named["downMs"])
-    if missing == 0:
-        return
     require(says["policy"]["downtime"] == "measured-down", "less than the least downtime")
     gaps = says["time"]["unknownMs"] + says["time"]["unmeasuredMs"]
     require(unexplained <= gaps, "far less than the least downtime")

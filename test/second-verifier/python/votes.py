@@ -41,8 +41,12 @@ class Vote:
         return parse(self._leaf, "Result")
 
     @property
-    def times(self) -> tuple[int, int]:
-        return millis(self.result["startedAt"]), millis(self.batch.body["sealedAt"])
+    def started_at(self) -> int:
+        return millis(self.result["startedAt"])
+
+    @property
+    def sealed_at(self) -> int:
+        return millis(self.batch.body["sealedAt"])
 
     def check_inclusion(self) -> None:
         require(self.batch.digest == self.named["batch"], "another batch")
@@ -70,25 +74,26 @@ class Vote:
     def check_freshness(self) -> None:
         start = millis(self._rounds[0]["openedAt"]) - CLOCK_SKEW_MS
         end = millis(self._rounds[0]["closedAt"]) + CLOCK_SKEW_MS
-        require(all(start <= time <= end for time in self.times), "made outside its round")
+        for time in (self.started_at, self.sealed_at):
+            require(start <= time <= end, "made outside its round")
 
 
-def check_order(by_record: list[list[Vote]]) -> None:
-    latest: dict[str, Vote] = {}
-    closed = ""
-    for votes in by_record:
-        own = [vote for vote in votes if vote.key["region"] != "push"]
+def check_order(records: list[Statement], votes: list[Vote]) -> None:
+    predecessors: dict[str, Vote] = {}
+    closed_at = ""
+    for record in records:
+        own = [vote for vote in votes if vote.record is record and vote.key["region"] != "push"]
         if not own:
             continue
-        rounds = own[0].record.says["rounds"]
-        is_set_back = any(one["openedAt"] < closed for one in rounds)
-        pairs = [(vote, latest[vote.key["kid"]]) for vote in own if vote.key["kid"] in latest]
-        require(pairs or not is_set_back, "a round of an earlier time")
-        for vote, before in pairs:
-            is_later = not is_set_back and vote.times[0] >= before.times[0]
-            require(vote.batch.body["seq"] > before.batch.body["seq"] or is_later, "an earlier vote")
-        latest |= {vote.key["kid"]: vote for vote in sorted(own, key=lambda one: one.times[0])}
-        closed = rounds[-1]["closedAt"]
+        is_set_back = any(one["openedAt"] < closed_at for one in record.says["rounds"])
+        pairs = [(old, vote) for vote in own if (old := predecessors.get(vote.key["kid"]))]
+        require(pairs or not is_set_back, "nothing shows the order of the records")
+        for old, vote in pairs:
+            is_later = not is_set_back and vote.started_at >= old.started_at
+            require(vote.batch.body["seq"] > old.batch.body["seq"] or is_later, "an earlier vote")
+        for vote in sorted(own, key=lambda one: one.started_at):
+            predecessors[vote.key["kid"]] = vote
+        closed_at = record.says["rounds"][-1]["closedAt"]
 
 
 def _had_its_time(result: Json, definition: Json) -> bool:
