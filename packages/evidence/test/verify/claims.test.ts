@@ -5,13 +5,16 @@ import { NOT_PROVEN, TAKEN_ON_TRUST } from '@trustmonitor/evidence';
 import { CLAIMS, HONEST, RECORD_CLAIMS, REPORT_CLAIMS } from '../fixture/claims.ts';
 import { verifyAny } from '../fixture/failed.ts';
 
-test('the files that the forgeries start from verify, and state no limit of their own', () => {
-  for (const { bytes, root } of HONEST.map((make) => make())) {
-    expect(verifyAny(bytes, root).grade).toMatchObject({
-      level: 2,
-      notes: ["Regions and places are the operator's statement."],
-    });
-  }
+test('the files that the forgeries start from verify, and only maintenance adds a note', () => {
+  const usual = "Regions and places are the operator's statement.";
+  const grades = HONEST.map((make) => make()).map(
+    ({ bytes, root }) => verifyAny(bytes, root).grade,
+  );
+  expect(grades).toMatchObject([
+    { level: 2, notes: [usual] },
+    { level: 2, notes: [usual] },
+    { level: 2, notes: [expect.stringContaining('announced as maintenance'), usual] },
+  ]);
 });
 
 test.each(CLAIMS)('%s, %s: bounded by %s (%s)', (kind, _field, _by, _bound, outcome, forge) => {
