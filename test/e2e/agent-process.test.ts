@@ -194,7 +194,9 @@ describe('the process', () => {
     await firstResult();
     const second = run(env);
     expect(await second.exited).toEqual({ code: 1, signal: null });
-    expect(second.lines.at(-1)).toMatchObject({ code: 'data.unwritable' });
+    expect(second.stderr()).toMatch(
+      /^trustmonitor agent: .* is in use by the agent with process id \d+\nStop .*\ncode: agent.running\n$/,
+    );
   });
 
   test('logs no secret', async () => {

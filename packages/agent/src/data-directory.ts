@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { LockHeld, takeLock, type HolderFormat } from '@trustmonitor/locks';
+import { adviseOnAccess, LockHeld, takeLock, type HolderFormat } from '@trustmonitor/locks';
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import { errnoOf } from './errors.ts';
 import { writeDurably } from './disk.ts';
@@ -78,7 +78,8 @@ const HOLDER: HolderFormat = {
 /**
  * Locks the folder for this process, and returns the function that unlocks it.
  *
- * Two processes would fork the chain of batches, which looks like rewritten history. Throws `data.unwritable`.
+ * Two processes would fork the chain of batches, which looks like rewritten history. Throws `agent.running`
+ * or `data.unwritable`.
  */
 export async function lockDataDirectory(directory: string): Promise<() => Promise<void>> {
   const file = join(directory, 'agent.lock');
@@ -91,7 +92,10 @@ export async function lockDataDirectory(directory: string): Promise<() => Promis
       error.pid === null
         ? 'an agent in another container, or on another machine'
         : `the agent with process id ${error.pid}`;
-    throw unwritable(directory, `${directory} is in use by ${holder}`);
+    throw new TrustMonitorError('agent.running', `${directory} is in use by ${holder}`, {
+      where: directory,
+      hint: 'Stop that agent first, or give this one its own folder with --data (TM_DATA_DIR).',
+    });
   }
 }
 
@@ -113,7 +117,7 @@ async function createFile(file: string, text: string): Promise<void> {
 export function unwritable(where: string, message: string, cause?: unknown): TrustMonitorError {
   return new TrustMonitorError('data.unwritable', message, {
     where,
-    hint: 'TM_DATA_DIR must name a folder that this user can write and no other agent uses.',
+    hint: adviseOnAccess(cause) ?? 'TM_DATA_DIR must name a folder that this user can write.',
     cause,
   });
 }

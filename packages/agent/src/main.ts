@@ -61,6 +61,7 @@ async function run(env: Environment, config: AgentConfig): Promise<void> {
   try {
     for (let now = config; await runUntilStopped(now, log);) now = await readSettings(env);
   } catch (error) {
+    if (isTrustMonitorError(error, 'agent.running')) fail('trustmonitor agent', error, EXIT_FAULT);
     log.fatal({ err: error, ...adviceOf(error) }, 'agent cannot run');
     process.exit(EXIT_FAULT);
   }
@@ -112,11 +113,12 @@ async function joinFromInput([apiUrl = '', agent = '', dataDirectory = '']: read
   process.stdout.write(`${region}\n`);
 }
 
-/** For errors before the logger exists. */
+/** In plain text, for the person who typed the command. */
 function fail(program: string, error: unknown, exitCode: number): never {
-  const { hint } = adviceOf(error);
+  const { code, hint } = adviceOf(error);
   process.stderr.write(`${program}: ${messageOf(error)}\n`);
   if (hint !== undefined) process.stderr.write(`${hint}\n`);
+  if (code !== undefined) process.stderr.write(`code: ${code}\n`);
   process.exit(exitCode);
 }
 

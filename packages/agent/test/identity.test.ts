@@ -66,7 +66,7 @@ test('a folder that cannot be created is reported', async () => {
 
 test('a lock can be released, and a stale one is taken over', async () => {
   const unlock = await lockDataDirectory(folder);
-  await expect(lockDataDirectory(folder)).rejects.toMatchObject({ code: 'data.unwritable' });
+  await expect(lockDataDirectory(folder)).rejects.toMatchObject({ code: 'agent.running' });
   await unlock();
   await (
     await lockDataDirectory(folder)

@@ -1,3 +1,4 @@
+export { adviseOnAccess } from './folder-access.ts';
 export { LockHeld, takeLock, type HolderFormat } from './lock-file.ts';
 export {
   identityOf,

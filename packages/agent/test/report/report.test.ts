@@ -278,7 +278,7 @@ describe('the next start', () => {
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
     await expect(agent.start()).rejects.toMatchObject({
-      code: 'data.unwritable',
+      code: 'agent.running',
       message: expect.stringContaining(`process id ${process.pid}`),
     });
   });
