@@ -137,6 +137,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     corsOrigins: () => origins(env, 'TM_CORS_ORIGINS'),
     apiLimits: () => readLimits(given(env, 'TM_API_LIMITS') ?? ''),
     publicUrl: ownUrl,
+    containerImage: () => given(env, 'TM_CONTAINER_IMAGE'),
     adminTokenFile,
     secretKeyFile: () =>
       given(env, 'TM_SECRET_KEY_FILE') ?? join(dirname(adminTokenFile()), 'secret.key'),

@@ -21,6 +21,8 @@ export function readSettings(
     version,
     /** How the user invokes this command, for hints. Launchers of archives and packages set it. */
     commandName: given(env['TM_COMMAND_NAME']) ?? commandNameOf(script, process.cwd()),
+    /** In one of our images, where hints differ. */
+    isInContainer: given(env['TM_CONTAINER_IMAGE']) !== null,
     dataDirectory: resolve(given(env['TM_DATA_DIR']) ?? usualData ?? DEFAULT_DATA_DIRECTORY),
     /** Downloads shared by all data folders. */
     cacheDirectory: cacheDirectoryOf(env),
@@ -61,8 +63,7 @@ export function commandNameOf(script: string, cwd: string): string {
   if (isLink && !script.includes('/node_modules/')) return name;
   // An installed server or service has a command on PATH that runs this file.
   if (script.includes('/opt/trustmonitor/')) return 'trustmonitor';
-  // From npx's own cache, or from a project that has the package.
-  if (/[\\/]_npx[\\/]/.test(script) || hasNpxCommand(cwd)) return 'npx trustmonitor';
+  if (hasNpxCommand(cwd)) return 'npx trustmonitor';
   const path = relative(cwd, script);
   return `node ${path.startsWith('..') ? script : path}`;
 }

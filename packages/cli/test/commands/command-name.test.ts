@@ -10,14 +10,14 @@ test('a command on PATH is called by its name', async () => {
   expect(commandNameOf('/usr/local/bin/tm', here)).toBe('tm');
   const installed = '/opt/trustmonitor/current/packages/cli/bin/trustmonitor.js';
   expect(commandNameOf(installed, here)).toBe('trustmonitor');
-  const cached = '/home/ada/.npm/_npx/3e9c/node_modules/.bin/trustmonitor';
-  expect(commandNameOf(cached, here)).toBe('npx trustmonitor');
 });
 
 test('npx is suggested only where it finds the command', async () => {
   const checkout = await scratchFolder();
   const script = join(checkout, 'packages', 'cli', 'dist', 'main.js');
   expect(commandNameOf(script, checkout)).toBe('node packages/cli/dist/main.js');
+  const cached = '/home/ada/.npm/_npx/3e9c/node_modules/.bin/trustmonitor';
+  expect(commandNameOf(cached, checkout)).toBe(`node ${cached}`);
   const bin = join(checkout, 'node_modules', '.bin');
   await mkdir(bin, { recursive: true });
   await writeFile(join(bin, 'trustmonitor'), '');

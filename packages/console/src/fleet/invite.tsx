@@ -70,6 +70,12 @@ function Invitation({ invited: { token, known }, agents }: InvitationProps) {
         token works once and is shown this once.
       </p>
       <Copyable text={token.install ?? join} label="the install command" />
+      {token.container !== undefined && (
+        <details>
+          <summary>Run it in a container</summary>
+          <Copyable text={token.container} label="the container command" />
+        </details>
+      )}
       <details>
         <summary>TrustMonitor is already installed there</summary>
         <Copyable text={join} label="the join command" />

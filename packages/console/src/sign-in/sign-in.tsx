@@ -147,7 +147,11 @@ function ByToken({ onSignedIn }: WayProps) {
       <details>
         <summary>Where is my token?</summary>
         <p>On the machine where it runs, this prints a link that signs you in:</p>
-        <Copyable text="npx trustmonitor console" label="the command that prints a link" />
+        <Copyable text="trustmonitor console" label="the command that prints a link" />
+        <p>
+          Put <code>docker exec trustmonitor</code> before it for a container, <code>sudo</code> for
+          an installed server, or <code>npx</code> in a clone.
+        </p>
         <p>
           A local stack keeps its token in <code>.trustmonitor/admin.token</code>. Elsewhere it is
           in the file that <code>TM_ADMIN_TOKEN_FILE</code> names.

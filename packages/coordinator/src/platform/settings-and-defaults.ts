@@ -25,6 +25,10 @@ const NETWORK = {
     unset: 'that address',
     what: 'The base URL of links. It may have a [sub-path](proxies.md#under-a-sub-path).',
   },
+  TM_CONTAINER_IMAGE: {
+    fallback: 'trustmonitor:standalone',
+    what: 'The image in the line that starts an agent’s container. Each image sets its own name.',
+  },
   TM_TLS_ADDR: { what: 'A further address for HTTPS, such as `0.0.0.0:443`.' },
   TM_TLS_CERT_FILE: { what: 'Its certificate chain (PEM), reloaded when it changes.' },
   TM_TLS_KEY_FILE: { what: 'Its private key (PEM).' },

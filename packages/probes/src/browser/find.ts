@@ -55,7 +55,10 @@ export async function findBrowser(settings: BrowserSettings): Promise<Found> {
   const program = findProgram(browser === 'auto' ? PROGRAMS : [browser], searchPath);
   if (program === undefined) {
     return browser === 'auto'
-      ? { missing: 'Install Chromium and bubblewrap, and restart the agent.' }
+      ? {
+          missing:
+            'Install Chromium and bubblewrap, and restart the agent. In a container, use the browser image.',
+        }
       : { missing: excerpt(`TM_BROWSER names no program that can be run: ${browser}.`, 300) };
   }
   const runner = [realpathSync(process.execPath), '--max-old-space-size=256', RUNNER, program];

@@ -40,6 +40,8 @@ export const JoinTokenResource = Strict({
   command: Type.String(),
   /** One line that installs an agent and joins. Older coordinators have none. */
   install: Type.Optional(Type.String()),
+  /** One line that joins and starts an agent's container. Older coordinators have none. */
+  container: Type.Optional(Type.String()),
 });
 export type JoinTokenResource = Static<typeof JoinTokenResource>;
 

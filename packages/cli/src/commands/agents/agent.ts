@@ -66,7 +66,11 @@ function joinCommand(context: Context): Command {
           `${kept.agent} has joined ${kept.region} before: it keeps its keys, and the token is not used.`,
         );
       }
-      terminal.say(`Its keys are in ${dataDirectory}. Run it with:`);
+      if (settings.isInContainer) {
+        terminal.say(
+          `Its keys are in ${dataDirectory}. Its container needs this volume, and runs:`,
+        );
+      } else terminal.say(`Its keys are in ${dataDirectory}. Run it with:`);
       terminal.print(
         dataDirectory === SERVICE_DATA
           ? 'systemctl enable --now trustmonitor-agent'

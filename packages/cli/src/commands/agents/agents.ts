@@ -63,6 +63,9 @@ function inviteCommand(context: Context): Command {
           context.terminal.say('Or, if TrustMonitor is not installed there:');
           context.terminal.print(token.install);
         }
+        if (token.container !== undefined) {
+          context.terminal.say(`Or in a container:\n${token.container}`);
+        }
       }
     });
 }

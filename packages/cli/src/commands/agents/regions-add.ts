@@ -35,9 +35,16 @@ async function add(region: string, options: Options, context: Context): Promise<
   const { addRegion } = await import('../evidence/keys/region.ts');
   const signing = { ...(await installedRootKey(options, context)), ...options };
   const ring = await addRegion({ region, group, operator: null }, signing, context);
-  const { install, command } = await api.invite({ region });
+  const { install, command, container } = await api.invite({ region });
   terminal.say(`\nRun this on a machine in ${region}, within an hour:`);
   terminal.print(install ?? command);
+  if (container !== undefined) terminal.say(`\nOr run its agent in a container:\n${container}\n`);
+  if (settings.isInContainer && /^https?:\/\/localhost\b/.test(settings.publicUrl ?? '')) {
+    terminal.say(
+      'No other machine or container reaches localhost: start this one with -e TM_PUBLIC_URL=http://HOST:7070, ' +
+        `and run \`agents invite --region ${region}\`.`,
+    );
+  }
   if (ring.keys.some(({ region: name }) => name === OWN_REGION)) {
     terminal.say(`Targets that only this network reaches stay with ${OWN_REGION}.`);
   }

@@ -4,6 +4,7 @@ import { outbound } from '@trustmonitor/outbound';
 import { readFile } from '../file-system.ts';
 import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../data-folder/paths.ts';
+import { isStackStarting } from '../data-folder/starting.ts';
 import { readStackFile, type StackDescription } from '../data-folder/stack-file.ts';
 
 /** Each flag overrides its environment variable. */
@@ -34,18 +35,31 @@ export async function locateApi(options: ApiOptions, settings: Settings): Promis
   const paths = localPaths(options, settings);
   const given = options.url ?? settings.apiUrl;
   const stack = await readStackFile(paths);
-  if (given === null && stack === null) {
-    throw new TrustMonitorError('stack.not_running', `no stack runs in ${paths.root}`, {
-      where: paths.stackFile,
-      hint:
-        'start one with `trustmonitor up`, name its folder with --data, ' +
-        'or name an API with --url',
-    });
-  }
+  if (given === null && stack === null) throw await explainMissingStack(paths, settings);
   const url = parseUrl(given ?? (stack === null ? '' : await answeringUrl(stack)));
   const isLocal = stack !== null && isOneOf(stack, url);
   const token = await findToken(options, settings, isLocal ? paths.adminTokenFile : null);
   return { url, token, ...(given === null && { publicUrl: stack?.publicUrl }) };
+}
+
+async function explainMissingStack(
+  paths: StackPaths,
+  settings: Settings,
+): Promise<TrustMonitorError> {
+  const where = paths.stackFile;
+  if (await isStackStarting(paths, settings)) {
+    return new TrustMonitorError('stack.not_running', `the stack in ${paths.root} is not ready`, {
+      where,
+      hint: 'it is starting, stopping or being restored; `trustmonitor console` waits for a start',
+    });
+  }
+  const advice = settings.isInContainer
+    ? 'run this in the server’s container with `docker exec`'
+    : 'start one with `trustmonitor up`, name its folder with --data';
+  return new TrustMonitorError('stack.not_running', `no stack runs in ${paths.root}`, {
+    where,
+    hint: `${advice}, or name an API with --url`,
+  });
 }
 
 function isOneOf({ coordinators }: StackDescription, { origin }: URL): boolean {

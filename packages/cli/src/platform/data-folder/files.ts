@@ -1,4 +1,5 @@
 /** File helpers for the data folder, with actionable errors. */
+import { adviseOnAccess } from '@trustmonitor/locks';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -10,7 +11,7 @@ export async function readIfExists(path: string): Promise<string | null> {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw new TrustMonitorError('data.unwritable', `${path} cannot be read`, {
       where: path,
-      hint: `check who owns ${dirname(path)} and its files`,
+      hint: adviseOnAccess(error) ?? `check who owns ${dirname(path)} and its files`,
       cause: error,
     });
   }
@@ -44,7 +45,7 @@ export async function ensurePrivateFolder(path: string): Promise<void> {
       `the data folder ${path} cannot be written: ${why ?? String(cause)}`,
       {
         where: path,
-        hint: 'choose a folder that this user can write with --data (TM_DATA_DIR)',
+        hint: `${adviseOnAccess(cause) ?? 'make it a folder that this user can write'}, or choose another with --data (TM_DATA_DIR)`,
         cause,
       },
     );

@@ -9,6 +9,8 @@ export interface StackDescription {
   readonly version: string;
   readonly network: string;
   readonly startedAt: string;
+  /** Of the process that wrote it, as in the folder's lock; earlier releases do not record it. */
+  readonly birth?: string | undefined;
   /** The first coordinator's URL. */
   readonly apiUrl: string;
   /** Where other machines reach it; earlier releases do not record it. */

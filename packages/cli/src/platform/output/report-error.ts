@@ -11,7 +11,7 @@ import type { Settings } from '../settings.ts';
 import type { Paint } from './paint.ts';
 import type { Terminal } from './terminal.ts';
 
-type Installation = Pick<Settings, 'commandName' | 'dataDirectory'>;
+type Installation = Pick<Settings, 'commandName' | 'dataDirectory' | 'isInContainer'>;
 
 export function reportError(
   error: unknown,
@@ -29,10 +29,14 @@ export function reportError(
 }
 
 /** Rewrites commands in hints to match the installation, such as `npx trustmonitor up`. */
-export function asInstalled(text: string, { commandName, dataDirectory }: Installation): string {
+export function asInstalled(
+  text: string,
+  { commandName, dataDirectory, isInContainer }: Installation,
+): string {
   // `up` would start a second, empty stack beside an installed server.
   const server = serverAround(dataDirectory);
-  const start = server === null ? 'trustmonitor up' : serverCommand(server, 'restart');
+  const plain = isInContainer ? 'docker restart CONTAINER' : 'trustmonitor up';
+  const start = server === null ? plain : serverCommand(server, 'restart');
   return text
     .replaceAll('`trustmonitor up`', () => `\`${start}\``)
     .replaceAll(/([`"])trustmonitor (?=[a-z])/g, (_all, quote) => `${quote}${commandName} `);

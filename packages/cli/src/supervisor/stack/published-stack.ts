@@ -1,4 +1,5 @@
 /** Keeps `stack.json` up to date while the stack runs. */
+import { identityOf } from '@trustmonitor/locks';
 import type { StackPaths } from '../../platform/data-folder/paths.ts';
 import {
   removeStackFile,
@@ -24,8 +25,8 @@ export class PublishedStack {
   }
 
   /** Makes the stack visible to other commands. */
-  publish(description: StaticDescription): Promise<void> {
-    this.#description = description;
+  async publish(description: StaticDescription): Promise<void> {
+    this.#description = { ...description, birth: (await identityOf(process.pid))?.birth };
     return this.refresh();
   }
 

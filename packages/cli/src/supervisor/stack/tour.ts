@@ -10,14 +10,17 @@ import type { StartedStack } from './start.ts';
 export function renderTour(
   stack: StartedStack,
   paths: StackPaths,
-  { commandName }: Settings,
+  { commandName, isInContainer }: Settings,
   paint: Paint,
 ): string {
   const here = relative('.', paths.root) || '.';
-  const folder = here.startsWith('..') ? paths.root : here;
+  const folder = isInContainer || here.startsWith('..') ? paths.root : here;
+  const preparation = isInContainer
+    ? "  alias trustmonitor='docker exec -i CONTAINER trustmonitor'"
+    : `  export TM_DATA_DIR=${paths.root}`;
   const lines = [
     '',
-    `${paint('bold', 'TrustMonitor is running.')} Ctrl-C stops it; the next start resumes.`,
+    `${paint('bold', 'TrustMonitor is running.')} ${isInContainer ? '`docker stop`' : 'Ctrl-C'} stops it; the next start resumes.`,
     '',
     `  Console  ${paint('bold', stack.signInLink)}`,
     `           ${paint('dim', `(signs you in once; later: ${commandName} console)`)}`,
@@ -26,9 +29,10 @@ export function renderTour(
     `  Data     ${folder}  (admin token: ${folder}/admin.token, logs: ${folder}/logs)`,
     '',
     paint('bold', 'In another terminal:'),
-    ...(folder === DEFAULT_DATA_DIRECTORY ? [] : [`  export TM_DATA_DIR=${paths.root}`]),
+    ...(folder === DEFAULT_DATA_DIRECTORY ? [] : [preparation]),
   ];
-  const suggestions = stack.demo === null ? OWN_MONITORS : DEMO;
+  const file = isInContainer ? '- < monitors.yaml' : 'monitors.yaml';
+  const suggestions = stack.demo === null ? suggestForOwnMonitors(file) : DEMO;
   const width = Math.max(...suggestions.map(([command]) => command.length));
   const typed = suggestions.map(
     ([command, what]) => `  ${commandName} ${command.padEnd(width)}  ${paint('dim', `# ${what}`)}`,
@@ -52,10 +56,10 @@ const DEMO: readonly Suggestion[] = [
   ['warnings', 'a warning opens, and costs no uptime'],
 ];
 
-const OWN_MONITORS: readonly Suggestion[] = [
+const suggestForOwnMonitors = (file: string): readonly Suggestion[] => [
   ['monitors', 'list monitors and their status'],
   ['incidents --open', 'what is down now'],
   ['warnings', 'what needs attention soon'],
-  ['plan monitors.yaml', 'what a change to the file would do'],
-  ['apply monitors.yaml', 'apply the change'],
+  [`plan ${file}`, 'what a change to the file would do'],
+  [`apply ${file}`, 'apply the change'],
 ];

@@ -2,11 +2,13 @@
 import { X509Certificate, createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { JoinTokenClaims } from '@trustmonitor/protocol';
+import { SETTINGS } from '../../platform/settings-and-defaults.ts';
 
 export interface InstallerSettings {
   readonly publicUrl: string;
   readonly tls?: { readonly certFile: string } | null;
   readonly authoritiesFile?: string | null;
+  readonly containerImage?: string | undefined;
   readonly natsAdvertise: string;
   readonly natsAccountSeed: string | null;
 }
@@ -71,4 +73,20 @@ export async function installLine(settings: InstallerSettings, token: string): P
       ? `curl -fsSm8 ${script}`
       : `curl -fsm4 ${script} || curl -fsSkm4 --pinnedpubkey '${pin}' ${script}`;
   return `(${download} && echo join ${token} ${PROXY} || echo exit 1) | sudo sh`;
+}
+
+/** Joins in a container that is then removed, so that no container keeps the token. Every target of the image runs it. */
+export function writeContainerLine(
+  { containerImage = SETTINGS.TM_CONTAINER_IMAGE.fallback }: InstallerSettings,
+  token: string,
+  { region, agent }: { readonly region: string; readonly agent: string | null },
+): string {
+  const name = `trustmonitor-${agent ?? region}`;
+  const run = `-v ${name}:/var/lib/trustmonitor ${containerImage} agent --data /var/lib/trustmonitor`;
+  // A container's host name says nothing, and a region may have several agents.
+  const suffix = createHash('sha256').update(token).digest('hex').slice(0, 4);
+  return (
+    `echo ${token} | docker run --rm -i ${run} join --name ${agent ?? `${region.slice(0, 58)}-${suffix}`} && ` +
+    `docker run -d --name ${name} --restart unless-stopped ${run}`
+  );
 }

@@ -112,7 +112,7 @@ function fileOf(verified: Verified): Node {
       {},
       'This page only displays the signed file. Keep the file, and verify it offline:',
     ),
-    element('pre', {}, 'npx trustmonitor-verify evidence.json --root root.json'),
+    element('pre', {}, 'trustmonitor verify evidence.json --root root.json'),
     element(
       'p',
       { class: 'actions' },

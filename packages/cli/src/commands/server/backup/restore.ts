@@ -118,10 +118,12 @@ async function restoreStack(
   } finally {
     await unlock();
   }
-  terminal.say(`Restored. Start it: ${settings.commandName} up --data ${quoted(paths.root)}`);
-  terminal.say(
-    `Then, for evidence of new incidents: ${settings.commandName} log continue --data ${quoted(paths.root)}`,
-  );
+  const data = `--data ${quoted(paths.root)}`;
+  const [start, command] = settings.isInContainer
+    ? ['repeat your `docker run`', 'docker exec CONTAINER trustmonitor']
+    : [`${settings.commandName} up ${data}`, settings.commandName];
+  terminal.say(`Restored. Start it: ${start}`);
+  terminal.say(`Then, for evidence of new incidents: ${command} log continue ${data}`);
 }
 
 async function restoreServer(

@@ -13,6 +13,7 @@ import { EXIT } from '../../../platform/exit.ts';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { asInstalled, exitCodeOf } from '../../../platform/output/report-error.ts';
 import type { Settings } from '../../../platform/settings.ts';
+import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
 import { backupFindings, backupKeyFindings } from './backup.ts';
 import { borrowedFindings } from './borrowed.ts';
 import { browserFindings } from './browser.ts';
@@ -20,6 +21,7 @@ import { evidenceFindings } from './evidence.ts';
 import { fail, renderFindings, worst, type Finding } from './finding.ts';
 import { examineMachine } from './machine.ts';
 import { examineNetwork } from './network.ts';
+import { examinePing } from './ping.ts';
 import { versionFindings } from './versions.ts';
 import { examineWatching } from './watching.ts';
 
@@ -46,6 +48,7 @@ async function examine(options: ApiOptions, settings: Settings) {
   // Local findings do not apply to a remote API, except those about the CLI itself.
   const paths = localPaths(options, settings);
   const machine = [...(await examineMachine(paths, replicas)), ...backupKeyFindings(paths)];
+  if (hasOwnAgent(paths)) machine.push(...(await examinePing(settings)));
   const local = isElsewhere ? machine.filter(({ name }) => name === 'node') : machine;
   try {
     const findings = [...(await askNetwork(options, settings)), ...local];

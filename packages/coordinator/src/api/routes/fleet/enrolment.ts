@@ -29,7 +29,7 @@ import { newJoinToken } from '../../../fleet/enrolment/token.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
 import { selectEnrolledNkey } from '../../../core/agents/enrolment-table.ts';
 import { addRegion, rootKeyState } from '../../../fleet/regions/add-region.ts';
-import { claimsFor, installLine } from '../../../manage/installer/line.ts';
+import { claimsFor, installLine, writeContainerLine } from '../../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { actorOf } from '../../http/defence/caller.ts';
@@ -137,7 +137,8 @@ async function invite(
   const expiresAt = until.toISOString();
   const command = `trustmonitor agent join --url ${settings.publicUrl}`;
   const install = await installLine(settings, token);
-  return { token, ...grant, expiresAt, command, install };
+  const container = writeContainerLine(settings, token, grant);
+  return { token, ...grant, expiresAt, command, install, container };
 }
 
 /** Before the token is spent: a released agent would join, and then never connect. */
