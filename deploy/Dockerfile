@@ -1,58 +1,80 @@
-# One image for coordinators and agents: docker build -f deploy/Dockerfile -t trustmonitor .
-# The current Node.js LTS; any release from 20.19 works.
-ARG NODE=26-slim
+# docker build -f deploy/Dockerfile --target standalone -t trustmonitor:standalone .
+#
+#   standalone   the server, PostgreSQL, the broker and one agent, with one volume
+#   browser      the same with Chromium, for browser checks
+#   default      only the program, for coordinators and agents
+#   sbom         the list of bundled packages, with --output FOLDER
 
-FROM node:${NODE} AS build
+# Debian's release decides PostgreSQL's major version, which existing volumes depend on.
+ARG NODE=26-trixie-slim
+
+FROM docker.io/library/nats:2.14.5-alpine3.22 AS broker
+
+# The bundle is the same for every architecture, so it is never built under emulation.
+FROM --platform=$BUILDPLATFORM docker.io/library/node:${NODE} AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build
+RUN npm ci --ignore-scripts && node scripts/compile.mjs && node scripts/build-program.mjs \
+ && npm sbom --sbom-format cyclonedx --omit dev --omit optional > dist/program/trustmonitor.cdx.json \
+ && cp LICENSE deploy/image/healthcheck.mjs dist/program && chmod -R a+rX dist/program \
+ && mv dist/program /opt/trustmonitor && rm -rf node_modules /root/.npm
 
-# Copy only the runtime files, as deploy/systemd/install.sh does.
-FROM build AS programs
-RUN mkdir /opt/trustmonitor \
- && tar -cf - --exclude=node_modules --exclude='*.tsbuildinfo' package.json \
-      package-lock.json packages/*/package.json packages/*/dist packages/cli/bin \
-      packages/coordinator/migrations packages/coordinator/pages docs/runbooks | tar -xf - -C /opt/trustmonitor \
- && cd /opt/trustmonitor \
- && npm ci --omit=dev --omit=optional --ignore-scripts --no-audit --no-fund
-
-# docker build -f deploy/Dockerfile --target sbom --output sbom .
-FROM build AS inventory
-RUN npm sbom --sbom-format cyclonedx --omit dev --omit optional > /trustmonitor.cdx.json
 FROM scratch AS sbom
-COPY --from=inventory /trustmonitor.cdx.json /
+COPY --from=build /opt/trustmonitor/trustmonitor.cdx.json /
 
-FROM node:${NODE} AS runtime
-# ping, for icmp checks. Copying removes its file capability, so it uses unprivileged datagram sockets
-# and works when all capabilities are dropped.
-RUN apt-get update && apt-get install --yes --no-install-recommends iputils-ping mtr-tiny \
+FROM docker.io/library/node:${NODE} AS system
+# Copying ping removes its file capability, so it uses datagram sockets and works when all capabilities
+# are dropped. mtr gets the one capability that traceroutes need, and no program stays setuid.
+RUN apt-get update \
+ && apt-get install --yes --no-install-recommends ca-certificates iputils-ping libcap2-bin mtr-tiny tini \
  && cp /bin/ping /tmp/ping && mv /tmp/ping /bin/ping \
+ && find / -xdev -type f -perm /6000 -exec chmod ug-s {} + \
+ && setcap cap_net_raw+ep /usr/bin/mtr-packet \
  && rm -rf /var/lib/apt/lists/* /usr/local/lib/node_modules/npm /usr/local/bin/npm /usr/local/bin/npx \
- && install -d -o 10001 -g 10001 -m 700 /var/lib/trustmonitor
-COPY --from=programs /opt/trustmonitor /opt/trustmonitor
-COPY --from=inventory /trustmonitor.cdx.json /opt/trustmonitor/
-RUN ln -s /opt/trustmonitor/packages/cli/bin/trustmonitor.js /usr/local/bin/trustmonitor
+ && useradd --uid 10001 --home-dir /var/lib/trustmonitor --no-create-home --no-log-init trustmonitor \
+ && install -d -o 10001 -g 10001 -m 700 /var/lib/trustmonitor \
+ && ln -s /opt/trustmonitor/packages/cli/bin/trustmonitor.js /usr/local/bin/trustmonitor
 ENV NODE_ENV=production
-USER 10001:10001
 WORKDIR /var/lib/trustmonitor
-ENTRYPOINT ["trustmonitor"]
-CMD ["--help"]
 
-# One container with one volume: docker build -f deploy/Dockerfile --target standalone -t trustmonitor:standalone .
-FROM runtime AS standalone
-USER 0:0
-# PostgreSQL refuses a user without a name. Nothing uses the cluster that its package makes.
-RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates nats-server postgresql tini \
- && rm -rf /var/lib/apt/lists/* /var/lib/postgresql/* \
- && useradd --uid 10001 --home-dir /var/lib/trustmonitor --no-create-home trustmonitor
-ENV TM_DATA_DIR=/var/lib/trustmonitor/data TM_CACHE_DIR=/var/lib/trustmonitor/cache
-ENV TM_HTTP_ADDR=0.0.0.0:7070 TM_PUBLIC_URL=http://localhost:7070
-USER 10001:10001
+FROM system AS servers
+COPY deploy/image/install-postgres.sh /tmp/
+RUN apt-get update && sh /tmp/install-postgres.sh && rm -rf /tmp/* /var/lib/apt/lists/*
+COPY --from=broker /usr/local/bin/nats-server /usr/local/bin/
+ENV TM_DATA_DIR=/var/lib/trustmonitor/data TM_CACHE_DIR=/var/lib/trustmonitor/cache \
+    TM_HTTP_ADDR=0.0.0.0:7070 TM_PUBLIC_URL=http://localhost:7070
 VOLUME /var/lib/trustmonitor
 EXPOSE 7070
+HEALTHCHECK --interval=15s --timeout=10s --start-period=5m CMD ["node", "/opt/trustmonitor/healthcheck.mjs"]
 ENTRYPOINT ["tini", "--", "trustmonitor"]
 CMD ["up", "--no-demo"]
 
+# In each target the program comes last, so that a rebuild reuses the other layers. IMAGE is the name that join lines give.
+FROM servers AS standalone
+COPY --from=build /opt/trustmonitor /opt/trustmonitor
+ARG IMAGE=trustmonitor:standalone
+ENV TM_CONTAINER_IMAGE=${IMAGE}
+USER 10001:10001
+
+FROM servers AS chromium
+RUN apt-get update \
+ && apt-get install --yes --no-install-recommends bubblewrap chromium-headless-shell fonts-liberation \
+ && find / -xdev -type f -perm /6000 -exec chmod ug-s {} + \
+ && rm -rf /var/lib/apt/lists/*
+
+FROM chromium AS browser
+COPY --from=build /opt/trustmonitor /opt/trustmonitor
+ARG IMAGE=trustmonitor:browser
+ENV TM_CONTAINER_IMAGE=${IMAGE}
+USER 10001:10001
+
+FROM system AS runtime
+COPY --from=build /opt/trustmonitor /opt/trustmonitor
+ARG IMAGE=trustmonitor
+ENV TM_CONTAINER_IMAGE=${IMAGE}
+USER 10001:10001
+ENTRYPOINT ["trustmonitor"]
+CMD ["--help"]
+
 # The last stage is the default.
 FROM runtime AS default
-USER 10001:10001

@@ -1,5 +1,5 @@
 # A whole network on one machine. Each service could run on a separate one.
-# deploy/compose/prepare.sh first, then docker compose up, then deploy/compose/join.sh.
+# deploy/compose/prepare.sh first, then docker compose build and up, then deploy/compose/join.sh.
 name: trustmonitor
 
 x-hardened: &hardened
@@ -62,9 +62,6 @@ x-coordinator-environment: &coordinator-environment
 x-coordinator: &coordinator
   <<: *hardened
   image: ${TM_IMAGE:-trustmonitor}
-  build: &build
-    context: ../..
-    dockerfile: deploy/Dockerfile
   # Run it directly: the CLI would start it as a child process.
   entrypoint: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
   # The owner of the private files in state/coordinator.
@@ -94,7 +91,6 @@ x-agent-environment: &agent-environment
 x-agent: &agent
   <<: *hardened
   image: ${TM_IMAGE:-trustmonitor}
-  build: *build
   entrypoint: [node, /opt/trustmonitor/packages/agent/dist/main.js]
   networks: [api, broker, targets]
   depends_on:
@@ -129,9 +125,10 @@ services:
       timeout: 2s
       retries: 12
 
-  # Identical except for their names.
   coordinator-1:
     <<: *coordinator
+    # Builds for all: services that export one tag at the same time fail with "already exists".
+    build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: coordinator-1
     environment: *coordinator-environment
     ports: ['127.0.0.1:7070:7070']

@@ -4,7 +4,7 @@
 #   deploy/compose/prepare.sh NETWORK PASSPHRASE-FILE
 #
 # PASSPHRASE-FILE encrypts the root key. Afterwards, move state/offline off this machine.
-# TRUSTMONITOR is the command, if it is not on PATH: TRUSTMONITOR='npx trustmonitor' prepare.sh ...
+# TRUSTMONITOR is the command, if it is not on PATH: TRUSTMONITOR='node bin/trustmonitor.js' prepare.sh ...
 set -eu
 [ $# -eq 2 ] || { echo 'usage: prepare.sh NETWORK PASSPHRASE-FILE' >&2; exit 2; }
 network=$1

@@ -13,7 +13,7 @@ import {
   publicNkey,
 } from '@trustmonitor/bus';
 import { leafPermissions } from '@trustmonitor/protocol';
-import { renderTrust } from '@trustmonitor/servers';
+import { PINNED_NATS_SERVER, renderTrust } from '@trustmonitor/servers';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { DEPLOY, readCompose } from './support/compose.ts';
@@ -68,17 +68,21 @@ test('mounted files exist, and containers run with least privilege', () => {
   expect(programs.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
   const image = read('Dockerfile');
   expect(image).toMatch(/^USER 10001:10001$/m);
-  expect(image).toMatch(/^RUN npm sbom /m);
+  expect(image).toContain(' npm sbom ');
+});
+
+test('one service of Compose builds the image', () => {
+  const services = Object.entries(readCompose(VARIABLES).services);
+  expect(services.filter(([, one]) => 'build' in one).map(([name]) => name)).toEqual([
+    'coordinator-1',
+  ]);
+});
+
+test.each(['Dockerfile', 'compose/compose.yaml'])('%s has the pinned broker', (file) => {
+  expect(read(file).match(/(?<=\bnats:)\d+\.[\d.]+/g)).toEqual([PINNED_NATS_SERVER]);
 });
 
 test('images and checkouts exclude secrets, and no token is passed as an argument', () => {
-  // The image and the installer copy the same files.
-  const takenBy = (file: string) =>
-    /tar -cf - ([^|]*)\|/
-      .exec(read(file))?.[1]
-      ?.replaceAll(/\\?\s+|\)/g, ' ')
-      .trim();
-  expect(takenBy('Dockerfile')).toBe(takenBy('systemd/install.sh'));
   expect(read('Dockerfile').match(/^COPY .*\/src.*/gm)).toBeNull();
   const lines = (file: string) => readFileSync(join(ROOT, file), 'utf8').split('\n');
   expect(lines('.dockerignore')).toEqual(

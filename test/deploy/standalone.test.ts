@@ -15,7 +15,8 @@ import { until } from '../support/until.ts';
 
 async function stageWith(volume: string, port: number) {
   const file = await readFile(new URL('../../deploy/Dockerfile', import.meta.url), 'utf8');
-  const stage = /^FROM runtime AS standalone$[^]*?^FROM /m.exec(file)?.[0] ?? '';
+  const stage =
+    /^FROM system AS servers$[^]*?^FROM /m.exec(file.replaceAll(/\\\n +/g, ''))?.[0] ?? '';
   const valuesOf = (instruction: string): string[] =>
     stage.match(new RegExp(`(?<=^${instruction} ).*`, 'gm')) ?? [];
   const settings = valuesOf('ENV')
@@ -41,6 +42,12 @@ test('one container monitors with its own agent, lets another join on its one po
     const settings = { ...env, TM_NATS_SERVER: await testNatsBinary() };
     const container = new TestProcess('container', CLI, settings, args);
     running.push(container);
+    await until(
+      'the lock',
+      () => container.log.includes('data folder') || !container.isRunning || null,
+    );
+    const { said } = await succeed(['console'], env);
+    expect(said).toContain(`http://localhost:${port}/#sign-in=`);
     await until(
       'the link',
       () => container.log.includes('#sign-in=') || !container.isRunning || null,

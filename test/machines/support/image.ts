@@ -17,7 +17,7 @@ const AT_BOOT = [
 ];
 
 /** Arguments of `unshare` for a build that downloads packages: what it mounts or starts ends with it. */
-export const ISOLATED = [
+const ISOLATED = [
   ...['--mount', '--pid', '--uts', '--ipc', '--kill-child', '--mount-proc'],
   ...['setpriv', '--bounding-set', '-sys_boot,-sys_time,-sys_module,-net_admin'],
 ];
