@@ -1,5 +1,5 @@
 /** Truncates and escapes text for receivers. */
-import { cleanText } from '@trustmonitor/protocol';
+import { cleanText, markUnsafe } from '@trustmonitor/protocol';
 import { factsWithin, type Link, type Story } from './story.ts';
 
 /** Truncates to `limit` UTF-16 units without splitting a character, and marks the cut. */
@@ -8,11 +8,20 @@ export function cut(text: string, limit: number): string {
   return `${text.slice(0, limit - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }
 
-/** Truncates to `limit` bytes of UTF-8, and marks the cut. */
+/** The size in a JSON document, where a quote takes two bytes. */
+export const countJsonBytes = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
+
+/** Truncates to `limit` bytes of UTF-8, counting JSON's escapes, and marks the cut. */
 export function cutBytes(text: string, limit: number): string {
-  if (Buffer.byteLength(text) <= limit) return text;
-  const bytes = Buffer.from(text).subarray(0, limit - Buffer.byteLength('…'));
-  return `${bytes.toString('utf8').replace(/\uFFFD+$/, '')}…`;
+  const count = (part: string): number => countJsonBytes(part) - '""'.length;
+  if (count(text) <= limit) return text;
+  let [kept, left] = ['', limit - count('…')];
+  for (const character of text) {
+    left -= count(character);
+    if (left < 0) break;
+    kept += character;
+  }
+  return `${kept}…`;
 }
 
 export const errorText = (error: unknown): string =>
@@ -62,4 +71,5 @@ const RTL_RUN = new RegExp(String.raw`${RTL}(?:\P{L}*?${RTL})*`, 'gu');
  * Removes line breaks and control characters, so that a name cannot forge a fact. Right-to-left
  * words are isolated (UAX #9), because chat clients take a line's direction from its first letter.
  */
-export const oneLine = (text: string): string => cleanText(text).replace(RTL_RUN, '\u2068$&\u2069');
+export const oneLine = (text: string): string =>
+  markUnsafe(cleanText(text)).replace(RTL_RUN, '\u2068$&\u2069');

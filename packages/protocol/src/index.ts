@@ -162,7 +162,7 @@ export {
   type FieldError,
 } from './errors.ts';
 export { parserOf, type Parser } from './parsing/parse.ts';
-export { cleanText, inputParserOf, writtenText } from './parsing/text.ts';
+export { cleanText, inputParserOf, markUnsafe, writtenText } from './parsing/text.ts';
 export {
   AlertSeverity,
   HOLD_KINDS,

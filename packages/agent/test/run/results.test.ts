@@ -2,7 +2,7 @@ import type { Attempt } from '@trustmonitor/probes';
 import { canonicalText } from '@trustmonitor/evidence';
 import { resultParser, type HttpCheck, type Job, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { cleanStrings, cleanText } from '../../src/run/clean-text.ts';
+import { cleanStrings } from '../../src/run/clean-text.ts';
 import { cluesBeside, withFindings } from '../../src/run/clues.ts';
 import { abstention, resultsOf } from '../../src/run/results.ts';
 import type { Fitness } from '../../src/vitals/vitals.ts';
@@ -125,7 +125,7 @@ describe('clean text', () => {
     ['\uDE00\uD83D', '\uFFFD\uFFFD'],
     ['end\uD83D', 'end\uFFFD'],
   ])('%j', (dirty, clean) => {
-    expect(cleanText(dirty)).toBe(clean);
+    expect(cleanStrings(dirty)).toBe(clean);
   });
 
   test('costs no copy when there is nothing to clean', () => {

@@ -31,7 +31,7 @@ function sectionsOf(story: Story): object[] {
   const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) => ({
     decoratedText: {
       topLabel: label,
-      text: escapeHtml(cut(oneLine(value), MAX.value)) + linkAfter(link, htmlLink),
+      text: escapeHtml(cut(oneLine(value), MAX.value) || '-') + linkAfter(link, htmlLink),
       wrapText: true,
     },
   }));

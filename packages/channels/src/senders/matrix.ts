@@ -3,10 +3,10 @@ import type { Deliver } from '../channel.ts';
 import { factsWithin, markOf, type Story } from '../story.ts';
 import { PICTURE } from '../picture.ts';
 import { parseObject, post, under, type Answer, type Judgement } from '../post.ts';
-import { cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from '../text.ts';
+import { countJsonBytes, cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from '../text.ts';
 
 /** An event has 65,536 bytes at most (https://spec.matrix.org/latest/client-server-api/#size-limits). */
-const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };
+const MAX = { title: 600, value: 500, facts: 20, text: 12_000, bytes: 60_000 };
 
 export const deliverMatrix: Deliver<'matrix'> = async (
   channel,
@@ -53,15 +53,15 @@ function judge({ status, text }: Answer): Judgement {
   return Object.hasOwn(ADVICE, code) ? { error: `HTTP ${status} ${code}: ${ADVICE[code]}` } : null;
 }
 
-function contentOf(story: Story): object {
+function contentOf(story: Story, maxFacts = MAX.facts): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
-  const facts = factsWithin(story, MAX.facts).map(
+  const facts = factsWithin(story, maxFacts).map(
     ({ label, value, link }) =>
       `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
   );
   const links = story.links.map(htmlLink);
   const command = story.command === null ? '' : `<p><code>${escapeHtml(story.command)}</code></p>`;
-  return {
+  const content = {
     // Clients notify for `m.text`, but not for `m.notice`.
     msgtype: 'm.text',
     body: cut([title, ...linesOf(story)].join('\n'), MAX.text),
@@ -75,4 +75,7 @@ function contentOf(story: Story): object {
     // Disable mentions, whatever the text contains.
     'm.mentions': {},
   };
+  // Escaping makes a text up to six times as long.
+  const fits = maxFacts === 1 || countJsonBytes(content) <= MAX.bytes;
+  return fits ? content : contentOf(story, maxFacts - 1);
 }

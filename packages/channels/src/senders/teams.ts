@@ -21,7 +21,7 @@ function payloadOf(story: Story): object {
   const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) =>
     line(
       { ...run(`${label}: `), weight: 'bolder' },
-      run(cut(oneLine(value), MAX.value)),
+      run(cut(oneLine(value), MAX.value) || '-'),
       ...linkRuns(link),
     ),
   );

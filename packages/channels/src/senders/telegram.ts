@@ -20,14 +20,14 @@ export const deliverTelegram: Deliver<'telegram'> = async (
 ) => {
   const facts = factsWithin(story, MAX.facts).map(
     ({ label, value, link }) =>
-      `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}${linkAfter(link, htmlLink)}`,
+      `${escape(label)}: ${escape(oneLine(value))}${linkAfter(link, htmlLink)}`,
   );
   const links = story.links.filter(({ url }) => url.length <= 500).map(htmlLink);
   const lines = [
-    `${markOf(story)} <b>${escape(cut(oneLine(story.title), MAX.title))}</b>`,
+    `${markOf(story)} <b>${escape(oneLine(story.title), MAX.title)}</b>`,
     ...facts,
     links.join(' · '),
-    story.command === null ? '' : `<code>${escape(cut(story.command, MAX.value))}</code>`,
+    story.command === null ? '' : `<code>${escape(story.command)}</code>`,
   ];
   const body = {
     chat_id: channel.chatId,
@@ -66,8 +66,9 @@ export const deliverTelegram: Deliver<'telegram'> = async (
 
 /**
  * Telegram turns plain text into mentions, commands and tags. An invisible joiner after the sign
- * prevents that.
+ * prevents that, and counts towards the limit.
  */
-function escape(text: string): string {
-  return escapeTags(text).replace(/[@#]|(?<=^|\s)\//g, '$&\u2060');
+function escape(text: string, limit = MAX.value): string {
+  const inert = text.replace(/[@#]|(?<=^|\s)\//g, '$&\u2060');
+  return escapeTags(cut(inert, limit).replace(/[@#]…$/, '…'));
 }

@@ -1,16 +1,15 @@
 /** A webhook whose body is a Liquid template. */
-import {
-  TrustMonitorError,
-  cleanText,
-  type ChannelInput,
-  type OpenedChannel,
-} from '@trustmonitor/protocol';
+import { TrustMonitorError, type ChannelInput, type OpenedChannel } from '@trustmonitor/protocol';
 import { failedDelivery, type Deliver, type Outgoing } from '../channel.ts';
 import { errorText, linesOf, oneLine } from '../text.ts';
+import { encodeHeader } from '../header.ts';
 import { render } from '../liquid.ts';
 import { post } from '../post.ts';
 
 type Template = Pick<OpenedChannel<'template'>, 'body' | 'headers' | 'token'>;
+
+/** What a message may add to a header. Servers commonly refuse a line of 8 kB. */
+const MAX_HEADER_BYTES = 4_000;
 
 const STATUS = {
   open: 'firing',
@@ -22,7 +21,7 @@ const STATUS = {
 export const deliverTemplate: Deliver<'template'> = async (channel, message, attempt) => {
   let request: ReturnType<typeof requestOf>;
   try {
-    request = requestOf(channel, valuesOf(message));
+    request = renderAnyText(channel, valuesOf(message));
   } catch (error) {
     // Nothing was sent, and rendering fails the same way until the template is changed.
     return failedDelivery('slowly', `template: ${errorText(error)}`);
@@ -54,10 +53,23 @@ function valuesOf({
   };
 }
 
+/** A template that lacks `| json` works until a text has a quote. That alert goes out with look-alikes. */
+function renderAnyText(template: Template, values: object): ReturnType<typeof requestOf> {
+  try {
+    return requestOf(template, values);
+  } catch {
+    const inert = JSON.stringify(values, (_, value: unknown) =>
+      typeof value === 'string' ? oneLine(value).replaceAll('"', '”').replaceAll('\\', '⧵') : value,
+    );
+    return requestOf(template, JSON.parse(inert) as object);
+  }
+}
+
 function requestOf({ body, headers = {}, token = '' }: Template, values: object) {
   const all = { ...values, token };
   const made = Object.entries(headers).map(([name, value]) => {
-    return [name.toLowerCase(), cleanText(render(value, all))] as const;
+    const maxBytes = MAX_HEADER_BYTES + value.length + token.length;
+    return [name.toLowerCase(), encodeHeader(render(value, all), maxBytes)] as const;
   });
   const sent = { 'content-type': 'application/json', ...Object.fromEntries(made) };
   const text = render(body, all);

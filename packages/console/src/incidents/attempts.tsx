@@ -132,7 +132,7 @@ function Seen({ vote: { result } }: { readonly vote: RawVote }) {
           },
           seen.status !== null && {
             name: 'Status',
-            value: `${seen.status} (HTTP/${seen.httpVersion ?? '?'})`,
+            value: `${seen.status}${seen.httpVersion === null ? '' : ` (HTTP/${seen.httpVersion})`}`,
           },
           seen.bodyBytes !== null && { name: 'Body', value: bytes(seen.bodyBytes) },
           seen.tlsVersion !== null && {

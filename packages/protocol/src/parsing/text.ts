@@ -36,6 +36,15 @@ export function cleanText(text: string, kind: TextKind = 'line'): string {
   return VISIBLE.test(plain) ? plain : '';
 }
 
+// eslint-disable-next-line no-control-regex -- NUL is one of them.
+const UNSAFE = /[\u0000\p{Surrogate}\u202A-\u202E\u2066-\u2069]/gu;
+
+/**
+ * For what a target answers. Direction controls would reorder the words around them, PostgreSQL rejects
+ * U+0000, and RFC 8785 a lone surrogate. Each is shown as U+FFFD, which keeps the length within its limit.
+ */
+export const markUnsafe = (text: string): string => text.replace(UNSAFE, '\uFFFD');
+
 /** A parser for user input: sanitises its text, then validates it. */
 export function inputParserOf<S extends TSchema>(schema: S): Parser<Static<S>> {
   const parser = parserOf(schema);

@@ -64,7 +64,7 @@ const FORMAT_1 = {
   too_many_redirects: transport('too many redirects'),
   client_error: application('HTTP 4xx'),
   server_error: application('HTTP 5xx'),
-  status_unexpected: application('unexpected HTTP status'),
+  status_unexpected: application('unexpected status'),
   assertion_failed: application('assertion failed'),
   latency_exceeded: application('slower than allowed'),
   cert_expiring: application('the certificate expires soon'),

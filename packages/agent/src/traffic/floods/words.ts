@@ -1,8 +1,7 @@
 /** Describes a flood in one sentence, within the privacy settings. */
 import { createHmac } from 'node:crypto';
 import type { Flood } from '@trustmonitor/alerting';
-import { cleanText as visibleText } from '@trustmonitor/protocol';
-import { cleanText } from '../../run/clean-text.ts';
+import { cleanText as visibleText, markUnsafe } from '@trustmonitor/protocol';
 import type { Sighting } from './flood-watch.ts';
 
 export interface Privacy {
@@ -46,7 +45,7 @@ export function floodWords(flood: Flood, sighting: Sighting, privacy: Privacy): 
   return [
     made,
     ...(errors === 0 ? [] : [`${percent(errors, requests)} got 4xx`]),
-    ...(paths === '' ? [] : [`most requested: ${cleanText(paths.slice(0, MAX_PATHS_CHARS))}`]),
+    ...(paths === '' ? [] : [`most requested: ${markUnsafe(paths.slice(0, MAX_PATHS_CHARS))}`]),
   ].join('; ');
 }
 

@@ -1,5 +1,5 @@
 /** Queues messages in the outbox, with the ordering keys from their story. */
-import { cleanText, type Uuid7 } from '@trustmonitor/protocol';
+import { cleanText, markUnsafe, type Uuid7 } from '@trustmonitor/protocol';
 import { isIncident } from '../messages/message.ts';
 import type { Message } from '../messages/announce.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -33,7 +33,7 @@ export async function enqueueForAll(tx: Queryable, message: Message): Promise<vo
 /** Also sanitises text stored by earlier releases, and text from targets and jobs. */
 function withPlainTexts(message: Message): Message {
   return JSON.parse(JSON.stringify(message), (_, value: unknown) =>
-    typeof value === 'string' ? cleanText(value, 'lines') : value,
+    typeof value === 'string' ? markUnsafe(cleanText(value, 'lines')) : value,
   ) as Message;
 }
 

@@ -1,11 +1,16 @@
 /** Why a check failed, in the words of a notification. */
 import { STATUS_CODES } from 'node:http';
-import { failureSeen, failureWords, type Result } from '@trustmonitor/protocol';
+import { failureSeen, failureWords, markUnsafe, type Result } from '@trustmonitor/protocol';
+
+/** A result does not name its check type, and a browser's has no HTTP version either. */
+const SMTP_REPLY = /(?:greeting|EHLO|STARTTLS) was answered with \d{3} /;
 
 /** Null for a result without a failure. */
 export function reasonIn(result: Result): string | null {
-  const failure = failureSeen(result);
-  if (failure === null) return null;
+  const seen = failureSeen(result);
+  if (seen === null) return null;
+  // Agents of earlier releases pass direction overrides on.
+  const failure = { ...seen, detail: markUnsafe(seen.detail) };
   const status = result.failure === null ? null : (result.response?.status ?? null);
   const answer =
     status === null ? null : stepIn(result) + `HTTP ${status} ${STATUS_CODES[status] ?? ''}`.trim();
@@ -14,6 +19,8 @@ export function reasonIn(result: Result): string | null {
     case 'client_error':
       return answer ?? detailed(failure);
     case 'status_unexpected':
+      if (status !== null && SMTP_REPLY.test(failure.detail) && !result.response?.httpVersion)
+        return `SMTP ${status} (${failure.detail})`;
       return answer === null ? detailed(failure) : `${answer} (${failure.detail})`;
     case 'assertion_failed':
       return failure.detail;
