@@ -1,5 +1,5 @@
-// The tables of docs/monitors.md, from the descriptions of fields and check types.
-import { CHECK_KINDS, FIELD_ROWS } from '../../packages/protocol/dist/index.js';
+// The tables of docs/monitors.md and docs/upgrades.md, from the descriptions of fields, check types and judgements.
+import { CHECK_KINDS, FIELD_ROWS, JUDGEMENTS } from '../../packages/protocol/dist/index.js';
 import { code, tableOf } from './markdown.mjs';
 
 function yamlOf(value) {
@@ -32,6 +32,13 @@ function typeRow({ type, target, input, hint }) {
     Object.keys(properties).map(code).join(', '),
   ];
 }
+
+export const judgementTables = () => ({
+  judgements: tableOf(
+    ['name', 'since', 'on', 'off'],
+    Object.entries(JUDGEMENTS).map(([name, { since, on, off }]) => [code(name), since, on, off]),
+  ),
+});
 
 export const fieldTables = () => ({
   fields: tableOf(['field', 'default', 'in `defaults`', 'meaning'], FIELD_ROWS.map(fieldRow)),

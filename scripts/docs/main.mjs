@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from '../steps.mjs';
 import { commandLists } from './commands.mjs';
-import { fieldTables } from './fields.mjs';
+import { fieldTables, judgementTables } from './fields.mjs';
 import { withParts } from './markdown.mjs';
 import { settingTables } from './settings.mjs';
 
@@ -12,6 +12,7 @@ const PARTS = {
   'docs/cli.md': commandLists,
   'docs/configuration.md': settingTables,
   'docs/monitors.md': fieldTables,
+  'docs/upgrades.md': judgementTables,
 };
 
 for (const [path, partsOf] of Object.entries(PARTS)) {

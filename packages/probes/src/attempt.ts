@@ -28,7 +28,7 @@ export async function attempt(
   } finally {
     run.close();
   }
-  const report = run.report(unlessTurnedAway(failure, run.answer, check.assertions));
+  const report = run.report(unlessTurnedAway(failure, run, check.assertions));
   const { expiring: findings } = run.answer;
   if (report.outcome === 'up' && findings.length > 0) return { ...report, findings };
   if (context.investigate !== true || report.outcome !== 'down') return report;

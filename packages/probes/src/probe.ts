@@ -5,6 +5,7 @@ import type {
   CheckDefinition,
   Failure,
   Finding,
+  Judged,
   Measurement,
   Observation,
   Phases,
@@ -17,7 +18,7 @@ import type { Browsers } from './browser/pool.ts';
 import type { Guard } from './guard.ts';
 import type { PluginHost } from './plugins/host.ts';
 
-export interface ProbeContext {
+export interface ProbeContext extends Judged {
   /**
    * By `performance.now()`. If this leaves less than the check's full timeout, timing out is an
    * abstention (`job_late`).

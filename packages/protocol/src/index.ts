@@ -26,6 +26,7 @@ export {
   MonitorSpec,
   monitorInputParser,
 } from './monitors/monitor-input.ts';
+export * from './monitors/judgements.ts';
 export * from './monitors/monitor-names.ts';
 export * from './api/test-run.ts';
 export * from './monitors/monitor.ts';

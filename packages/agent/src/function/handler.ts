@@ -113,7 +113,8 @@ export function createHandler(settings: FunctionSettings, probe: Prober) {
     const deadlineAt = performance.now() + definition.timeoutMs + OVERTIME_MS;
     const userAgent = `TrustMonitor (region ${region})`;
     const { signal } = new AbortController();
-    const context = { deadlineAt, signal, guard, userAgent, secrets: job.secrets };
+    const { secrets, lenient } = job;
+    const context = { deadlineAt, signal, guard, userAgent, secrets, lenient };
     const attempts = await probe(definition, context, own);
     const fitness = { unfit: null, selfCheck: { canaries: null, loopDelayUs: 0, queued: 0 } };
     const results = resultsOf({ ...job, deadlineAt }, attempts, fitness, {

@@ -50,6 +50,7 @@ export function createRunner(options: RunnerOptions) {
       secrets: job.secrets,
       investigate: job.investigate === true,
       warn: job.warn ?? [],
+      lenient: job.lenient,
       ...(options.browsers && { browsers: options.browsers }),
     });
     if (signal.aborted) return [];

@@ -23,6 +23,7 @@ import { MonitorHead } from './head.tsx';
 import { HeartbeatSection } from './heartbeat.tsx';
 import { IncidentList } from '../incidents/incidents.tsx';
 import { ImportedHistory } from './imported-history.tsx';
+import { Judgements } from './judgements.tsx';
 import { MonitorLanes } from './lanes.tsx';
 import { MonitorLatency } from './latency.tsx';
 import { MonitorMeasurements } from './measurements.tsx';
@@ -117,6 +118,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
           <Section title="Configuration">
             <Configuration monitor={monitor} />
           </Section>
+          <Judgements monitor={monitor} />
           <Section title="Changes">
             <ChangeList
               path={route('/v1/monitors/{id}', { id: monitor.id })}

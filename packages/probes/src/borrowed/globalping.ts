@@ -10,6 +10,7 @@ import type {
   IcmpCheck,
   OwnView,
   TcpCheck,
+  Judged,
 } from '@trustmonitor/protocol';
 import { Value } from 'typebox/value';
 import { refuseErrors } from '../checks/dns.ts';
@@ -42,7 +43,7 @@ const MAX_PACKETS = 16;
 /** Probes cut headers and bodies at 10,000 characters, and do not say which. */
 const CUT_NEAR_CHARS = 9_000;
 
-export interface Measure {
+export interface Measure extends Judged {
   /** Resolves with the finished measurement. Rejects with the reason why there is none. */
   measure(request: MeasurementRequest): Promise<Measurement>;
   /** Allows the hosts that may be named in public. */
@@ -69,6 +70,7 @@ export function askGlobalping(
     deadlineAt: Infinity,
     signal: new AbortController().signal,
     guard: service.guard,
+    lenient: service.lenient,
   };
   const askProbe = async (_: unknown, index: number): Promise<RelayedAttempt> => {
     let from: RelayedAttempt['from'] = null;

@@ -65,7 +65,7 @@ export async function followHops(
     const answer = await send(redirects.request);
     const { head, body } = answer;
     recordHead(run, check.assertions, head);
-    const challenge = challengeIn(head);
+    const challenge = challengeIn(head, run.context);
     if (challenge !== null) throw challenge;
     if (redirects.follow(head)) continue;
     run.finalUrl = plainUrl(redirects.request.url);

@@ -51,7 +51,7 @@ export async function probeNarrowly(
   } finally {
     run.close();
   }
-  return run.report(unlessTurnedAway(failure, run.answer, check.assertions));
+  return run.report(unlessTurnedAway(failure, run, check.assertions));
 }
 
 function requireWholeView({ missed }: Sight, [unseen]: readonly Assertion[], own: OwnView): void {

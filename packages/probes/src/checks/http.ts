@@ -78,7 +78,7 @@ async function sendHopByHttp2(run: Run, check: HttpCheck, redirects: Redirects):
       ['protocol_error', 'read_reset'].includes(error.failureClass) &&
       run.seen.status === status;
     const mayRedirect = check.http.followRedirects && (method === 'GET' || method === 'HEAD');
-    if (!isUnanswered || !mayRedirect || !speaksPlainHttp2(check.http, url)) throw error;
+    if (!isUnanswered || !mayRedirect || !speaksPlainHttp2(run, check.http, url)) throw error;
     const older: HttpCheck = { ...check, http: { ...check.http, version: '1.1' } };
     if (await sendHop(run, older, redirects)) return true;
     throw noHttp2();
@@ -94,7 +94,7 @@ async function sendHop(run: Run, check: HttpCheck, redirects: Redirects): Promis
   const { content } = await exchange(run, socket, sent, (head) => {
     recordHead(run, check.assertions, head);
     if (head.status === 407 && proxy !== undefined) throw loginRefusal(proxy);
-    const challenge = challengeIn(head);
+    const challenge = challengeIn(head, run.context);
     if (challenge !== null) throw challenge;
     isLast = !redirects.follow(head);
     if (!isLast) return null;

@@ -1,7 +1,7 @@
 /** Opens the connection for one request, directly or through the monitor's proxy. */
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { HttpCheck } from '@trustmonitor/protocol';
+import { type HttpCheck, isStrictAbout } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import { connectTcp, connectTls, upgradeToTls } from '../net/connect.ts';
 import { hostAndPort } from '../net/host-name.ts';
@@ -31,7 +31,7 @@ export async function connectFor(run: Run, { http }: HttpCheck, hop: Hop): Promi
     const socket = await (proxy === undefined
       ? connectTcp(run, target)
       : connectToProxy(run, proxy, host));
-    const exchange = speaksPlainHttp2(http, hop.url) ? exchangeHttp2 : exchangeHttp1;
+    const exchange = speaksPlainHttp2(run, http, hop.url) ? exchangeHttp2 : exchangeHttp1;
     return { socket, exchange, request };
   }
 
@@ -51,8 +51,15 @@ export async function connectFor(run: Run, { http }: HttpCheck, hop: Hop): Promi
 }
 
 /** With prior knowledge (RFC 9113 section 3.3). Proxies take plain requests only in HTTP/1.1. */
-export const speaksPlainHttp2 = ({ version, proxy }: HttpCheck['http'], url: URL): boolean =>
-  version === '2' && proxy === undefined && url.protocol === 'http:';
+export const speaksPlainHttp2 = (
+  run: Run,
+  { version, proxy }: HttpCheck['http'],
+  url: URL,
+): boolean =>
+  version === '2' &&
+  proxy === undefined &&
+  url.protocol === 'http:' &&
+  isStrictAbout(run.context, 'plainHttp2');
 
 export const noHttp2 = (): ProbeFailure =>
   new ProbeFailure('protocol_error', 'the server does not speak HTTP/2');

@@ -63,6 +63,12 @@ export class ContentCollector {
     return true;
   }
 
+  /** Gives up on the rest of the body; false if an assertion needs it. */
+  skip(): boolean {
+    if (!this.plan.isJudged) this.isComplete = false;
+    return !this.plan.isJudged;
+  }
+
   /**
    * The connection ended `missingBytes` short of `content-length`. Some servers send the
    * decompressed length there, which browsers accept; `finish` checks for that.
@@ -109,8 +115,7 @@ export class ContentCollector {
   }
 
   private stop(reason: string): void {
-    if (this.plan.isJudged) throw new ProbeFailure('body_too_large', reason);
-    this.isComplete = false;
+    if (!this.skip()) throw new ProbeFailure('body_too_large', reason);
   }
 
   private feedHash(): void {

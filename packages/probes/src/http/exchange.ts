@@ -1,5 +1,7 @@
 /** One request and its response over one connection, whatever HTTP version carries them. */
 import type { Socket } from 'node:net';
+import { isStrictAbout } from '@trustmonitor/protocol';
+import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import type { ContentCollector } from './content.ts';
 import type { ResponseHead } from './response-head.ts';
@@ -77,6 +79,18 @@ export class Intake {
 
   get content(): ContentCollector | null {
     return this.response?.content ?? null;
+  }
+
+  /** Without `wholeBody`, a response counts although a body that nothing inspects times out. It is timed up to its head. */
+  excuseStall(exchange: Promise<Response>, isOwed = () => false): Promise<Response> {
+    if (isStrictAbout(this.run.context, 'wholeBody')) return exchange;
+    return exchange.catch((error: unknown) => {
+      const isStall = error instanceof ProbeFailure && error.failureClass === 'read_timeout';
+      if (!isStall || isOwed() || this.response?.content?.skip() !== true) throw error;
+      this.run.endAt(this.phaseAt);
+      this.run.warn('http_content_unfinished', 'the content did not end before the deadline');
+      return this.response;
+    });
   }
 
   /** Null when there was no head. */

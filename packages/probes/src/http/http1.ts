@@ -1,7 +1,7 @@
 /** HTTP/1.1 directly over a socket: the path that most probes take. */
 import { BoundedCache } from '../cache.ts';
 import { closedFailure, socketFailure } from '../failure.ts';
-import { type Exchange, Intake, lengthOf, type WireRequest } from './exchange.ts';
+import { type Exchange, type Response, Intake, lengthOf, type WireRequest } from './exchange.ts';
 import { malformed } from './response-head.ts';
 import { ResponseReader } from './response-reader.ts';
 
@@ -20,7 +20,7 @@ export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
     reader.end(isSecure) ||
     (reader.missingBytes > 0 && intake.content?.mayEndBefore(reader.missingBytes) === true);
 
-  return run.step('exchange', (done, fail) => {
+  const exchange = run.step<Response>('exchange', (done, fail) => {
     let [hasBegun, isOver] = [false, false];
     /** Null at the end of the connection. */
     const take = (chunk: Buffer | null): void => {
@@ -47,6 +47,7 @@ export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
     socket.on('close', () => isOver || fail(closedFailure('exchange')));
     socket.write(serialise(request));
   });
+  return intake.excuseStall(exchange, () => reader.missingBytes > 0);
 };
 
 function serialise(request: WireRequest): string {

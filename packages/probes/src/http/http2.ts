@@ -8,7 +8,14 @@ import {
   type OutgoingHttpHeaders,
 } from 'node:http2';
 import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
-import { type Exchange, Intake, lengthOf, MAX_HEAD_BYTES, type WireRequest } from './exchange.ts';
+import {
+  type Exchange,
+  type Response,
+  Intake,
+  lengthOf,
+  MAX_HEAD_BYTES,
+  type WireRequest,
+} from './exchange.ts';
 import { addHeader, type ResponseHead } from './response-head.ts';
 
 /** Per session, pings, settings and half-sent headers included. */
@@ -23,7 +30,7 @@ const MAX_INTERIM_RESPONSES = 64;
  */
 export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
   const intake = new Intake(run, contentOf);
-  return run.step('exchange', (done, fail) => {
+  const exchange = run.step<Response>('exchange', (done, fail) => {
     const session = connect(request.url.origin, {
       createConnection: () => socket,
       maxSessionMemory: MAX_SESSION_MB,
@@ -58,6 +65,7 @@ export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
     stream.on('end', () => take(() => true));
     if (request.body !== null) stream.end(request.body);
   });
+  return intake.excuseStall(exchange);
 };
 
 /** Not allowed in HTTP/2 (RFC 9113 section 8.2.2). */

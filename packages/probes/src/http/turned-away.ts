@@ -1,5 +1,5 @@
 /** Answers that refuse the check, and so say nothing about what users get. */
-import type { Assertion, Failure } from '@trustmonitor/protocol';
+import { type Assertion, type Failure, isStrictAbout, type Judged } from '@trustmonitor/protocol';
 import { ProbeFailure, toFailure } from '../failure.ts';
 import type { Answer } from '../observation.ts';
 
@@ -28,7 +28,8 @@ export function tellingHeaders({ headers }: Head): string[] {
 }
 
 /** Null unless the answer says that it is a challenge. */
-export function challengeIn({ headers, status }: Head): ProbeFailure | null {
+export function challengeIn({ headers, status }: Head, monitor: Judged): ProbeFailure | null {
+  if (!isStrictAbout(monitor, 'botChallenge')) return null;
   const found = CHALLENGES.find(
     ({ header, value }) => headers.has(header) && value.test(headers.get(header) ?? ''),
   );
@@ -44,13 +45,14 @@ export function challengeIn({ headers, status }: Head): ProbeFailure | null {
 /** The failure to report in place of `judged`, if the answer measures nothing. */
 export function unlessTurnedAway(
   judged: Failure | null,
-  answer: Head,
+  { answer, context }: { readonly answer: Head; readonly context: Judged },
   assertions: readonly Assertion[],
 ): Failure | null {
   if (answer.status === null) return judged;
-  const challenge = challengeIn(answer);
+  const challenge = challengeIn(answer, context);
   if (challenge !== null) return toFailure(challenge);
   if (judged === null || answer.status !== 429 || namesStatus(assertions, 429)) return judged;
+  if (!isStrictAbout(context, 'rateLimit')) return judged;
   const detail =
     'HTTP 429 Too Many Requests. Exempt the agents from the limit, or check less often. ' +
     'To count it as down, add the assertion `status != 429` beside `status < 400`';

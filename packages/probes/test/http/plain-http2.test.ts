@@ -34,8 +34,3 @@ it('takes nothing but a redirect from a server that only knows 1.1', async () =>
   const attempt = await probeAt({ url: old.url, http });
   expect(attempt).toMatchObject({ failure: null, response: { httpVersion: '2' } });
 });
-
-it('is refused behind a proxy', () => {
-  const proxied = { url: 'http://shop.test/', http: { ...http, proxy: 'http://proxy.test:3128' } };
-  expect(() => checkOf(proxied)).toThrow('/http/version cannot be 2');
-});

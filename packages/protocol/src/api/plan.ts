@@ -110,6 +110,18 @@ export const Published = Strict({
 });
 export type Published = Static<typeof Published>;
 
+export const MAX_OFFERED_NAMED = 10;
+
+/** A stricter judgement that stays off for stored monitors, because the file does not name it under `strict`. */
+export const Offer = Strict({
+  judgement: Type.String({ examples: ['wholeBody'] }),
+  meaning: Type.String(),
+  count: Count,
+  /** The first of them. */
+  monitors: Type.Array(Slug, { maxItems: MAX_OFFERED_NAMED }),
+});
+export type Offer = Static<typeof Offer>;
+
 /** Changes are in file order, followed by deletions by id. */
 export const PlanResult = Strict({
   owner: OwnerName,
@@ -120,6 +132,8 @@ export const PlanResult = Strict({
   resources: Type.Optional(Type.Array(ResourceChange)),
   /** Absent if nothing goes public. */
   published: Type.Optional(Type.Array(Published)),
+  /** Absent if there are none. */
+  offers: Type.Optional(Type.Array(Offer)),
   /** After an apply, the running windows of its owner and its monitors; absent if there are none. */
   inMaintenance: Type.Optional(Type.Array(InMaintenanceResource)),
 });
@@ -140,6 +154,7 @@ export const ApplyEvent = Type.Union([
     slos: Type.Optional(Type.Array(SloChange)),
     resources: Type.Optional(Type.Array(ResourceChange)),
     published: Type.Optional(Type.Array(Published)),
+    offers: PlanResult.properties.offers,
     inMaintenance: PlanResult.properties.inMaintenance,
   }),
   /** Nothing was changed. */

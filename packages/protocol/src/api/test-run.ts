@@ -33,6 +33,7 @@ export function testRunOf(input: MonitorInput, defaults: MonitorDefaults = {}): 
   return testedFields(
     given({
       ...whole,
+      strict: MONITOR_FIELDS.strict.written(monitor),
       timeout: whole.timeout ?? (timeout === usual ? null : timeout),
       assertions: whole.assertions?.filter((assertion) => !isTrafficAssertion(assertion)),
       expected_status: isFolded ? null : whole.expected_status,

@@ -33,7 +33,7 @@ export function completeJourney(input: JourneyInput, shared: Completion): Journe
   requireSaved(steps);
   const { timeouts, budgetMs } = timesOf(steps, shared.common.timeoutMs);
   const limits = steps.map(({ request }) => request.maxRedirects);
-  const common = withLiteralLimits(shared.common, limits);
+  const common = withLiteralLimits(shared, limits);
   return {
     type: 'journey',
     ...common,

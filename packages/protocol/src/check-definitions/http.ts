@@ -27,12 +27,6 @@ export function completeHttp(
 ): HttpCheck {
   const { url: whole, credentials } = splitCredentials(httpUrlOf(target), '/url');
   const { url, query } = concealQuery(whole, input.query ?? {}, secrets);
-  if (input.version === '2' && input.proxy !== undefined && url.startsWith('http://')) {
-    throw badField(
-      '/http/version',
-      'cannot be 2 for an http:// URL behind a proxy: use https://, or leave out `version`',
-    );
-  }
   return {
     type: 'http',
     url,
@@ -121,11 +115,11 @@ export const HTTP = checkKind('http', {
   hasShape: true,
   changesHost: true,
   publishesExcerpts: ({ http }) => http.captureBody === 'excerpt',
-  complete: (input, { common, secrets, evidence, ipFamily }) =>
+  complete: (input, { common, secrets, evidence, ipFamily, lenient }) =>
     completeHttp(
       input,
       { ipFamily, ...input.http },
-      withLiteralLimits(common, [input.http?.maxRedirects]),
+      withLiteralLimits({ common, lenient }, [input.http?.maxRedirects]),
       secrets,
       evidence,
     ),

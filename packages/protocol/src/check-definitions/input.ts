@@ -71,8 +71,16 @@ export class SecretCollector {
   readonly values: Secrets;
   private readonly publicFields: readonly string[];
   private readonly prefix: string;
+  /** Whether values that only look like secrets count as such. */
+  private readonly detects: boolean;
 
-  constructor(publicFields: readonly string[] = [], values: Secrets = {}, prefix = '') {
+  constructor(
+    publicFields: readonly string[] = [],
+    values: Secrets = {},
+    prefix = '',
+    detects = true,
+  ) {
+    this.detects = detects;
     this.publicFields = publicFields;
     this.values = values;
     this.prefix = prefix;
@@ -80,7 +88,7 @@ export class SecretCollector {
 
   /** For a step of a journey, whose names begin with `prefix`. */
   within(prefix: string): SecretCollector {
-    return new SecretCollector(this.publicFields, this.values, this.prefix + prefix);
+    return new SecretCollector(this.publicFields, this.values, this.prefix + prefix, this.detects);
   }
 
   isPublic(field: string): boolean {
@@ -89,7 +97,9 @@ export class SecretCollector {
 
   /** Whether a value that is not marked as a secret counts as one. */
   suspects(field: string, value: string): boolean {
-    return !this.isPublic(field) && !this.isTemplate(value) && looksSecret(field, value);
+    return (
+      this.detects && !this.isPublic(field) && !this.isTemplate(value) && looksSecret(field, value)
+    );
   }
 
   /** Steps fill saved values into their texts, but never into a secret. */
@@ -108,7 +118,9 @@ export class SecretCollector {
   publish(text: TextInput, name: string): SentText {
     const isPlain =
       typeof text === 'string' &&
-      (this.isTemplate(text) || secretFieldsIn(text).every((field) => this.isPublic(field)));
+      (!this.detects ||
+        this.isTemplate(text) ||
+        secretFieldsIn(text).every((field) => this.isPublic(field)));
     return isPlain ? text : this.conceal(text, name);
   }
 

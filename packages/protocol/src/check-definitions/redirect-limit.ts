@@ -7,6 +7,7 @@
  * literal.
  */
 import type { CheckCommon, RetryPolicy } from './common.ts';
+import type { Completion } from './kind.ts';
 
 /** As in Chromium, Firefox and Fetch. */
 export const DEFAULT_MAX_REDIRECTS = 20;
@@ -22,11 +23,11 @@ const isLiteral = ({ classes }: RetryPolicy): boolean => classes.includes(MARK);
 
 /** Marks the definition if one of its requests was written with the ambiguous number. */
 export function withLiteralLimits(
-  common: CheckCommon,
+  { common, lenient }: Pick<Completion, 'common' | 'lenient'>,
   written: readonly (number | undefined)[],
 ): CheckCommon {
   const { retries } = common;
-  if (!written.includes(STANDS_FOR_DEFAULT)) return common;
+  if (!written.includes(STANDS_FOR_DEFAULT) || lenient.includes('redirectLimit')) return common;
   return { ...common, retries: { ...retries, classes: [...retries.classes, MARK] } };
 }
 
@@ -38,6 +39,9 @@ export const storedDefaultLimit = ({ retries }: CheckCommon): number =>
 export function writtenLimit({ retries, http: { maxRedirects } }: Request): number | null {
   return maxRedirects === STANDS_FOR_DEFAULT && !isLiteral(retries) ? null : maxRedirects;
 }
+
+/** A 5 that was written before it meant five is stored like the default. */
+export const mayMeanFive = (request: Request): boolean => writtenLimit(request) === null;
 
 /** How many redirects a request may follow. */
 export const redirectLimitOf = (request: Request): number =>

@@ -8,6 +8,7 @@ import {
 import { bypassesCache } from '../check-definitions/cache.ts';
 import type { CheckRequest } from '../check-definitions/kind.ts';
 import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
+import { isStrictAbout, type Judged } from '../monitors/judgements.ts';
 
 export { bypassesCache };
 
@@ -24,11 +25,12 @@ export const RINGS_ABILITY = 'log-rings';
 export const MOVE_ABILITY = 'move';
 
 /** The abilities that requests need, each with the test for it. */
-const REQUEST_ABILITIES = Object.entries<(request: CheckRequest) => boolean>({
+const REQUEST_ABILITIES = Object.entries<(request: CheckRequest, monitor: Judged) => boolean>({
   'cache-bypass': ({ http }) => bypassesCache(http),
   idempotent: ({ http }) => http.idempotent === true,
   oauth2: ({ http }) => http.auth?.scheme === 'oauth2',
-  'plain-http2': ({ url, http }) => http.version === '2' && url.startsWith('http://'),
+  'plain-http2': ({ url, http }, monitor) =>
+    http.version === '2' && url.startsWith('http://') && isStrictAbout(monitor, 'plainHttp2'),
   'step-generate': ({ generate }) => generate !== undefined,
   'step-repeat': ({ repeatEveryMs }) => repeatEveryMs !== undefined,
   'step-submit': ({ submit }) => submit !== undefined,
@@ -48,7 +50,7 @@ export const AGENT_ABILITIES: readonly string[] = [
 ];
 
 /** The abilities without which an agent would drop the check, or run it wrongly. */
-export function abilitiesFor(check: CheckDefinition): string[] {
+export function abilitiesFor(check: CheckDefinition, monitor: Judged = {}): string[] {
   const kind = checkKindOf(check);
   const requests = kind.requestsOf?.(check) ?? [];
   const asksForUrl = [check, ...requests].some(({ assertions }) => assertions.some(isAboutUrl));
@@ -56,6 +58,8 @@ export function abilitiesFor(check: CheckDefinition): string[] {
     ...(LATER_CHECK_TYPES.includes(check.type) ? [check.type] : []),
     ...(kind.abilitiesOf?.(check) ?? []),
     ...(asksForUrl ? ['final-url'] : []),
-    ...REQUEST_ABILITIES.filter(([, needs]) => requests.some(needs)).map(([ability]) => ability),
+    ...REQUEST_ABILITIES.filter(([, needs]) => requests.some((one) => needs(one, monitor))).map(
+      ([ability]) => ability,
+    ),
   ];
 }

@@ -4,6 +4,7 @@ import { CheckDefinition } from '../check-definitions/check.ts';
 import { Secrets } from '../check-definitions/common.ts';
 import { messageParserOf } from '../parsing/parse.ts';
 import { CoordinatorId, Millis, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { Lenient } from '../monitors/judgements.ts';
 
 /** One region's self-contained work for one round. Sent on `tm.v1.job.<region>`, at most once. */
 export const Job = Strict({
@@ -31,6 +32,8 @@ export const Job = Strict({
   secrets: Secrets,
   /** The monitor's `warn` lines. They decide nothing, so they are no part of the signed definition. */
   warn: Type.Optional(Type.Array(Assertion, { maxItems: 16 })),
+  /** The monitor's judgements that are off. An older agent ignores this, and judges as its release does. */
+  lenient: Type.Optional(Lenient),
   /** A failure counts only if the canaries pass a fresh check after this job arrived. */
   recheckCanaries: Type.Optional(Type.Boolean()),
   /** Set while the monitor is healthy: on failure, also collect diagnostic findings. */

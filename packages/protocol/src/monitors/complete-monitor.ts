@@ -28,6 +28,7 @@ import { completeWarnings } from './warnings.ts';
 import { completeWarn } from './warn-lines.ts';
 import type { Fields } from '../check-definitions/written-fields.ts';
 import { badField } from '../parsing/bad-field.ts';
+import { findChoice, isStrictAbout, JUDGEMENT_NAMES, withLenience } from './judgements.ts';
 
 const BACKOFF_MS = 200;
 
@@ -58,15 +59,36 @@ export function completeMonitorWithSecrets(
   input: MonitorInput,
   defaults: MonitorDefaults = {},
 ): CompletedMonitor {
-  return readByFirstNames(input, (renamed) => complete(renamed, defaults));
+  const off = JUDGEMENT_NAMES.filter(
+    (name) => findChoice(name, input.strict, defaults.strict) === false,
+  );
+  return readByFirstNames(input, (renamed) => {
+    const { monitor, secrets } = complete(renamed, defaults, off);
+    if (off.length === 0) return { monitor, secrets };
+    // A judgement that does not concern the monitor is on, also while it is completed.
+    const { lenient = [] } = withLenience(monitor, off);
+    const settled = complete(renamed, defaults, lenient);
+    return lenient.length === 0
+      ? settled
+      : { ...settled, monitor: { ...settled.monitor, lenient } };
+  });
 }
 
-function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMonitor {
+function complete(
+  input: MonitorInput,
+  defaults: MonitorDefaults,
+  lenient: readonly string[],
+): CompletedMonitor {
   const kind = checkKindOf(input);
   refuseUnused(input);
   const settings = { ...pickBy(defaults, (_value, name) => usesField(kind, name)), ...input };
   const { publicFields = [] } = settings;
-  const secrets = new SecretCollector(publicFields);
+  const secrets = new SecretCollector(
+    publicFields,
+    {},
+    '',
+    isStrictAbout({ lenient }, 'secretDetection'),
+  );
   const intervalMs = parseDuration(settings.interval ?? FIELDS.interval.default, '/interval');
   if (intervalMs < 1_000) throw badField('/interval', 'must be at least 1s');
   if (intervalMs > DAY_MS) throw badField('/interval', 'must be at most 1d');
@@ -84,6 +106,7 @@ function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMoni
       secrets,
       evidence: settings.evidence,
       ipFamily: settings.ipFamily ?? FIELDS.ipFamily.default,
+      lenient,
     }) as CheckDefinition,
     alerts: settings.alerts?.map(completeAlert) ?? null,
     ...(settings.pingMethod === 'POST' && { pingMethod: settings.pingMethod }),

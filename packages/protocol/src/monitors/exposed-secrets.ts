@@ -1,6 +1,12 @@
 /** What a check definition, and so its evidence, shows in clear. */
 import { isListed, looksSecret, secretFieldsIn } from '../check-definitions/looks-secret.ts';
-import type { Monitor } from './monitor.ts';
+import type { CheckDefinition } from '../check-definitions/check.ts';
+
+/** The part of a monitor that decides what it shows. */
+export interface Exposing {
+  readonly check: CheckDefinition;
+  readonly publicFields?: readonly string[];
+}
 
 export interface ShownValue {
   /** The names that lead to it, such as `['http', 'headers', 'accept']`. */
@@ -26,10 +32,7 @@ const TEXTS: ReadonlySet<string> = new Set(['url', 'body', 'send', 'text']);
  * The names of values that look like secrets, are not marked public, and stand in the definition in clear: in a monitor
  * that an earlier release stored, or in a place that cannot hold a secret.
  */
-export function exposedSecrets({
-  check,
-  publicFields = [],
-}: Pick<Monitor, 'check' | 'publicFields'>): string[] {
+export function exposedSecrets({ check, publicFields = [] }: Exposing): string[] {
   // Not from its description: the console's first load has this function, and the descriptions would add 45 kB.
   const isJourney = 'journey' in check;
   const names = shownValues(check).flatMap(({ path, value }) => {

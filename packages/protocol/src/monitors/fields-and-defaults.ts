@@ -22,6 +22,7 @@ import { WarningsInput, writtenWarnings } from './warnings.ts';
 import { writtenAssertion } from '../check-definitions/written-fields.ts';
 import { writtenLevel } from '../resources/written-slo.ts';
 import { DurationInput } from '../parsing/bad-field.ts';
+import { StrictInput, writeChoices } from './judgements.ts';
 
 export interface MonitorField {
   readonly schema: TSchema;
@@ -319,6 +320,14 @@ export const MONITOR_FIELDS = {
     only: 'probed',
     written: ({ publicFields }: Monitor): unknown => publicFields,
     meaning: 'names of values that look like [secrets](#secrets), and are none',
+  },
+  strict: {
+    schema: StrictInput,
+    role: 'probe',
+    inherited: true,
+    written: ({ lenient }: Monitor): unknown => lenient && writeChoices(lenient, false),
+    meaning: 'turns [stricter judgements](upgrades.md#stricter-judgements) on or off',
+    defaultText: 'on if it is new; else as stored',
   },
   evidence: {
     schema: EvidenceInput,

@@ -12,6 +12,7 @@ import { Dependency } from '../selectors/selector.ts';
 import { ServiceLevel } from '../resources/service-level.ts';
 import { TrafficAssertion } from '../assertions/traffic-assertion.ts';
 import { WarningSettings } from './warnings.ts';
+import { Lenient } from './judgements.ts';
 
 /** One revision of a monitor, with all defaults filled in. */
 export const Monitor = Strict({
@@ -52,6 +53,8 @@ export const Monitor = Strict({
   pingMethod: Type.Optional(Type.Literal('POST')),
   /** Headers, parameters and fields that are no secrets, although they look so; absent: none. */
   publicFields: Type.Optional(PublicFields),
+  /** The stricter judgements that are off; absent: none. */
+  lenient: Type.Optional(Lenient),
   /** Monitors without which this one cannot work; absent: none. */
   dependsOn: Type.Optional(
     Type.Array(Dependency, { minItems: 1, maxItems: 32, uniqueItems: true }),

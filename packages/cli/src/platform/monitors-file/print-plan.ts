@@ -2,6 +2,7 @@
 import {
   RESOURCE_KINDS,
   type FieldChange,
+  type Offer,
   type PlanInput,
   type PlanResult,
   type Published,
@@ -54,8 +55,25 @@ export function renderChanges(result: PlanResult, paint: Paint): string {
     renderSection(title, changes, result.owner, paint),
   );
   const published = (result.published ?? []).map((one) => paint('yellow', describePublished(one)));
-  return [...sections, ...published].join('\n\n');
+  return [...sections, ...published, ...describeOffers(result.offers)].join('\n\n');
 }
+
+function describeOffers(offers: readonly Offer[] = []): string[] {
+  const [first] = offers;
+  if (first === undefined) return [];
+  const lines = [
+    'New monitors are judged more strictly. These keep their verdicts until you decide:',
+    ...offers.flatMap((offer) => [
+      `  ${offer.judgement}: ${offer.meaning}`,
+      `    Off for ${nameMonitors(offer)}.`,
+    ]),
+    `Write "strict: { ${first.judgement}: true }" (or false) in a monitor or in defaults; "strict: true" turns on all.`,
+  ];
+  return [lines.map((line) => printable(line)).join('\n')];
+}
+
+const nameMonitors = ({ count, monitors }: Pick<Offer, 'count' | 'monitors'>): string =>
+  monitors.join(', ') + (count > monitors.length ? ` and ${count - monitors.length} more` : '');
 
 const AUDIENCES: Readonly<Record<Published['access'], string>> = {
   public: 'Goes public',
@@ -71,9 +89,8 @@ function describePublished({
   count,
   monitors,
 }: Published): string {
-  const more = count > monitors.length ? ` and ${count - monitors.length} more` : '';
   return [
-    `${AUDIENCES[access]} on the status page ${page}: ${monitors.join(', ')}${more}.`,
+    `${AUDIENCES[access]} on the status page ${page}: ${nameMonitors({ count, monitors })}.`,
     ...(notifies ? ['Its subscribers are notified of outages.'] : []),
     ...(evidence ? ['Its evidence shows the addresses that are checked.'] : []),
   ].join(' ');

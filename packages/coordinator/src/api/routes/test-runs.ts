@@ -107,7 +107,7 @@ async function prepare(
   // As in rounds: if no region supports the check, all get a job and report that.
   const members = able.length > 0 ? able : named;
   // A drained region can be named explicitly, to test whether it works again.
-  const unaware = roster.unaware(check);
+  const unaware = roster.unaware(prepared.definition);
   const asked = members.filter(
     ({ region }) =>
       !unaware.has(region) &&

@@ -17,6 +17,7 @@ import {
   type LastResortOrders,
   type LastResortReport,
   fnv1a,
+  type Monitor,
 } from '@trustmonitor/protocol';
 import type { Credentials } from './credentials.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
@@ -224,8 +225,8 @@ export class AgentRoster {
    * Regions with an agent too old for this check. It would drop or misjudge such jobs, and the
    * broker may give it any of the region's jobs.
    */
-  unaware(check: CheckDefinition): ReadonlySet<string> {
-    return this.#lacking(abilitiesFor(check));
+  unaware(monitor: Monitor): ReadonlySet<string> {
+    return this.#lacking(abilitiesFor(monitor.check, monitor));
   }
 
   /** Whether all of a region's agents take `Job.warn`. */

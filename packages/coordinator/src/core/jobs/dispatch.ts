@@ -76,7 +76,7 @@ export function buildJobs(
     scheduled.state.round !== null &&
     (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
-  const { warn } = scheduled.definition;
+  const { warn, lenient } = scheduled.definition;
   return effect.regions.map((region) => ({
     v: 1,
     network,
@@ -94,6 +94,7 @@ export function buildJobs(
     check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
     secrets: scheduled.secrets,
     ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
+    ...(lenient && { lenient }),
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),
     ...(tracePath ? { tracePath } : {}),

@@ -12,7 +12,7 @@ export interface Exclusions {
   /** Regions whose agents report that they cannot run this check. They are not members. */
   unable?(check: CheckDefinition): ReadonlySet<string>;
   /** Regions whose agents are too old for this check. They are not members and get no jobs. */
-  unaware?(check: CheckDefinition): ReadonlySet<string>;
+  unaware?(monitor: Monitor): ReadonlySet<string>;
   /** Whether this is a probation round, which decides nothing. */
   isProbation(round: Uuid7): boolean;
 }
@@ -28,7 +28,7 @@ export function chooseRegions(
   enrolled: readonly Member[],
   exclusions: Exclusions,
 ): { members: Member[]; quarantined: string[]; drained: string[] } {
-  const unaware = exclusions.unaware?.(monitor.check) ?? [];
+  const unaware = exclusions.unaware?.(monitor) ?? [];
   const unable = new Set([...(exclusions.unable?.(monitor.check) ?? []), ...unaware]);
   return {
     members: ableAmong(listMembers(monitor, enrolled), unable),

@@ -10,6 +10,7 @@ import {
   type LiveEvent,
   type Member,
   type Uuid7,
+  type Monitor,
 } from '@trustmonitor/protocol';
 import type { Bus } from '@trustmonitor/bus';
 import { dispatch, type Sender } from '../../core/jobs/dispatch.ts';
@@ -102,8 +103,8 @@ export class QuarantineManager {
   }
 
   /** Regions with agents too old for this check type. */
-  unaware(check: CheckDefinition): ReadonlySet<string> {
-    return this.#deps.roster.unaware(check);
+  unaware(monitor: Monitor): ReadonlySet<string> {
+    return this.#deps.roster.unaware(monitor);
   }
 
   /** Probation rounds belong to no monitor's state, and their votes do not count. */

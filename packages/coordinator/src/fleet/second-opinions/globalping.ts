@@ -47,6 +47,7 @@ export class Globalping extends Place<GlobalpingDeps> {
     const { RELAYED_PROBES, askGlobalping } = await import('@trustmonitor/probes/borrowed');
     const attempts = await askGlobalping(scheduled.definition.check, own, {
       guard: await this.parts.guard(),
+      lenient: scheduled.definition.lenient,
       measure: async (request) => {
         // A redirect that is not followed wastes the tests before it.
         const isUrgent = isFirstLook || typeof request.locations === 'string';

@@ -10,7 +10,9 @@ import {
   type Selectable,
   type StatusPage,
   type FieldError,
+  type Monitor,
   type MonitorChange,
+  type Offer,
   type PlanInput,
   type PlanResult,
   type ResourceChange,
@@ -23,6 +25,7 @@ import { WINDOWS } from '../../history/maintenance/resource.ts';
 import { withStableIds } from '../../history/maintenance/stable-ids.ts';
 import type { Change } from '../../history/maintenance/windows.ts';
 import { withEarlierIds } from '../monitors/earlier-ids.ts';
+import { listOffers, withKeptJudgements } from '../monitors/kept-judgements.ts';
 import type { Writer } from '../monitors/monitors.ts';
 import { MONITORS } from '../monitors/resource.ts';
 import {
@@ -72,6 +75,7 @@ export function scopesToApply(body: PlanInput): Scope[] {
 
 export class Plan {
   #run: Run;
+  #offers: Offer[] = [];
   readonly #sections: readonly Section<By>[];
 
   private constructor(run: Run) {
@@ -87,7 +91,8 @@ export class Plan {
     parts: Omit<Run, 'body' | 'owner' | 'channels'>,
     onChecked = ignore,
   ): Promise<Plan> {
-    const named = { body: await withEarlierIds(db, written), owner: ownerOf(written) };
+    const body = await withKeptJudgements(db, await withEarlierIds(db, written));
+    const named = { body, owner: ownerOf(written) };
     const asked = { ...named, body: await withStableIds(db, named, parts.nowMs) };
     const run = { ...parts, ...asked, channels: await channelsAfter(db, asked) };
     const plan = new Plan(run);
@@ -101,6 +106,7 @@ export class Plan {
     for (const section of plan.#sections) await section.requireWithin(db, plan.#run);
     requireNoFaults(faults);
     for (const section of plan.#sections) section.requireOwn();
+    plan.#offers = listOffers(written, plan.#monitorsAfter([]) as Monitor[]);
     return plan;
   }
 
@@ -179,6 +185,7 @@ export class Plan {
       ...(body.slos === undefined ? {} : { slos }),
       ...(resources.length === 0 ? {} : { resources }),
       ...(published.length === 0 ? {} : { published }),
+      ...(this.#offers.length === 0 ? {} : { offers: this.#offers }),
     };
   }
 }

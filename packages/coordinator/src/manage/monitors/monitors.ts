@@ -15,6 +15,10 @@ import {
   type Monitor,
   type MonitorDefaults,
   type MonitorInput,
+  JUDGEMENT_NAMES,
+  checkKindOf,
+  isStrictAbout,
+  writeChoices,
 } from '@trustmonitor/protocol';
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import { isDeepStrictEqual } from 'node:util';
@@ -69,6 +73,7 @@ export function prepareCheck(
 ): PreparedMonitor {
   const { monitor, secrets } = validateMonitor(input, defaults);
   requirePushKey(monitor, enrolled);
+  requireDirectHttp2(monitor);
   requireExpectable(monitor.check, Date.now());
   requireReachableQuorum(monitor, enrolled);
   return { definition: monitor, secrets };
@@ -102,6 +107,22 @@ function requirePushKey({ check }: Monitor, enrolled: readonly Member[]): void {
   );
 }
 
+/** Proxies take plain requests only in HTTP/1.1. A file alone does not say whether the monitor insists on 2. */
+function requireDirectHttp2(monitor: Monitor): void {
+  const requests = checkKindOf(monitor.check).requestsOf?.(monitor.check) ?? [];
+  const i = requests.findIndex(
+    ({ url, http }) =>
+      http.version === '2' && http.proxy !== undefined && url.startsWith('http://'),
+  );
+  if (i < 0 || !isStrictAbout(monitor, 'plainHttp2')) return;
+  const where = requests[i]?.name === undefined ? '/http/version' : `/steps/${i}/request/version`;
+  throw new TrustMonitorError(
+    'input.invalid',
+    `${where} cannot be 2 for an http:// URL behind a proxy: use https://, or leave out \`version\``,
+    { where },
+  );
+}
+
 function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): void {
   const members = listMembers(monitor, enrolled);
   if (members.length === 0) {
@@ -118,7 +139,7 @@ function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): 
   requiredVotes(monitor.policy.quorum, countGroups(members));
 }
 
-const IMPLIED = { maxRedirects: DEFAULT_MAX_REDIRECTS };
+const IMPLIED = { maxRedirects: DEFAULT_MAX_REDIRECTS, ...writeChoices(JUDGEMENT_NAMES, true) };
 
 /** Secrets are compared in their sealed form. */
 export const viewOf = ({ definition, sealedSecrets }: StoredMonitor): View<Monitor> => ({

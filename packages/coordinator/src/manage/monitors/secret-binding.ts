@@ -7,6 +7,8 @@ const HARMLESS_FIELDS: readonly (keyof Monitor)[] = [
   ...(['id', 'name', 'group', 'labels', 'enabled', 'intervalMs', 'mode', 'regions'] as const),
   ...(['policy', 'alerts', 'pingMethod', 'publicFields', 'dependsOn', 'runbook'] as const),
   ...(['slo', 'warnings', 'anomalies', 'traffic'] as const),
+  // No judgement sends a stored secret anywhere else.
+  'lenient',
 ];
 
 /** Times, most of which follow the interval, and the names of steps. `*` stands for a position in a list. */

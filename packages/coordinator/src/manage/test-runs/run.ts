@@ -130,7 +130,7 @@ export class CheckRun {
 
   #jobs(): Job[] {
     const { id, definition, asked, secrets } = this.#check;
-    const { warn } = definition;
+    const { warn, lenient } = definition;
     return asked.map(({ region }) => ({
       v: 1,
       network: this.#deps.keyRings.ring.network,
@@ -144,6 +144,7 @@ export class CheckRun {
       check: { digest: this.#digest, definition: definition.check },
       secrets,
       ...(warn !== undefined && this.#deps.roster.takesWarn(region) ? { warn } : {}),
+      ...(lenient && { lenient }),
       resultFormat: RESULT_FORMAT,
     }));
   }

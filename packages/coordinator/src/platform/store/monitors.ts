@@ -4,6 +4,7 @@ import type { MonitorState } from '@trustmonitor/quorum';
 import { lock, lockById, shareLock } from './advisory-locks.ts';
 import { OPEN_ANOMALIES, type ShownAnomaly } from './anomalies.ts';
 import type { Queryable } from './database.ts';
+import { readDefinition, type DefinitionRow } from './revisions.ts';
 
 export interface StoredMonitor {
   readonly definition: Monitor;
@@ -29,8 +30,7 @@ export interface StoredMonitor {
   readonly owner: OwnerName | null;
 }
 
-interface Row {
-  definition: Monitor;
+interface Row extends DefinitionRow {
   revision: number;
   shard: number;
   check_digest: string;
@@ -56,7 +56,7 @@ export const SHOWN_VERDICT = `(case when ${IS_WAITING} then null else s.verdict 
 
 const SELECT = `
   select r.definition, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
-         r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
+         r.judgements, r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
          f.flapping_since, m.created_at, m.updated_at, m.owner,
          ${IS_WAITING} is true as is_waiting,
          ${OPEN_ANOMALIES}
@@ -69,7 +69,7 @@ const SELECT = `
 
 function toStored(row: Row): StoredMonitor {
   return {
-    definition: row.definition,
+    definition: readDefinition(row),
     revision: row.revision,
     shard: row.shard,
     checkDigest: row.check_digest,

@@ -1,5 +1,11 @@
 /** The immutable revisions of monitors. */
-import { shardOfMonitor, type Monitor } from '@trustmonitor/protocol';
+import {
+  shardOfMonitor,
+  type Monitor,
+  JUDGEMENT_NAMES,
+  isStrictAbout,
+  withLenience,
+} from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 import { selectShardCount } from './shards.ts';
 
@@ -9,6 +15,20 @@ export interface NewRevision {
   readonly checkDigest: string;
   readonly sealedSecrets: Readonly<Record<string, string>>;
 }
+
+/** Two columns of `monitor_revision`. */
+export interface DefinitionRow {
+  readonly definition: Monitor;
+  /** Those that are on. They stand apart, because the previous release must be able to read and write the definition. */
+  readonly judgements: readonly string[];
+}
+
+/** A judgement that the revision's writer did not know is off. */
+export const readDefinition = ({ definition, judgements }: DefinitionRow): Monitor =>
+  withLenience(
+    definition,
+    JUDGEMENT_NAMES.filter((name) => !judgements.includes(name)),
+  );
 
 /** Writes at most one revision per monitor and makes it current. Restores deleted monitors. */
 export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]): Promise<void> {
@@ -25,16 +45,20 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
     [ids, revisions, all.map(({ definition }) => shardOfMonitor(definition, shards))],
   );
   await tx.query(
-    `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets)
-     select id, revision, definition::jsonb, decode(digest, 'hex'), secrets::jsonb
-       from unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[])
-            as r (id, revision, definition, digest, secrets)`,
+    `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets, judgements)
+     select id, revision, definition::jsonb - 'lenient', decode(digest, 'hex'), secrets::jsonb,
+            string_to_array(judgements, ',')
+       from unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[])
+            as r (id, revision, definition, digest, secrets, judgements)`,
     [
       ids,
       revisions,
       all.map(({ definition }) => JSON.stringify(definition)),
       all.map(({ checkDigest }) => checkDigest),
       all.map(({ sealedSecrets }) => JSON.stringify(sealedSecrets)),
+      all.map(({ definition }) =>
+        JUDGEMENT_NAMES.filter((name) => isStrictAbout(definition, name)).join(),
+      ),
     ],
   );
 }
@@ -53,20 +77,17 @@ export async function selectRevisionPage(
   before: number | null,
   limit: number,
 ): Promise<StoredRevision[]> {
-  const { rows } = await db.query<{
-    revision: number;
-    definition: Monitor;
-    check_digest: string;
-    created_at: Date;
-  }>(
-    `select revision, definition, encode(check_digest, 'hex') as check_digest, created_at
+  const { rows } = await db.query<
+    DefinitionRow & { revision: number; check_digest: string; created_at: Date }
+  >(
+    `select revision, definition, judgements, encode(check_digest, 'hex') as check_digest, created_at
        from monitor_revision
       where monitor = $1 and ($2::int is null or revision < $2) order by revision desc limit $3`,
     [monitor, before, limit],
   );
   return rows.map((row) => ({
     revision: row.revision,
-    definition: row.definition,
+    definition: readDefinition(row),
     checkDigest: row.check_digest,
     createdAt: row.created_at,
   }));
@@ -78,9 +99,20 @@ export async function selectRevision(
   monitor: string,
   revision: number,
 ): Promise<Monitor | null> {
-  const { rows } = await db.query<{ definition: Monitor }>(
-    'select definition from monitor_revision where monitor = $1 and revision = $2',
+  const { rows } = await db.query<DefinitionRow>(
+    'select definition, judgements from monitor_revision where monitor = $1 and revision = $2',
     [monitor, revision],
   );
-  return rows[0]?.definition ?? null;
+  return rows.map(readDefinition)[0] ?? null;
+}
+
+/** The current definitions of those of the monitors that may have a judgement off. */
+export async function selectLenient(db: Queryable, ids: readonly string[]): Promise<Monitor[]> {
+  const { rows } = await db.query<DefinitionRow>(
+    `select r.definition, r.judgements
+       from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any ($1) and m.deleted_at is null and not r.judgements @> $2::text[]`,
+    [ids, JUDGEMENT_NAMES],
+  );
+  return rows.map(readDefinition);
 }

@@ -12,7 +12,10 @@ const { url } = await createTestDatabase();
 test('the saved days of an SLA can be reported after the upgrade', async () => {
   const database = await openDatabase({ url });
   onTestFinished(() => database.close());
-  const earlier = (await migrationFiles()).filter((name) => name < '0077');
+  // `insertMonitor` needs the later one.
+  const earlier = (await migrationFiles()).filter(
+    (name) => name < '0077' || name.startsWith('0137'),
+  );
   await database.transaction((tx) => applyMigrations(tx, earlier));
   await insertMonitor(database, 'shop');
   const fromMs = Date.UTC(2025, 2, 30);

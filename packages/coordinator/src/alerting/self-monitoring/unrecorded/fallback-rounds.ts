@@ -126,7 +126,7 @@ export class FallbackRounds {
     const { keyRings, roster, drains, loop } = this.#deps;
     const { definition } = spare.scheduled;
     const { check } = definition;
-    const unable = new Set([...roster.unable(check), ...roster.unaware(check)]);
+    const unable = new Set([...roster.unable(check), ...roster.unaware(definition)]);
     const members = listMembers(definition, keyRings.members).filter((m) => !unable.has(m.region));
     const out = members
       .map(({ region }) => region)

@@ -28,6 +28,7 @@ import {
   type Precondition,
 } from '../../../manage/monitors/change.ts';
 import type { PreparedMonitor } from '../../../manage/monitors/monitor-secrets.ts';
+import { keepJudgements } from '../../../manage/monitors/kept-judgements.ts';
 import { prepareMonitor } from '../../../manage/monitors/monitors.ts';
 import { countMonitors, selectMonitorPlaces } from '../../../platform/store/monitor-lists.ts';
 import {
@@ -162,7 +163,8 @@ function writeRoutes(api: Endpoints, context: ApiContext): void {
     preValidation: acceptEitherForm(Monitor, writtenMonitor, load),
     handler: async (request, reply) => {
       const [{ id }, { body, headers }] = [request.params, request];
-      const prepared = prepareMonitor({ ...body, id }, {}, keyRings.members);
+      const input = keepJudgements({ ...body, id }, await load(id));
+      const prepared = prepareMonitor(input, {}, keyRings.members);
       requireSameId(body.id, id, FIXED_ID);
       await replaceMonitor(context, prepared, editorOf(request), asHeadersSay(headers, id));
       return sendMonitor(reply, await requireMonitor(database, id), context);

@@ -60,7 +60,7 @@ export function showMonitor(
 ): MonitorResource {
   const { definition } = stored;
   const members = listMembers(definition, keyRings.members);
-  const unaware = roster.unaware(definition.check);
+  const unaware = roster.unaware(definition);
   const lacking = new Set([...roster.unable(definition.check), ...unaware]);
   const able = members.filter(({ region }) => !lacking.has(region));
   const inside = able.filter(({ region }) => !stored.state?.outside?.regions.includes(region));

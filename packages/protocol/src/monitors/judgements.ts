@@ -1,0 +1,112 @@
+/**
+ * Judgements that a release added, and that an owner could dispute. Each is on for a new monitor, and off for one that
+ * was stored before, until `strict` says otherwise. A revision stores those that are on, so a new row here needs no
+ * migration. They are no part of the signed check, which released agents and verifiers must go on reading.
+ */
+import Type, { type Static } from 'typebox';
+import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
+import { mayMeanFive } from '../check-definitions/redirect-limit.ts';
+import { Strict } from '../schema.ts';
+import { mapValues } from '../values/objects.ts';
+import { exposedSecrets, type Exposing } from './exposed-secrets.ts';
+
+interface Judgement {
+  readonly since: string;
+  /** Sentences for the offers of `plan` and the console, and for the docs. */
+  readonly on: string;
+  readonly off: string;
+  /** Whether it could change the verdict of this monitor, which has it off. For any other monitor it is on. */
+  readonly concerns: (monitor: Exposing) => boolean;
+}
+
+const listRequests = (check: CheckDefinition) => checkKindOf(check).requestsOf?.(check) ?? [];
+
+const speaksHttp = ({ check }: Exposing): boolean =>
+  listRequests(check).length > 0 || 'websocket' in check || 'grpc' in check;
+
+export const JUDGEMENTS = {
+  wholeBody: {
+    since: '0.3.0',
+    on: 'A body that does not end in time is down, unless it is a stream.',
+    off: 'It is up, unless it has a declared length or an assertion reads it.',
+    concerns: ({ check }) => listRequests(check).length > 0,
+  },
+  plainHttp2: {
+    since: '0.3.0',
+    on: 'HTTP version 2 is required without TLS too.',
+    off: 'Without TLS the check speaks HTTP/1.1.',
+    concerns: ({ check }) => listRequests(check).some(({ http }) => http.version === '2'),
+  },
+  redirectLimit: {
+    since: '0.3.0',
+    on: 'A limit of 5 redirects means five.',
+    off: 'It means the default of 20.',
+    concerns: ({ check }) =>
+      listRequests(check).some(({ http }) => mayMeanFive({ http, retries: check.retries })),
+  },
+  secretDetection: {
+    since: '0.3.0',
+    on: 'Values that look like secrets are kept out of evidence, and do not follow a redirect to another host.',
+    off: 'Only marked values and well-known credentials are secrets.',
+    concerns: (monitor) =>
+      listRequests(monitor.check).length > 0 && exposedSecrets(monitor).length > 0,
+  },
+  rateLimit: {
+    since: '0.3.0',
+    on: 'HTTP 429 raises a warning, and is not down.',
+    off: 'The assertions judge it like any status.',
+    concerns: speaksHttp,
+  },
+  botChallenge: {
+    since: '0.3.0',
+    on: 'A bot challenge raises a warning, and is neither up nor down.',
+    off: 'The assertions judge it like any response.',
+    concerns: speaksHttp,
+  },
+} as const satisfies Readonly<Record<string, Judgement>>;
+
+export type JudgementName = keyof typeof JUDGEMENTS;
+export const JUDGEMENT_NAMES = Object.keys(JUDGEMENTS) as readonly JudgementName[];
+
+/** The judgements that are off. Any name passes, because a later release has more. */
+export const Lenient = Type.Array(Type.String({ maxLength: 64 }), { minItems: 1, maxItems: 256 });
+
+/** A monitor, a job, or the context of a probe. */
+export interface Judged {
+  readonly lenient?: readonly string[] | undefined;
+}
+
+export const isStrictAbout = ({ lenient }: Judged, name: JudgementName): boolean =>
+  lenient?.includes(name) !== true;
+
+const Choices = Strict(
+  mapValues(JUDGEMENTS, ({ on }) => Type.Optional(Type.Boolean({ description: on }))),
+);
+
+export const StrictInput = Type.Union([Type.Literal(true), Choices], {
+  description:
+    'Turns stricter judgements on or off by name. `true` turns on all, also future ones.',
+});
+export type StrictInput = true | Static<typeof Choices>;
+
+/** By the first of the settings that says anything about it. */
+export function findChoice(
+  name: string,
+  ...settings: readonly (StrictInput | undefined)[]
+): boolean | undefined {
+  return settings
+    .map((strict) => strict === true || strict?.[name])
+    .find((choice) => choice !== undefined);
+}
+
+export const writeChoices = (names: readonly string[], isOn: boolean): Record<string, boolean> =>
+  Object.fromEntries(names.map((name) => [name, isOn]));
+
+/** Lists those of the judgements in `off` that concern the monitor as its `lenient`. */
+export function withLenience<M extends Exposing>(
+  monitor: M,
+  off: readonly JudgementName[],
+): M & { lenient?: string[] } {
+  const lenient = off.filter((name) => JUDGEMENTS[name].concerns(monitor));
+  return lenient.length === 0 ? monitor : { ...monitor, lenient };
+}
