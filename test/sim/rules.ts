@@ -26,6 +26,8 @@ export interface Rules {
   readonly givesWholeTimeout: boolean;
   /** A time without watching is notified when it ends. */
   readonly reportsGaps: boolean;
+  /** A flapping monitor's state is notified once it stands. */
+  readonly restatesFlapping: boolean;
 }
 
 export const ALL_RULES: Rules = {
@@ -42,4 +44,5 @@ export const ALL_RULES: Rules = {
   leavesOutQuarantined: true,
   givesWholeTimeout: true,
   reportsGaps: true,
+  restatesFlapping: true,
 };

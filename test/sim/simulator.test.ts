@@ -76,6 +76,16 @@ test('an outage while the broker is down is covered by the message about the gap
   expect(breachOf(runPlan(plan, 1, { ...ALL_RULES, reportsGaps: false }))).toContain('I11');
 });
 
+test('the last message about a flapping monitor is true', () => {
+  const healthy = SCENARIOS.healthy(1);
+  const spells = times(3, (i): Spell => {
+    return { kind: 'down', from: 30_000 + i * 140_000, to: 100_000 + i * 140_000, regions: null };
+  });
+  const plan = { ...healthy, monitors: [{ ...healthy.monitors[0]!, spells }], durationMs: 480_000 };
+  expect(breachOf(runPlan(plan, 1))).toBeNull();
+  expect(breachOf(runPlan(plan, 1, { ...ALL_RULES, restatesFlapping: false }))).toContain('I12');
+});
+
 test('the same seed gives the same log', () => {
   const count = isLongRun ? 100 : 3;
   const [first, again] = [1, 2].map(() => seeds(20, count).map((seed) => shortRun(seed).hash));

@@ -5,6 +5,7 @@ import type { StoredMonitor } from '../../packages/coordinator/src/platform/stor
 import { Detection } from './check/detection.ts';
 import { Heard } from './check/heard.ts';
 import { Invariants } from './check/invariants.ts';
+import { LastWord } from './check/last-word.ts';
 import { SETTLED_MS, requireSteady } from './check/steady.ts';
 import { Rng } from './kernel/rng.ts';
 import { EPOCH_MS, Simulation, type Party } from './kernel/simulation.ts';
@@ -48,6 +49,7 @@ export class World {
   readonly invariants: Invariants;
   readonly detection: Detection;
   readonly heard: Heard;
+  readonly lastWord: LastWord;
   readonly members: readonly Member[];
   /** Which region was put into quarantine, or let out of it, in order: `r0 out: flagged`. */
   readonly moves: string[] = [];
@@ -71,6 +73,7 @@ export class World {
     this.invariants = new Invariants(this.sim, this.store, this.notary, holders);
     this.detection = new Detection(plan.isHealthy);
     this.heard = new Heard(rules.reportsGaps);
+    this.lastWord = new LastWord(CHANNELS, rules.restatesFlapping);
     this.agents = this.regions.flatMap(({ name }) =>
       times(plan.agentsPerRegion, (i) => new Agent(`a-${name}-${i}`, name, agentPorts(this))),
     );
@@ -112,6 +115,7 @@ export class World {
   /** Runs to the end. Throws a `Breach` at the first event that breaks an invariant. */
   run(): void {
     this.sim.run(EPOCH_MS + this.plan.durationMs, () => this.invariants.check());
+    this.lastWord.require();
     if (!this.plan.endsSteady) return;
     requireSteady(this);
     this.heard.require(this);
@@ -129,6 +133,7 @@ export class World {
 
   #committed(committed: Committed): void {
     this.invariants.committed(committed);
+    this.lastWord.committed(committed, this.sim.now);
     this.heard.committed(committed, this.sim.now);
     for (const { scheduled, effect } of committed.incidents) {
       const { id } = scheduled.definition;

@@ -47,7 +47,7 @@ export {
   type BurnStep,
 } from './slo/alert.ts';
 export { budgetOf, type Budget } from './slo/budget.ts';
-export { BURN_PAIRS, BURN_WINDOWS_MS, type BurnPairName } from './slo/burn.ts';
+export { BURN_PAIRS, BURN_WINDOWS_MS, type BurnPair, type BurnPairName } from './slo/burn.ts';
 export {
   spendingOf,
   type BadSlice,

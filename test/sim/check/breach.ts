@@ -11,6 +11,7 @@ export const INVARIANTS = {
   I9: 'a region that was known to be in quarantine is not counted',
   I10: 'only the owner of its shard decides for a monitor, which is still checked at the end',
   I11: 'a channel hears of every long outage, or that we were not watching',
+  I12: 'two minutes after a monitor has settled, each channel’s last message agrees with its state',
   detection:
     'an outage of a healthy network is found within interval + timeout + confirm.after + 3 s',
 } as const;

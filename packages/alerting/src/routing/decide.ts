@@ -30,7 +30,7 @@ function decideFirst(
   const held =
     acknowledgedHold(alert) ??
     escalationHold(alert, track, around.atMs) ??
-    holdOf(alert, track, hold ?? flappingHold(alert, 'opened', around), around);
+    holdOf(alert, track, hold ?? flappingHold(alert, track, around), around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
   const notified = { told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
@@ -51,7 +51,7 @@ function decideFollowUp(
   const isNews = track.told === null || track.told < alert.newest;
   const isDue = alert.acknowledged === null && around.atMs >= (reminderAt(track) ?? Infinity);
   // A reminder carries the news, so a verdict that keeps changing cannot put it off.
-  const flapping = isNews && !isDue ? flappingHold(alert, 'updated', around) : null;
+  const flapping = isNews && !isDue ? flappingHold(alert, track, around) : null;
   const held = isNews || isDue ? holdOf(alert, track, hold ?? flapping, around) : null;
   if (held === null && isNews) steps.push('updated');
   else if (held === null && isDue) steps.push('reminder');

@@ -10,17 +10,22 @@
  *
  * A calm monitor is reported at once. The change that makes it flap is notified at once, as a separate
  * flapping alert. After that, incidents are still recorded, but notified only once they have been open
- * for LASTS_AFTER, and a new verdict once it has stood that long. Nothing else is held, so flapping delays
- * a lasting outage by LASTS_AFTER at most, and never its reminders or its recovery.
+ * for LASTS_AFTER. So flapping delays a lasting outage by that much at most, and never its reminders or
+ * its recovery.
+ *
+ * The last message stays true: once a state has stood for STANDS_AFTER, each channel that last heard of
+ * another one gets an update, of the incident if it knows that, or else of the flapping alert.
  */
-import { HOUR_MS } from '@trustmonitor/protocol';
+import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
 import type { AlertFacts, MonitorMemory } from './types.ts';
 
 const TURNS = 5;
 const VERDICT_CHANGES = 4;
 const CALM_AFTER_MS = 1_800_000;
 export const LASTS_AFTER_MS = 300_000;
-/** Longer than any dependent needs to recover. */
+/** With grouping and delivery, within two minutes. */
+export const STANDS_AFTER_MS = 90_000;
+/** Longer than any dependent needs to recover, and than any symptom looks back. */
 const RECOVERED_FOR_MS = 24 * HOUR_MS;
 
 export const CALM: MonitorMemory = {
@@ -56,14 +61,14 @@ export function noteChange(
 
 /** Applies elapsed time. Null once the memory can be dropped. */
 export function calmDown(memory: MonitorMemory, atMs: number): MonitorMemory | null {
-  const { changes, flappingSinceMs, recoveredAtMs } = memory;
+  const { changes, flappingSinceMs, recoveredAtMs, incidentEndedAtMs } = memory;
   if (flappingSinceMs !== null) {
     const isOver = atMs >= (calmAt(memory) ?? Infinity);
-    return isOver ? { ...memory, flappingSinceMs: null, changes: [] } : memory;
+    return isOver ? { ...memory, flappingSinceMs: null, changes: [], lastWords: [] } : memory;
   }
   const isForgotten =
     changes.every((change) => atMs - change.atMs >= HOUR_MS) &&
-    (recoveredAtMs === null || atMs - recoveredAtMs >= RECOVERED_FOR_MS);
+    [recoveredAtMs, incidentEndedAtMs].every((ms) => atMs - (ms ?? -Infinity) >= RECOVERED_FOR_MS);
   return isForgotten ? null : memory;
 }
 
@@ -84,13 +89,22 @@ export function calmAt(memory: MonitorMemory): number | null {
   return changedAtMs === null ? null : changedAtMs + CALM_AFTER_MS;
 }
 
-/** When the latest change has lasted; null if the monitor is not flapping. */
-export function lastsAt(memory: MonitorMemory): number | null {
+/** When the latest change stands; null if the monitor is not flapping. */
+export function standsAt(memory: MonitorMemory): number | null {
   const changedAtMs = lastChangeAt(memory);
-  return changedAtMs === null ? null : changedAtMs + LASTS_AFTER_MS;
+  return changedAtMs === null ? null : changedAtMs + STANDS_AFTER_MS;
 }
 
 /** When a flapping monitor last changed. */
 function lastChangeAt({ changes, flappingSinceMs }: MonitorMemory): number | null {
   return flappingSinceMs === null ? null : (changes.at(-1)?.atMs ?? flappingSinceMs);
+}
+
+export function findLastWord({ lastWords }: MonitorMemory, channel: string): Verdict | undefined {
+  return lastWords?.find((one) => one.channel === channel)?.verdict;
+}
+
+export function noteLastWord(memory: MonitorMemory, channel: string, verdict: Verdict): MonitorMemory {
+  const others = memory.lastWords?.filter((one) => one.channel !== channel) ?? [];
+  return { ...memory, lastWords: [...others, { channel, verdict }] };
 }

@@ -3,7 +3,7 @@ import { isSelected } from '@trustmonitor/protocol';
 import { LIVES, type Life } from '../life/life.ts';
 import { isWorse } from '../severity.ts';
 import type { Causes, Dependent } from './causes.ts';
-import { LASTS_AFTER_MS, lastsAt } from './flapping.ts';
+import { LASTS_AFTER_MS, STANDS_AFTER_MS, findLastWord, standsAt } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
 import type { AlertFacts, AlertState, Hold, MonitorMemory, RoutingConfig, Track } from './types.ts';
 
@@ -15,6 +15,8 @@ export interface HoldContext {
   readonly atMs: number;
   readonly config: RoutingConfig;
   readonly causes: Causes;
+  /** The open incidents, by monitor. */
+  readonly incidents: ReadonlyMap<string, AlertFacts>;
   readonly memoryOf: (monitor: string) => MonitorMemory | undefined;
 }
 
@@ -107,16 +109,18 @@ function regionOut({ verdict, regionsDown }: AlertFacts, { config }: HoldContext
   return { kind: 'region', why: `only ${why.join('; ')}`, by, untilMs: null };
 }
 
-/** While its monitor flaps, holds an incident until it has lasted, and an update until that has. */
+/** While its monitor flaps, holds an incident until it has lasted, and an update until it stands. */
 export function flappingHold(
   { facts: { kind, monitor }, openedAtMs }: AlertState,
-  step: 'opened' | 'updated',
+  { channel, knows }: Track,
   around: HoldContext,
 ): Hold | null {
   const memory = monitor === null || kind !== 'incident' ? undefined : around.memoryOf(monitor.id);
-  const stableAtMs = memory === undefined ? null : lastsAt(memory);
-  if (stableAtMs === null) return null;
-  const untilMs = step === 'opened' ? openedAtMs + LASTS_AFTER_MS : stableAtMs;
+  const standsAtMs = memory === undefined ? null : standsAt(memory);
+  if (memory === undefined || standsAtMs === null) return null;
+  // Only the flapping alert's channels learn of the state in the meantime.
+  const waitMs = findLastWord(memory, channel) === undefined ? STANDS_AFTER_MS : LASTS_AFTER_MS;
+  const untilMs = knows === 'nothing' ? openedAtMs + waitMs : standsAtMs;
   return around.atMs < untilMs
     ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs }
     : null;

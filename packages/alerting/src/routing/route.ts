@@ -16,19 +16,21 @@
  *     knows open    -- the alert is over, not held --------------> knows it is over
  *
  * So no channel gets a recovery without the alert, nothing is sent twice, and a held notification is
- * sent with the current state once the hold ends. Holds: `holds.ts`; flapping: `flapping.ts`;
- * grouping: `groups.ts`.
+ * sent with the current state once the hold ends. Holds: `holds.ts` and `explained.ts`; flapping:
+ * `flapping.ts`; grouping: `groups.ts`.
  *
  * First every open alert is brought up to date with the settings in force (`settings.ts`). Then
  * events are processed in order, so that a short incident still sends both notifications. Timers come
  * last.
  */
+import type { Verdict } from '@trustmonitor/protocol';
 import { LIVES } from '../life/life.ts';
 import { ackOf, resetTrack, rerouted } from './reroute.ts';
-import { CALM, calmAt, calmDown, flappingFacts, flappingKey, noteChange } from './flapping.ts';
+import { CALM, calmAt, calmDown, flappingFacts, flappingKey, findLastWord, noteChange, noteLastWord, standsAt } from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
-import { holdOfAlert, type HoldContext } from './holds.ts';
+import { findExplanation } from './explained.ts';
+import { holdOfAlert, quietHold, type HoldContext } from './holds.ts';
 import { factsNow, settingsOf, upToDate } from './settings.ts';
 import { reminderAt, decide } from './decide.ts';
 import { tracksOf } from './tracks.ts';
@@ -36,6 +38,7 @@ import type {
   AlertFacts,
   AlertState,
   GroupState,
+  ItemStep,
   Moment,
   MonitorMemory,
   AlertChange,
@@ -60,8 +63,8 @@ class Turn {
   readonly #alerts: Map<string, AlertState>;
   readonly #groups: Map<string, GroupState>;
   readonly #monitors: Map<string, MonitorMemory>;
-  /** Each monitor's `down` incident. An older one may have ended without being notified yet. */
-  readonly #down = new Map<string, string>();
+  /** Each monitor's open incident. An older one may have ended without being notified yet. */
+  readonly #incidents = new Map<string, AlertFacts>();
   readonly #causes = new Causes();
   readonly #around: HoldContext;
   readonly #sends: Send[] = [];
@@ -75,22 +78,27 @@ class Turn {
       atMs,
       config,
       causes: this.#causes,
+      incidents: this.#incidents,
       memoryOf: (monitor) => this.#monitors.get(monitor),
     };
     for (const [key, alert] of this.#alerts) {
       const now = upToDate(alert, config, atMs);
       if (now !== alert) this.#alerts.set(key, now);
-      this.#noteDown(now);
+      this.#noteIncident(now);
     }
     for (const [monitor, memory] of this.#monitors) this.#recall(monitor, memory);
   }
 
-  /** Paused and deleted monitors are forgotten: they neither flap nor recover. */
+  /** Paused and deleted monitors neither flap nor recover, but their last incident still explains. */
   #recall(monitor: string, memory: MonitorMemory): void {
     const subject = this.#around.config.subjects.get(monitor);
     if (subject !== undefined && LIVES[subject.life].notifications === 'ended') {
       if (memory.flappingSinceMs !== null) this.#endFlapping(monitor, memory);
-      this.#monitors.delete(monitor);
+      const { changes, recoveredAtMs, incidentEndedAtMs } = memory;
+      if (incidentEndedAtMs === undefined) this.#monitors.delete(monitor);
+      else if (changes.length > 0 || recoveredAtMs !== null) {
+        this.#monitors.set(monitor, { ...CALM, incidentEndedAtMs });
+      }
     } else if (memory.recoveredAtMs !== null) {
       const known = subject?.monitor ?? { id: monitor, group: null, labels: {} };
       this.#causes.recovered(known, memory.recoveredAtMs);
@@ -123,8 +131,9 @@ class Turn {
     const isNotice = (key: string): boolean => this.#alerts.get(key)?.facts.kind === 'flapping';
     for (const key of keys.filter(isNotice)) this.#notify(key);
     for (const key of keys.filter((one) => !isNotice(one))) this.#notify(key);
+    for (const [monitor, memory] of this.#monitors) this.#restate(monitor, memory);
     for (const alert of this.#alerts.values()) {
-      if (alert.over === null || alert.tracks.some(({ knows }) => knows === 'open')) continue;
+      if (!isDone(alert)) continue;
       this.#alerts.delete(alert.facts.key);
       this.#ended.push(alert);
     }
@@ -176,19 +185,17 @@ class Turn {
 
   #put(alert: AlertState): void {
     this.#alerts.set(alert.facts.key, alert);
-    this.#noteDown(alert);
+    this.#noteIncident(alert);
   }
 
-  #noteDown(alert: AlertState): void {
+  #noteIncident(alert: AlertState): void {
     const { key, kind, monitor, dependsOn } = alert.facts;
     if (kind !== 'incident' || monitor === null) return;
-    if (isDown(alert) && this.#isWatched(monitor.id)) {
-      this.#down.set(monitor.id, key);
-      this.#causes.down({ monitor, dependsOn });
-    } else if (this.#down.get(monitor.id) === key) {
-      this.#down.delete(monitor.id);
-      this.#causes.up(monitor.id);
-    }
+    if (alert.over === null) this.#incidents.set(monitor.id, alert.facts);
+    else if (this.#incidents.get(monitor.id)?.key === key) this.#incidents.delete(monitor.id);
+    else return;
+    if (isDown(alert) && this.#isWatched(monitor.id)) this.#causes.down({ monitor, dependsOn });
+    else this.#causes.up(monitor.id);
   }
 
   #isWatched(monitor: string): boolean {
@@ -196,14 +203,17 @@ class Turn {
     return subject === undefined || LIVES[subject.life].inhibits;
   }
 
-  /** It is no longer down (resolved or partial); its dependents get time to recover. */
+  /** It is no longer down (resolved or partial); its dependents and symptoms get time to recover. */
   #noteRecovery(before: AlertState, after: AlertState): void {
     const { kind, monitor } = after.facts;
     if (kind !== 'incident' || monitor === null) return;
+    const { atMs } = this.#around;
+    const remember = (more: Partial<MonitorMemory>) =>
+      this.#monitors.set(monitor.id, { ...(this.#monitors.get(monitor.id) ?? CALM), ...more });
+    if (before.over === null && after.over !== null) remember({ incidentEndedAtMs: atMs });
     if (!isDown(before) || isDown(after) || !this.#isWatched(monitor.id)) return;
-    const memory = this.#monitors.get(monitor.id) ?? CALM;
-    this.#monitors.set(monitor.id, { ...memory, recoveredAtMs: this.#around.atMs });
-    this.#causes.recovered(monitor, this.#around.atMs);
+    remember({ recoveredAtMs: atMs });
+    this.#causes.recovered(monitor, atMs);
   }
 
   /** Records a change of an incident for flap detection. */
@@ -239,12 +249,32 @@ class Turn {
     this.#put({ ...alert, over: { id: lastTurn ?? alert.newest, atMs: this.#around.atMs } });
   }
 
+  /** Corrects the channels whose last message about a flapping monitor is no longer true. */
+  #restate(monitor: string, memory: MonitorMemory): void {
+    const { atMs } = this.#around;
+    const alert = this.#alerts.get(flappingKey(monitor));
+    if (alert === undefined || atMs < (standsAt(memory) ?? Infinity)) return;
+    const verdict = this.#readVerdict(monitor);
+    // Like a recovery, "up" passes a silence.
+    if (verdict !== 'up' && holdOfAlert(alert, this.#around) !== null) return;
+    for (const track of alert.tracks) {
+      if (track.knows !== 'open' || (track.isLeft === true && verdict !== 'up')) continue;
+      if (findLastWord(memory, track.channel) === verdict) continue;
+      if (quietHold(track, alert.facts, atMs) === null) this.#queue(alert, track, 'updated');
+    }
+  }
+
+  #readVerdict(monitor: string): Verdict {
+    return this.#incidents.get(monitor)?.verdict ?? 'up';
+  }
+
   #notify(key: string): void {
     const alert = this.#alerts.get(key);
     if (alert === undefined) return;
     const hold = alert.over === null ? holdOfAlert(alert, this.#around) : null;
+    const explained = hold ?? findExplanation(alert, this.#around);
     const tracks = alert.tracks.map((track) => {
-      const decision = decide(alert, track, hold, this.#around);
+      const decision = decide(alert, track, track.sendExplained ? hold : explained, this.#around);
       for (const step of decision.steps) this.#queue(alert, decision.track, step);
       return decision.track;
     });
@@ -252,13 +282,29 @@ class Turn {
     if (!isSame) this.#alerts.set(key, { ...alert, tracks });
   }
 
-  #queue(alert: AlertState, track: Track, step: Send['items'][number]['step']): void {
+  #queue(alert: AlertState, track: Track, step: ItemStep): void {
     const { atMs } = this.#around;
     const { facts, newest, acknowledged, over } = alert;
     const news =
       step === 'resolved' ? over?.id : step === 'acknowledged' ? acknowledged?.id : newest;
-    const item = { alert: facts.key, step, news: news ?? newest };
+    const item = { alert: facts.key, step, news: news ?? newest, ...this.#describeFlapping(facts) };
     this.#groups.set(track.group, withItem(this.#groups.get(track.group), track, item, atMs));
+    this.#noteLastWord(facts, track, item.verdict ?? (over === null ? facts.verdict : 'up'));
+  }
+
+  /** A message about flapping gives the present state, and the latest incident's reason. */
+  #describeFlapping({ kind, monitor }: AlertFacts): { verdict?: Verdict; news?: number } {
+    if (kind !== 'flapping' || monitor === null) return {};
+    const news = this.#monitors.get(monitor.id)?.lastTurn ?? null;
+    return { verdict: this.#readVerdict(monitor.id), ...(news !== null && { news }) };
+  }
+
+  #noteLastWord({ kind, monitor }: AlertFacts, { channel }: Track, verdict: Verdict | null): void {
+    if (monitor === null || verdict === null) return;
+    const memory = this.#monitors.get(monitor.id) ?? CALM;
+    const knowsFlapping = kind === 'flapping' || findLastWord(memory, channel) !== undefined;
+    if (memory.flappingSinceMs === null || !knowsFlapping) return;
+    this.#monitors.set(monitor.id, noteLastWord(memory, channel, verdict));
   }
 
   #flush(key: string, group: GroupState): void {
@@ -279,6 +325,7 @@ class Turn {
     const times = [
       ...[...this.#groups.values()].map(({ readyAtMs }) => readyAtMs),
       ...[...this.#monitors.values()].map(calmAt),
+      ...[...this.#monitors.values()].map(standsAt).filter((ms) => (ms ?? 0) > this.#around.atMs),
       ...[...this.#alerts.values()].flatMap((alert) =>
         alert.tracks
           .filter((track) => isPending(alert, track))
@@ -288,6 +335,12 @@ class Turn {
     const next = times.reduce((a: number, b) => Math.min(a, b ?? Infinity), Infinity);
     return next === Infinity ? null : next;
   }
+}
+
+/** Whether no channel awaits another message. */
+function isDone({ facts, over, tracks }: AlertState): boolean {
+  if (facts.isOneOff) return tracks.every(({ knows }) => knows !== 'nothing');
+  return over !== null && tracks.every(({ knows }) => knows !== 'open');
 }
 
 /** Whether the event opens or resolves an incident. */

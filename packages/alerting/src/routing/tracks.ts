@@ -21,10 +21,10 @@ export function tracksOf(facts: AlertFacts, config: RoutingConfig): Track[] {
     const receiver = config.channels.get(track.channel)?.receiver ?? null;
     return receiver === null ? track : { ...track, receiver };
   });
-  return facts.kind === 'flapping' ? noticeTracks(tracks) : tracks;
+  return facts.kind === 'flapping' || facts.isOneOff ? noticeTracks(tracks) : tracks;
 }
 
-/** Flapping is notified immediately, without reminders, and again when it ends. */
+/** Notified immediately, without reminders or escalation. */
 function noticeTracks(tracks: readonly Track[]): Track[] {
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
   return (first.length > 0 ? first : tracks).map((track) => ({
@@ -53,7 +53,9 @@ function namedTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
   return [...earliest.values()].map((track) => {
     const own = named.get(track.channel) ?? track;
     const remindEveryMs = own.remindEveryMs ?? track.remindEveryMs;
-    return { ...track, remindEveryMs, onResolve: own.onResolve || track.onResolve };
+    const isAsked = existing.some((one) => one.track.channel === track.channel && one.track.sendExplained);
+    const onResolve = own.onResolve || track.onResolve;
+    return { ...track, remindEveryMs, onResolve, ...(isAsked && { sendExplained: true }) };
   });
 }
 
@@ -104,6 +106,7 @@ function ownTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
         ...NOT_NOTIFIED,
         ...rules,
         ...own,
+        ...(config.tree.sendExplained === true && { sendExplained: true }),
         channel,
         afterMs: own.afterMs + afterMs,
         group: groupKey('own', [], channel),
@@ -124,6 +127,7 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
       group: groupKey(path, values, channel),
       remindEveryMs: route.remindEveryMs ?? null,
       quietHours: route.quietHours ?? null,
+      ...(route.sendExplained === true && { sendExplained: true }),
       groupWaitMs: route.groupWaitMs ?? DEFAULT_GROUP.groupWaitMs,
       groupIntervalMs: route.groupIntervalMs ?? DEFAULT_GROUP.groupIntervalMs,
       channel,

@@ -69,6 +69,10 @@ export interface AlertFacts {
    * names the channel. Absent: all, as for an outage.
    */
   readonly pagesBy?: 'warning-route' | 'any-route';
+  /** For a symptom of outages: how long after its end an incident can still explain it. */
+  readonly lookbackMs?: number;
+  /** A single message, without reminders, escalation or recovery. */
+  readonly isOneOff?: true;
 }
 
 /** An event of an alert. `id` is increasing and identifies the event's message. */
@@ -104,6 +108,8 @@ export interface Track {
   readonly remindEveryMs: number | null;
   readonly onResolve: boolean;
   readonly quietHours: QuietHours | null;
+  /** Its route asks for alerts that an incident explains. */
+  readonly sendExplained?: true;
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
   readonly knows: 'nothing' | 'open' | 'over';
@@ -160,6 +166,10 @@ export interface MonitorMemory {
   readonly notices: readonly { readonly channel: string; readonly atMs: number }[];
   /** When it last recovered; null if not recently. */
   readonly recoveredAtMs: number | null;
+  /** When its last incident ended, in whatever way. */
+  readonly incidentEndedAtMs?: number;
+  /** For each channel that knows of the flapping: the verdict in its last message. */
+  readonly lastWords?: readonly { readonly channel: string; readonly verdict: Verdict }[];
 }
 
 export type ItemStep =
@@ -175,6 +185,8 @@ export interface Item {
   readonly alert: string;
   readonly step: ItemStep;
   readonly news: number;
+  /** For flapping: the monitor's state. Earlier releases did not store it. */
+  readonly verdict?: Verdict;
 }
 
 /** Notifications that one channel gets together. */
@@ -278,6 +290,8 @@ export interface RoutingConfig {
   readonly admins?: readonly Responder[];
   /** The settings of every monitor and SLO with an open alert. */
   readonly subjects: ReadonlyMap<string, Subject>;
+  /** By alert key: replaces `lookbackMs`, since a burn moves to slower windows without an event. */
+  readonly lookbacksMs?: ReadonlyMap<string, number>;
   readonly silences: readonly Silence[];
   /** Regions that cannot judge now, and why. */
   readonly regionsOut: ReadonlyMap<string, string>;

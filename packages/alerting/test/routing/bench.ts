@@ -1,5 +1,5 @@
 /** A test harness for the router: controls time and incidents, and records notifications. */
-import type { Monitor } from '@trustmonitor/protocol';
+import type { Monitor, Verdict } from '@trustmonitor/protocol';
 import {
   NO_ALERTS,
   route,
@@ -23,6 +23,7 @@ export interface Delivered {
   readonly alert: string;
   readonly step: ItemStep;
   readonly news: number;
+  readonly verdict?: Verdict;
   /** Number of the message that it was in. */
   readonly message: number;
 }

@@ -40,6 +40,38 @@ describe('a monitor that flaps', () => {
     expect(bench.state.monitors.size).toBe(0);
   });
 
+  const flap = (): Bench => {
+    const bench = alone();
+    for (const key of ['m#0', 'm#1', 'm#2']) {
+      bench.open(key);
+      bench.resolve(key);
+    }
+    expect(bench.delivered.at(-1)).toMatchObject({ alert: 'flapping/m', verdict: 'down' });
+    bench.takeSent();
+    return bench;
+  };
+
+  test('reports each state that stands for 90 s, once', () => {
+    const bench = flap();
+    bench.wait(3 * MINUTE);
+    bench.open('m#3');
+    bench.wait(4 * MINUTE);
+    expect(bench.delivered).toMatchObject([
+      { alert: 'flapping/m', verdict: 'up', atMs: T0 + 1.5 * MINUTE },
+      { alert: 'flapping/m', verdict: 'down', atMs: T0 + 4.5 * MINUTE },
+    ]);
+  });
+
+  test('reports its recovery during a silence, but no further outage', () => {
+    const bench = flap();
+    const match = { monitors: ['m'] };
+    bench.set({ silences: [{ id: 's', match, fromMs: T0, untilMs: T0 + HOUR, reason: 'x' }] });
+    bench.wait(3 * MINUTE);
+    bench.open('m#3');
+    bench.wait(10 * MINUTE);
+    expect(bench.delivered).toMatchObject([{ verdict: 'up' }]);
+  });
+
   const partial = { verdict: 'partial', severity: 'error' } as const;
 
   test('has had more than two outages in an hour, however gradual they were', () => {
@@ -97,7 +129,7 @@ describe('a monitor that flaps', () => {
       [2, 'updated m'],
       [3, 'updated m'],
       [4, 'opened flapping/m'],
-      [11, 'updated m'],
+      [7.5, 'updated m'],
       [36, 'resolved flapping/m'],
     ]);
   });

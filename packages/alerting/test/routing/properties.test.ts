@@ -221,8 +221,8 @@ describe('in every sequence,', () => {
     fc.integer({ min: SECOND, max: 70 * MINUTE }),
   );
 
-  test('outages under five minutes notify at most ten times an hour', () => {
-    const brief = fc.tuple(fc.integer({ min: SECOND, max: 5 * MINUTE - 1 }), gap);
+  test('outages under 90 s notify at most twelve times an hour', () => {
+    const brief = fc.tuple(fc.integer({ min: SECOND, max: 90 * SECOND - 1 }), gap);
     fc.assert(
       fc.property(fc.array(brief, { maxLength: 30 }), (outages) => {
         const bench = heardBy(outages.flat());
@@ -230,15 +230,23 @@ describe('in every sequence,', () => {
         const { delivered } = bench;
         for (const { atMs: since } of delivered) {
           const withinHour = delivered.filter(({ atMs }) => atMs >= since && atMs < since + HOUR);
-          expect(withinHour.length).toBeLessThanOrEqual(10);
+          expect(withinHour.length).toBeLessThanOrEqual(12);
         }
         const notices = delivered.filter(({ alert }) => alert === 'flapping/m');
-        expect(notices.map(({ step }) => step)).toEqual(
-          notices.map((_notice, i) => (i % 2 === 0 ? 'opened' : 'resolved')),
-        );
-        expect(notices.length % 2).toBe(0);
+        expect(notices.map(({ step }) => `${step};`).join('')).toMatch(/^(opened;(updated;)?resolved;)*$/);
       }),
       { numRuns: 150 },
+    );
+  });
+
+  test('the last message is true two minutes after the last change', () => {
+    const quick = fc.oneof(fc.integer({ min: SECOND, max: 3 * MINUTE }), gap);
+    fc.assert(
+      fc.property(fc.array(quick, { maxLength: 20 }), (gaps) => {
+        const { verdict, step } = heardBy([...gaps, 2 * MINUTE]).delivered.at(-1)!;
+        expect(verdict ?? (step === 'resolved' ? 'up' : 'down')).toBe(gaps.length % 2 === 0 ? 'down' : 'up');
+      }),
+      runs,
     );
   });
 

@@ -136,7 +136,7 @@ describe('a monitor that is paused', () => {
     bench.set(subjects(subject('a', { life: 'paused' })));
     bench.resolve('a#3');
     expect(bench.takeSent()).toEqual(['ops resolved flapping/a']);
-    bench.wait(2 * HOUR);
+    bench.wait(24 * HOUR);
     expect(bench.takeSent()).toEqual([]);
     expect(bench.state.monitors.size + bench.state.alerts.size).toBe(0);
   });

@@ -42,6 +42,7 @@ export const HOLD_KINDS = [
   'maintenance',
   'silence',
   'inhibition',
+  'explained',
   'region',
   'flapping',
   'quiet_hours',
@@ -57,6 +58,8 @@ const COMMON = {
   continue: Type.Optional(Type.Boolean()),
   groupBy: Type.Optional(GroupBy),
   quietHours: Type.Optional(QuietHours),
+  /** Also notify of the burn rates, anomalies and warnings that an incident explains. */
+  sendExplained: Type.Optional(Type.Boolean()),
 };
 
 const WRITTEN = {

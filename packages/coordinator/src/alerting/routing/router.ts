@@ -35,6 +35,7 @@ import { selectCauses } from '../causes/around-table.ts';
 import { enqueue } from '../delivery/enqueue.ts';
 import { selectOpenMonitors } from '../../platform/store/incidents.ts';
 import { isIncident, messageOf, groupMessages, type AlertMessage } from '../messages/message.ts';
+import { readLookbacksMs } from '../slo/lookback.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
@@ -122,7 +123,9 @@ export class AlertRouter implements LeaderTask {
     const news = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
     const atMs = this.#deps.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
-    const routed = route(before, { atMs, news }, config);
+    const isBurning = [...before.alerts.values(), ...news].some(({ facts }) => facts.kind === 'slo');
+    const burns = isBurning && { lookbacksMs: await readLookbacksMs(tx) };
+    const routed = route(before, { atMs, news }, { ...config, ...burns });
     const messages = await writeMessages(tx, routed, { ...this.#deps, before, config, atMs });
     const isChanged = await writeChanges(tx, before, routed);
     await markRouted(tx, news);

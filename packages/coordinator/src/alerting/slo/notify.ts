@@ -8,6 +8,7 @@ import { measure, type Measurement } from './measurement.ts';
 import { sloMessage } from './message.ts';
 import type { Objective } from './objectives.ts';
 import { inFull, spentOf } from './status.ts';
+import { findLongestLookbackMs } from './lookback.ts';
 
 /** The delay until the recovery of a short window is rolled up and evaluated. */
 const SEEN_AFTER_MS = 180_000;
@@ -55,6 +56,7 @@ function factsOf(
   return burnFacts({
     ...burning,
     alerts,
+    lookbackMs: findLongestLookbackMs(severity),
     // Must not match the silences of a monitor that has the SLO's name.
     monitor: commonOf(monitor ?? burnKey(slo, sli), members),
     about: members.filter(spends).map(({ id }) => id),

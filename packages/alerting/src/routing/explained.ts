@@ -1,0 +1,28 @@
+/**
+ * What an incident explains belongs to the incident. A symptom (an alert with `lookbackMs`) is held
+ * while its monitor has an incident, and until that has left the window that the symptom looks at.
+ * Whether the incident was notified does not matter. A symptom that outlasts the window is news.
+ */
+import type { HoldContext } from './holds.ts';
+import type { AlertState, Hold } from './types.ts';
+
+export function findExplanation(alert: AlertState, around: HoldContext): Hold | null {
+  const { key, monitor, about = [], covers = [] } = alert.facts;
+  const lookbackMs = around.config.lookbacksMs?.get(key) ?? alert.facts.lookbackMs;
+  if (lookbackMs === undefined || monitor === null) return null;
+  const endAt = (id: string): number => findIncidentEnd(id, around);
+  // The other monitors of an SLO had spent nothing when the alert began.
+  const suspects = [monitor.id, ...about, ...covers.filter((id) => endAt(id) >= alert.openedAtMs)];
+  const by = suspects.reduce((latest, id) => (endAt(id) > endAt(latest) ? id : latest));
+  const untilMs = endAt(by) + lookbackMs;
+  if (untilMs <= around.atMs) return null;
+  const why = `an incident of ${by} explains it`;
+  return { kind: 'explained', why, by, untilMs: untilMs === Infinity ? null : untilMs };
+}
+
+/** Infinity while one is open; -Infinity if there was none lately. */
+function findIncidentEnd(monitor: string, { incidents, memoryOf }: HoldContext): number {
+  if (incidents.has(monitor)) return Infinity;
+  const memory = memoryOf(monitor);
+  return memory?.incidentEndedAtMs ?? memory?.recoveredAtMs ?? -Infinity;
+}

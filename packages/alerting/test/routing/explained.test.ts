@@ -1,0 +1,71 @@
+/** Alerts that an incident explains. */
+import { expect, test } from 'vitest';
+import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
+
+const BURN = { kind: 'slo', verdict: null, monitor: { id: 'm' }, lookbackMs: 10 * MINUTE };
+const tree = { notify: ['ops'], groupIntervalMs: 0 };
+
+test('a symptom is held during the incident and its window, and is news if it lasts longer', () => {
+  const bench = new Bench({ tree });
+  bench.open('m');
+  bench.open('burn', BURN);
+  bench.wait(HOUR);
+  expect(bench.holdOf('burn')).toMatchObject({ kind: 'explained', by: 'm', untilMs: null });
+  bench.resolve('m');
+  bench.wait(10 * MINUTE - 1);
+  expect(bench.takeSent()).toEqual(['ops opened m', 'ops resolved m']);
+  bench.wait(1);
+  expect(bench.takeSent()).toEqual(['ops opened burn']);
+});
+
+test('an outage inside a silence sends nothing, also afterwards', () => {
+  const silence = { id: 's', match: { monitors: ['m'] }, fromMs: T0, untilMs: T0 + MINUTE };
+  const bench = new Bench({ tree, silences: [{ ...silence, reason: 'x' }] });
+  bench.open('m');
+  bench.resolve('m');
+  bench.wait(3 * MINUTE);
+  bench.open('burn', BURN);
+  bench.resolve('burn');
+  expect(bench.takeSent()).toEqual([]);
+});
+
+test('an incident explains neither other monitors nor other kinds of alert', () => {
+  const bench = new Bench({ tree });
+  bench.open('other');
+  bench.open('burn', BURN);
+  bench.open('other#certificate', { kind: 'warning', verdict: null });
+  expect(bench.takeSent()).toHaveLength(3);
+});
+
+test('an SLO of several monitors is explained by one outage after another, but not by an earlier one', () => {
+  const bench = new Bench({ tree });
+  const shared = { ...BURN, monitor: { id: 'slo/all' }, covers: ['a', 'b'] };
+  bench.open('a');
+  bench.open('burn', { ...shared, about: ['a'] });
+  bench.resolve('a');
+  bench.open('b');
+  bench.wait(HOUR);
+  expect(bench.holdOf('burn')).toMatchObject({ kind: 'explained', by: 'b' });
+  bench.resolve('b');
+  bench.wait(MINUTE);
+  bench.open('latency', { ...shared, about: ['a'] });
+  expect(bench.takeSent().at(-1)).toBe('ops opened latency');
+});
+
+test('a route can ask for explained alerts', () => {
+  const routes = [{ notify: ['team'], sendExplained: true, continue: true }, {}];
+  const bench = new Bench({ tree: { ...tree, routes } });
+  bench.open('m');
+  bench.takeSent();
+  bench.open('burn', BURN);
+  expect(bench.takeSent()).toEqual(['team opened burn']);
+});
+
+test('a one-off alert is neither repeated nor escalated', () => {
+  const escalate = [{ afterMs: MINUTE, notify: ['team'] }];
+  const bench = new Bench({ tree: { ...tree, remindEveryMs: MINUTE, escalate } });
+  bench.open('budget', { kind: 'slo', verdict: null, isOneOff: true });
+  bench.wait(HOUR);
+  expect(bench.takeSent()).toEqual(['ops opened budget']);
+  expect(bench.state.alerts.size).toBe(0);
+});
