@@ -39,6 +39,7 @@ import { vapidKeysOf } from '../channels/vapid.ts';
 import { findPersonalChannel } from '../on-call/people.ts';
 import { personalMessage } from './personal-message.ts';
 import { reachOfChannel, teamMessage } from './team-message.ts';
+import { retryInSeconds } from '../channels/retry.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
 /** Longer than sending one message can take, so that none is sent twice at once. */
@@ -47,16 +48,6 @@ const CLAIM_SECONDS = 20;
 const POLL_EVERY_MS = 5_000;
 /** `timestamptz` is finer than a timer, so polling slightly late ensures that the message is due. */
 const POLL_LATE_MS = 2;
-const FIRST_RETRY_SECONDS = 2;
-const LONGEST_RETRY_SECONDS = 600;
-/** About three days of retries. */
-const MAX_ATTEMPTS = 440;
-/** Failures caused by a gateway or a deployment clear quickly; others do not. */
-const QUICK_ATTEMPTS = 3;
-const FIRST_SLOW_SECONDS = 60;
-const LONGEST_SLOW_SECONDS = 3_600;
-/** Also about three days. */
-const MAX_SLOW_ATTEMPTS = 100;
 /**
  * After a partial delivery, failed recipients are retried for about 15 minutes, longer than
  * greylisting takes. Later messages on the same subject wait for this, so one dead address must not
@@ -243,19 +234,4 @@ function nextTryOf({ recipients, attempts }: OutboxRow, delivery: FailedDelivery
   // The first partial failure is always retried, regardless of earlier attempts.
   if (recipients !== null && attempts >= MAX_ATTEMPTS_IN_PART) return null;
   return retryInSeconds(attempts, { ...delivery, retry: 'soon' });
-}
-
-/**
- * Capped exponential backoff, half of it jitter; null to give up. Honours the receiver's delay, up to
- * an hour.
- */
-export function retryInSeconds(attempts: number, delivery: FailedDelivery): number | null {
-  const { retry, retryAfterSeconds } = delivery;
-  const isSlow = retry === 'slowly' && attempts > QUICK_ATTEMPTS;
-  if (retry === 'never' || attempts >= (isSlow ? MAX_SLOW_ATTEMPTS : MAX_ATTEMPTS)) return null;
-  const full = isSlow
-    ? Math.min(LONGEST_SLOW_SECONDS, FIRST_SLOW_SECONDS * 2 ** (attempts - QUICK_ATTEMPTS - 1))
-    : Math.min(LONGEST_RETRY_SECONDS, FIRST_RETRY_SECONDS * 2 ** (attempts - 1));
-  const jittered = full / 2 + (Math.random() * full) / 2;
-  return Math.max(jittered, Math.min(retryAfterSeconds ?? 0, LONGEST_RETRY_SECONDS * 6));
 }

@@ -39,18 +39,22 @@ export async function replaceRecipients(
   );
 }
 
+interface Claimed extends Recipient {
+  readonly failures: number;
+}
+
 /** Claims, for an hour, one recipient who has not received the week ending at `until`. */
 export async function claimRecipient(
   db: Queryable,
   until: Date,
   now: Date,
-): Promise<Recipient | null> {
-  const { rows } = await db.query<Recipient>(
+): Promise<Claimed | null> {
+  const { rows } = await db.query<Claimed>(
     `update digest_recipient set retry_at = $2::timestamptz + interval '1 hour'
       where address = (select address from digest_recipient
                         where (sent_until is null or sent_until < $1) and (retry_at is null or retry_at <= $2)
                         order by address limit 1 for update skip locked)
-     returning address, channel`,
+     returning address, channel, failures`,
     [until, now],
   );
   return rows[0] ?? null;
@@ -58,17 +62,15 @@ export async function claimRecipient(
 
 export async function markSent(db: Queryable, address: string, until: Date): Promise<void> {
   await db.query(
-    `update digest_recipient set sent_until = $2, sent_at = now(), retry_at = null, last_error = null
+    `update digest_recipient set sent_until = $2, sent_at = now(), retry_at = null, last_error = null,
+            failures = 0
       where address = $1`,
     [address, until],
   );
 }
 
-export async function markFailed(db: Queryable, address: string, error: string): Promise<void> {
-  await db.query('update digest_recipient set last_error = $2 where address = $1', [
-    address,
-    error,
-  ]);
+export async function markFailed(db: Queryable, address: string, error: string, retryAt: Date): Promise<void> {
+  await db.query('update digest_recipient set last_error = $2, failures = failures + 1, retry_at = $3 where address = $1', [address, error, retryAt]);
 }
 
 export interface DigestMonitor {

@@ -1,4 +1,4 @@
-/** Sends each recipient the digest of the last week, once; a mail that fails is retried hourly. */
+/** Sends each recipient the digest of the last week, once; a mail that fails is retried with backoff. */
 import { sendMail } from '../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';
@@ -6,6 +6,7 @@ import { digestMail } from './mail.ts';
 import { dueWeekEndMs, readWeek, type Week } from './week.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
+import { backOffSeconds } from '../../alerting/channels/retry.ts';
 
 interface DigestDeps extends TaskDeps {
   readonly secretBox: SecretBox;
@@ -23,12 +24,13 @@ export class DigestSender extends PeriodicTask<DigestDeps> {
     while (!this.isStopping) {
       const recipient = await claimRecipient(database, until, new Date(clock()));
       if (recipient === null) return;
-      const { address, channel } = recipient;
+      const { address, channel, failures } = recipient;
+      const delayMs = 1_000 * backOffSeconds(failures + 1, 'slowly');
       week ??= await readWeek(database, until.getTime());
       const mail = { senderName: 'TrustMonitor', to: address, ...digestMail(week, publicUrl) };
       await sendMail(this.parts, channel, mail).then(
         () => markSent(database, address, until),
-        (error: unknown) => markFailed(database, address, errorText(error)),
+        (error: unknown) => markFailed(database, address, errorText(error), new Date(clock() + delayMs)),
       );
     }
   }

@@ -1,6 +1,7 @@
 /** The emails of monthly reports: one for each recipient, retried until a server takes it. */
 import type { SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { backOffSeconds } from '../../alerting/channels/retry.ts';
 
 export interface ReportDelivery {
   readonly monitor: string;
@@ -8,9 +9,10 @@ export interface ReportDelivery {
   readonly to: Date;
   readonly recipient: string;
   readonly channel: string;
+  readonly attempts: number;
 }
 
-/** Claims the next due email to a current recipient. Retries back off from 5 minutes to 21 hours. */
+/** Claims the next due email to a current recipient, for longer than sending takes. */
 export async function claimDelivery(db: Queryable, nowMs: number): Promise<ReportDelivery | null> {
   const { rows } = await db.query<ReportDelivery>(
     `with next as materialized (
@@ -19,9 +21,9 @@ export async function claimDelivery(db: Queryable, nowMs: number): Promise<Repor
         where sent_at is null and due_at <= $1 and definition #> '{email,to}' ? recipient
         order by due_at, recipient limit 1 for update of d skip locked)
      update sla_delivery d
-        set attempts = attempts + 1, due_at = $1 + interval '5 minutes' * 2 ^ least(attempts, 8)
+        set attempts = attempts + 1, due_at = $1 + interval '5 minutes'
        from next n where (d.monitor, d.starts_at, d.recipient) = (n.monitor, n.starts_at, n.recipient)
-     returning d.monitor, d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel`,
+     returning d.monitor, d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel, d.attempts`,
     [new Date(nowMs)],
   );
   return rows[0] ?? null;
@@ -30,14 +32,15 @@ export async function claimDelivery(db: Queryable, nowMs: number): Promise<Repor
 /** A null error means success. */
 export async function updateDelivery(
   db: Queryable,
-  { monitor, from, recipient }: ReportDelivery,
+  { monitor, from, recipient, attempts }: ReportDelivery,
   error: string | null,
   nowMs: number,
 ): Promise<void> {
+  const retryAt = new Date(nowMs + 1_000 * backOffSeconds(attempts, 'slowly'));
   await db.query(
-    `update sla_delivery set error = $4, sent_at = $5
+    `update sla_delivery set error = $4, sent_at = $5, due_at = $6
       where monitor = $1 and starts_at = $2 and recipient = $3`,
-    [monitor, from, recipient, error, error === null ? new Date(nowMs) : null],
+    [monitor, from, recipient, error, error === null ? new Date(nowMs) : null, retryAt],
   );
 }
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { retryInSeconds } from '../../../src/alerting/delivery/outbox-sender.ts';
+import { retryInSeconds } from '../../../src/alerting/channels/retry.ts';
 
 const failed = (
   retryAfterSeconds: number | null = null,

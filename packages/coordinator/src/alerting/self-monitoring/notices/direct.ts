@@ -16,11 +16,9 @@ import type { DirectNotices } from './direct-notices.ts';
 import { failingMessages } from './message.ts';
 import { HOLD_MS, type FiringNotice } from './notices.ts';
 import type { NoticeMessage } from '../../messages/payloads.ts';
+import { backOffSeconds } from '../../channels/retry.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
-const RETRY_MS = 30_000;
-/** The longest delay that a receiver may ask for. */
-const MAX_RETRY_AFTER_MS = 3_600_000;
 
 export interface DirectDeps {
   /** This coordinator's name. */
@@ -36,9 +34,8 @@ interface Outage {
   readonly id: string;
   readonly sinceMs: number;
   readonly notified: Set<string>;
-  /** By channel, for those that asked for a delay. */
-  readonly notBeforeMs: Map<string, number>;
-  triedAtMs: number;
+  /** By channel, for those that have failed. */
+  readonly retries: Map<string, { readonly failures: number; readonly atMs: number }>;
   /** What is wrong with this machine's disk, if anything. */
   disk?: string;
 }
@@ -63,10 +60,6 @@ export async function sendDirectly(
   return delivery.refusedFor === undefined ? delivery : null;
 }
 
-/** How long the receiver asked to be left alone; 0 if it did not. */
-export const retryAfterMs = ({ retryAfterSeconds }: FailedDelivery): number =>
-  Math.min((retryAfterSeconds ?? 0) * 1_000, MAX_RETRY_AFTER_MS);
-
 export class DirectNotifier {
   readonly #deps: DirectDeps;
   /** The channels as last read from the database. */
@@ -86,19 +79,17 @@ export class DirectNotifier {
       id: randomUUID(),
       sinceMs,
       notified: new Set(),
-      notBeforeMs: new Map(),
-      triedAtMs: -Infinity,
+      retries: new Map(),
     };
     const outage = this.#outage;
     if (disk !== undefined) outage.disk = disk;
     const isHeld = disk === undefined && nowMs - outage.sinceMs < HOLD_MS;
-    if (isHeld || nowMs - outage.triedAtMs < RETRY_MS) return;
-    outage.triedAtMs = nowMs;
+    if (isHeld) return;
     const [payload] = failingMessages([this.#troubleOf(outage)], nowMs, this.#deps.apiUrl);
     if (payload === undefined) return;
     const remaining = this.channels.filter((channel) => {
       const id = channelIdOf(channel);
-      return !outage.notified.has(id) && nowMs >= (outage.notBeforeMs.get(id) ?? 0);
+      return !outage.notified.has(id) && nowMs >= (outage.retries.get(id)?.atMs ?? 0);
     });
     await Promise.all(remaining.map((channel) => this.#send(channel, outage, payload)));
   }
@@ -112,7 +103,9 @@ export class DirectNotifier {
     const message = { id: outage.id, payload, createdAt: new Date(outage.sinceMs) };
     const failure = await sendDirectly(channel, message, this.#deps);
     if (failure !== null) {
-      outage.notBeforeMs.set(channelIdOf(channel), outage.triedAtMs + retryAfterMs(failure));
+      const failures = (outage.retries.get(channelIdOf(channel))?.failures ?? 0) + 1;
+      const delayMs = 1_000 * backOffSeconds(failures, 'directly', failure.retryAfterSeconds);
+      outage.retries.set(channelIdOf(channel), { failures, atMs: Date.parse(payload.at) + delayMs });
       return;
     }
     outage.notified.add(channelIdOf(channel));

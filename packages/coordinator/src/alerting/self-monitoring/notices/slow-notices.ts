@@ -55,7 +55,7 @@ function lostMessages({ channel, messages, error }: GivenUp): Notice {
 
 /** Both are about 15 minutes of retries. */
 const TIMESTAMP_ATTEMPTS = 15;
-const EMAIL_ATTEMPTS = 3;
+const EMAIL_ATTEMPTS = 5;
 
 /** Failing time-stamps and monthly reports, which would otherwise go unnoticed until a dispute. */
 export async function findEvidenceNotices(

@@ -2,25 +2,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '../../channels/registry.ts';
 import { channelIdOf, type StoredChannel } from '../../../platform/store/channels.ts';
-import { retryAfterMs, sendDirectly, type DirectDeps } from '../notices/direct.ts';
+import { sendDirectly, type DirectDeps } from '../notices/direct.ts';
+import { backOffSeconds } from '../../channels/retry.ts';
 
-/** Retries begin after two ticks, and slow down to one in twelve. */
-const RETRY_TICKS = { first: 2, most: 12 };
 /** About an hour. */
-const MAX_ATTEMPTS = 62;
+const MAX_ATTEMPTS = 85;
 
 export class FallbackSender {
   /** As last read. Each attempt takes the newest definition. */
   channels: readonly StoredChannel[] = [];
   readonly #deps: DirectDeps;
-  readonly #tickMs: number;
   readonly #sending = new Map<string, Promise<void>>();
   readonly #failing = new Set<string>();
   #isStopped = false;
 
-  constructor(deps: DirectDeps, tickMs: number) {
+  constructor(deps: DirectDeps) {
     this.#deps = deps;
-    this.#tickMs = tickMs;
   }
 
   /** The channels that have refused a message, or failed twice, and have taken none since. */
@@ -56,8 +53,8 @@ export class FallbackSender {
       }
       if (attempt > 0 || failure.retry === 'never') this.#failing.add(id);
       if (failure.retry === 'never') break;
-      const ticks = Math.min(RETRY_TICKS.first * 2 ** attempt, RETRY_TICKS.most);
-      await sleep(Math.max(ticks * this.#tickMs, retryAfterMs(failure)), null, { ref: false });
+      const seconds = backOffSeconds(attempt + 1, 'directly', failure.retryAfterSeconds);
+      await sleep(seconds * 1_000, null, { ref: false });
     }
     this.#deps.log.error({ channel: id, message: message.id }, 'message given up');
     return false;

@@ -63,7 +63,7 @@ export class UnrecordedOutages {
   constructor(deps: UnrecordedDeps, tickMs: number) {
     this.#deps = deps;
     this.#tickMs = tickMs;
-    this.#sender = new FallbackSender(deps, tickMs);
+    this.#sender = new FallbackSender(deps);
     deps.roster.onUnrecordedVotes = (agent, votes) => {
       if (this.#spare === null || votes.length === 0) return;
       this.#spare.rounds.take(agent, votes, deps.clock());

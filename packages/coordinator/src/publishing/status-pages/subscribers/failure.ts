@@ -5,17 +5,21 @@ import { errorText } from '../../../platform/runtime/errors.ts';
 import { insertAudit, SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { markFailed, markSuspended } from '../tables/subscribers-table.ts';
+import { backOffSeconds } from '../../../alerting/channels/retry.ts';
 
 const MAX_ERROR = 400;
 
 export async function recordFailure(
   database: Database,
-  { page, secret }: { readonly page: string; readonly secret: string },
+  { page, secret, failures = 0 }: { readonly page: string; readonly secret: string; readonly failures?: number },
   cause: unknown,
 ): Promise<void> {
   const error = cleanText(errorText(cause).slice(0, MAX_ERROR));
   const blame = cause instanceof RecipientRefused ? cause.blame : null;
-  if (blame !== 'gone') return markFailed(database, secret, { error, isOurs: blame === null });
+  if (blame !== 'gone') {
+ const retryInSeconds = backOffSeconds(failures + 1, 'slowly');
+ return markFailed(database, secret, { error, isOurs: blame === null, retryInSeconds });
+}
   await database.transaction(async (tx) => {
     const subscriber = await markSuspended(tx, secret, error);
     if (subscriber === null) return;

@@ -73,6 +73,8 @@ export async function deleteSubscription(
 }
 
 export interface Subscriber extends Destination {
+  /** In a row. */
+  readonly failures: number;
   readonly secret: string;
   readonly page: string;
   readonly sentUntil: Date;
@@ -86,7 +88,7 @@ export interface Subscriber extends Destination {
 export async function selectSubscribers(db: Queryable): Promise<Subscriber[]> {
   const { rows } = await db.query<Subscriber>(
     `select secret, page, kind, address, sealed_url as "sealedUrl", sent_until as "sentUntil",
-            components, confirmed_at is not null as "isConfirmed"
+            components, confirmed_at is not null as "isConfirmed", failures
        from status_page_subscriber
       where (confirmed_at is not null
              or kind = 'email' and failures > 0 and asked_at > now() - interval '${PENDING_FOR}')
@@ -123,14 +125,14 @@ export async function skipUnsent(tx: Queryable, page: string): Promise<void> {
 export async function markFailed(
   db: Queryable,
   secret: string,
-  { error, isOurs }: { readonly error: string; readonly isOurs: boolean },
+  { error, isOurs, retryInSeconds }: { readonly error: string; readonly isOurs: boolean; readonly retryInSeconds: number },
 ): Promise<void> {
   await db.query(
     `update status_page_subscriber
-        set failures = failures + 1, retry_at = now() + least(failures + 1, 60) * interval '1 minute',
+        set failures = failures + 1, retry_at = now() + make_interval(secs => $4),
             last_error = $2, failing_since = case when $3 then coalesce(failing_since, now()) end
       where secret = $1`,
-    [secret, error, isOurs],
+    [secret, error, isOurs, retryInSeconds],
   );
 }
 
