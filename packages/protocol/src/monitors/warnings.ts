@@ -30,6 +30,18 @@ const LONGEST_LIMIT_MS = 365 * DAY_MS;
 /** A kind that the monitor's `warnings` field sets. */
 export type WarningName = keyof typeof WARNING_LIMITS_MS;
 
+/**
+ * The stored form of `warnings: off` is these kinds, each `off`, which is what earlier releases and API
+ * clients read. It covers every other kind too, so a new kind is never added here.
+ */
+const KINDS_OF_OFF: readonly WarningName[] = ['certificate', 'domain', 'slow', 'intermittent', 'region', 'unconfirmed', 'moved', 'warn', 'blocked', 'rateLimited', 'secret'];
+
+const isAllOff = (settings: Exclude<WarningsInput, string> = {}): boolean => KINDS_OF_OFF.every((name) => settings[name] === 'off');
+
+/** `dnssec` is as old as those, and stored where it applies. */
+const isImpliedOff = (settings: Exclude<WarningsInput, string> | undefined, name: WarningName): boolean =>
+  isAllOff(settings) && name !== 'dnssec' && !KINDS_OF_OFF.includes(name);
+
 const Switch = Type.Enum(['on', 'off']);
 const eachKind = <T extends Type.TSchema>(setting: T) =>
   Strict(
@@ -55,7 +67,8 @@ export function warningLimitMs(
   monitor: { readonly id: string; readonly warnings?: WarningSettings | undefined },
   name: WarningName,
 ): number | null {
-  const setting = monitor.warnings?.[name] ?? WARNING_LIMITS_MS[name] ?? 0;
+  const usual = isImpliedOff(monitor.warnings, name) ? 'off' : WARNING_LIMITS_MS[name];
+  const setting = monitor.warnings?.[name] ?? usual ?? 0;
   return setting === 'off' ? null : setting;
 }
 
@@ -67,8 +80,11 @@ export function completeWarnings(
 ): { warnings?: WarningSettings } {
   const given = { ...byKind(inherited), ...byKind(own) };
   const settings = warningKindsFor(type).flatMap((name) => {
-    const value = given[name] ?? 'on';
-    return value === 'on' ? [] : [[name, value === 'off' ? value : limitAt(name, value)] as const];
+    const usual = isImpliedOff(given, name) ? 'off' : 'on';
+    const value = given[name] ?? usual;
+    if (value === usual) return [];
+    if (value === 'on') return [[name, WARNING_LIMITS_MS[name] ?? 0] as const];
+    return [[name, value === 'off' ? value : limitAt(name, value)] as const];
   });
   return settings.length === 0 ? {} : { warnings: Object.fromEntries(settings) };
 }
@@ -100,7 +116,7 @@ function limitAt(name: WarningName, value: string | number): number {
 /** The input form; null for the defaults. */
 export function writtenWarnings(settings: WarningSettings | undefined, type: string): unknown {
   if (settings === undefined) return null;
-  if (warningKindsFor(type).every((name) => settings[name] === 'off')) return 'off';
+  if (warningKindsFor(type).every((name) => warningLimitMs({ id: '', warnings: settings }, name) === null)) return 'off';
   return mapValues(settings, (value) => (value === 'off' ? value : formatDuration(value)));
 }
 

@@ -1,6 +1,6 @@
 /** A monitor's settings for warnings. */
-import { expect, test } from 'vitest';
-import { completeMonitor, warningLimitMs, writtenMonitor } from '../../src/index.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { WARNING_LIMITS_MS, completeMonitor, warningLimitMs, writtenMonitor } from '../../src/index.ts';
 
 const shop = { name: 'Shop', url: 'https://shop.example/' };
 
@@ -20,6 +20,16 @@ test("a monitor's kinds add to those of the defaults, and survive an export", ()
   expect(monitor.warnings).toEqual({ slow: 600_000, domain: 'off' });
   expect(writtenMonitor(monitor).warnings).toEqual({ slow: '10m', domain: 'off' });
   expect(writtenMonitor(completeMonitor({ ...shop, warnings: 'off' })).warnings).toBe('off');
+});
+
+test('`off` covers a kind that a later release adds', () => {
+  const off = completeMonitor({ ...shop, warnings: 'off' });
+  const some = completeMonitor({ ...shop, warnings: { slow: 'off' } });
+  Object.assign(WARNING_LIMITS_MS, { later: 60_000 });
+  onTestFinished(() => void Reflect.deleteProperty(WARNING_LIMITS_MS, 'later'));
+  expect([off, some].map((one) => warningLimitMs(one, 'later' as never))).toEqual([null, 60_000]);
+  expect(writtenMonitor(off).warnings).toBe('off');
+  expect(completeMonitor({ ...shop, warnings: 'off' })).toEqual(off);
 });
 
 test.each([
