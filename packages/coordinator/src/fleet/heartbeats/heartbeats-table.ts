@@ -1,7 +1,7 @@
 /** The state and deadlines of heartbeat monitors. */
 import type { Queryable } from '../../platform/store/database.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
-import { dueAfter, type Expected } from './expected.ts';
+import { dueAfter, postpone, type Expected, type Gap } from './expected.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { Ping } from './pings-table.ts';
 import { deleteRuns, postponeRuns } from './runs-table.ts';
@@ -184,14 +184,12 @@ export async function extendListening(
   return rows.length > 0;
 }
 
-/**
- * Postpones deadlines that had not passed at `fromMs`: by the gap up to `toMs`, or, with `restart`,
- * to a full period after it.
- */
+/** Postpones the deadlines that had not passed when the gap began. */
 export async function postponeDeadlines(
   tx: Queryable,
-  { fromMs, toMs, restart }: { fromMs: number; toMs: number; restart: boolean },
+  gap: Gap,
 ): Promise<void> {
+  const { fromMs, toMs } = gap;
   const { rows } = await tx.query<{ monitor: string; due_at: Date; expected: Expected }>(
     `select h.monitor, h.due_at, r.definition -> 'check' -> 'heartbeat' as expected
        from heartbeat h
@@ -201,11 +199,7 @@ export async function postponeDeadlines(
     [new Date(fromMs)],
   );
   const gapMs = toMs - fromMs;
-  const dueAt = rows.map(({ due_at: due, expected }) => {
-    const wasLate = due.getTime() <= fromMs;
-    const later = wasLate ? due.getTime() : due.getTime() + gapMs;
-    return new Date(restart && !wasLate ? Math.max(later, dueAfter(expected, toMs)) : later);
-  });
+  const dueAt = rows.map(({ due_at: due, expected }) => new Date(postpone(expected, due.getTime(), gap)));
   await tx.query(
     `update heartbeat h
         set due_at = given.due_at,

@@ -2,7 +2,8 @@
  * Tracks gaps in which pings could not be stored because the coordinator or database was down. Jobs
  * are not blamed for these.
  *
- *     short gap --> deadlines are postponed by its length
+ *     short gap --> deadlines are postponed by its length; a frequent job whose ping was due gets
+ *                   until its next one
  *     long gap ---> deadlines restart with a full period
  *
  * A job that retries (`curl --retry 8` does for about four minutes) outlasts a short gap, so a

@@ -114,9 +114,11 @@ export class PushVoter {
     const { database, listening, clock, offer } = this.#deps;
     const monitors = asks.map(({ scheduled }) => scheduled.definition.id);
     if (monitors.length === 0) return;
+    // Judged as of now: if the process freezes below, that time is no job's fault.
+    const heardUntilMs = clock();
     await listening.note();
     const heartbeats = await selectHeartbeats(database, monitors);
-    const results = asks.flatMap((ask) => this.#resultOf(ask, heartbeats) ?? []);
+    const results = asks.flatMap((ask) => this.#resultOf(ask, heartbeats, heardUntilMs) ?? []);
     if (results.length === 0) return;
     const { message, digest, seq } = this.#seal(results, await newestSeen(database));
     const receipt = this.#receipt();
@@ -150,6 +152,7 @@ export class PushVoter {
   #resultOf(
     { scheduled, effect }: About<Ask>,
     heartbeats: ReadonlyMap<string, StoredHeartbeat>,
+    heardUntilMs: number,
   ): ResultV1 | null {
     const { id, check } = scheduled.definition;
     const heartbeat = heartbeats.get(id);
@@ -164,7 +167,7 @@ export class PushVoter {
       check: scheduled.checkDigest,
       round: effect.round,
       ...NOTHING_PROBED,
-      ...judge(check.heartbeat, heartbeat, now),
+      ...judge(check.heartbeat, heartbeat, heardUntilMs),
       startedAt: formatTimestamp(now),
     };
   }
