@@ -160,6 +160,25 @@ describe('the console', async () => {
     expect(server.givenUp.includes(list)).toBe(false);
   });
 
+  test('links a disk forecast to advice, and keeps it dismissed until it gets worse', async () => {
+    const other = await browser.newPage();
+    other.setDefaultTimeout(PATIENCE_MS);
+    const show = async (...ids: string[]) => {
+      const data = ids.map((id) => ({ id, topic: 'disk.filling', detail: `Full within a ${id}` }));
+      known.set('GET /v1/notices', () => ({ data, nextCursor: null }));
+      await other.goto(`${server.url}/warnings`);
+    };
+    const banner = other.locator('.forecast');
+    await show('week');
+    expect(await banner.getByRole('link').getAttribute('href')).toContain('/runbooks/disk.filling.md');
+    await banner.getByRole('button', { name: 'Dismiss' }).click();
+    await banner.waitFor({ state: 'detached' });
+    await show('week', 'day');
+    expect(await banner.locator('p').innerText()).toBe('Full within a day. What to do');
+    known.delete('GET /v1/notices');
+    await other.close();
+  });
+
   test('loads history only while a row is visible', async () => {
     const first = 'GET /v1/monitors/m10/history';
     const last = `GET /v1/monitors/m${9 + MONITORS}/history`;

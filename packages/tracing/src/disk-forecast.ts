@@ -4,14 +4,20 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 /** Each third of it includes one of the daily drops that retention makes. */
 const LONGEST_MS = 3 * DAY_MS;
-const WINDOWS_MS = [3 * MINUTE_MS, 15 * MINUTE_MS, 2 * HOUR_MS, LONGEST_MS];
-/** A window predicts this many times its length: a quarter of an hour says nothing about next week. */
-const REACH = 100;
+const WINDOWS_MS = [3 * MINUTE_MS, 15 * MINUTE_MS, 2 * HOUR_MS, 14 * HOUR_MS, LONGEST_MS];
+/** A window predicts this many times its length: a day takes a trend of two hours, a week one of 14. */
+const REACH = 12;
 const PARTS = 3;
+export const HYSTERESIS = 2;
 
 interface Sample {
   readonly atMs: number;
   readonly freeBytes: number;
+}
+
+export interface Forecast {
+  readonly fullInMs: number;
+  readonly bytesPerMs: number;
 }
 
 export class DiskForecast {
@@ -24,24 +30,31 @@ export class DiskForecast {
     this.#samples = [...this.#samples.filter((one) => one.atMs >= oldestMs), { atMs, freeBytes }];
   }
 
-  /** Infinity if the disk is not filling, or it is too early to tell. */
-  get fullInMs(): number {
-    return Math.min(...WINDOWS_MS.map((windowMs) => this.#fullInMs(windowMs)));
+  /**
+   * Null unless a lasting trend fills the disk within `withinMs`. A forecast that `isRaised` already is
+   * withdrawn only when it is far off, so that it does not flap.
+   */
+  predict(withinMs: number, isRaised = false): Forecast | null {
+    const last = this.#samples.at(-1);
+    if (last === undefined) return null;
+    for (const windowMs of WINDOWS_MS) {
+      const bytesPerMs = this.#measureRate(windowMs, last, isRaised);
+      const fullInMs = last.freeBytes / bytesPerMs;
+      const limitMs = Math.min(withinMs, this.#reachMs(windowMs, last)) * (isRaised ? HYSTERESIS : 1);
+      if (bytesPerMs > 0 && fullInMs <= limitMs) return { fullInMs, bytesPerMs };
+    }
+    return null;
   }
 
-  #fullInMs(windowMs: number): number {
-    const last = this.#samples.at(-1);
-    if (last === undefined) return Infinity;
+  #measureRate(windowMs: number, last: Sample, isRaised: boolean): number {
     const first = this.#samples.findLastIndex(({ atMs }) => atMs <= last.atMs - windowMs);
-    if (first < 0) return Infinity;
+    if (first < 0) return 0;
     const samples = this.#samples.slice(first);
     const edge = (part: number) => samples[Math.round(((samples.length - 1) * part) / PARTS)];
     const rates = Array.from({ length: PARTS }, (_, part) => rateOf(edge(part), edge(part + 1)));
-    // The median ignores one large copy. The whole window accounts for space that was freed.
-    const median = rates.toSorted((a, b) => a - b)[1] ?? 0;
-    const rate = Math.min(median, rateOf(samples[0], last));
-    const inMs = rate > 0 ? last.freeBytes / rate : Infinity;
-    return inMs <= this.#reachMs(windowMs, last) ? inMs : Infinity;
+    // A trend shows in every part, unlike a few large copies. One calm part does not end it.
+    const [slowest = 0, median = 0] = rates.toSorted((a, b) => a - b);
+    return Math.min(isRaised ? median : slowest, rateOf(samples[0], last));
   }
 
   /** Once the net rate of whole days is known, shorter windows see only as far as the next drop. */

@@ -4,17 +4,16 @@ import { statfs } from 'node:fs/promises';
 import { freemem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { DAY_MS, type Shortage } from '@trustmonitor/protocol';
-import { DiskForecast } from './disk-forecast.ts';
+import { DiskForecast, HYSTERESIS, type Forecast } from './disk-forecast.ts';
 
 const MB = 1024 * 1024;
+const GB = 1024 * MB;
 const READ_EVERY_MS = 5_000;
 const FULL_BELOW_BYTES = MB;
 /** With less room than both of these, a disk counts as full within a day at any rate. */
 const LOW = { share: 0.05, bytes: 256 * MB };
 const EXHAUSTED_SHARE = 0.9;
 const LOW_MEMORY_BYTES = 32 * MB;
-/** A forecast is withdrawn only when it is this many times too early, so that it does not flap. */
-const HYSTERESIS = 2;
 
 export class ShortageWatch {
   readonly #folder: string | null;
@@ -68,16 +67,17 @@ export class ShortageWatch {
       if (free < FULL_BELOW_BYTES) return of('disk', 'is full');
       if (files > 0 && ffree === 0) return of('disk', 'is full: it has no inodes left');
       this.#forecast.note(performance.now(), free);
-      const left = `${Math.round(free / MB)} MB are free`;
-      if (this.#isFullWithin('disk-day', DAY_MS)) {
-        return of('disk-day', `will be full within a day at the present rate: ${left}`);
-      }
+      const left = `${formatSize(free)} are free`;
+      const filling = (within: string, { bytesPerMs }: Forecast): string =>
+        `will be full within ${within} at ${formatSize(bytesPerMs * DAY_MS)} a day: ${left}`;
+      const day = this.#forecast.predict(DAY_MS, this.#has('disk-day'));
+      if (day !== null) return of('disk-day', filling('a day', day));
       const slack = this.#has('disk-day') ? HYSTERESIS : 1;
       if (free < slack * Math.min(LOW.bytes, blocks * bsize * LOW.share)) {
         return of('disk-day', `is almost full: ${left}`);
       }
-      if (!this.#isFullWithin('disk-week', 7 * DAY_MS)) return null;
-      return of('disk-week', `will be full within a week at the present rate: ${left}`);
+      const week = this.#forecast.predict(7 * DAY_MS, this.#has('disk-week'));
+      return week && of('disk-week', filling('a week', week));
     } catch (error) {
       const code = codeOf(error);
       return of('disk', code === 'EROFS' ? 'is read-only' : `cannot be used (${code})`);
@@ -87,11 +87,9 @@ export class ShortageWatch {
   #has(kind: string): boolean {
     return this.#current.some((one) => one.kind === kind);
   }
-
-  #isFullWithin(kind: string, limitMs: number): boolean {
-    return this.#forecast.fullInMs <= limitMs * (this.#has(kind) ? HYSTERESIS : 1);
-  }
 }
+
+const formatSize = (bytes: number): string => bytes < GB ? `${Math.round(bytes / MB)} MB` : `${(bytes / GB).toFixed(1)} GB`;
 
 function memoryShortage(): Shortage | null {
   const { used_heap_size: used, heap_size_limit: heapLimit } = getHeapStatistics();

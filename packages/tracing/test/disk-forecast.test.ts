@@ -10,12 +10,21 @@ function forecast(days: number, freeGb: (day: number) => number): number {
   for (let atMs = 0; atMs <= days * DAY_MS; atMs += 300_000) {
     disk.note(atMs, freeGb(atMs / DAY_MS) * GB);
   }
-  return disk.fullInMs / DAY_MS;
+  return (disk.predict(Infinity)?.fullInMs ?? Infinity) / DAY_MS;
 }
 
 test('a steady rate gives the time that is left', () => {
   expect(forecast(1, (day) => 7 - day)).toBeCloseTo(6);
-  expect(forecast(0.02, (day) => 10 - 20 * day)).toBeCloseTo(0.48, 1);
+  expect(forecast(0.1, (day) => 10 - 20 * day)).toBeCloseTo(0.4, 1);
+  expect(forecast(0.02, (day) => 10 - 200 * day)).toBeCloseTo(0.03, 2);
+});
+
+test('a busy hour and a half says nothing about tomorrow', () => {
+  expect(forecast(0.065, (day) => 77 - 100 * day)).toBe(Infinity);
+});
+
+test('a trend that has ended is none', () => {
+  expect(forecast(0.1, (day) => 77 - 200 * Math.min(day, 0.065))).toBe(Infinity);
 });
 
 test('one large copy is no rate', () => {

@@ -119,7 +119,7 @@ function Actions(props: RuleProps) {
       <Fold
         of={of}
         title="Grouping and quiet hours"
-        places={['/groupBy', '/groupWait', '/groupInterval', '/quietHours']}
+        places={['/groupBy', '/groupWait', '/groupInterval', '/quietHours', '/sendExplained']}
       >
         <div className="pair">
           <TextAt
@@ -146,6 +146,7 @@ function Actions(props: RuleProps) {
           />
         </div>
         <QuietHours {...props} />
+        <SwitchAt of={of} at="/sendExplained" label="Also send alerts that an incident explains" usual={false} />
       </Fold>
     </>
   );

@@ -312,7 +312,11 @@ test('a held fleet is notified once for all coordinators, until the last release
   const [shown] = await selectNoticePage(database, { state: 'open', before: null }, 1);
   expect(shown?.detail).toContain('20 of 40 monitors');
   // The coordinator died, so its row is not refreshed.
-  expect(await runChecks(by, 10, ...ALL)).toEqual(['monitoring.recovered fleet.held']);
+  expect(await runChecks(by, 10, ...ALL)).toEqual([]);
+  await note('a');
+  expect(await runChecks(by, 5, ...ALL), 'a hold soon after is the same notice').toEqual([]);
+  await database.query(`update notice set began_at = began_at - interval '10 minutes' where topic = 'fleet.held'`);
+  expect(await runChecks(by, 35, ...ALL)).toEqual(['monitoring.recovered fleet.held']);
 });
 
 test('a certificate that expires is notified 30, 7 and 1 days ahead, and once when it is renewed', async () => {

@@ -25,7 +25,7 @@ test('a disk is notified once at each step, and recovers only when there is room
   expect(report('disk-week')).toEqual(['disk.filling: agent eu-1, 7 days']);
   startedAtMs = nowMs + 1;
   expect(report(null), 'a new process has no forecast yet').toEqual([]);
-  nowMs += 3 * 3_600_000;
+  nowMs += 15 * 3_600_000;
   expect(report(null)).toEqual(['over: agent eu-1, 7 days']);
   expect(report('disk-week')).toHaveLength(1);
   expect(report('disk-day')).toEqual(['disk.filling: agent eu-1, 1 day']);

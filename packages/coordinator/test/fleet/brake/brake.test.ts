@@ -52,6 +52,8 @@ test('a fleet-wide failure opens incidents only after canaries pass a recheck', 
   expect(notice).toMatchObject({ told: true, detail: expect.stringContaining('of 12 monitors') });
 
   world = 'up';
+  // The notice stays open for at least ten minutes.
+  await sql.rows(`update notice set began_at = began_at - interval '10 minutes'`);
   await until('it is over', async () => (await notices('ended')).length > 0);
   expect(await opened()).toBe(0);
   expect(await heldGauge()).toBe(false);

@@ -17,8 +17,8 @@ export interface Machine {
 const DISK_KINDS = ['disk-week', 'disk-day', 'disk'];
 const LABELS: Readonly<Record<string, string>> = { 'disk-week': '7 days', 'disk-day': '1 day' };
 
-/** A process forecasts a week only once it has watched the disk for two hours. */
-const FORECAST_AFTER_MS = 2.25 * HOUR_MS;
+/** How long a process watches the disk before it can forecast that far. */
+const FORECAST_AFTER_MS = { day: 2.25 * HOUR_MS, week: 14.25 * HOUR_MS };
 
 export function shortageNotices(
   machines: readonly Machine[],
@@ -37,7 +37,7 @@ export function shortageNotices(
     const isUnjudged = (notice: FiringNotice): boolean =>
       notice.topic === 'disk.filling' &&
       notice.sinceMs < startedAtMs &&
-      nowMs - startedAtMs < FORECAST_AFTER_MS &&
+      nowMs - startedAtMs < FORECAST_AFTER_MS[isSame(notice, keyOf(name, 'disk-week')) ? 'week' : 'day'] &&
       !shortages.some(({ kind }) => isSame(keyOf(name, kind), notice));
     return [
       ...own.filter((notice) => isUnjudged(notice) || lasting.some((key) => isSame(key, notice))),

@@ -28,6 +28,8 @@ import { listSome } from '../../../platform/runtime/text.ts';
 const WITHHELD_FOR_MS = 30_000;
 /** A held fleet is refreshed every 10 s. */
 const HELD_FOR_MS = 30_000;
+/** The brake comes and goes within one disturbance, which is one notice. */
+const HELD_NOTICE_MS = 600_000;
 /** A witness that refuses for this long will not recover unaided. */
 const REFUSED_FOR_MS = 15_000;
 const ABOUT_REGIONS: readonly Notice['topic'][] = ['region.lost', 'region.quarantined'];
@@ -96,7 +98,7 @@ export async function findNotices(
     ...shortageNotices(machinesOf(deps, others), known, nowMs),
     ...failingSelfCheck(deps.own ?? null),
     ...failingSigners(deps, others),
-    ...heldFleet(held),
+    ...heldFleet(held, known, nowMs),
     ...endingSoon(deps.expiries?.known ?? [], nowMs - (deps.clocks?.unconfirmedMs ?? 0)),
     ...refusedLog(refused),
     ...(overdue === 0 ? [] : [overdueRounds(overdue)]),
@@ -188,8 +190,10 @@ function withheldRegions(
 }
 
 /** Uses the counts from the start of the hold, and is notified once. */
-function heldFleet(held: readonly HeldFleet[]): Notice[] {
-  if (held.length === 0) return [];
+function heldFleet(held: readonly HeldFleet[], known: readonly FiringNotice[], nowMs: number): Notice[] {
+  if (held.length === 0) {
+    return known.filter(({ topic, sinceMs }) => topic === 'fleet.held' && nowMs - sinceMs < HELD_NOTICE_MS);
+  }
   const total = (of: (one: HeldFleet) => number): number => held.reduce((n, one) => n + of(one), 0);
   const changed = total(({ flipped }) => flipped);
   const settled = total((one) => one.settled);
