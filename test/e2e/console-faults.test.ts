@@ -170,7 +170,9 @@ describe('the console', async () => {
     };
     const banner = other.locator('.forecast');
     await show('week');
-    expect(await banner.getByRole('link').getAttribute('href')).toContain('/runbooks/disk.filling.md');
+    expect(await banner.getByRole('link').getAttribute('href')).toContain(
+      '/runbooks/disk.filling.md',
+    );
     await banner.getByRole('button', { name: 'Dismiss' }).click();
     await banner.waitFor({ state: 'detached' });
     await show('week', 'day');

@@ -40,7 +40,8 @@ export class DiskForecast {
     for (const windowMs of WINDOWS_MS) {
       const bytesPerMs = this.#measureRate(windowMs, last, isRaised);
       const fullInMs = last.freeBytes / bytesPerMs;
-      const limitMs = Math.min(withinMs, this.#reachMs(windowMs, last)) * (isRaised ? HYSTERESIS : 1);
+      const limitMs =
+        Math.min(withinMs, this.#reachMs(windowMs, last)) * (isRaised ? HYSTERESIS : 1);
       if (bytesPerMs > 0 && fullInMs <= limitMs) return { fullInMs, bytesPerMs };
     }
     return null;

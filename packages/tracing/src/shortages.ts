@@ -89,7 +89,8 @@ export class ShortageWatch {
   }
 }
 
-const formatSize = (bytes: number): string => bytes < GB ? `${Math.round(bytes / MB)} MB` : `${(bytes / GB).toFixed(1)} GB`;
+const formatSize = (bytes: number): string =>
+  bytes < GB ? `${Math.round(bytes / MB)} MB` : `${(bytes / GB).toFixed(1)} GB`;
 
 function memoryShortage(): Shortage | null {
   const { used_heap_size: used, heap_size_limit: heapLimit } = getHeapStatistics();

@@ -37,11 +37,21 @@ export class LastWord {
   }
 
   committed({ incidents }: Committed, atMs: number): void {
-    for (const { scheduled: { definition }, effect } of incidents) {
+    for (const {
+      scheduled: { definition },
+      effect,
+    } of incidents) {
       const verdict = effect.step === 'resolve' ? 'up' : effect.verdict;
       const facts = incidentFacts(definition, { id: effect.incident.id, verdict, regionsDown: [] });
       const id = this.#changes.length;
-      this.#changes.push({ id, step: STEPS[effect.step], facts, monitor: definition.id, verdict, atMs });
+      this.#changes.push({
+        id,
+        step: STEPS[effect.step],
+        facts,
+        monitor: definition.id,
+        verdict,
+        atMs,
+      });
     }
   }
 
@@ -75,7 +85,8 @@ export class LastWord {
   #compare({ monitor, verdict }: Change): void {
     for (const channel of this.#config.channels.keys()) {
       const word = this.#words.get(`${channel} ${monitor}`) ?? 'up';
-      if (word !== verdict) throw new Breach('I12', `${monitor} is ${verdict}, but ${channel} last heard ${word}`);
+      if (word !== verdict)
+        throw new Breach('I12', `${monitor} is ${verdict}, but ${channel} last heard ${word}`);
     }
   }
 }

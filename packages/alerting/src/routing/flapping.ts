@@ -104,7 +104,11 @@ export function findLastWord({ lastWords }: MonitorMemory, channel: string): Ver
   return lastWords?.find((one) => one.channel === channel)?.verdict;
 }
 
-export function noteLastWord(memory: MonitorMemory, channel: string, verdict: Verdict): MonitorMemory {
+export function noteLastWord(
+  memory: MonitorMemory,
+  channel: string,
+  verdict: Verdict,
+): MonitorMemory {
   const others = memory.lastWords?.filter((one) => one.channel !== channel) ?? [];
   return { ...memory, lastWords: [...others, { channel, verdict }] };
 }

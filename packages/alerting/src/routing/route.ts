@@ -26,7 +26,17 @@
 import type { Verdict } from '@trustmonitor/protocol';
 import { LIVES } from '../life/life.ts';
 import { ackOf, resetTrack, rerouted } from './reroute.ts';
-import { CALM, calmAt, calmDown, flappingFacts, flappingKey, findLastWord, noteChange, noteLastWord, standsAt } from './flapping.ts';
+import {
+  CALM,
+  calmAt,
+  calmDown,
+  flappingFacts,
+  flappingKey,
+  findLastWord,
+  noteChange,
+  noteLastWord,
+  standsAt,
+} from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
 import { findExplanation } from './explained.ts';

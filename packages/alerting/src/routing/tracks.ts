@@ -53,7 +53,9 @@ function namedTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
   return [...earliest.values()].map((track) => {
     const own = named.get(track.channel) ?? track;
     const remindEveryMs = own.remindEveryMs ?? track.remindEveryMs;
-    const isAsked = existing.some((one) => one.track.channel === track.channel && one.track.sendExplained);
+    const isAsked = existing.some(
+      (one) => one.track.channel === track.channel && one.track.sendExplained,
+    );
     const onResolve = own.onResolve || track.onResolve;
     return { ...track, remindEveryMs, onResolve, ...(isAsked && { sendExplained: true }) };
   });

@@ -233,7 +233,9 @@ describe('in every sequence,', () => {
           expect(withinHour.length).toBeLessThanOrEqual(12);
         }
         const notices = delivered.filter(({ alert }) => alert === 'flapping/m');
-        expect(notices.map(({ step }) => `${step};`).join('')).toMatch(/^(opened;(updated;)?resolved;)*$/);
+        expect(notices.map(({ step }) => `${step};`).join('')).toMatch(
+          /^(opened;(updated;)?resolved;)*$/,
+        );
       }),
       { numRuns: 150 },
     );
@@ -244,7 +246,9 @@ describe('in every sequence,', () => {
     fc.assert(
       fc.property(fc.array(quick, { maxLength: 20 }), (gaps) => {
         const { verdict, step } = heardBy([...gaps, 2 * MINUTE]).delivered.at(-1)!;
-        expect(verdict ?? (step === 'resolved' ? 'up' : 'down')).toBe(gaps.length % 2 === 0 ? 'down' : 'up');
+        expect(verdict ?? (step === 'resolved' ? 'up' : 'down')).toBe(
+          gaps.length % 2 === 0 ? 'down' : 'up',
+        );
       }),
       runs,
     );

@@ -146,7 +146,12 @@ function Actions(props: RuleProps) {
           />
         </div>
         <QuietHours {...props} />
-        <SwitchAt of={of} at="/sendExplained" label="Also send alerts that an incident explains" usual={false} />
+        <SwitchAt
+          of={of}
+          at="/sendExplained"
+          label="Also send alerts that an incident explains"
+          usual={false}
+        />
       </Fold>
     </>
   );

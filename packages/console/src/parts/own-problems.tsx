@@ -8,10 +8,7 @@ import { useIsLimited } from '../session.tsx';
 
 const REFRESH = { everyMs: 15_000 };
 /** Other notices are shown with their regions and channels. */
-const SHOWN: ReadonlySet<string> = new Set([
-  'resource.exhausted',
-  'rounds.overdue',
-]);
+const SHOWN: ReadonlySet<string> = new Set(['resource.exhausted', 'rounds.overdue']);
 const DISMISSED_KEY = 'trustmonitor.dismissed-notices';
 
 /** A 503 has the same body, and neither needs the database. A proxy may answer with another. */
@@ -34,7 +31,9 @@ export function OwnProblems() {
               <strong>Not watching:</strong> {blind.detail}.
             </p>
           )}
-          {shown.map((notice) => <Problem key={notice.id} notice={notice} />)}
+          {shown.map((notice) => (
+            <Problem key={notice.id} notice={notice} />
+          ))}
         </div>
       )}
       <Forecasts notices={notices.filter(({ topic }) => topic === 'disk.filling')} />
@@ -44,7 +43,9 @@ export function OwnProblems() {
 
 /** Nothing fails yet, so these can be dismissed. A worse forecast is another notice. */
 function Forecasts({ notices }: { readonly notices: readonly NoticeResource[] }) {
-  const [dismissed, setDismissed] = useState(() => window.localStorage.getItem(DISMISSED_KEY) ?? '');
+  const [dismissed, setDismissed] = useState(
+    () => window.localStorage.getItem(DISMISSED_KEY) ?? '',
+  );
   const shown = notices.filter(({ id }) => !dismissed.includes(id));
   if (shown.length === 0) return null;
   const dismiss = (): void => {
@@ -54,8 +55,12 @@ function Forecasts({ notices }: { readonly notices: readonly NoticeResource[] })
   };
   return (
     <div className="fault own-problems forecast" role="status">
-      {shown.map((notice) => <Problem key={notice.id} notice={notice} />)}
-      <button type="button" onClick={dismiss}>Dismiss</button>
+      {shown.map((notice) => (
+        <Problem key={notice.id} notice={notice} />
+      ))}
+      <button type="button" onClick={dismiss}>
+        Dismiss
+      </button>
     </div>
   );
 }

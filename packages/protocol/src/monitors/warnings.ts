@@ -34,13 +34,28 @@ export type WarningName = keyof typeof WARNING_LIMITS_MS;
  * The stored form of `warnings: off` is these kinds, each `off`, which is what earlier releases and API
  * clients read. It covers every other kind too, so a new kind is never added here.
  */
-const KINDS_OF_OFF: readonly WarningName[] = ['certificate', 'domain', 'slow', 'intermittent', 'region', 'unconfirmed', 'moved', 'warn', 'blocked', 'rateLimited', 'secret'];
+const KINDS_OF_OFF: readonly WarningName[] = [
+  'certificate',
+  'domain',
+  'slow',
+  'intermittent',
+  'region',
+  'unconfirmed',
+  'moved',
+  'warn',
+  'blocked',
+  'rateLimited',
+  'secret',
+];
 
-const isAllOff = (settings: Exclude<WarningsInput, string> = {}): boolean => KINDS_OF_OFF.every((name) => settings[name] === 'off');
+const isAllOff = (settings: Exclude<WarningsInput, string> = {}): boolean =>
+  KINDS_OF_OFF.every((name) => settings[name] === 'off');
 
 /** `dnssec` is as old as those, and stored where it applies. */
-const isImpliedOff = (settings: Exclude<WarningsInput, string> | undefined, name: WarningName): boolean =>
-  isAllOff(settings) && name !== 'dnssec' && !KINDS_OF_OFF.includes(name);
+const isImpliedOff = (
+  settings: Exclude<WarningsInput, string> | undefined,
+  name: WarningName,
+): boolean => isAllOff(settings) && name !== 'dnssec' && !KINDS_OF_OFF.includes(name);
 
 const Switch = Type.Enum(['on', 'off']);
 const eachKind = <T extends Type.TSchema>(setting: T) =>
@@ -116,7 +131,12 @@ function limitAt(name: WarningName, value: string | number): number {
 /** The input form; null for the defaults. */
 export function writtenWarnings(settings: WarningSettings | undefined, type: string): unknown {
   if (settings === undefined) return null;
-  if (warningKindsFor(type).every((name) => warningLimitMs({ id: '', warnings: settings }, name) === null)) return 'off';
+  if (
+    warningKindsFor(type).every(
+      (name) => warningLimitMs({ id: '', warnings: settings }, name) === null,
+    )
+  )
+    return 'off';
   return mapValues(settings, (value) => (value === 'off' ? value : formatDuration(value)));
 }
 

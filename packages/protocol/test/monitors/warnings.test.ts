@@ -1,6 +1,11 @@
 /** A monitor's settings for warnings. */
 import { expect, onTestFinished, test } from 'vitest';
-import { WARNING_LIMITS_MS, completeMonitor, warningLimitMs, writtenMonitor } from '../../src/index.ts';
+import {
+  WARNING_LIMITS_MS,
+  completeMonitor,
+  warningLimitMs,
+  writtenMonitor,
+} from '../../src/index.ts';
 
 const shop = { name: 'Shop', url: 'https://shop.example/' };
 

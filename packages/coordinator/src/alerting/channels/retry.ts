@@ -15,7 +15,11 @@ const MAX_ATTEMPTS = { soon: 440, slowly: 100 };
 const QUICK_ATTEMPTS = 3;
 
 /** The delay after so many failures, or a longer one that the receiver asked for. */
-export function backOffSeconds(failures: number, pace: keyof typeof PACES, askedSeconds: number | null = null): number {
+export function backOffSeconds(
+  failures: number,
+  pace: keyof typeof PACES,
+  askedSeconds: number | null = null,
+): number {
   const { firstSeconds, longestSeconds } = PACES[pace];
   const full = Math.min(longestSeconds, firstSeconds * 2 ** (failures - 1));
   const jittered = full / 2 + (Math.random() * full) / 2;
@@ -23,9 +27,16 @@ export function backOffSeconds(failures: number, pace: keyof typeof PACES, asked
 }
 
 /** For the outbox; null to give up. */
-export function retryInSeconds(attempts: number, { retry, retryAfterSeconds }: FailedDelivery): number | null {
+export function retryInSeconds(
+  attempts: number,
+  { retry, retryAfterSeconds }: FailedDelivery,
+): number | null {
   if (retry === 'never') return null;
   const pace = attempts > QUICK_ATTEMPTS ? retry : 'soon';
   if (attempts >= MAX_ATTEMPTS[pace]) return null;
-  return backOffSeconds(pace === 'slowly' ? attempts - QUICK_ATTEMPTS : attempts, pace, retryAfterSeconds);
+  return backOffSeconds(
+    pace === 'slowly' ? attempts - QUICK_ATTEMPTS : attempts,
+    pace,
+    retryAfterSeconds,
+  );
 }

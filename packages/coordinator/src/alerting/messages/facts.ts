@@ -1,6 +1,13 @@
 /** Builds the router's facts for an incident, a warning or a burning budget. */
 import { severityOf, type AlertFacts, type OwnRoute, type Severity } from '@trustmonitor/alerting';
-import type { AnomalyKind, Monitor, Selectable, Uuid7, Verdict, WarningName } from '@trustmonitor/protocol';
+import type {
+  AnomalyKind,
+  Monitor,
+  Selectable,
+  Uuid7,
+  Verdict,
+  WarningName,
+} from '@trustmonitor/protocol';
 import type { StoredIncident } from '../../platform/store/incidents.ts';
 
 /** An upper bound for the duration of a round. */
@@ -30,14 +37,22 @@ type Unusual = AnomalyKind | 'traffic' | 'flood' | 'ban';
 export const anomalyKey = (kind: Unusual, monitor: string): string => `anomaly/${kind}/${monitor}`;
 
 /** The kinds of warning that an outage causes. Floods and bans are news: they may be its cause. */
-const SYMPTOMS = new Set<string>(['slow', 'intermittent', 'latency', 'shape', 'traffic'] satisfies (WarningName | Unusual)[]);
+const SYMPTOMS = new Set<string>(['slow', 'intermittent', 'latency', 'shape', 'traffic'] satisfies (
+  | WarningName
+  | Unusual
+)[]);
 /** Caches warm up, and the failed requests leave the warnings' windows. */
 const AFTERMATH_MS = 600_000;
 
 /** Held like an incident, including by dependencies, which may be its cause. */
 export function warningFacts(
   monitor: Monitor,
-  warning: { readonly kind: string; readonly alertKey: string; readonly severity: Severity; readonly isShared: boolean },
+  warning: {
+    readonly kind: string;
+    readonly alertKey: string;
+    readonly severity: Severity;
+    readonly isShared: boolean;
+  },
 ): AlertFacts {
   const { alertKey: key, severity, isShared } = warning;
   // Anomalies notify only on request, and routes that were written for them name their channels.

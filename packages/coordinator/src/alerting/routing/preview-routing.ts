@@ -69,6 +69,11 @@ function whyNotRaised({ enabled, policy }: Monitor, alert: Alert): string | null
 
 function factsOf(monitor: Monitor, alert: Alert): AlertFacts {
   return alert === 'warning'
-    ? warningFacts(monitor, { kind: 'certificate', alertKey: KEY, severity: 'warning', isShared: false })
+    ? warningFacts(monitor, {
+        kind: 'certificate',
+        alertKey: KEY,
+        severity: 'warning',
+        isShared: false,
+      })
     : incidentFacts(monitor, { id: KEY, verdict: alert, regionsDown: [] });
 }

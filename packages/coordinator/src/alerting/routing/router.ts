@@ -123,7 +123,9 @@ export class AlertRouter implements LeaderTask {
     const news = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
     const atMs = this.#deps.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
-    const isBurning = [...before.alerts.values(), ...news].some(({ facts }) => facts.kind === 'slo');
+    const isBurning = [...before.alerts.values(), ...news].some(
+      ({ facts }) => facts.kind === 'slo',
+    );
     const burns = isBurning && { lookbacksMs: await readLookbacksMs(tx) };
     const routed = route(before, { atMs, news }, { ...config, ...burns });
     const messages = await writeMessages(tx, routed, { ...this.#deps, before, config, atMs });

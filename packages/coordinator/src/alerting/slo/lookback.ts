@@ -14,7 +14,9 @@ const measureLookbackMs = ({ shortMs }: BurnPair): number =>
 
 /** An alert stays open while any pair of its severity fires. */
 export function findLongestLookbackMs(severity: BurnPair['severity']): number {
-  return Math.max(...BURN_PAIRS.filter((pair) => pair.severity === severity).map(measureLookbackMs));
+  return Math.max(
+    ...BURN_PAIRS.filter((pair) => pair.severity === severity).map(measureLookbackMs),
+  );
 }
 
 /** By alert key, that of the fastest pair that fires now. */

@@ -21,6 +21,11 @@ export async function reportAnomaly(
   await reportProblems(tx, { ...report, resolution: reason, alert: { key, message } }, apiUrl);
   if (!isOver || !(await isAlertOpen(tx, key))) return;
   // An earlier release opened the alert, without a warning.
-  const facts = warningFacts(monitor, { kind: name, alertKey: key, severity: 'warning', isShared: false });
+  const facts = warningFacts(monitor, {
+    kind: name,
+    alertKey: key,
+    severity: 'warning',
+    isShared: false,
+  });
   await insertAlertEvents(tx, [{ step: 'resolved', facts, message }]);
 }

@@ -26,7 +26,11 @@ export interface Gap {
 const NEXT_PING_MS = 900_000;
 
 /** The deadline after a gap: see `ping-availability.ts`. */
-export function postpone(expected: Expected, dueAtMs: number, { fromMs, toMs, restart }: Gap): number {
+export function postpone(
+  expected: Expected,
+  dueAtMs: number,
+  { fromMs, toMs, restart }: Gap,
+): number {
   if (dueAtMs <= fromMs) return dueAtMs;
   const laterMs = dueAtMs + toMs - fromMs;
   const nextMs = dueAfter(expected, toMs);

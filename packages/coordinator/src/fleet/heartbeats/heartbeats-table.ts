@@ -185,10 +185,7 @@ export async function extendListening(
 }
 
 /** Postpones the deadlines that had not passed when the gap began. */
-export async function postponeDeadlines(
-  tx: Queryable,
-  gap: Gap,
-): Promise<void> {
+export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<void> {
   const { fromMs, toMs } = gap;
   const { rows } = await tx.query<{ monitor: string; due_at: Date; expected: Expected }>(
     `select h.monitor, h.due_at, r.definition -> 'check' -> 'heartbeat' as expected
@@ -199,7 +196,9 @@ export async function postponeDeadlines(
     [new Date(fromMs)],
   );
   const gapMs = toMs - fromMs;
-  const dueAt = rows.map(({ due_at: due, expected }) => new Date(postpone(expected, due.getTime(), gap)));
+  const dueAt = rows.map(
+    ({ due_at: due, expected }) => new Date(postpone(expected, due.getTime(), gap)),
+  );
   await tx.query(
     `update heartbeat h
         set due_at = given.due_at,

@@ -69,8 +69,16 @@ export async function markSent(db: Queryable, address: string, until: Date): Pro
   );
 }
 
-export async function markFailed(db: Queryable, address: string, error: string, retryAt: Date): Promise<void> {
-  await db.query('update digest_recipient set last_error = $2, failures = failures + 1, retry_at = $3 where address = $1', [address, error, retryAt]);
+export async function markFailed(
+  db: Queryable,
+  address: string,
+  error: string,
+  retryAt: Date,
+): Promise<void> {
+  await db.query(
+    'update digest_recipient set last_error = $2, failures = failures + 1, retry_at = $3 where address = $1',
+    [address, error, retryAt],
+  );
 }
 
 export interface DigestMonitor {

@@ -30,7 +30,8 @@ export class DigestSender extends PeriodicTask<DigestDeps> {
       const mail = { senderName: 'TrustMonitor', to: address, ...digestMail(week, publicUrl) };
       await sendMail(this.parts, channel, mail).then(
         () => markSent(database, address, until),
-        (error: unknown) => markFailed(database, address, errorText(error), new Date(clock() + delayMs)),
+        (error: unknown) =>
+          markFailed(database, address, errorText(error), new Date(clock() + delayMs)),
       );
     }
   }

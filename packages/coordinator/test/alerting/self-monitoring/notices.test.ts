@@ -315,7 +315,9 @@ test('a held fleet is notified once for all coordinators, until the last release
   expect(await runChecks(by, 10, ...ALL)).toEqual([]);
   await note('a');
   expect(await runChecks(by, 5, ...ALL), 'a hold soon after is the same notice').toEqual([]);
-  await database.query(`update notice set began_at = began_at - interval '10 minutes' where topic = 'fleet.held'`);
+  await database.query(
+    `update notice set began_at = began_at - interval '10 minutes' where topic = 'fleet.held'`,
+  );
   expect(await runChecks(by, 35, ...ALL)).toEqual(['monitoring.recovered fleet.held']);
 });
 

@@ -9,5 +9,7 @@ test.each([
   ['a job that was late stays late', 60, 90, 90],
 ])('%s', (_name, period, due, after) => {
   const gap = { fromMs: 100_000, toMs: 130_000, restart: false };
-  expect(postpone({ periodMs: period * 1_000, graceMs: 10_000 }, due * 1_000, gap)).toBe(after * 1_000);
+  expect(postpone({ periodMs: period * 1_000, graceMs: 10_000 }, due * 1_000, gap)).toBe(
+    after * 1_000,
+  );
 });

@@ -105,7 +105,10 @@ export class DirectNotifier {
     if (failure !== null) {
       const failures = (outage.retries.get(channelIdOf(channel))?.failures ?? 0) + 1;
       const delayMs = 1_000 * backOffSeconds(failures, 'directly', failure.retryAfterSeconds);
-      outage.retries.set(channelIdOf(channel), { failures, atMs: Date.parse(payload.at) + delayMs });
+      outage.retries.set(channelIdOf(channel), {
+        failures,
+        atMs: Date.parse(payload.at) + delayMs,
+      });
       return;
     }
     outage.notified.add(channelIdOf(channel));

@@ -37,7 +37,8 @@ export function shortageNotices(
     const isUnjudged = (notice: FiringNotice): boolean =>
       notice.topic === 'disk.filling' &&
       notice.sinceMs < startedAtMs &&
-      nowMs - startedAtMs < FORECAST_AFTER_MS[isSame(notice, keyOf(name, 'disk-week')) ? 'week' : 'day'] &&
+      nowMs - startedAtMs <
+        FORECAST_AFTER_MS[isSame(notice, keyOf(name, 'disk-week')) ? 'week' : 'day'] &&
       !shortages.some(({ kind }) => isSame(keyOf(name, kind), notice));
     return [
       ...own.filter((notice) => isUnjudged(notice) || lasting.some((key) => isSame(key, notice))),

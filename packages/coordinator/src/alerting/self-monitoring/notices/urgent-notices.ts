@@ -190,9 +190,15 @@ function withheldRegions(
 }
 
 /** Uses the counts from the start of the hold, and is notified once. */
-function heldFleet(held: readonly HeldFleet[], known: readonly FiringNotice[], nowMs: number): Notice[] {
+function heldFleet(
+  held: readonly HeldFleet[],
+  known: readonly FiringNotice[],
+  nowMs: number,
+): Notice[] {
   if (held.length === 0) {
-    return known.filter(({ topic, sinceMs }) => topic === 'fleet.held' && nowMs - sinceMs < HELD_NOTICE_MS);
+    return known.filter(
+      ({ topic, sinceMs }) => topic === 'fleet.held' && nowMs - sinceMs < HELD_NOTICE_MS,
+    );
   }
   const total = (of: (one: HeldFleet) => number): number => held.reduce((n, one) => n + of(one), 0);
   const changed = total(({ flipped }) => flipped);

@@ -11,15 +11,19 @@ const MAX_ERROR = 400;
 
 export async function recordFailure(
   database: Database,
-  { page, secret, failures = 0 }: { readonly page: string; readonly secret: string; readonly failures?: number },
+  {
+    page,
+    secret,
+    failures = 0,
+  }: { readonly page: string; readonly secret: string; readonly failures?: number },
   cause: unknown,
 ): Promise<void> {
   const error = cleanText(errorText(cause).slice(0, MAX_ERROR));
   const blame = cause instanceof RecipientRefused ? cause.blame : null;
   if (blame !== 'gone') {
- const retryInSeconds = backOffSeconds(failures + 1, 'slowly');
- return markFailed(database, secret, { error, isOurs: blame === null, retryInSeconds });
-}
+    const retryInSeconds = backOffSeconds(failures + 1, 'slowly');
+    return markFailed(database, secret, { error, isOurs: blame === null, retryInSeconds });
+  }
   await database.transaction(async (tx) => {
     const subscriber = await markSuspended(tx, secret, error);
     if (subscriber === null) return;

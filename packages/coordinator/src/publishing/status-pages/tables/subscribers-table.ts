@@ -125,7 +125,11 @@ export async function skipUnsent(tx: Queryable, page: string): Promise<void> {
 export async function markFailed(
   db: Queryable,
   secret: string,
-  { error, isOurs, retryInSeconds }: { readonly error: string; readonly isOurs: boolean; readonly retryInSeconds: number },
+  {
+    error,
+    isOurs,
+    retryInSeconds,
+  }: { readonly error: string; readonly isOurs: boolean; readonly retryInSeconds: number },
 ): Promise<void> {
   await db.query(
     `update status_page_subscriber
