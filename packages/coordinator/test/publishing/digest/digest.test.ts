@@ -78,8 +78,8 @@ test('each recipient gets each week once, with its figures; a refused one is ret
   ]);
 
   onRcptTo = accept;
-  expect(await sentAt('2026-03-09T06:30Z')).toEqual([]);
-  expect(await sentAt('2026-03-09T07:00Z')).toMatchObject([{ to: ['bo@example.com'] }]);
+  expect(await sentAt('2026-03-09T06:00:29Z')).toEqual([]);
+  expect(await sentAt('2026-03-09T06:01Z')).toMatchObject([{ to: ['bo@example.com'] }]);
   expect(await sentAt('2026-03-16T05:59Z')).toEqual([]);
   expect(await sentAt('2026-03-16T06:00Z')).toHaveLength(2);
 });

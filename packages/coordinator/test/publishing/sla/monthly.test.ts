@@ -106,7 +106,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   ]);
   await workAt(MARCH + 4 * HOUR_MS);
   expect(await findEvidenceNotices(database)).toEqual([]);
-  await workAt(MARCH + 5 * HOUR_MS);
+  for (const hours of [4.5, 4.75, 5]) await workAt(MARCH + hours * HOUR_MS);
   expect(await findEvidenceNotices(database)).toMatchObject(failing);
   onRecipient = accept;
   await workAt(MARCH + 6 * HOUR_MS);
