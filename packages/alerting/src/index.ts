@@ -56,7 +56,7 @@ export {
 } from './slo/incidents.ts';
 export { addMeasured, indicatorOf, type Measured } from './slo/measured.ts';
 export { gridOf, measuredIn, startOf, type Grid, type Segments } from './slo/windows.ts';
-export { budgetWords, burningWords, rateWords } from './slo/words.ts';
+export { budgetWords, burningWords, describeBudgetUse, rateWords } from './slo/words.ts';
 export {
   doraOf,
   type Deployed,

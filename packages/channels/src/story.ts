@@ -1,6 +1,6 @@
 /**
  * A message in a neutral form: plain text with untrusted parts, which each format must escape. The coordinator
- * writes the words, in its `alerting/messages/alert-text.ts`.
+ * writes the words, in its `alerting/messages/kinds/`.
  */
 import type { Severity } from '@trustmonitor/alerting';
 import type { Timestamp } from '@trustmonitor/protocol';
@@ -20,24 +20,26 @@ export interface Link {
 }
 
 export interface Story {
-  /** One line: what happened and who agrees. */
+  /** Name, state and reason, short enough for a lock screen. */
   readonly title: string;
-  /** Why, for its line in a grouped message. */
-  readonly reason?: string;
+  /** The sentences below the title; may be empty. */
+  readonly lead: string;
   readonly facts: readonly Fact[];
+  /** Further facts for receivers that programs read by label. People find them behind the link. */
+  readonly fields?: readonly Fact[];
   /** How many more facts are omitted. */
   readonly unnamed: number;
   /** HTTP addresses only. */
   readonly links: readonly Link[];
-  /** The command that verifies the evidence offline; null without evidence. */
-  readonly command: string | null;
   readonly severity: Severity;
   /** The action for receivers that track alerts; `pulse` opens and closes at once. */
   readonly alert: 'open' | 'acknowledge' | 'close' | 'pulse';
   /** The keys of those alerts, stable from start to end. */
   readonly keys: readonly string[];
-  /** A title that stays the same for the alert's whole life. */
-  readonly thread: string;
+  /** Its alert closes, but the monitor is not up. */
+  readonly isStillFailing?: boolean;
+  /** Delivered without a sound, where the receiver can. */
+  readonly isQuiet?: boolean;
   /** The monitor or SLO that it concerns, for sorting. */
   readonly subject: string;
   readonly at: Timestamp;
@@ -51,8 +53,16 @@ const MARKS: Readonly<Record<Severity, string>> = {
   info: '🔵',
 };
 
-export function markOf({ alert, severity }: Story): string {
-  return alert === 'close' ? '🟢' : MARKS[severity];
+export const isRecovery = ({ alert, isStillFailing }: Story): boolean =>
+  alert === 'close' && isStillFailing !== true;
+
+export function markOf(story: Story): string {
+  return isRecovery(story) ? '🟢' : MARKS[story.severity];
+}
+
+/** Fields and facts, for receivers that programs read. */
+export function listAllFacts({ fields = [], facts }: Story): Fact[] {
+  return [...fields, ...facts.filter(({ label }) => !fields.some((one) => one.label === label))];
 }
 
 /** Limits the number of lines. If facts are cut, the last line says how many, and where to find them. */
@@ -68,4 +78,5 @@ export function factsWithin({ facts, unnamed, links }: Story, max = Infinity): r
 }
 
 /** The links that a tap on the notification itself may open. */
-export const pagesIn = (links: readonly Link[]): Link[] => links.filter((link) => !link.isAction);
+export const pagesIn = (links: readonly Link[]): Link[] =>
+  links.filter(({ label }) => label !== 'Acknowledge');

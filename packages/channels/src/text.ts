@@ -53,14 +53,14 @@ export const htmlLink = ({ label, url }: Link): string =>
 
 /** The whole story as lines of plain text, for formats that have no markup. */
 export function linesOf(story: Story): string[] {
-  const { links, command } = story;
+  const { lead, links } = story;
   return [
+    ...(lead === '' ? [] : [oneLine(lead)]),
     ...factsWithin(story).map(
       ({ label, value, link }) =>
         `${label}: ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`,
     ),
     ...links.map(({ label, url }) => `${label}: ${plainUrl(url)}`),
-    ...(command === null ? [] : [`Verify: ${command}`]),
   ];
 }
 

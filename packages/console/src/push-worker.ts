@@ -7,6 +7,7 @@ interface Pushed {
   /** Identifies the alert, so that a new notification replaces the previous one. */
   readonly tag: string;
   readonly url: string;
+  readonly silent: boolean;
   /** A POST to it acknowledges the alert. */
   readonly acknowledge: string;
 }
@@ -32,11 +33,13 @@ interface WorkerScope {
 const worker = globalThis as unknown as WorkerScope;
 
 worker.addEventListener('push', (event) => {
-  const { title, body, tag, url, acknowledge } = (event.data?.json() ?? {}) as Partial<Pushed>;
+  const { title, body, tag, url, silent, acknowledge } = (event.data?.json() ??
+    {}) as Partial<Pushed>;
   const options = {
     body: body ?? '',
     tag: tag ?? '',
     data: url ?? worker.registration.scope,
+    ...(silent === true && { silent }),
     renotify: tag !== undefined,
     ...(acknowledge !== undefined && { actions: [{ action: acknowledge, title: 'Acknowledge' }] }),
   };

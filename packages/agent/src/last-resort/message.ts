@@ -27,6 +27,7 @@ export function describeLoss({ network, agent, since, nowMs, phase }: Loss): Out
   const payload = { type, topic: TOPIC, subjects: [], summary, at, since, agent, links: {} };
   const story = {
     title: summary,
+    lead: '',
     facts: [
       { label: 'Since', value: `${since.slice(0, 10)} ${since.slice(11, 19)} UTC` },
       { label: 'Reported by', value: `the agent ${agent}` },
@@ -34,11 +35,9 @@ export function describeLoss({ network, agent, since, nowMs, phase }: Loss): Out
     ],
     unnamed: 0,
     links: [],
-    command: null,
     severity: 'critical',
     alert: isOver ? 'close' : 'open',
     keys: [`${TOPIC}/${network}`],
-    thread: `Monitoring: ${TOPIC} ${network}`,
     subject: 'monitoring',
     at,
     since,

@@ -50,7 +50,10 @@ function sentenceOf(scene: Scene, { subject, consensus, mayBeDeployed = false }:
   const deployment = mayBeDeployed ? newestDeployment(scene) : null;
   const since =
     deployment === null ? '' : ` since the deployment of ${clockOf(deployment.deployedAtMs)}`;
-  const where = regions.length === 0 ? '' : ` ${describeRegions(scene, regions)}`;
+  const where =
+    regions.length === 0 || scene.witnesses.length === 1
+      ? ''
+      : ` ${describeRegions(scene, regions)}`;
   const reasons = `${text}${where}${since}`;
   return subject === null ? reasons : `${isAgreed ? 'Likely' : 'Possibly'} ${subject}: ${reasons}`;
 }

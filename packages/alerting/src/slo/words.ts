@@ -20,6 +20,14 @@ export function budgetWords({ totalMs, leftMs }: Budget, windowMs: number): stri
   return `${minutesWords(leftMs)} of ${whole} ${leftMs === MINUTE_MS ? 'is' : 'are'} left`;
 }
 
+/** `has used 38 % of this month's error budget` */
+export function describeBudgetUse({ leftRatio }: Budget, windowMs: number): string {
+  const percent = (1 - leftRatio) * 100;
+  // Rounded down, so that 100 % means that nothing is left.
+  const share = percent < 1 ? 'less than 1' : Math.floor(percent);
+  return `has used ${share} % of ${windowWords(windowMs)} error budget`;
+}
+
 function leftWords(budget: Budget, windowMs: number, rate: number): string {
   const { leftMs, totalMs } = budget;
   if (leftMs === totalMs) return 'all of it is left';

@@ -5,7 +5,7 @@
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver, Delivery } from '../channel.ts';
 import { sendToEach } from '../each.ts';
-import type { Story } from '../story.ts';
+import { isRecovery, type Story } from '../story.ts';
 import { formWithPicture } from '../picture.ts';
 import { post, under, type Answer, type Judgement } from '../post.ts';
 import { cut, linesOf, oneLine } from '../text.ts';
@@ -57,8 +57,9 @@ function payloadOf(story: Story, { tag }: OpenedChannel<'apprise'>): Fields {
   };
 }
 
-function typeOf({ alert, severity }: Story): 'info' | 'success' | 'warning' | 'failure' {
-  if (alert === 'close') return 'success';
+function typeOf(story: Story): 'info' | 'success' | 'warning' | 'failure' {
+  const { severity } = story;
+  if (isRecovery(story)) return 'success';
   if (severity === 'info' || severity === 'warning') return severity;
   return 'failure';
 }

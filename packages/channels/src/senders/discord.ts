@@ -1,12 +1,20 @@
 /** Discord: one embed, sent to a channel webhook. */
 import type { Deliver } from '../channel.ts';
-import { factsWithin, markOf, type Story } from '../story.ts';
+import { factsWithin, isRecovery, markOf, type Story } from '../story.ts';
 import { formWithPicture, PICTURE } from '../picture.ts';
 import { post } from '../post.ts';
 import { cut, linkAfter, markdownLink, oneLine } from '../text.ts';
 
 /** https://discord.com/developers/docs/resources/message#embed-object; 6000 in all. */
-const MAX = { title: 256, description: 2_000, name: 256, value: 300, linked: 250, fields: 10 };
+const MAX = {
+  title: 256,
+  description: 2_000,
+  lead: 500,
+  name: 256,
+  value: 300,
+  linked: 250,
+  fields: 10,
+};
 const COLOURS = { critical: 0xd92d20, error: 0xf79009, warning: 0xfdb022, info: 0x2e90fa };
 const GREEN = 0x12b76a;
 
@@ -26,7 +34,7 @@ function payloadOf(story: Story, more: object = {}): object {
       {
         title: cut(`${markOf(story)} ${escape(story.title)}`, MAX.title),
         description: descriptionOf(story),
-        color: story.alert === 'close' ? GREEN : COLOURS[story.severity],
+        color: isRecovery(story) ? GREEN : COLOURS[story.severity],
         timestamp: story.at,
         ...more,
         fields: factsWithin(story, MAX.fields).map(({ label, value, link }) => ({
@@ -41,10 +49,13 @@ function payloadOf(story: Story, more: object = {}): object {
   };
 }
 
-function descriptionOf({ links, command }: Story): string {
+function descriptionOf({ lead, links }: Story): string {
   const shown = links.map(markdownLink);
-  const whole = [shown.join(' · '), command === null ? '' : `\`${command}\``].join('\n').trim();
-  return whole.length <= MAX.description ? whole : (shown[0] ?? '').slice(0, MAX.description);
+  const join = (some: readonly string[]) =>
+    `${cut(escape(lead), MAX.lead)}\n${some.join(' · ')}`.trim();
+  return join(shown).length <= MAX.description
+    ? join(shown)
+    : cut(join(shown.slice(0, 2)), MAX.description);
 }
 
 /** Escapes Discord's Markdown, mentions and links. */

@@ -48,11 +48,7 @@ function refusedInPart(refusals: readonly Refusal[]): Delivery {
   };
 }
 
-/**
- * All mails about one alert refer to one fictitious message and have the same subject: Gmail shows
- * them as one conversation only with both
- * (https://workspaceupdates.googleblog.com/2019/03/threading-changes-in-gmail-conversation-view.html).
- */
+/** All mails about one alert refer to one fictitious message, which makes them a thread (RFC 5322 section 3.6.4). */
 function mailOf(
   { id, payload, story, createdAt, picture }: Outgoing,
   channel: OpenedChannel<'email'>,
@@ -65,7 +61,7 @@ function mailOf(
     from: { name: 'TrustMonitor', address: from },
     to: [...to],
     cc: [...cc],
-    subject: cut(oneLine(story.thread), MAX_SUBJECT),
+    subject: cut(title, MAX_SUBJECT),
     text: [title, '', ...linesOf(story), ''].join('\n'),
     ...(picture && { attachments: [{ filename: PICTURE.name, content: picture }] }),
     date: createdAt,

@@ -38,14 +38,11 @@ function sectionsOf(story: Story): object[] {
   const buttons = story.links.slice(0, MAX.links).map(({ label, url }) => {
     return { text: label, onClick: { openLink: { url: plainUrl(url) } } };
   });
-  const command =
-    story.command === null
-      ? []
-      : [{ textParagraph: { text: escapeHtml(cut(story.command, MAX.value)) } }];
+  const lead = { textParagraph: { text: escapeHtml(cut(oneLine(story.lead), MAX.value)) } };
   const widgets = [
+    ...(story.lead === '' ? [] : [lead]),
     ...facts,
     ...(buttons.length === 0 ? [] : [{ buttonList: { buttons } }]),
-    ...command,
   ];
   return [{ widgets }];
 }

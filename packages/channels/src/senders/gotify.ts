@@ -6,14 +6,17 @@ import { pagesIn } from '../story.ts';
 
 const MAX = { title: 250, message: 10_000 };
 /** Android plays a sound from priority 4, and shows a pop-up from 8. */
-const PRIORITY = { critical: 10, error: 8, warning: 5, info: 5 } as const;
+const PRIORITY = { critical: 10, error: 8, warning: 5, info: 5, quiet: 2 } as const;
 
 export const deliverGotify: Deliver<'gotify'> = (channel, { story }, attempt) => {
   const [first] = pagesIn(story.links);
   const body = {
     title: cut(oneLine(story.title), MAX.title),
     message: cut(linesOf(story).join('\n'), MAX.message),
-    priority: story.alert === 'close' ? PRIORITY.info : PRIORITY[story.severity],
+    priority:
+      PRIORITY[
+        story.isQuiet === true ? 'quiet' : story.alert === 'close' ? 'info' : story.severity
+      ],
     extras: {
       'client::display': { contentType: 'text/plain' },
       ...(first === undefined

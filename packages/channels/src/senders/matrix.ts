@@ -60,7 +60,7 @@ function contentOf(story: Story, maxFacts = MAX.facts): object {
       `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
   );
   const links = story.links.map(htmlLink);
-  const command = story.command === null ? '' : `<p><code>${escapeHtml(story.command)}</code></p>`;
+
   const content = {
     // Clients notify for `m.text`, but not for `m.notice`.
     msgtype: 'm.text',
@@ -68,9 +68,9 @@ function contentOf(story: Story, maxFacts = MAX.facts): object {
     format: 'org.matrix.custom.html',
     formatted_body: [
       `<strong>${escapeHtml(title)}</strong>`,
-      `<ul>${facts.join('')}</ul>`,
+      `<p>${escapeHtml(cut(oneLine(story.lead), MAX.value))}</p>`,
+      facts.length === 0 ? '' : `<ul>${facts.join('')}</ul>`,
       links.join(' · '),
-      command,
     ].join(''),
     // Disable mentions, whatever the text contains.
     'm.mentions': {},

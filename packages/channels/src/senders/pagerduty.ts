@@ -3,7 +3,7 @@
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver } from '../channel.ts';
-import { factsWithin, type Story } from '../story.ts';
+import { listAllFacts, type Story } from '../story.ts';
 import { postAll, under } from '../post.ts';
 import { cut, oneLine, plainUrl } from '../text.ts';
 
@@ -31,10 +31,11 @@ function eventsOf(story: Story, channel: OpenedChannel<'pagerduty'>): object[] {
 }
 
 function triggerOf(story: Story): object {
-  const { title, links, command, severity, subject, since } = story;
-  const details = factsWithin(story).map(
-    ({ label, value }) => [label, cut(oneLine(value), MAX.detail)] as const,
-  );
+  const { title, lead, links, severity, subject, since } = story;
+  const details = [
+    ...(lead === '' ? [] : [{ label: 'Details', value: lead }]),
+    ...listAllFacts(story),
+  ].map(({ label, value }) => [label, cut(oneLine(value), MAX.detail)] as const);
   return {
     client: 'TrustMonitor',
     payload: {
@@ -43,10 +44,7 @@ function triggerOf(story: Story): object {
       severity,
       timestamp: since,
       class: 'availability',
-      custom_details: {
-        ...Object.fromEntries(details),
-        ...(command === null ? {} : { Verify: command }),
-      },
+      custom_details: Object.fromEntries(details),
     },
     links: links.map(({ label, url }) => ({ href: plainUrl(url), text: label })),
   };

@@ -16,12 +16,12 @@ export function markdownPayloadOf(story: Story): object {
   const links = story.links.filter(({ url }) => plainUrl(url).length <= MAX.url).map(markdownLink);
   const lines = [
     `${markOf(story)} ${literal(story.title, MAX.title)}`,
+    literal(story.lead, MAX.title),
     ...factsWithin(story, MAX.facts).map(
       ({ label, value, link }) =>
         `${label}: ${literal(value, MAX.value)}${linkAfter(link, markdownLink)}`,
     ),
     links.join(' · '),
-    story.command === null ? '' : `Verify: \`${story.command}\``,
   ];
   return { text: lines.filter((line) => line !== '').join('\n'), parseUrls: false };
 }

@@ -24,13 +24,9 @@ function payloadOf(story: Story): object {
     unfurl_media: false,
     blocks: [
       { type: 'header', text: plain(title, MAX.header) },
-      // Repeat a title that the header truncates.
-      ...(title.length > MAX.header ? [section(plain(title, MAX.text))] : []),
+      ...(story.lead === '' ? [] : [section(plain(oneLine(story.lead), MAX.text))]),
       ...factBlocks(factsWithin(story, MAX.fields)),
       ...(links === '' ? [] : [section({ type: 'mrkdwn', text: cut(links, MAX.text) })]),
-      ...(story.command === null
-        ? []
-        : [{ type: 'context', elements: [plain(`Verify: ${story.command}`, MAX.text)] }]),
     ],
   };
 }
@@ -39,7 +35,7 @@ const linkOf = ({ label, url }: Link): string => `<${plainUrl(url)}|${label}>`;
 
 /** Plain text holds no links, so each line of a grouped message is followed by a block with its own. */
 function factBlocks(facts: readonly Fact[]): object[] {
-  if (facts.every(({ link }) => link === undefined)) {
+  if (facts.length > 0 && facts.every(({ link }) => link === undefined)) {
     const fields = facts.map(({ label, value }) => plain(`${label}\n${oneLine(value)}`, MAX.field));
     return [{ type: 'section', fields }];
   }

@@ -1,6 +1,6 @@
 /** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
 import type { Deliver } from '../channel.ts';
-import { factsWithin, markOf, type Link, type Story } from '../story.ts';
+import { factsWithin, isRecovery, markOf, type Link, type Story } from '../story.ts';
 import { post } from '../post.ts';
 import { cut, oneLine, plainUrl } from '../text.ts';
 
@@ -16,7 +16,7 @@ function payloadOf(story: Story): object {
     ...run(`${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`),
     weight: 'bolder',
     size: 'medium',
-    color: story.alert === 'close' ? 'good' : colour[story.severity],
+    color: isRecovery(story) ? 'good' : colour[story.severity],
   };
   const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) =>
     line(
@@ -25,8 +25,7 @@ function payloadOf(story: Story): object {
       ...linkRuns(link),
     ),
   );
-  const command =
-    story.command === null ? [] : [line({ ...run(story.command), fontType: 'monospace' })];
+  const lead = story.lead === '' ? [] : [line(run(cut(oneLine(story.lead), MAX.value)))];
   return {
     type: 'message',
     attachments: [
@@ -38,7 +37,7 @@ function payloadOf(story: Story): object {
           type: 'AdaptiveCard',
           version: '1.4',
           msteams: { width: 'Full' },
-          body: [line(title), ...facts, ...command],
+          body: [line(title), ...lead, ...facts],
           actions: story.links.slice(0, MAX.actions).map(({ label, url }) => {
             return { type: 'Action.OpenUrl', title: label, url: plainUrl(url) };
           }),

@@ -25,14 +25,15 @@ export const deliverTelegram: Deliver<'telegram'> = async (
   const links = story.links.filter(({ url }) => url.length <= 500).map(htmlLink);
   const lines = [
     `${markOf(story)} <b>${escape(oneLine(story.title), MAX.title)}</b>`,
+    escape(oneLine(story.lead), MAX.title),
     ...facts,
     links.join(' · '),
-    story.command === null ? '' : `<code>${escape(story.command)}</code>`,
   ];
   const body = {
     chat_id: channel.chatId,
     ...(channel.threadId === undefined ? {} : { message_thread_id: channel.threadId }),
     text: lines.filter((line) => line !== '').join('\n'),
+    ...(story.isQuiet === true && { disable_notification: true }),
     parse_mode: 'HTML',
     link_preview_options: { is_disabled: true },
   };

@@ -5,6 +5,7 @@ import { errorText, linesOf, oneLine } from '../text.ts';
 import { encodeHeader } from '../header.ts';
 import { render } from '../liquid.ts';
 import { post } from '../post.ts';
+import { listAllFacts } from '../story.ts';
 
 type Template = Pick<OpenedChannel<'template'>, 'body' | 'headers' | 'token'>;
 
@@ -35,7 +36,7 @@ function valuesOf({
   payload,
   story,
 }: Pick<Outgoing, 'id' | 'payload' | 'story'>): Readonly<Record<string, unknown>> {
-  const { severity, subject, at, since, facts, links, command, keys } = story;
+  const { severity, subject, at, since, links, keys } = story;
   return {
     id,
     title: oneLine(story.title),
@@ -45,9 +46,9 @@ function valuesOf({
     subject,
     at,
     since,
-    facts,
+    facts: listAllFacts(story),
     links,
-    command,
+    command: 'verify' in payload ? payload.verify : null,
     key: keys[0] ?? id,
     message: payload,
   };
@@ -94,14 +95,13 @@ const SAMPLE = {
   payload: { type: 'channel.test', at: AT, summary: SUMMARY },
   story: {
     title: SUMMARY,
+    lead: '',
     facts: [{ label: 'Sent at', value: '2026-01-31 12:00:00 UTC' }],
     unnamed: 0,
     links: [],
-    command: null,
     severity: 'info',
     alert: 'pulse',
     keys: ['channel.test'],
-    thread: SUMMARY,
     subject: 'monitoring',
     at: AT,
     since: AT,

@@ -45,8 +45,9 @@ function notificationOf({ story, payload }: Outgoing): object {
   return {
     type: payload.type,
     title: cutBytes(`${markOf(story)} ${oneLine(story.title)}`, MAX_BYTES.title),
-    body: cutBytes(linesOf({ ...story, links: [], command: null }).join('\n'), MAX_BYTES.body),
+    body: cutBytes(linesOf({ ...story, links: [] }).join('\n'), MAX_BYTES.body),
     tag: tagOf(story),
+    ...(story.isQuiet === true && { silent: true }),
     url: url ?? '/',
     ...(action && { acknowledge: plainUrl(action.url) }),
   };

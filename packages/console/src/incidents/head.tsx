@@ -118,7 +118,11 @@ function Actions({ incident, action, setAction, onDone }: ActionsProps) {
   return (
     <div className="actions">
       {isOpen && acknowledged === null && (
-        <ActionButton className="primary" work={() => acknowledge(incident).then(onDone)}>
+        <ActionButton
+          className="primary"
+          autoFocus={window.location.hash === '#acknowledge'}
+          work={() => acknowledge(incident).then(onDone)}
+        >
           Acknowledge
         </ActionButton>
       )}

@@ -91,5 +91,9 @@ export function AcknowledgeWarning({ warning, onChange }: AcknowledgeProps) {
     onChange();
     showToast('Warning acknowledged. Reminders stop.');
   };
-  return <ActionButton work={acknowledge}>Acknowledge warning</ActionButton>;
+  return (
+    <ActionButton work={acknowledge} autoFocus={window.location.hash === '#acknowledge'}>
+      Acknowledge warning
+    </ActionButton>
+  );
 }

@@ -1,9 +1,8 @@
 /** One message of each type, with names that attempt markup, mention and header injection. */
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
-import type { GroupMessage } from '../../src/alerting/messages/message.ts';
-import type { IncidentMessage } from '../../src/alerting/messages/incident-message.ts';
-import type { Message as Payload } from '../../src/alerting/messages/announce.ts';
-import { anomalyMessageOf } from '../../src/alerting/anomalies/message.ts';
+import type { GroupMessage, Message as Payload } from '../../src/alerting/messages/story.ts';
+import type { IncidentMessage } from '../../src/alerting/messages/kinds/incident.ts';
+import { anomalyMessageOf } from '../../src/alerting/messages/kinds/anomaly.ts';
 import type { Message } from '../../src/alerting/channels/registry.ts';
 import { monitorOf } from './scheduled.ts';
 

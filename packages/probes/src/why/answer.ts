@@ -57,12 +57,17 @@ function findingOf(code: string, values: Record<string, string[]>): Finding {
   return { code, detail: excerpt(`${path.join()} says ${summary}`, 500), values };
 }
 
-/** Error messages quote connection strings. */
+/** Error messages quote connection strings and headers. */
 function withoutCredentials(text: string): string {
   return text
     .replaceAll(/(\/\/)[^\s/@]+@/g, '$1[secret]@')
+    .replaceAll(/\b(Bearer|Basic) (?=[a-z]*[\dA-Z])[\w.~+/=-]{8,}/g, '$1 [secret]')
     .replaceAll(
-      /\b(pass(?:word|wd)?|pwd|secret|token|api[_-]?key)(["']?\s*[=:]\s*)[^\s;,&]+/gi,
+      /\b(?:eyJ[\w-]+\.|[rs]k_(?:live|test)_|gh[opsu]_|xox[abp]-|AKIA)[\w.-]{8,}/g,
+      '[secret]',
+    )
+    .replaceAll(
+      /(?<![a-z])(pass(?:word|wd)?|pwd|secret|token|api[_-]?key)(["']?\s*[=:]\s*)(?:"[^"]*"|'[^']*'|[^\s;,&]+)/gi,
       '$1$2[secret]',
     );
 }

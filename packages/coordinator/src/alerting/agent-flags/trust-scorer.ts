@@ -11,8 +11,8 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trust-table.ts';
 import type { Observation } from '../../core/votes/agent-conduct.ts';
-import { flagMessageOf } from './message.ts';
-import { rescore, unknownScore } from '../../fleet/trust/score.ts';
+import { writeFlags } from '../messages/kinds/agent-flags.ts';
+import { agreementOf, doubtfulMonitors, rescore, unknownScore } from '../../fleet/trust/score.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { grouped } from '../../history/rollups/summary.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
@@ -103,7 +103,8 @@ export class TrustScorer extends PeriodicTask<TrustScorerDeps> {
     const flipped = changes.filter(({ trust, wasFlagged }) => isFlagged(trust) !== wasFlagged);
     const trusts = flipped.map(({ trust }) => trust);
     await insertEvents(tx, await auditFlags(tx, trusts, nowMs));
-    if (notified.length > 0) await enqueueForAll(tx, flagMessageOf(notified, nowMs, apiUrl));
+    if (notified.length > 0)
+      await enqueueForAll(tx, writeFlags(summariseFlags(notified), nowMs, apiUrl));
     return notified;
   }
 }
@@ -111,4 +112,15 @@ export class TrustScorer extends PeriodicTask<TrustScorerDeps> {
 function shouldNotify({ trust, wasFlagged }: Change, nowMs: number): boolean {
   if (wasFlagged || !isFlagged(trust)) return false;
   return trust.toldAtMs === null || nowMs - trust.toldAtMs >= QUIET_MS;
+}
+
+function summariseFlags(flagged: readonly StoredTrust[]): Parameters<typeof writeFlags>[0] {
+  return {
+    agents: flagged.map(({ agent, score }) => ({
+      agent,
+      agreement: agreementOf(score),
+      monitors: doubtfulMonitors(score),
+    })),
+    isForging: flagged.some(({ score }) => score.forged >= 1),
+  };
 }

@@ -5,9 +5,8 @@ import { deleteAnomaly, insertAnomaly } from '../../platform/store/anomalies.ts'
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { reportAnomaly } from '../warnings/index.ts';
-import { anomalyMessageOf } from './message.ts';
+import { anomalyMessageOf, type AnomalyMessage } from '../messages/kinds/anomaly.ts';
 import type { AnomalyChange } from './changes.ts';
-import type { AnomalyMessage } from '../messages/payloads.ts';
 
 export async function writeChanges(
   tx: Queryable,

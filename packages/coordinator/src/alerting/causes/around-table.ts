@@ -1,6 +1,7 @@
 /** Concurrent incidents that may be related. */
 import type { Selectable, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import type { Explanation } from '../../platform/store/incidents.ts';
 
 export interface OtherIncident {
   readonly monitor: Selectable & { readonly name: string };
@@ -45,16 +46,16 @@ export async function selectOthers(db: Queryable, sinceMs: number): Promise<Othe
   }));
 }
 
-/** Omits incidents without a cause. */
-export async function selectCauses(
+/** By incident. Omits those without one. */
+export async function selectExplanations(
   db: Queryable,
   incidents: readonly Uuid7[],
-): Promise<Map<string, string>> {
+): Promise<Map<string, Explanation>> {
   if (incidents.length === 0) return new Map();
-  const { rows } = await db.query<{ id: string; cause: string }>(
-    `select id, summary -> 'explanation' ->> 'cause' as cause from incident
-      where id = any($1::uuid[]) and summary -> 'explanation' ->> 'cause' is not null`,
+  const { rows } = await db.query<{ id: string; explanation: Explanation }>(
+    `select id, summary -> 'explanation' as explanation from incident
+      where id = any($1::uuid[]) and summary ? 'explanation'`,
     [incidents],
   );
-  return new Map(rows.map(({ id, cause }) => [id, cause]));
+  return new Map(rows.map(({ id, explanation }) => [id, explanation]));
 }

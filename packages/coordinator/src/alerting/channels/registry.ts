@@ -1,9 +1,9 @@
 /** Delivers the coordinator's messages through `@trustmonitor/channels`. */
 import * as channels from '@trustmonitor/channels';
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../messages/announce.ts';
-import { storiesOf, storyOf } from '../messages/alert-text.ts';
-import { inTimezone } from '../messages/timezone.ts';
+import { type Message as Payload, buildStories, buildStory } from '../messages/story.ts';
+import { isAcknowledgeable } from '../messages/message.ts';
+import { LocalTime } from '../messages/local-time.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import { outside } from '../../platform/runtime/outside.ts';
 
@@ -18,23 +18,32 @@ export async function deliver(
   nowMs = Date.now(),
   { isPublicOnly = false }: Pick<StoredChannel, 'isPublicOnly'> = {},
 ): Promise<channels.Delivery> {
+  const time = new LocalTime(nowMs, channel.timezone);
   const outgoing = {
     ...message,
     // Lazy: webhooks pass on any payload, including those of other releases.
     get story() {
-      return inTimezone(withAction(storyOf(message.payload), message.payload), channel.timezone);
+      return withAction(buildStory(message.payload, time), message.payload);
     },
     get stories() {
-      return storiesOf(message.payload).map((story) => inTimezone(story, channel.timezone));
+      return buildStories(message.payload, time);
     },
   };
   const client = isPublicOnly ? outside.personalChannel : outside.channel;
   return channels.deliver(channel, outgoing, { signal, vapid, nowMs, client });
 }
 
-/** First, because an SMS has room for one link. */
+/**
+ * First, because an SMS has room for one link. Only a person's own link acknowledges without a sign-in;
+ * that of a shared channel leads to the button in the console.
+ */
 function withAction(story: channels.Story, payload: Payload): channels.Story {
   const { acknowledgeUrl: url } = payload as { acknowledgeUrl?: string };
-  if (url === undefined) return story;
-  return { ...story, links: [{ label: 'Acknowledge', url, isAction: true }, ...story.links] };
+  const [page] = story.links;
+  const prepend = (link: Omit<channels.Link, 'label'>) => ({
+    ...story,
+    links: [{ label: 'Acknowledge', ...link }, ...story.links],
+  });
+  if (url !== undefined) return prepend({ url, isAction: true });
+  return page && isAcknowledgeable(payload) ? prepend({ url: `${page.url}#acknowledge` }) : story;
 }

@@ -1,12 +1,7 @@
 /** Sends a test message to a channel. */
-import {
-  formatTimestamp,
-  makeUuid7,
-  type ChannelInput,
-  type ChannelTest,
-} from '@trustmonitor/protocol';
+import { makeUuid7, type ChannelInput, type ChannelTest } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import type { TestMessage } from '../messages/announce.ts';
+import { writeTest } from '../messages/kinds/channel-test.ts';
 import { sealChannel, unsealChannel } from './channels.ts';
 import { insertReceipts } from './receipts-table.ts';
 import { deliver } from './registry.ts';
@@ -36,11 +31,7 @@ async function deliverTest({ secretBox, clock }: Deps, stored: StoredChannel, ac
   const message = {
     id: makeUuid7(atMs, randomBytes(10)),
     createdAt: new Date(atMs),
-    payload: {
-      type: 'channel.test',
-      at: formatTimestamp(atMs),
-      summary: `A test of the channel ${id}, asked for by ${actor.name}`,
-    } satisfies TestMessage,
+    payload: writeTest(id, actor.name, atMs),
   };
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
   const delivery = await deliver(channel, message, signal, vapidKeysOf(secretBox), atMs, stored);

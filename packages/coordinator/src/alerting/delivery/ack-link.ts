@@ -5,10 +5,13 @@
 import { createHmac } from 'node:crypto';
 import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
 import { hasAckLapsed } from '../messages/alerts-table.ts';
-import type { Message } from '../messages/announce.ts';
+import type { Message, AlertMessage } from '../messages/story.ts';
+import { isIncident } from '../messages/kinds/incident.ts';
+import { isWarning } from '../messages/kinds/warning.ts';
+import { ACK_PURPOSE, alertsFor } from './personal-message.ts';
+import { isAcknowledgeable } from '../messages/message.ts';
 import { selectOutboxRow } from '../channels/outbox-table.ts';
 import { selectAcks } from '../../platform/store/incident-notes-table.ts';
-import { isIncident, isWarning, type AlertMessage } from '../messages/message.ts';
 import { acknowledge } from '../incidents/notes.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Actor } from '../../platform/store/audit.ts';
@@ -17,7 +20,6 @@ import { selectIncident } from '../../platform/store/incidents.ts';
 import { acknowledgeWarning } from '../warnings/acknowledge.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import { findPersonalChannel, type Person } from '../on-call/people.ts';
-import { ACK_PURPOSE, alertsFor, isAcknowledgeable } from './personal-message.ts';
 import { claimedId, isSigned } from '../../platform/runtime/signed-id.ts';
 import { LINK_DAYS } from '../../platform/settings-and-defaults.ts';
 

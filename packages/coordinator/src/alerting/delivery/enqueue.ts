@@ -1,10 +1,9 @@
 /** Queues messages in the outbox, with the ordering keys from their story. */
 import { cleanText, markUnsafe, type Uuid7 } from '@trustmonitor/protocol';
-import { isIncident } from '../messages/message.ts';
-import type { Message } from '../messages/announce.ts';
+import { isIncident } from '../messages/kinds/incident.ts';
+import { type Message, buildStory } from '../messages/story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertOutbox } from '../channels/outbox-table.ts';
-import { storyOf } from '../messages/alert-text.ts';
 import { readAwaitingChannels, readNoticeChannels } from '../on-call/notice-channels.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
 
@@ -17,7 +16,7 @@ export async function enqueue(
   channels: readonly string[],
   message: Message,
 ): Promise<void> {
-  const { keys } = storyOf(message);
+  const { keys } = buildStory(message);
   const payload = withPlainTexts(message);
   await insertOutbox(tx, { channels, incidents: incidentsOf(message), keys, payload });
 }
@@ -25,7 +24,7 @@ export async function enqueue(
 /** For messages about the monitoring itself, which are not routed. A recovery follows its notice. */
 export async function enqueueForAll(tx: Queryable, message: Message): Promise<void> {
   const channels = await readNoticeChannels(tx, Date.parse(message.at));
-  const { alert, keys } = storyOf(message);
+  const { alert, keys } = buildStory(message);
   const awaiting = alert === 'close' ? await readAwaitingChannels(tx, keys) : [];
   await enqueue(tx, [...new Set([...channels.map(channelIdOf), ...awaiting])], message);
 }

@@ -8,7 +8,8 @@
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
-import type { Message as Payload } from '../messages/announce.ts';
+import type { Message as Payload } from '../messages/story.ts';
+import { personalMessage } from './personal-message.ts';
 import { unsealChannel } from '../channels/channels.ts';
 import { loadPicture } from '../../history/screenshots/index.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
@@ -37,9 +38,9 @@ import { ReceiptChecker } from './receipts.ts';
 import { deliver } from '../channels/registry.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { findPersonalChannel } from '../on-call/people.ts';
-import { personalMessage } from './personal-message.ts';
 import { reachOfChannel, teamMessage } from './team-message.ts';
 import { retryInSeconds } from '../channels/retry.ts';
+import { markOvertaken } from './late-message.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
 /** Longer than sending one message can take, so that none is sent twice at once. */
@@ -175,7 +176,10 @@ export class OutboxSender {
     if (stored === null) return failedDelivery('never', 'the channel is gone');
     const signal = timeLimit(SEND_TIMEOUT_MS, this.#stop.signal);
     const { id, createdAt, recipients } = row;
-    const queued = { id, payload: row.payload as Payload };
+    const queued = {
+      id,
+      payload: await markOvertaken(this.#database, row.payload as Payload, this.#clock()),
+    };
     const parts = { database: this.#database, secretBox: this.#secretBox, apiUrl: this.#apiUrl };
     const payload = personal
       ? await personalMessage(parts, queued, personal.person)

@@ -1,7 +1,7 @@
 /** Fits a message to the person who gets it, by their roles at the time of each attempt. */
 import type { Scope } from '@trustmonitor/protocol';
-import type { Message } from '../messages/announce.ts';
-import { groupMessages, type AlertMessage } from '../messages/message.ts';
+import type { Message } from '../messages/story.ts';
+import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import { alertsAsSeen, alertsIn, teamMessage } from './team-message.ts';
 import { withhold } from '../messages/withheld.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
@@ -19,10 +19,6 @@ export async function alertsFor(db: Queryable, message: Message, person: Person,
   const seen = await alertsAsSeen(db, message, reach);
   return seen.flatMap(({ alert, isOwn }) => (isOwn ? [alert] : []));
 }
-
-/** Incidents and warnings, in the messages that ask for a response. */
-export const isAcknowledgeable = ({ type }: AlertMessage): boolean =>
-  /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(type);
 
 interface Deps {
   readonly database: Queryable;

@@ -7,8 +7,10 @@ import { selectSlo } from '../slo/slos-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { Reach, selectTeams } from '../../platform/teams/index.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
-import type { Message } from '../messages/announce.ts';
-import { groupMessages, isIncident, isWarning, type AlertMessage } from '../messages/message.ts';
+import type { Message, AlertMessage } from '../messages/story.ts';
+import { groupMessages } from '../messages/message.ts';
+import { isIncident } from '../messages/kinds/incident.ts';
+import { isWarning } from '../messages/kinds/warning.ts';
 import { withhold } from '../messages/withheld.ts';
 
 /** These are about what all teams rely on, and name no monitor, channel, page or person. */

@@ -9,7 +9,7 @@ import type {
   Routed,
 } from '@trustmonitor/alerting';
 import type { Routing } from '@trustmonitor/protocol';
-import type { AlertMessage } from './message.ts';
+import type { AlertMessage } from './story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 

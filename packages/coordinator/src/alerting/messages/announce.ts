@@ -1,18 +1,15 @@
 /** Builds the notification for a step of an incident. */
 import type { Closing } from '@trustmonitor/alerting';
 import {
-  isProbed,
   formatTimestamp,
   targetOf,
   traceIdOf,
   type Monitor,
   type Result,
-  type Timestamp,
   type Uuid7,
   type Verdict,
 } from '@trustmonitor/protocol';
-import type { IncidentMessage } from './incident-message.ts';
-import type { FlappingMessage, GroupMessage, WithheldMessage } from './message.ts';
+import type { IncidentMessage } from './kinds/incident.ts';
 import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
 import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
@@ -21,36 +18,6 @@ import { secondOpinionOf } from './second-opinion.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../../platform/store/incidents.ts';
 import type { StoredResult } from '../../platform/store/results.ts';
-import type {
-  AnomalyMessage,
-  WarningMessage,
-  SloMessage,
-  FlagMessage,
-  MonitoringMessage,
-  NoticeMessage,
-  GapMessage,
-} from './payloads.ts';
-
-/** The body of a notification. Each channel renders it in its own format. */
-export type Message =
-  | IncidentMessage
-  | FlappingMessage
-  | GroupMessage
-  | MonitoringMessage
-  | NoticeMessage
-  | GapMessage
-  | FlagMessage
-  | SloMessage
-  | AnomalyMessage
-  | WarningMessage
-  | WithheldMessage
-  | TestMessage;
-
-export interface TestMessage {
-  readonly type: 'channel.test';
-  readonly at: Timestamp;
-  readonly summary: string;
-}
 
 const TYPES = {
   open: 'incident.opened',
@@ -121,24 +88,19 @@ export function announcementOf(
 const usersIn = ({ explanation }: IncidentSummary): string | null =>
   usersSentence(explanation?.findings ?? []);
 
-function sentenceOf(
-  { name, check }: Monitor,
-  effect: IncidentEffect,
-  summary: IncidentSummary,
-): string {
+function sentenceOf({ name }: Monitor, effect: IncidentEffect, summary: IncidentSummary): string {
   const total = summary.regions.length;
   const state = effect.step === 'resolve' ? 'up again' : effect.verdict;
   if (summary.secondOpinion) return `${name} is ${state}: ${summary.secondOpinion.summary}`;
   if (effect.step === 'resolve') {
+    if (total === 1) return `${name} is up again`;
     // Regions that abstain or were not asked do not count.
     const votes = effect.rounds.at(-1)?.votes.filter(({ vote }) => vote === 'up') ?? [];
     const up = new Set(votes.map(({ region }) => region)).size;
     return `${name} is up again, confirmed from ${up} of ${total} regions`;
   }
   if (effect.isNewReason) return `${name} is still ${effect.verdict}, now for another reason`;
-  if (total === 1 && isProbed(check)) {
-    return `${name} is ${state}: unconfirmed (only ${summary.regions.join()} checks it)`;
-  }
+  if (total === 1) return `${name} is ${state}: ${summary.reason}`;
   return `${name} is ${effect.verdict}: ${summary.regionsDown.length} of ${total} regions agree`;
 }
 
@@ -182,6 +144,7 @@ export function acknowledgedMessageOf(
   return {
     ...storedMessageOf(incident, settings),
     type: 'incident.acknowledged',
+    acknowledged: { by: actor, note },
     at: formatTimestamp(at.getTime()),
     summary: `${actor} acknowledged the incident of ${incident.summary.monitorName}${words}`,
   };

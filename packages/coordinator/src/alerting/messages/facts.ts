@@ -86,7 +86,6 @@ export interface Burning {
   readonly covers?: readonly string[];
   /** How long the burn rate stays high after the cause has ended. */
   readonly settleMs: number;
-  readonly lookbackMs?: number;
   readonly alerts: readonly StoredRoute[] | null;
 }
 

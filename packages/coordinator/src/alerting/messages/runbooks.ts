@@ -34,6 +34,7 @@ export const RUNBOOK_BY_TYPE = {
   'monitoring.agents_flagged': 'monitoring.agents_flagged',
   'slo.burning': 'slo.burning',
   'slo.recovered': 'slo.burning',
+  'slo.exhausted': 'slo.burning',
   'alert.withheld': null,
   'channel.test': null,
 } as const;

@@ -1,16 +1,8 @@
 /** The building blocks of a story, shared by all message types, without markup. Pure. */
 import type { Fact, Link, Story } from '@trustmonitor/channels';
 import { formatSpan, type Timestamp } from '@trustmonitor/protocol';
-
-export { markOf, type Fact, type Link, type Story } from '@trustmonitor/channels';
-
-export function commonOf(
-  { summary, at, since }: { summary: string; at: Timestamp; since: Timestamp },
-  isOver: boolean,
-): Pick<Story, 'title' | 'unnamed' | 'command' | 'alert' | 'at' | 'since'> {
-  const alert = isOver ? 'close' : 'open';
-  return { title: summary, unnamed: 0, command: null, alert, at, since };
-}
+import type { NamedMonitor } from './kind.ts';
+import type { LocalTime } from './local-time.ts';
 
 export function fact(label: string, value: string): Fact {
   return { label, value };
@@ -27,9 +19,33 @@ export function formatUtc(at: Timestamp): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
 }
 
-export function timeFacts({ since, at }: Pick<Story, 'since' | 'at'>, isOver: boolean): Fact[] {
-  const start = fact('Since', formatUtc(since));
-  return isOver ? [start, fact('Lasted', formatSpan(Date.parse(at) - Date.parse(since)))] : [start];
+type Span = Pick<Story, 'since' | 'at'>;
+
+/** `1 h 5 min` */
+export const formatLength = ({ since, at }: Span): string =>
+  formatSpan(Date.parse(at) - Date.parse(since));
+
+/** `Since 03:12 CET.` or `Began at 03:12 CET, and lasted 5 min.` */
+export function describeSpan(span: Span, isOver: boolean, time: LocalTime): string {
+  const since = time.show(span.since);
+  if (!isOver || span.since === span.at) return `Since ${since}.`;
+  return `Began at ${since}, and lasted ${formatLength(span)}.`;
+}
+
+export const monitorFacts = ({ name, target }: NamedMonitor): Fact[] => [
+  fact('Monitor', name),
+  fact('Target', target),
+];
+
+/** A single region tells nothing: it is the only one, or the summary names it. */
+export const regionFacts = (regions: readonly string[]): Fact[] =>
+  regions.length > 1 ? listFact('Regions', regions) : [];
+
+export function timeFacts(span: Span, isOver: boolean): Fact[] {
+  return [
+    fact('Since', formatUtc(span.since)),
+    ...factIf('Lasted', isOver ? formatLength(span) : null),
+  ];
 }
 
 /** By label. Skips addresses that are missing, as in messages from older coordinators, or not HTTP. */

@@ -1,9 +1,8 @@
 /** What a team's channel gets in place of a message that is not its own: a page, but no details. Pure. */
-import type { Message } from './announce.ts';
-import type { Story } from './story-facts.ts';
-import { storyOf } from './alert-text.ts';
+import { type Message, buildStory } from './story.ts';
+import type { WithheldMessage } from './kinds/withheld.ts';
+import type { Story } from '@trustmonitor/channels';
 import { pagesOf } from './links.ts';
-import type { WithheldMessage } from './message.ts';
 
 const STATES: Readonly<Record<Story['alert'], string>> = {
   open: 'needs attention',
@@ -13,7 +12,7 @@ const STATES: Readonly<Record<Story['alert'], string>> = {
 };
 
 export function withhold(message: Message, apiUrl: string): WithheldMessage {
-  const { alert, severity, keys, at } = storyOf(message);
+  const { alert, severity, keys, at } = buildStory(message);
   const isNotice = 'topic' in message && message.topic !== 'outage.unrecorded';
   const what = isNotice
     ? `A problem of the monitoring (${message.topic})`

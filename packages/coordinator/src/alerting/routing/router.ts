@@ -31,10 +31,11 @@ import { insertEvents } from '../../platform/store/events.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { readRoutingConfig } from './config.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { selectCauses } from '../causes/around-table.ts';
+import { loadCompletions } from './complete-incidents.ts';
 import { enqueue } from '../delivery/enqueue.ts';
-import { selectOpenMonitors } from '../../platform/store/incidents.ts';
-import { isIncident, messageOf, groupMessages, type AlertMessage } from '../messages/message.ts';
+import { isIncident } from '../messages/kinds/incident.ts';
+import { messageOf, groupMessages } from '../messages/message.ts';
+import type { AlertMessage } from '../messages/story.ts';
 import { readLookbacksMs } from '../slo/lookback.ts';
 
 /** Polled this often, even without a wake-up. */
@@ -191,38 +192,23 @@ async function writeMessages(
   if (pruned.size > 0) {
     log.error({ alerts: [...pruned] }, 'skipped alerts whose messages were pruned');
   }
-  const incidents = [...stored.values()].filter(isIncident);
-  const down = await selectOpenMonitors(
-    tx,
-    incidents.map(({ monitor }) => monitor.id),
-  );
-  // Causes found since the messages were written.
-  const causes = await selectCauses(
-    tx,
-    incidents.map(({ incident }) => incident),
-  );
   const render = (item: Item): AlertMessage[] => {
     const message = stored.get(item.news);
     if (message === undefined) return [];
     const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
     const sinceMs = alert?.openedAtMs ?? atMs;
-    const isDown = isIncident(message) && down.has(message.monitor.id);
     const life = isIncident(message) ? config.subjects.get(message.monitor.id)?.life : undefined;
-    const context = { atMs, sinceMs, isDown, life: life ?? 'watched', apiUrl };
-    return [messageOf(item, withCause(message, causes), context)];
+    const context = { atMs, sinceMs, life: life ?? 'watched', apiUrl };
+    return [messageOf(item, message, context)];
   };
-  let written = 0;
-  for (const { channel, items: some } of sends) {
-    const messages = some.flatMap(render);
-    if (messages.length === 0) continue;
-    await enqueue(tx, [channel], groupMessages(messages, atMs));
-    written += 1;
+  const rendered = sends
+    .map(({ channel, items: some }) => ({ channel, messages: some.flatMap(render) }))
+    .filter(({ messages }) => messages.length > 0);
+  const incidents = rendered.flatMap(({ messages }) => messages.filter(isIncident));
+  const complete = await loadCompletions(tx, incidents, state, { atMs, log });
+  for (const { channel, messages } of rendered) {
+    const completed = messages.map((one) => (isIncident(one) ? complete(one) : one));
+    await enqueue(tx, [channel], groupMessages(completed, atMs));
   }
-  return written;
-}
-
-function withCause(message: AlertMessage, causes: ReadonlyMap<string, string>): AlertMessage {
-  if (!isIncident(message)) return message;
-  const cause = causes.get(message.incident);
-  return cause === undefined ? message : { ...message, cause };
+  return rendered.length;
 }

@@ -1,13 +1,13 @@
 /** Hands burn rate alerts to the alert router. */
-import { burnPairOf, type AlertFacts, type BurnNews } from '@trustmonitor/alerting';
+import { burnPairOf, type AlertFacts, type BurnNews, type BurnPair } from '@trustmonitor/alerting';
 import { burnFacts, burnKey, commonOf } from '../messages/facts.ts';
 import { insertAlertEvents, type NewAlertEvent } from '../messages/alerts-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { BurnChange } from './burns.ts';
 import { measure, type Measurement } from './measurement.ts';
-import { sloMessage } from './message.ts';
+import { writeBurn } from '../messages/kinds/slo.ts';
 import type { Objective } from './objectives.ts';
-import { inFull, spentOf } from './status.ts';
+import { inFull, spentOf, targetOf } from './status.ts';
 import { findLongestLookbackMs } from './lookback.ts';
 
 /** The delay until the recovery of a short window is rolled up and evaluated. */
@@ -25,11 +25,21 @@ export async function notifyOfBurns(
   const options = { nowMs, withBudgets: true };
   const measurement = await measure(tx, [...objectives].map(inFull), options);
   const events = notified.flatMap((change): NewAlertEvent[] => {
-    const { objective, sli, step } = change;
+    const { slo, objective, sli, step, before, rates } = change;
     if (step.news === null) return [];
-    const spent = objective === null ? null : spentOf(objective, sli, measurement);
-    const message = sloMessage(change, step.news, spent, { nowMs, apiUrl });
-    const facts = factsOf(change, step.news, measurement);
+    const { name = slo, monitor = null } = objective ?? {};
+    const level = objective && {
+      target: targetOf(objective, sli),
+      windowMs: objective.level.windowMs,
+      budget: spentOf(objective, sli, measurement).budget,
+    };
+    const news = { slo, name, sli, monitor, level, atMs: nowMs, sinceMs: before?.sinceMs ?? nowMs };
+    const message = writeBurn({ ...news, ...step.news }, rates, apiUrl);
+    const pair = burnPairOf(step.news.pair);
+    const facts = {
+      ...buildSloFacts(change, pair, measurement),
+      lookbackMs: findLongestLookbackMs(pair.severity),
+    };
     return [{ step: stepOf(change, step.news), facts, message }];
   });
   await insertAlertEvents(tx, events);
@@ -42,12 +52,11 @@ function stepOf({ before }: BurnChange, { type }: BurnNews): NewAlertEvent['step
 }
 
 /** For a deleted SLO, the recovery goes to the channels that got the alert. */
-function factsOf(
-  { slo, sli, objective }: BurnChange,
-  { pair }: BurnNews,
+export function buildSloFacts(
+  { slo, sli, objective }: Pick<BurnChange, 'slo' | 'sli' | 'objective'>,
+  { severity, longMs, shortMs }: Pick<BurnPair, 'severity' | 'longMs' | 'shortMs'>,
   measurement: Measurement,
 ): AlertFacts {
-  const { severity, longMs, shortMs } = burnPairOf(pair);
   const burning = { slo, sli, severity, settleMs: shortMs + SEEN_AFTER_MS };
   if (objective === null) return burnFacts({ ...burning, monitor: null, about: [], alerts: null });
   const { members, monitor, alerts } = objective;
@@ -56,7 +65,6 @@ function factsOf(
   return burnFacts({
     ...burning,
     alerts,
-    lookbackMs: findLongestLookbackMs(severity),
     // Must not match the silences of a monitor that has the SLO's name.
     monitor: commonOf(monitor ?? burnKey(slo, sli), members),
     about: members.filter(spends).map(({ id }) => id),

@@ -15,17 +15,23 @@ import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { notifyOfBurns } from './notify.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import { notifyOfExhaustion } from './exhausted.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
 /** Scans overlap by this much, to catch late results. */
 const LATE_MS = 10 * 60_000;
+/** Whole windows cost more to read than burn rates. */
+const BUDGETS_EVERY_MS = 5 * 60_000;
 
 export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
   protected readonly schedule = { everyMs: 60_000 };
   protected readonly failure = 'cannot evaluate burn rates';
   /** The end of the last scan for slow responses. */
   #scannedUntilMs = -Infinity;
+  #budgetsAtMs = -Infinity;
+  /** The SLOs that were suspects since then. */
+  readonly #spending = new Set<string>();
 
   override start(): void {
     this.#scannedUntilMs = -Infinity;
@@ -53,6 +59,11 @@ export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string 
       if (notified > 0) log.info({ notified }, 'burn rate alerts changed');
     }
     this.#scannedUntilMs = settledMs(nowMs);
+    for (const { id } of measured) this.#spending.add(id);
+    if (Math.abs(nowMs - this.#budgetsAtMs) < BUDGETS_EVERY_MS) return;
+    await notifyOfExhaustion(database, { objectives, suspects: this.#spending, nowMs, apiUrl });
+    this.#spending.clear();
+    this.#budgetsAtMs = nowMs;
   }
 
   /** Budgets that are burning, or could start to. */

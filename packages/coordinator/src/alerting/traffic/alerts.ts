@@ -1,31 +1,12 @@
 /** Raises monitors' alerts for traffic problems. */
-import {
-  targetOf,
-  formatTimestamp,
-  SERVICE_LABEL,
-  formatDuration,
-  type Monitor,
-  type TrafficBanResource,
-} from '@trustmonitor/protocol';
+import { SERVICE_LABEL, formatDuration, type TrafficBanResource } from '@trustmonitor/protocol';
 import { isAlertOpen } from '../messages/alerts-table.ts';
 import { anomalyKey } from '../messages/facts.ts';
-import { pagesOf } from '../messages/links.ts';
-import { runbookUrl } from '../messages/runbooks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { reportAnomaly } from '../warnings/index.ts';
 import { selectAlerting } from './traffic-table.ts';
 import { markNotified, selectNotifiedBans } from './bans/bans-table.ts';
-import type { AnomalyMessage } from '../messages/payloads.ts';
-
-/** `traffic`: an assertion is broken. `flood`: far more requests than usual. `ban`: new bans. */
-export type TrafficAlertKind = 'traffic' | 'flood' | 'ban';
-
-export interface TrafficNews {
-  readonly kind: TrafficAlertKind;
-  readonly monitor: Monitor;
-  /** A description; null while healthy. */
-  readonly problem: string | null;
-}
+import { writeTrafficAlert, type TrafficNews } from '../messages/kinds/anomaly.ts';
 
 interface NotifyDeps {
   readonly database: Database;
@@ -43,50 +24,9 @@ export function notifyOfTraffic(news: TrafficNews, deps: NotifyDeps): Promise<bo
   });
 }
 
-function report(
-  tx: Queryable,
-  { kind, monitor, problem }: TrafficNews,
-  { apiUrl, nowMs }: NotifyDeps,
-): Promise<void> {
-  const { id, name, runbook, check } = monitor;
-  const at = formatTimestamp(nowMs);
-  const isOver = problem === null;
-  const words = wordsOf(name)[kind];
-  const message: AnomalyMessage = {
-    type: isOver ? 'monitor.normal' : 'monitor.anomalous',
-    at,
-    since: at,
-    kind,
-    runbook,
-    regions: [],
-    monitor: { id, name, target: targetOf(check) },
-    summary: isOver ? words.resolved : words.opened,
-    reason: problem ?? words.why,
-    links: {
-      baseline: pagesOf(apiUrl).monitor(id),
-      runbook: runbookUrl(apiUrl, kind === 'traffic' ? 'monitor.anomalous' : 'traffic.flood'),
-    },
-  };
-  return reportAnomaly(tx, monitor, message, apiUrl);
+function report(tx: Queryable, news: TrafficNews, { apiUrl, nowMs }: NotifyDeps): Promise<void> {
+  return reportAnomaly(tx, news.monitor, writeTrafficAlert(news, nowMs, apiUrl), apiUrl);
 }
-
-const wordsOf = (name: string) => ({
-  traffic: {
-    opened: `Traffic assertions of ${name} are failing`,
-    resolved: `Traffic assertions of ${name} no longer fail`,
-    why: 'no assertion has failed for two minutes',
-  },
-  flood: {
-    opened: `Flood of requests at ${name}`,
-    resolved: `The flood at ${name} is over`,
-    why: 'no flood was reported for two minutes',
-  },
-  ban: {
-    opened: `New bans at ${name}`,
-    resolved: `No new bans at ${name}`,
-    why: 'no client was banned for 15 minutes; earlier bans may still be in effect',
-  },
-});
 
 const QUIET_MS = 15 * 60_000;
 const MAX_NAMED = 10;

@@ -2,7 +2,8 @@
 import { brokenWords } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { notifyOfTraffic, notifyOfBans, type TrafficNews } from './alerts.ts';
+import { notifyOfTraffic, notifyOfBans } from './alerts.ts';
+import type { TrafficNews } from '../messages/kinds/anomaly.ts';
 import {
   selectAlerting,
   selectTrafficMonitors,

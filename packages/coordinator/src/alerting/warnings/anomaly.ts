@@ -4,7 +4,7 @@ import { insertAlertEvents, isAlertOpen } from '../messages/alerts-table.ts';
 import { anomalyKey, warningFacts } from '../messages/facts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { reportProblems } from './report.ts';
-import type { AnomalyMessage } from '../messages/payloads.ts';
+import type { AnomalyMessage } from '../messages/kinds/anomaly.ts';
 
 /** Notifies of every `monitor.anomalous`, and of a `monitor.normal` whose alert is open. */
 export async function reportAnomaly(

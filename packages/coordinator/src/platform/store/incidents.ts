@@ -274,16 +274,16 @@ export async function selectIncidentPage(
   return rows.map(toStored);
 }
 
-/** The given monitors that have an open incident. */
-export async function selectOpenMonitors(
+/** The verdicts of those monitors that have an open incident. */
+export async function selectOpenVerdicts(
   db: Queryable,
   monitors: readonly string[],
-): Promise<Set<string>> {
-  const { rows } = await db.query<{ monitor: string }>(
-    'select monitor from incident where monitor = any($1::text[]) and resolved_at is null',
+): Promise<Map<string, Verdict>> {
+  const { rows } = await db.query<{ monitor: string; verdict: Verdict }>(
+    'select monitor, verdict from incident where monitor = any($1::text[]) and resolved_at is null',
     [monitors],
   );
-  return new Set(rows.map(({ monitor }) => monitor));
+  return new Map(rows.map(({ monitor, verdict }) => [monitor, verdict]));
 }
 
 export async function countOpenIncidents(

@@ -32,10 +32,26 @@ test.each([['starttls'], ['tls']] as const)('is sent over %s, after a login', as
   expect(headerOf(mail!, 'message-id')).toBe(`<${sent.id}@example.com>`);
   expect(headerOf(mail!, 'auto-submitted')).toBe('auto-generated');
   expect(headerOf(mail!, 'references')).toContain(INCIDENT);
-  expect(headerOf(mail!, 'subject')).toBe('Incident: Checkout');
+  expect(headerOf(mail!, 'subject')).toBe(
+    'Checkout is down: the connection was refused (203.0.113.9:443)',
+  );
   const text = mail!.text.replaceAll('=\r\n', '').replaceAll('=3D', '=');
-  expect(text).toContain('Dissent: af: it is up (84 ms)\r\n');
-  expect(text).toContain('Quorum: 4 of 5 regions agree: ap, eu, sa, us\r\n');
+  expect(text).toContain('12:00 UTC, seen from 4 of 5 regions.\r\n');
+});
+
+test('the mails of an incident have their state in the subject, and share a thread', async () => {
+  const { channel, mails } = await startServer();
+  for (const step of ['opened', 'escalated', 'acknowledged', 'resolved'] as const) {
+    const payload = incidentMessage({ type: `incident.${step}`, reason: 'HTTP 503' });
+    await deliver(channel, messageOf(payload), inTime());
+  }
+  expect(mails.map((mail) => headerOf(mail, 'subject'))).toEqual([
+    'Checkout is down: HTTP 503',
+    'Checkout is down, not acknowledged: HTTP 503',
+    'Checkout is down, acknowledged: HTTP 503',
+    'Checkout is up again after 0 s',
+  ]);
+  expect(new Set(mails.map((mail) => headerOf(mail, 'references'))).size).toBe(1);
 });
 
 test('delivers every message type without header injection', async () => {

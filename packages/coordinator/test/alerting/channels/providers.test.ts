@@ -9,7 +9,7 @@ import { channelParser } from '@trustmonitor/protocol';
 import { Errors } from 'typebox/value';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { deliver } from '../../support/deliver.ts';
-import type { IncidentMessage } from '../../../src/alerting/messages/incident-message.ts';
+import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
 import {
   flagsOf,
   GROUP,
@@ -109,25 +109,27 @@ describe.each(kinds)('%s', (kind, provider) => {
     }
   });
 
-  test('includes the quorum, the dissent, the reason and links', async () => {
-    await deliver(provider.channel(url), messageOf(incidentMessage()), inTime());
+  test('includes the state, the reason, the server’s words and links', async () => {
+    const payload = incidentMessage({ serverSays: 'pool exhausted' });
+    await deliver(provider.channel(url), messageOf(payload), inTime());
     const text = received
       .map((one) => JSON.stringify(one.body))
       .join()
       .replaceAll('\\', '');
-    const summary = 'Checkout is down: 4 of 5 regions agree';
-    expect(text).toContain(summary);
+    // A webhook carries the message as it is.
+    expect(text).toContain(
+      kind === 'webhook' ? payload.summary : `Checkout is down: ${payload.reason}`,
+    );
+    if (!['webhook', 'template', 'pagerduty'].includes(kind))
+      expect(text).not.toMatch(/Quorum|Dissent|bundle/);
     expect(text).toContain('https://tm.example/');
     if (provider.isShort === true) return;
     for (const words of [
-      // A webhook carries the message as it is.
-      ...(kind === 'webhook' ? [] : ['ap, eu, sa, us']),
-      'the connection was refused (203.0.113.9:443)',
-      'af',
-      `https://tm.example/incidents/${INCIDENT}/evidence`,
+      '4 of 5 regions',
+      'pool exhausted',
+      `https://tm.example/incidents/${INCIDENT}`,
       'https://wiki.example/checkout?a=1&',
       'https://traces.example/c0ffee',
-      'verify bundle.json',
     ]) {
       expect(text.replaceAll('&amp;', '&')).toContain(words);
     }

@@ -103,8 +103,11 @@ test.each([
   const channel: OpenedChannel = { id: 'chat', type: 'slack', url: url + path };
   expect(await deliver(channel, messageOf(payload), inTime())).toEqual({ ok: true });
   const { text, links, mentions } = posts[0]!;
-  expect(text).toContain('Reason: HTTP 503 Service Unavailable');
-  expect(links.slice(0, 2)).toEqual([payload.links.incident, payload.links.evidence]);
+  expect(text).toContain('is down: HTTP 503 Service Unavailable');
+  expect(links.slice(0, 2)).toEqual([
+    `${payload.links.incident}#acknowledge`,
+    payload.links.incident,
+  ]);
   expect([mentions, links.filter((link) => link.includes('//x.example'))]).toEqual([[], []]);
 });
 

@@ -93,8 +93,8 @@ test('a template with texts in its headers, and without the filter json', async 
   await send(channel, writeAlert('Shop – EU'));
   await send(channel, writeAlert('Café'));
   expect(asked.map((one) => one.headers['x-title'])).toEqual([
-    '=?UTF-8?B?U2hvcCDigJMgRVUgaQ==?= =?UTF-8?B?cyBkb3du?=',
-    'Café is down',
+    '=?UTF-8?B?U2hvcCDigJMgRVUgaQ==?= =?UTF-8?B?cyBkb3duOiBTaG8=?= =?UTF-8?B?cCDigJMgRVU=?=',
+    'Café is down: Café',
   ]);
 });
 

@@ -70,8 +70,8 @@ test('an alert is urgent, and its recovery replaces it', async () => {
     string,
     string
   >;
-  expect(title).toContain('Checkout is down');
-  expect(body).toContain('203.0.113.9:443');
+  expect(title).toContain('Checkout is down: the connection was refused (203.0.113.9:443)');
+  expect(body).toContain('seen from 4 of 5 regions');
   expect(url).toContain(INCIDENT);
 });
 

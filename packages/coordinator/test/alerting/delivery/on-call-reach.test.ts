@@ -2,19 +2,15 @@
 import type { MonitorResource, OnCallResource, IncidentDetail } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { enqueueForAll } from '../../../src/alerting/delivery/enqueue.ts';
-import type { Message } from '../../../src/alerting/messages/announce.ts';
-import { storyOf } from '../../../src/alerting/messages/alert-text.ts';
+import { type Message, buildStory } from '../../../src/alerting/messages/story.ts';
+import { personalMessage } from '../../../src/alerting/delivery/personal-message.ts';
+import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknown.ts';
 import { selectSubjects } from '../../../src/alerting/routing/subjects-table.ts';
 import { reachOfChannel, teamMessage } from '../../../src/alerting/delivery/team-message.ts';
 import { withhold } from '../../../src/alerting/messages/withheld.ts';
 import { loadPeople } from '../../../src/alerting/on-call/people.ts';
-import { personalMessage } from '../../../src/alerting/delivery/personal-message.ts';
 import type { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
-import {
-  failingMessages,
-  monitoringMessageOf,
-  recoveredMessages,
-} from '../../../src/alerting/self-monitoring/notices/message.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { quick, type ApiClient, type List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -155,7 +151,7 @@ test('a withheld message keeps its keys, and a team gets no cause but every reco
     ...{ monitor: null, objective: null, burn: { longRate: null, shortRate: null } },
   } as unknown as Message;
   expect(await fit(deleted)).toEqual(deleted);
-  expect(storyOf(withhold(deleted, api.url)).keys).toEqual(['slo/gone/uptime']);
+  expect(buildStory(withhold(deleted, api.url)).keys).toEqual(['slo/gone/uptime']);
 
   await joined(api, 'eve@example.com', { role: 'viewer', team: 'pay' });
   const eve = (await loadPeople(database)).find(({ email }) => email === 'eve@example.com')!;

@@ -183,7 +183,7 @@ test('only a refused recipient is retried, and for a limited time', async () => 
   // Self-monitoring notifies every channel.
   const notified = () =>
     server.mails
-      .filter(({ text }) => text.includes('Subject: Incident: mailed'))
+      .filter(({ text }) => text.includes('Subject: mailed is'))
       .map(({ to }) => to.join());
   const ids = `(select id from outbox where channel = 'mail' and incident is not null
                  order by number`;

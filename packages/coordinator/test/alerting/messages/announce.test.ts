@@ -1,7 +1,7 @@
 import type { Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { announcementOf, summarise } from '../../../src/alerting/messages/announce.ts';
-import { monitoringMessageOf } from '../../../src/alerting/self-monitoring/notices/message.ts';
+import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknown.ts';
 import type { StoredResult } from '../../../src/platform/store/results.ts';
 import { T0, incidentStep, roundOf } from '../../support/scheduled.ts';
 

@@ -3,8 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import Fastify from 'fastify';
 import { runbookRoutes } from '../../../src/api/routes/alerts/runbooks.ts';
-import type { Message } from '../../../src/alerting/messages/announce.ts';
-import { storiesOf, storyOf } from '../../../src/alerting/messages/alert-text.ts';
+import { type Message, buildStories, buildStory } from '../../../src/alerting/messages/story.ts';
 import { RUNBOOK_BY_TYPE, RUNBOOK_NAMES } from '../../../src/alerting/messages/runbooks.ts';
 import { PAYLOADS } from '../../support/messages.ts';
 
@@ -18,13 +17,14 @@ test('every message type declares its runbook', () => {
 test('every message that has one links to it, in every readable format', () => {
   const types = new Set<Message['type']>(PAYLOADS.map(({ type }) => type));
   expect(Object.keys(RUNBOOK_BY_TYPE).filter((type) => !types.has(type as never))).toEqual([
-    // Shares the runbook of `slo.burning`.
+    // These share the runbook of `slo.burning`.
     'slo.recovered',
+    'slo.exhausted',
     // A runbook would reveal what kind of alert it is.
     'alert.withheld',
   ]);
   for (const payload of PAYLOADS) {
-    const links = storiesOf(payload).map((story) => {
+    const links = buildStories(payload).map((story) => {
       return story.links.filter(({ label }) => label === 'Runbook').map(({ url }) => url);
     });
     const expected = RUNBOOK_BY_TYPE[payload.type];
@@ -39,11 +39,11 @@ test('every message that has one links to it, in every readable format', () => {
   const [flapping] = PAYLOADS.filter(({ type }) => type === 'monitor.flapping');
   for (const payload of [anomaly, flapping]) {
     const own = { ...payload, runbook: 'https://wiki.example/own' } as Message;
-    expect(storyOf(own).links).toContainEqual({
+    expect(buildStory(own).links).toContainEqual({
       label: 'Runbook',
       url: 'https://wiki.example/own',
     });
-    const words = storyOf({ ...payload, runbook: 'Ask Ada' } as Message);
+    const words = buildStory({ ...payload, runbook: 'Ask Ada' } as Message);
     expect(words.facts).toContainEqual({ label: 'Runbook', value: 'Ask Ada' });
     expect(words.links.map(({ label }) => label)).toContain('Runbook');
   }

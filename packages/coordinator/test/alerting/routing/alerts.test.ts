@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readRoutingConfig } from '../../../src/alerting/routing/config.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
-import type { IncidentMessage } from '../../../src/alerting/messages/incident-message.ts';
+import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
 import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import {
   hasAckLapsed,
@@ -206,7 +206,7 @@ test('flapping is notified once, and shown until the monitor is stable', async (
   expect(flapping?.payload).toMatchObject({
     type: 'monitor.flapping',
     monitor: { id: 'checkout' },
-    summary: expect.stringContaining('is flapping, and is up now') as string,
+    summary: expect.stringContaining('is flapping, and is down now') as string,
     links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md' },
   });
   expect(await notified()).toHaveLength(5);

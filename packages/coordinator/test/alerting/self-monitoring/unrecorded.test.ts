@@ -2,10 +2,8 @@
 import type { RoutingConfig } from '@trustmonitor/alerting';
 import type { Routing } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import {
-  messagesOf,
-  monitoringMessageOf,
-} from '../../../src/alerting/self-monitoring/notices/message.ts';
+import { messagesOf } from '../../../src/alerting/self-monitoring/notices/message.ts';
+import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknown.ts';
 import {
   evaluate,
   type FiringNotice,

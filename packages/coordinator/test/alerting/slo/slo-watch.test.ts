@@ -10,7 +10,8 @@ import { loadObjectives, type SloSelection } from '../../../src/alerting/slo/obj
 import { budgetSpending } from '../../../src/alerting/slo/spending.ts';
 import { statusesOf } from '../../../src/alerting/slo/status.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';
-import { storyOf } from '../../../src/alerting/messages/alert-text.ts';
+import { buildStory } from '../../../src/alerting/messages/story.ts';
+import type { SloMessage } from '../../../src/alerting/messages/kinds/slo.ts';
 import { markMonitorsDeleted } from '../../../src/platform/store/monitors.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
@@ -21,7 +22,6 @@ import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { monitorOf } from '../../support/scheduled.ts';
-import type { SloMessage } from '../../../src/alerting/messages/payloads.ts';
 
 const CLOSED_PORT = await closedPort();
 
@@ -161,7 +161,7 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
   expect(paged?.payload.summary).toMatch(
     /^The shop burns its error budget of availability: at 1[456](\.\d)?x the 216 minutes of this month's budget last \d\d(\.\d)? hours; 21\d minutes are left, enough for \d\d(\.\d)? hours$/,
   );
-  const story = storyOf(paged!.payload);
+  const story = buildStory(paged!.payload);
   expect([story.alert, story.severity, story.keys]).toEqual([
     'open',
     'critical',
@@ -179,7 +179,7 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
   const end = await messages();
   const shop = end.filter(({ payload }) => payload.slo === 'monitor:shop');
   expect(shop.map(({ payload }) => payload.type)).toEqual(['slo.recovered']);
-  expect(storyOf(shop[0]!.payload)).toMatchObject({
+  expect(buildStory(shop[0]!.payload)).toMatchObject({
     alert: 'close',
     keys: ['slo/monitor:shop/availability'],
   });

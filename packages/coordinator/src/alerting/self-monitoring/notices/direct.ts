@@ -13,9 +13,8 @@ import { vapidKeysOf } from '../../channels/vapid.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { channelIdOf, type StoredChannel } from '../../../platform/store/channels.ts';
 import type { DirectNotices } from './direct-notices.ts';
-import { failingMessages } from './message.ts';
+import { failingMessages, type NoticeMessage } from '../../messages/kinds/notice.ts';
 import { HOLD_MS, type FiringNotice } from './notices.ts';
-import type { NoticeMessage } from '../../messages/payloads.ts';
 import { backOffSeconds } from '../../channels/retry.ts';
 
 const SEND_TIMEOUT_MS = 10_000;

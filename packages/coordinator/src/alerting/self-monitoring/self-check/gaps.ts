@@ -1,11 +1,7 @@
 /** Sends one message for each time in which an outage would not have been notified. */
 import { randomUUID } from 'node:crypto';
 import { uptime } from 'node:os';
-import { formatDuration, formatTimestamp } from '@trustmonitor/protocol';
 import { enqueueForAll } from '../../delivery/enqueue.ts';
-import { formatUtc } from '../../messages/story-facts.ts';
-import { pagesOf } from '../../messages/links.ts';
-import { runbookUrl } from '../../messages/runbooks.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { endNotices, upsertNotices } from '../notices/notices-table.ts';
 import {
@@ -15,7 +11,7 @@ import {
   upsertLastWatched,
   type LastWatched,
 } from './self-check-table.ts';
-import { GAP, type GapMessage } from '../../messages/payloads.ts';
+import { GAP, writeGap, type GapMessage } from '../../messages/kinds/gap.ts';
 
 const THIS_PROCESS = randomUUID();
 
@@ -47,7 +43,7 @@ export async function recordWatching(
     const passedMs = last.process === THIS_PROCESS ? uptimeMs - last.uptimeMs : Infinity;
     const sinceMs = Math.round(Math.max(last.atMs, nowMs - passedMs));
     if (nowMs - sinceMs <= gapMs || (await countWatched(tx, 1)) === 0) return null;
-    const message = gapMessage(sinceMs, reasonOf(last, now), now);
+    const message = writeGap(sinceMs, reasonOf(last, now), now);
     const notice = { topic: GAP, subject: '', detail: message.summary, blinds: false } as const;
     await upsertNotices(tx, [{ ...notice, sinceMs, isNotified: true }]);
     await endNotices(tx, [notice], new Date(nowMs));
@@ -62,21 +58,4 @@ function reasonOf({ reason, atMs, process: writer }: LastWatched, now: Watching)
     reason ??
     (isLater ? 'the coordinator hung or crashed, or its machine stopped unexpectedly' : now.failure)
   );
-}
-
-function gapMessage(sinceMs: number, reason: string | null, now: Watching): GapMessage {
-  const [since, at] = [formatTimestamp(sinceMs), formatTimestamp(now.nowMs)];
-  const length = formatDuration(Math.round((now.nowMs - sinceMs) / 1_000) * 1_000);
-  const why = reason === null ? '' : `: ${reason}`;
-  const meanwhile = now.hadSpareRounds
-    ? '. Outages that agents could confirm meanwhile were notified, but not recorded'
-    : '';
-  return {
-    type: GAP,
-    at,
-    since,
-    summary: `Not watching from ${formatUtc(since)} to ${formatUtc(at)} (${length})${why}${meanwhile}`,
-    reason,
-    links: { notices: pagesOf(now.apiUrl).overview, runbook: runbookUrl(now.apiUrl, GAP) },
-  };
 }

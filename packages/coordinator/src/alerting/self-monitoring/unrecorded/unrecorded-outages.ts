@@ -15,7 +15,11 @@ import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
 import type { DirectDeps } from '../notices/direct.ts';
-import { failingMessages, recoveredMessages } from '../notices/message.ts';
+import {
+  failingMessages,
+  recoveredMessages,
+  type NoticeMessage,
+} from '../../messages/kinds/notice.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
 import { FallbackRounds, type SpareRoundDeps } from './fallback-rounds.ts';
 import { FallbackRouter, type SpareMessage } from './fallback-router.ts';
@@ -23,7 +27,6 @@ import { FallbackSender } from './fallback-sender.ts';
 import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../messages/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
-import type { NoticeMessage } from '../../messages/payloads.ts';
 
 const ROUNDS_EVERY_MS = 500;
 /** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */

@@ -22,7 +22,11 @@ function problemOf({ monitor, round, results }: SeenRound): WarningDetails {
     return { summary: `${monitor.name} is degraded`, reason: plugin.detail, regions };
   }
   const limit = formatDuration(monitor.check.degradedAfterMs ?? 0);
-  const reason = `Answers take longer than ${limit}: ${slow.map(timeOf).toSorted().join(', ')}`;
+  const times =
+    round.members.length === 1
+      ? slow.map(({ durationMs }) => `${durationMs} ms`)
+      : slow.map(timeOf);
+  const reason = `Answers take longer than ${limit}: ${times.toSorted().join(', ')}`;
   return { summary: `${monitor.name} is slow`, reason, regions };
 }
 

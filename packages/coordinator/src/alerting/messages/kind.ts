@@ -1,0 +1,22 @@
+/**
+ * A kind of message: one file in `kinds/` with its payload (which webhooks get as it is) and its story
+ * (which all other channels render), and one line in `story.ts`.
+ */
+import type { Story } from '@trustmonitor/channels';
+import type { LocalTime } from './local-time.ts';
+
+/** By default, a story has its payload's summary and times, and is about the monitoring itself. */
+export type Draft = Pick<Story, 'alert' | 'severity' | 'keys'> & Partial<Story>;
+
+export interface MessageKind<Payload extends { readonly type: string }> {
+  /** Each type, with the words that count it in a group: `3 opened`. */
+  readonly types: Readonly<Record<Payload['type'], string>>;
+  /** Payloads that an earlier release queued lack the optional fields. */
+  describe(message: Payload, time: LocalTime): Draft;
+}
+
+export interface NamedMonitor {
+  readonly id: string;
+  readonly name: string;
+  readonly target: string;
+}

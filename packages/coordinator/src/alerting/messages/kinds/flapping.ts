@@ -1,0 +1,95 @@
+/** Sent instead of each change while a monitor is flapping. */
+import { severityOf, type Life } from '@trustmonitor/alerting';
+import type { Story } from '@trustmonitor/channels';
+import { formatTimestamp, type Timestamp, type Verdict } from '@trustmonitor/protocol';
+import { writeHeadline } from '../headline.ts';
+import type { MessageKind, NamedMonitor } from '../kind.ts';
+import type { LocalTime } from '../local-time.ts';
+import { runbookUrl } from '../runbooks.ts';
+import { fact, linksTo, monitorFacts, runbookFacts, runbookOf, timeFacts } from '../story-facts.ts';
+import { describeVerdict, type IncidentMessage } from './incident.ts';
+
+export interface FlappingMessage {
+  readonly type: 'monitor.flapping' | 'monitor.settled';
+  readonly at: Timestamp;
+  readonly monitor: NamedMonitor;
+  /** The current verdict: `down` or `partial` while an incident is open. */
+  readonly verdict: Verdict;
+  readonly summary: string;
+  /** That of the open or most recent incident. */
+  readonly reason?: string;
+  /** When flapping was detected. */
+  readonly since: Timestamp;
+  readonly runbook: string | null;
+  readonly links: {
+    /** The open or most recent incident. */
+    readonly incident: string;
+    /** The built-in runbook, for monitors without one. */
+    readonly runbook: string;
+  };
+}
+
+export interface FlappingNews {
+  readonly isOver: boolean;
+  readonly verdict: Verdict;
+  readonly life: Life;
+  readonly atMs: number;
+  readonly sinceMs: number;
+}
+
+export function writeFlapping(
+  { monitor, reason, runbook, links }: IncidentMessage,
+  { isOver, verdict, life, atMs, sinceMs }: FlappingNews,
+  apiUrl: string,
+): FlappingMessage {
+  return {
+    type: isOver ? 'monitor.settled' : 'monitor.flapping',
+    at: formatTimestamp(atMs),
+    monitor,
+    verdict,
+    reason,
+    runbook,
+    summary: isOver
+      ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? verdict : life}`
+      : `${monitor.name} is flapping, and is ${verdict} now`,
+    since: formatTimestamp(sinceMs),
+    links: { incident: links.incident, runbook: runbookUrl(apiUrl, 'monitor.flapping') },
+  };
+}
+
+type Stored = Omit<FlappingMessage, 'verdict' | 'runbook'> & Partial<FlappingMessage>;
+
+export const FLAPPING: MessageKind<FlappingMessage> = {
+  types: { 'monitor.flapping': 'flapping', 'monitor.settled': 'no longer flapping' },
+  describe(message: Stored, time) {
+    const { monitor, verdict = 'up', runbook = null, links } = message;
+    const isOver = message.type === 'monitor.settled';
+    const { title, facts } = writeTitle({ ...message, verdict, runbook }, time);
+    const next = isOver ? '' : ' Only changes that last are notified.';
+    return {
+      title,
+      lead: `Flapping began at ${time.show(message.since)}.${next}`,
+      facts: [...facts, ...runbookFacts(runbook)],
+      fields: [...monitorFacts(monitor), fact('Verdict', verdict), ...timeFacts(message, false)],
+      links: linksTo({ Open: links.incident, Runbook: runbookOf({ runbook, links }) }),
+      severity: severityOf(verdict),
+      alert: isOver || verdict === 'up' ? 'close' : 'open',
+      isStillFailing: verdict !== 'up',
+      keys: [`flapping/${monitor.id}`],
+      subject: monitor.id,
+    };
+  },
+};
+
+function writeTitle(
+  { type, monitor: { name }, verdict, summary, reason = '' }: FlappingMessage,
+  time: LocalTime,
+): Pick<Story, 'title' | 'facts'> {
+  const isOver = type === 'monitor.settled';
+  if (verdict === 'up')
+    return isOver
+      ? { title: summary, facts: [] }
+      : writeHeadline(name, 'is up again, after flapping');
+  const state = `is ${describeVerdict(verdict)}, and ${isOver ? 'no longer ' : ''}flapping`;
+  return writeHeadline(name, state, time.convert(reason));
+}

@@ -1,0 +1,219 @@
+/** The steps of an incident. */
+import { severityOf } from '@trustmonitor/alerting';
+import { cut, type Fact, type Story } from '@trustmonitor/channels';
+import type { Timestamp, Uuid7, Verdict, SecondOpinionResource } from '@trustmonitor/protocol';
+import { listSome } from '../../../platform/runtime/text.ts';
+import type { Dissent } from '../../../platform/store/incidents.ts';
+import { writeHeadline } from '../headline.ts';
+import type { MessageKind, NamedMonitor } from '../kind.ts';
+import type { LocalTime } from '../local-time.ts';
+import {
+  fact,
+  factIf,
+  formatLength,
+  linksTo,
+  listFact,
+  monitorFacts,
+  runbookFacts,
+  runbookOf,
+  timeFacts,
+} from '../story-facts.ts';
+
+export interface IncidentMessage {
+  readonly type:
+    | 'incident.opened'
+    | 'incident.updated'
+    | 'incident.resolved'
+    /** Not acknowledged in time, so further channels are notified. */
+    | 'incident.escalated'
+    | 'incident.reminder'
+    | 'incident.acknowledged';
+  readonly at: Timestamp;
+  readonly incident: Uuid7;
+  readonly monitor: NamedMonitor;
+  readonly verdict: Verdict;
+  /** One sentence: what happened and who agrees. */
+  readonly summary: string;
+  /** The failure that the regions saw. */
+  readonly reason: string;
+  /** The likely cause in one sentence, if known. */
+  readonly cause: string | null;
+  /** Whether users' requests fail too; null if there are too few to tell. */
+  readonly users: string | null;
+  /** An excerpt of the failing response, with secrets masked. */
+  readonly serverSays?: string;
+  /** What it has cost, and the alerts that it explains: `has used 38 % of this month's error budget`. */
+  readonly effects?: readonly string[];
+  readonly acknowledged?: { readonly by: string; readonly note: string | null };
+  /** For a recovery that is delivered late, while the next incident is open: that one's verdict. */
+  readonly verdictNow?: Verdict;
+  readonly since: Timestamp;
+  readonly regionsDown: readonly string[];
+  readonly regions: readonly string[];
+  /** Present if borrowed places were asked. */
+  readonly secondOpinion?: SecondOpinionResource;
+  readonly runbook: string | null;
+  /** Null if no region reported a failure class. */
+  readonly failureClass: string | null;
+  /** The regions that did not vote down, and what they saw. */
+  readonly dissent: readonly Dissent[];
+  /** What changed since these regions last saw it up. */
+  readonly changes: readonly string[];
+  readonly links: {
+    /** Pages of the console: the incident, and its proof. */
+    readonly incident: string;
+    readonly evidence: string;
+    /** The same for programs, as JSON; a token is needed. */
+    readonly api?: { readonly incident: string; readonly evidence: string };
+    /** The built-in runbook, for monitors without one. */
+    readonly runbook: string;
+    /** Null without TM_DASHBOARD_URL_TEMPLATE. */
+    readonly dashboard: string | null;
+  };
+  /** The W3C trace id that the deciding round's HTTP probes sent. */
+  readonly trace: { readonly id: string; readonly url: string | null } | null;
+  /** A command that checks the evidence offline. */
+  readonly verify: string;
+}
+
+export function isIncident(message: object): message is IncidentMessage {
+  return 'incident' in message;
+}
+
+const MAX_ACTOR = 24;
+
+export const INCIDENT: MessageKind<IncidentMessage> = {
+  types: {
+    'incident.opened': 'opened',
+    'incident.escalated': 'not acknowledged',
+    'incident.updated': 'changed',
+    'incident.acknowledged': 'acknowledged',
+    'incident.reminder': 'still open',
+    'incident.resolved': 'resolved',
+  },
+  describe(message, time) {
+    const { type, monitor, links, trace } = message;
+    const isOver = type === 'incident.resolved';
+    const { facts, ...words } = isOver ? describeEnd(message, time) : describeOutage(message, time);
+    return {
+      ...words,
+      facts: [...facts, ...listFact('Impact', message.effects, '; ')],
+      fields: listFields(message, isOver),
+      links: linksTo({
+        Open: links.incident,
+        Runbook: runbookOf(message),
+        Dashboard: links.dashboard,
+        Trace: trace?.url,
+      }),
+      severity: severityOf(message.verdict),
+      alert: isOver ? 'close' : type === 'incident.acknowledged' ? 'acknowledge' : 'open',
+      keys: [message.incident],
+      subject: monitor.id,
+    };
+  },
+};
+
+type Words = Pick<Story, 'title' | 'lead' | 'facts' | 'isStillFailing'>;
+
+export const describeVerdict = (verdict: Verdict): string =>
+  verdict === 'partial' ? 'partly down' : verdict;
+
+function describeOutage(message: IncidentMessage, time: LocalTime): Words {
+  const { monitor, reason, serverSays, secondOpinion } = message;
+  const { title, facts } = writeHeadline(
+    monitor.name,
+    describeState(message),
+    time.convert(reason),
+  );
+  const quote = serverSays === undefined ? '' : ` The server says: "${serverSays}"`;
+  return {
+    title,
+    lead: `Since ${time.show(message.since)}${describeWitnesses(message)}.${quote}`,
+    facts: [
+      ...facts,
+      ...factIf('Note', message.acknowledged?.note),
+      ...factIf('Cause', shortenCause(message)),
+      ...factIf('Users', message.users),
+      ...factIf(
+        'Second opinion',
+        secondOpinion?.outcome === 'confirmed' ? null : secondOpinion?.summary,
+      ),
+      ...runbookFacts(message.runbook),
+    ],
+  };
+}
+
+function describeState(message: IncidentMessage): string {
+  const { type, acknowledged } = message;
+  const state = describeVerdict(message.verdict);
+  if (type === 'incident.escalated') return `is ${state}, not acknowledged`;
+  if (type === 'incident.reminder') return `is still ${state} after ${formatLength(message)}`;
+  if (type !== 'incident.acknowledged') return `is ${state}`;
+  return `is ${state}, acknowledged${acknowledged ? ` by ${cut(acknowledged.by, MAX_ACTOR)}` : ''}`;
+}
+
+/** Empty for a single region, and so for a heartbeat. */
+function describeWitnesses({
+  verdict,
+  regions,
+  regionsDown,
+  secondOpinion,
+}: IncidentMessage): string {
+  if (secondOpinion?.outcome === 'confirmed') return ', confirmed by a second opinion';
+  const [down, all] = [regionsDown.length, regions.length];
+  if (all < 2 || down === 0) return '';
+  if (down === all) return `, seen from ${all === 2 ? 'both' : `all ${all}`} regions`;
+  const where = verdict === 'partial' ? ` (${listSome(regionsDown)})` : '';
+  return `, seen from ${down} of ${all} regions${where}`;
+}
+
+/** Leaves out the grounds of a cause where they repeat the server's words. */
+function shortenCause({ cause, serverSays }: IncidentMessage): string | null {
+  if (serverSays === undefined || !cause?.includes(serverSays)) return cause;
+  const blamed = /^(?:Likely|Possibly) [^:]+/.exec(cause)?.[0];
+  return cause.includes(' since the deployment ') ? cause : (blamed ?? null);
+}
+
+function describeEnd(message: IncidentMessage, time: LocalTime): Words {
+  const { monitor, verdict, verdictNow, trace, summary } = message;
+  const lead = `The outage began at ${time.show(message.since)}: ${time.convert(message.reason)}`;
+  const length = formatLength(message);
+  if (verdictNow !== undefined) {
+    const state = `is ${describeVerdict(verdictNow)} again; an earlier outage ended after ${length}`;
+    return { ...writeHeadline(monitor.name, state), lead, isStillFailing: true };
+  }
+  // No round has ended it: a person has, or a change of its monitor.
+  if (trace === null && verdict !== 'up')
+    return { title: summary, lead, facts: [fact('Lasted', length)] };
+  return { ...writeHeadline(monitor.name, `is up again after ${length}`), lead };
+}
+
+function listFields(message: IncidentMessage, isOver: boolean): Fact[] {
+  return [
+    ...monitorFacts(message.monitor),
+    fact('Verdict', message.verdict),
+    ...(isOver ? [] : listVotes(message)),
+    fact(isOver ? 'Original reason' : 'Reason', message.reason),
+    ...factIf('Server says', message.serverSays),
+    ...factIf('Cause', message.cause),
+    ...listFact('Changed', message.changes, '; '),
+    ...timeFacts(message, isOver),
+  ];
+}
+
+function listVotes({ regions, regionsDown, ...message }: IncidentMessage): Fact[] {
+  if (regions.length < 2) return [];
+  const { dissent = [] } = message as Partial<IncidentMessage>;
+  const others = regions
+    .filter((region) => !regionsDown.includes(region))
+    .map((region) =>
+      [region, dissent.find((one) => one.region === region)?.saw ?? []].flat().join(': '),
+    );
+  return [
+    fact(
+      'Quorum',
+      `${regionsDown.length} of ${regions.length} regions agree: ${regionsDown.join(', ')}`,
+    ),
+    fact('Dissent', others.join('; ') || 'none'),
+  ];
+}

@@ -1,0 +1,113 @@
+/** A problem of the monitoring itself, and its recovery. */
+import { formatTimestamp, type Timestamp, type NoticeTopic } from '@trustmonitor/protocol';
+import { listSome } from '../../../platform/runtime/text.ts';
+import type { MessageKind } from '../kind.ts';
+import { pagesOf } from '../links.ts';
+import { runbookUrl } from '../runbooks.ts';
+import { describeSpan, fact, linksTo, listFact, timeFacts } from '../story-facts.ts';
+
+export interface NoticeMessage {
+  readonly type: 'monitoring.failing' | 'monitoring.recovered';
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly topic: NoticeTopic;
+  readonly summary: string;
+  /** The affected regions, channels or coordinators; empty if the topic has a single instance. */
+  readonly subjects: readonly string[];
+  readonly links: { readonly notices: string; readonly runbook: string };
+}
+
+interface NoticeNews {
+  /** Unknown monitors have a message of their own kind. */
+  readonly topic: NoticeTopic | 'monitoring.unknown';
+  readonly subject: string;
+  readonly detail: string;
+  readonly sinceMs: number;
+}
+
+const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
+  'rounds.overdue': 'All monitors are checked on schedule again',
+  'outbox.growing': 'Notifications are no longer delayed',
+  'outbox.given_up': 'No message was given up for a day',
+  'region.lost': 'Agents reconnected',
+  'broker.away': 'The broker is connected again',
+  'database.away': 'The database can be reached again, and decisions are written',
+  'region.quarantined': 'Regions left quarantine and vote again',
+  'quarantine.withheld': 'Enough regions are available again',
+  'fleet.held': 'The fleet-wide change is over, and incidents open as usual',
+  'credential.ending': 'Certificates and keys were renewed',
+  'clock.wrong': 'Clocks agree again',
+  'log.refused': 'Witnesses cosign the transparency log again',
+  'timestamp.failing': 'Time-stamps work again',
+  'selfcheck.failing': 'The self-check passes again',
+  'monitoring.gap': 'Watching again',
+  'disk.filling': 'The disk is not filling up any more',
+  'resource.exhausted': 'The shortage is over',
+  'outage.unrecorded': 'No longer reported as down',
+  'evidence.discarded': 'No signed record was discarded for a day',
+  'oncall.gap': 'On call is covered again',
+  'backup.failing': 'Backups are made again',
+  'subscribers.failing': 'Subscribers are emailed again',
+  'report.failing': 'Monthly reports are signed and sent again',
+};
+
+export function failingMessages(
+  some: readonly NoticeNews[],
+  nowMs: number,
+  apiUrl: string,
+): NoticeMessage[] {
+  return byTopic(some).map(([topic, about]) => ({
+    type: 'monitoring.failing',
+    ...common(topic, about, nowMs, apiUrl),
+    summary: [...new Set(about.map(({ detail }) => detail))].join('; '),
+  }));
+}
+
+export function recoveredMessages(
+  some: readonly NoticeNews[],
+  nowMs: number,
+  apiUrl: string,
+): NoticeMessage[] {
+  return byTopic(some).map(([topic, about]) => {
+    const message = common(topic, about, nowMs, apiUrl);
+    // A subject may end with the threshold that was passed: `key ring, 1 day`.
+    const subjects = [...new Set(message.subjects.map((one) => one.replace(/, \d+ days?$/, '')))];
+    const where = topic === 'outage.unrecorded' ? listSome(subjects) : subjects.join(', ');
+    const summary = RECOVERED[topic] + (where === '' ? '' : `: ${where}`);
+    return { type: 'monitoring.recovered', ...message, summary };
+  });
+}
+
+function common(topic: NoticeTopic, some: readonly NoticeNews[], nowMs: number, apiUrl: string) {
+  return {
+    at: formatTimestamp(nowMs),
+    since: formatTimestamp(Math.min(...some.map(({ sinceMs }) => sinceMs))),
+    topic,
+    subjects: some.map(({ subject }) => subject).filter((subject) => subject !== ''),
+    links: { notices: pagesOf(apiUrl).overview, runbook: runbookUrl(apiUrl, topic) },
+  };
+}
+
+function byTopic(some: readonly NoticeNews[]): [NoticeTopic, NoticeNews[]][] {
+  const topics = [...new Set(some.map(({ topic }) => topic))];
+  return topics
+    .filter((topic) => topic !== 'monitoring.unknown')
+    .map((topic) => [topic, some.filter((one) => one.topic === topic)]);
+}
+
+export const NOTICE: MessageKind<NoticeMessage> = {
+  types: { 'monitoring.failing': 'failing', 'monitoring.recovered': 'recovered' },
+  describe(message, time) {
+    const { topic, subjects, links } = message;
+    const isOver = message.type === 'monitoring.recovered';
+    return {
+      lead: describeSpan(message, isOver, time),
+      fields: [fact('Topic', topic), ...listFact('About', subjects), ...timeFacts(message, false)],
+      links: linksTo({ Open: links.notices, Runbook: links.runbook }),
+      severity: topic === 'oncall.gap' ? 'warning' : 'error',
+      alert: isOver ? 'close' : 'open',
+      // Notified together, but resolved individually.
+      keys: subjects.length === 0 ? [topic] : subjects.map((subject) => `${topic}/${subject}`),
+    };
+  },
+};

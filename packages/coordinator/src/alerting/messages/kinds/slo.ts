@@ -1,0 +1,161 @@
+/** The start and end of a burn rate alert, and a budget that is used up. */
+import {
+  rateWords,
+  budgetWords,
+  burningWords,
+  burnPairOf,
+  type Budget,
+  type BurnNews,
+  type BurnRates,
+} from '@trustmonitor/alerting';
+import {
+  formatTimestamp,
+  formatDuration,
+  type Timestamp,
+  type SliStatus,
+} from '@trustmonitor/protocol';
+import { burnKey, budgetKey } from '../facts.ts';
+import type { MessageKind } from '../kind.ts';
+import { pagesOf } from '../links.ts';
+import { runbookUrl } from '../runbooks.ts';
+import { describeSpan, fact, factIf, linksTo, timeFacts } from '../story-facts.ts';
+
+export interface SloMessage {
+  readonly type: 'slo.burning' | 'slo.recovered';
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly slo: string;
+  readonly name: string;
+  readonly sli: SliStatus['sli'];
+  /** Null for an SLO of several monitors. */
+  readonly monitor: string | null;
+  readonly severity: 'critical' | 'warning';
+  readonly summary: string;
+  /** Null if the SLO was deleted. */
+  readonly objective: {
+    /** Per cent. */
+    readonly target: number;
+    /** `30d` */
+    readonly window: string;
+  } | null;
+  /** The pair of windows that is reported; a rate is null where nothing was measured. */
+  readonly burn: {
+    readonly pair: string;
+    readonly long: string;
+    readonly short: string;
+    readonly longRate: number | null;
+    readonly shortRate: number | null;
+  };
+  /** Null if the SLO was deleted. */
+  readonly budget: Omit<Budget, 'leftRatio'> | null;
+  readonly links: { readonly slo: string; readonly runbook: string };
+}
+
+export interface BudgetMessage extends Omit<SloMessage, 'type' | 'burn'> {
+  readonly type: 'slo.exhausted';
+}
+
+export interface BudgetNews extends Pick<SloMessage, 'slo' | 'name' | 'sli' | 'monitor'> {
+  /** Null if the SLO was deleted. */
+  readonly level: {
+    readonly target: number;
+    readonly windowMs: number;
+    readonly budget: Budget;
+  } | null;
+  readonly atMs: number;
+  readonly sinceMs: number;
+}
+
+/** `rates` is empty if the SLO is no longer evaluated. */
+export function writeBurn(
+  news: BudgetNews & BurnNews,
+  rates: readonly BurnRates[],
+  apiUrl: string,
+): SloMessage {
+  const { name: pair, longMs, shortMs, severity, factor } = burnPairOf(news.pair);
+  const { long = null, short = null } = rates.find((one) => one.pair.name === pair) ?? {};
+  return {
+    ...writeCommon(news, apiUrl),
+    type: `slo.${news.type}`,
+    severity,
+    summary: summarise(rates.length === 0 ? { ...news, level: null } : news, long ?? factor),
+    burn: {
+      pair,
+      long: formatDuration(longMs),
+      short: formatDuration(shortMs),
+      longRate: long,
+      shortRate: short,
+    },
+  };
+}
+
+export function writeExhausted(news: BudgetNews, apiUrl: string): BudgetMessage {
+  const { name, sli, level } = news;
+  const figures = level === null ? '' : `: ${budgetWords(level.budget, level.windowMs)}`;
+  const summary = `${name} has used up its error budget of ${sli}${figures}`;
+  return { ...writeCommon(news, apiUrl), type: 'slo.exhausted', severity: 'warning', summary };
+}
+
+function writeCommon(
+  { slo, name, sli, monitor, level, atMs, sinceMs }: BudgetNews,
+  apiUrl: string,
+): Omit<BudgetMessage, 'type' | 'severity' | 'summary'> {
+  return {
+    at: formatTimestamp(atMs),
+    since: formatTimestamp(sinceMs),
+    slo,
+    name,
+    sli,
+    monitor,
+    objective: level && { target: level.target, window: formatDuration(level.windowMs) },
+    budget: level && {
+      totalMs: level.budget.totalMs,
+      spentMs: level.budget.spentMs,
+      leftMs: level.budget.leftMs,
+    },
+    links: { slo: pagesOf(apiUrl).slo(slo), runbook: runbookUrl(apiUrl, 'slo.burning') },
+  };
+}
+
+function summarise({ type, name, sli, pair, level }: BudgetNews & BurnNews, rate: number): string {
+  const which = `error budget of ${sli}`;
+  if (level === null) return `${name}: its ${which} is no longer tracked`;
+  const { budget, windowMs } = level;
+  return type === 'recovered'
+    ? `${name}: its ${which} does not burn at ${pair} any more; ${budgetWords(budget, windowMs)}`
+    : `${name} burns its ${which}: ${burningWords(budget, windowMs, rate)}`;
+}
+
+export const SLO: MessageKind<SloMessage | BudgetMessage> = {
+  types: {
+    'slo.burning': 'burning',
+    'slo.recovered': 'no longer burning',
+    'slo.exhausted': 'out of budget',
+  },
+  describe(message, time) {
+    const { slo, sli, name, objective, severity, links } = message;
+    const isOver = message.type === 'slo.recovered';
+    const common = {
+      facts: factIf('Target', objective && `${objective.target} % ${sli} in ${objective.window}`),
+      fields: [fact('Objective', name), ...timeFacts(message, isOver)],
+      links: linksTo({ Open: links.slo, Runbook: links.runbook }),
+      subject: message.monitor ?? slo,
+    };
+    if (message.type === 'slo.exhausted') {
+      return { ...common, severity, alert: 'pulse', isQuiet: true, keys: [budgetKey(slo, sli)] };
+    }
+    return {
+      ...common,
+      lead: describeSpan(message, isOver, time),
+      facts: [...common.facts, ...factIf('Burn rate', objective && describeRates(message.burn))],
+      severity,
+      alert: isOver ? 'close' : 'open',
+      keys: [burnKey(slo, sli)],
+    };
+  },
+};
+
+function describeRates({ long, short, longRate, shortRate }: SloMessage['burn']): string {
+  const show = (rate: number | null): string => (rate === null ? 'unknown' : rateWords(rate));
+  return `${show(longRate)} in ${long}, ${show(shortRate)} in ${short}`;
+}

@@ -1,0 +1,94 @@
+/** Monitors have no verdict, or have one again. */
+import { formatTimestamp, type Timestamp, isPush, type Member } from '@trustmonitor/protocol';
+import type { MessageKind } from '../kind.ts';
+import { pagesOf } from '../links.ts';
+import { runbookUrl } from '../runbooks.ts';
+import { describeSpan, fact, linksTo, listFact, timeFacts } from '../story-facts.ts';
+
+export interface MonitoringMessage {
+  readonly type: 'monitoring.unknown' | 'monitoring.restored';
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly summary: string;
+  /** How many monitors are unknown now, and the first of those that this message is about. */
+  readonly unknown: number;
+  readonly monitors: readonly string[];
+  /** Regions that did not answer in the rounds that could not be decided. */
+  readonly silentRegions: readonly string[];
+  readonly links: { readonly agents: string; readonly runbook: string };
+}
+
+const MAX_MONITORS_NAMED = 20;
+
+export interface Unknowns extends Pick<MonitoringMessage, 'monitors' | 'silentRegions'> {
+  readonly count: number;
+  readonly sinceMs: number | null;
+  /** For each monitor whose target is refused: the regions that may not probe it. */
+  readonly forbidden?: readonly (readonly string[])[];
+  readonly members?: readonly Member[];
+}
+
+export function monitoringMessageOf(
+  unknowns: Unknowns,
+  nowMs: number,
+  apiUrl: string,
+): MonitoringMessage {
+  const { count, sinceMs, monitors, silentRegions } = unknowns;
+  const isRestored = count === 0;
+  return {
+    type: isRestored ? 'monitoring.restored' : 'monitoring.unknown',
+    at: formatTimestamp(nowMs),
+    since: formatTimestamp(sinceMs ?? nowMs),
+    summary: isRestored ? 'All monitors have a verdict again' : gapSentence(unknowns),
+    unknown: count,
+    monitors: monitors.slice(0, MAX_MONITORS_NAMED),
+    silentRegions,
+    links: { agents: pagesOf(apiUrl).regions, runbook: runbookUrl(apiUrl, 'monitoring.unknown') },
+  };
+}
+
+function gapSentence(unknowns: Unknowns): string {
+  const { count, monitors, silentRegions, forbidden = [], members = [] } = unknowns;
+  const who = count === 1 ? '1 monitor is' : `${count} monitors are`;
+  const silent = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
+  const isAlone = members.filter((member) => !isPush(member)).length === 1;
+  const tooFew = isAlone
+    ? `${who} unknown: no checks get through, so outages go unnoticed. Check the agent and its network`
+    : `${who} unknown: too few regions are voting${silent}${outlook(silentRegions, members)}`;
+  if (forbidden.length === 0) return tooFew;
+  const regions = [...new Set(forbidden.flat())].toSorted().join(', ');
+  const mayNot = `agents in ${regions} may not probe`;
+  const advice = 'To probe a private address, list it in TM_ALLOW_TARGETS of those agents';
+  return forbidden.length === monitors.length && silentRegions.length === 0
+    ? `${who} unknown: ${mayNot} ${count === 1 ? 'its target' : 'their targets'}. ${advice}`
+    : `${tooFew}. Also, ${mayNot} ${forbidden.length === 1 ? 'a target' : 'some targets'}. ${advice}`;
+}
+
+/** The message goes out with the first monitor, and inhibits the notices that would name the cause. */
+function outlook(silentRegions: readonly string[], members: readonly Member[]): string {
+  const agents = members.filter((member) => !isPush(member));
+  const countGroups = (some: readonly Member[]) => new Set(some.map(({ group }) => group)).size;
+  const voting = countGroups(agents.filter(({ region }) => !silentRegions.includes(region)));
+  if (silentRegions.length === 0 || agents.length === 0 || 2 * voting > countGroups(agents))
+    return '';
+  return voting === 0
+    ? '. No region answers, so outages go unnoticed: check the broker and the server’s network'
+    : '. Without them, no monitor that needs a majority gets a verdict';
+}
+
+export const UNKNOWN: MessageKind<MonitoringMessage> = {
+  types: { 'monitoring.unknown': 'unknown', 'monitoring.restored': 'restored' },
+  describe(message, time) {
+    const { unknown, monitors, silentRegions, links } = message;
+    const more = unknown > monitors.length ? ` and ${unknown - monitors.length} more` : '';
+    return {
+      lead: describeSpan(message, false, time),
+      facts: monitors.length === 0 ? [] : [fact('Monitors', monitors.join(', ') + more)],
+      fields: [...listFact('No answer from', silentRegions), ...timeFacts(message, false)],
+      links: linksTo({ Agents: links.agents, Runbook: links.runbook }),
+      severity: 'error',
+      alert: message.type === 'monitoring.restored' ? 'close' : 'open',
+      keys: ['monitoring.unknown'],
+    };
+  },
+};

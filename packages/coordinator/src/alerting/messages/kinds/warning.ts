@@ -1,0 +1,124 @@
+/** The steps of a warning. */
+import type { Severity, Item } from '@trustmonitor/alerting';
+import {
+  formatTimestamp,
+  targetOf,
+  type Monitor,
+  type Timestamp,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import type { MessageKind, NamedMonitor } from '../kind.ts';
+import { pagesOf } from '../links.ts';
+import { runbookUrl } from '../runbooks.ts';
+import {
+  describeSpan,
+  fact,
+  factIf,
+  linksTo,
+  monitorFacts,
+  regionFacts,
+  runbookFacts,
+  runbookOf,
+  timeFacts,
+} from '../story-facts.ts';
+
+export interface WarningMessage {
+  readonly type: `warning.${Item['step']}`;
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly warning: Uuid7;
+  /** The alert's name at receivers that track alerts. */
+  readonly key: string;
+  readonly kind: string;
+  readonly severity: Severity;
+  /** One of the monitors that see it. */
+  readonly monitor: NamedMonitor;
+  readonly summary: string;
+  readonly reason: string;
+  readonly advice: string | null;
+  readonly regions: readonly string[];
+  readonly runbook: string | null;
+  readonly links: {
+    readonly warning: string;
+    /** The built-in runbook, for monitors without one. */
+    readonly runbook: string;
+  };
+}
+export function isWarning(message: { readonly type: string }): message is WarningMessage {
+  return message.type.startsWith('warning.');
+}
+
+interface WarningNews extends Pick<
+  WarningMessage,
+  'kind' | 'severity' | 'summary' | 'reason' | 'advice' | 'regions'
+> {
+  readonly id: Uuid7;
+  readonly alertKey: string;
+  readonly openedAt: Date;
+  readonly resolution: string | null;
+  readonly acknowledged: { readonly by: string; readonly note: string | null } | null;
+}
+
+export function warningMessage(
+  step: Item['step'],
+  warning: WarningNews,
+  { monitor, atMs, apiUrl }: { monitor: Monitor; atMs: number; apiUrl: string },
+): WarningMessage {
+  const { id, alertKey, kind, severity, reason, advice, regions } = warning;
+  return {
+    type: `warning.${step}`,
+    at: formatTimestamp(atMs),
+    since: formatTimestamp(warning.openedAt.getTime()),
+    warning: id,
+    key: alertKey,
+    kind,
+    severity,
+    monitor: { id: monitor.id, name: monitor.name, target: targetOf(monitor.check) },
+    summary: summarise(step, warning),
+    reason,
+    advice,
+    regions,
+    runbook: monitor.runbook,
+    links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning') },
+  };
+}
+
+function summarise(step: Item['step'], warning: WarningNews): string {
+  const { summary, resolution, acknowledged } = warning;
+  if (step === 'resolved') return `Resolved: ${summary} (${resolution ?? ''})`;
+  if (step !== 'acknowledged' || acknowledged === null) return summary;
+  const { by, note } = acknowledged;
+  return `${by} acknowledged: ${summary}${note === null ? '' : ` (${note})`}`;
+}
+
+export const WARNING: MessageKind<WarningMessage> = {
+  types: {
+    'warning.opened': 'warned',
+    'warning.escalated': 'not acknowledged',
+    'warning.updated': 'changed',
+    'warning.acknowledged': 'acknowledged',
+    'warning.reminder': 'still open',
+    'warning.resolved': 'resolved',
+  },
+  describe(message, time) {
+    const { type, monitor, summary, reason, advice, regions, runbook, links } = message;
+    const isOver = type === 'warning.resolved';
+    return {
+      title: isOver ? summary : time.convert(`${summary}: ${reason}`),
+      lead: describeSpan(message, isOver, time),
+      facts: isOver
+        ? []
+        : [...regionFacts(regions), ...factIf('What to do', advice), ...runbookFacts(runbook)],
+      fields: [
+        ...monitorFacts(monitor),
+        fact(isOver ? 'Original reason' : 'Reason', reason),
+        ...timeFacts(message, isOver),
+      ],
+      links: linksTo({ Open: links.warning, Runbook: runbookOf(message) }),
+      severity: message.severity,
+      alert: isOver ? 'close' : type === 'warning.acknowledged' ? 'acknowledge' : 'open',
+      keys: [message.key],
+      subject: monitor.id,
+    };
+  },
+};

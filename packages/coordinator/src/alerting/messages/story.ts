@@ -1,0 +1,76 @@
+/** The kinds of message, and the one shape in which channels get them. To add a kind, see `kind.ts`. */
+import type { Story } from '@trustmonitor/channels';
+import type { Timestamp } from '@trustmonitor/protocol';
+import { describeGroup } from './group-story.ts';
+import { splitTitle } from './headline.ts';
+import type { MessageKind } from './kind.ts';
+import { AGENT_FLAGS } from './kinds/agent-flags.ts';
+import { ANOMALY } from './kinds/anomaly.ts';
+import { CHANNEL_TEST } from './kinds/channel-test.ts';
+import { FLAPPING } from './kinds/flapping.ts';
+import { MONITORING_GAP } from './kinds/gap.ts';
+import { INCIDENT } from './kinds/incident.ts';
+import { NOTICE } from './kinds/notice.ts';
+import { SLO } from './kinds/slo.ts';
+import { UNKNOWN } from './kinds/unknown.ts';
+import { WARNING } from './kinds/warning.ts';
+import { WITHHELD, type WithheldMessage } from './kinds/withheld.ts';
+import { LocalTime } from './local-time.ts';
+
+/** Those that pass the router. */
+const ALERT_KINDS = [INCIDENT, FLAPPING, WARNING, ANOMALY, SLO] as const;
+const KINDS = [
+  ...ALERT_KINDS,
+  NOTICE,
+  UNKNOWN,
+  MONITORING_GAP,
+  AGENT_FLAGS,
+  WITHHELD,
+  CHANNEL_TEST,
+] as const;
+
+export type AlertMessage = Parameters<(typeof ALERT_KINDS)[number]['describe']>[0];
+type SingleMessage = Parameters<(typeof KINDS)[number]['describe']>[0];
+
+/** Several alerts, in the order in which they happened. */
+export interface GroupMessage {
+  readonly type: 'alerts.grouped';
+  readonly at: Timestamp;
+  /** The number of alerts of each type. */
+  readonly summary: string;
+  readonly alerts: readonly (AlertMessage | WithheldMessage)[];
+}
+
+/** The payload of a notification. */
+export type Message = SingleMessage | GroupMessage;
+
+/** A type of a newer coordinator has at least the fields of a test. */
+export function findKind({ type }: SingleMessage): MessageKind<SingleMessage> {
+  return (KINDS.find(({ types }) => type in types) ?? CHANNEL_TEST) as MessageKind<SingleMessage>;
+}
+
+/** Plain text with untrusted parts, which each format must escape. */
+export function buildStory(message: Message, time = new LocalTime(Date.parse(message.at))): Story {
+  const draft =
+    message.type === 'alerts.grouped'
+      ? { ...describeGroup(buildStories(message, time)), lead: message.summary }
+      : findKind(message).describe(message, time);
+  const { title, rest } = splitTitle(draft.title ?? time.convert(message.summary));
+  return {
+    facts: [],
+    unnamed: 0,
+    links: [],
+    subject: 'monitoring',
+    at: message.at,
+    since: 'since' in message ? message.since : message.at,
+    ...draft,
+    title,
+    lead: [rest, draft.lead ?? ''].filter((part) => part !== '').join('. '),
+  };
+}
+
+/** One story per alert, for receivers that track alerts individually. */
+export function buildStories(message: Message, time?: LocalTime): Story[] {
+  const all = message.type === 'alerts.grouped' ? message.alerts : [message];
+  return all.map((one) => buildStory(one, time));
+}

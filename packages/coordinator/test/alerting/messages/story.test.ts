@@ -1,0 +1,86 @@
+/** What a person reads. */
+import { markOf } from '@trustmonitor/channels';
+import { expect, test } from 'vitest';
+import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
+import { recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
+import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
+import { buildStory } from '../../../src/alerting/messages/story.ts';
+import { GROUP, incidentMessage, PAYLOADS } from '../../support/messages.ts';
+
+const reason = 'HTTP 503 Service Unavailable';
+const since = '2026-01-31T02:12:00.000Z';
+const read = (changes: Partial<IncidentMessage>) =>
+  buildStory(
+    incidentMessage({ reason, since, cause: null, ...changes }),
+    new LocalTime(Date.parse(since), 'Europe/Berlin'),
+  );
+
+test('an outage is two lines', () => {
+  const regions = ['ap', 'eu', 'us'];
+  const cause = '/health says `error: database pool exhausted` in all regions';
+  expect(
+    read({ regions, regionsDown: regions, cause, serverSays: 'database pool exhausted' }),
+  ).toMatchObject({
+    title: 'Checkout is down: HTTP 503 Service Unavailable',
+    lead: 'Since 03:12 CET, seen from all 3 regions. The server says: "database pool exhausted"',
+    facts: [],
+  });
+});
+
+test('a heartbeat names no region, and its details follow the title in local time', () => {
+  const late = (time: string) =>
+    `the job did not report in time (expected every 1h, with 5m of grace: it was due by ${time})`;
+  const story = read({ regions: ['push'], regionsDown: ['push'], reason: late(since) });
+  expect(story).toMatchObject({
+    title: 'Checkout is down: the job did not report in time',
+    facts: [{ label: 'Reason', value: late('03:12 CET') }],
+  });
+  expect(JSON.stringify(story)).not.toMatch(/region|quorum|push/i);
+});
+
+test('every title fits 100 characters, and a long name gives way to the reason', () => {
+  for (const story of PAYLOADS.map((one) => buildStory(one))) {
+    expect(`${markOf(story)} ${story.title}`.length).toBeLessThanOrEqual(100);
+  }
+  const monitor = { id: 'x', name: 'x'.repeat(200), target: '' };
+  expect(read({ monitor }).title).toMatch(/^x+… is down: HTTP 503 Service Unavailable$/);
+});
+
+test('a group leads with its worst news', () => {
+  expect(buildStory(GROUP).title).toBe(
+    'Checkout is down: the connection was refused (203.0.113.9:443) (+2 more)',
+  );
+});
+
+test('a recovery says how long it lasted, and is not green once the next outage has begun', () => {
+  const over = {
+    type: 'incident.resolved',
+    verdict: 'up',
+    at: '2026-01-31T02:29:00.000Z',
+  } as const;
+  expect(read(over).title).toBe('Checkout is up again after 17 min');
+  const late = read({ ...over, verdictNow: 'down' });
+  expect(late.title).toBe('Checkout is down again; an earlier outage ended after 17 min');
+  expect(markOf(late)).not.toBe(markOf(read(over)));
+});
+
+test.each([
+  [{ fields: ['error: pool exhausted', 'db: timeout'] }, 'pool exhausted; db: timeout'],
+  [{ title: ['503 Service Unavailable'], lines: ['nginx/1.27.0'] }, undefined],
+  [{ status: ['500 Internal Server Error'], lines: ['an earlier failure'] }, undefined],
+  [{ lines: ['x'.repeat(160)] }, `${'x'.repeat(119)}…`],
+])('the server is quoted only for news: %j', (found, quote) => {
+  const values = { status: ['503 Service Unavailable'], ...found } as Record<string, string[]>;
+  const finding = { region: 'eu', code: 'http_page', detail: '', values };
+  expect(quoteServer([finding], { reason, failureClass: 'server_error' })).toBe(quote);
+});
+
+test('the recovery of a notice leaves out the thresholds that were passed', () => {
+  const ended = ['enrolment key, 1 day', 'key ring, 7 days', 'key ring, 1 day'].map(
+    (subject) => ({ topic: 'credential.ending', subject, detail: '', sinceMs: 0 }) as const,
+  );
+  expect(recoveredMessages(ended, 1, '')[0]?.summary).toBe(
+    'Certificates and keys were renewed: enrolment key, key ring',
+  );
+});
