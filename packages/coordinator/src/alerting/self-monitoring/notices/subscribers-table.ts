@@ -1,11 +1,28 @@
 import type { Queryable } from '../../../platform/store/database.ts';
+import {
+  MAX_UNCONFIRMED,
+  selectRefusingPages,
+} from '../../../platform/store/subscription-requests.ts';
 import type { Notice } from './notices.ts';
+
+export async function findFailingPages(db: Queryable): Promise<Notice[]> {
+  const refusing = (await selectRefusingPages(db)).map(({ page, client }): Notice => {
+    const whom =
+      client === null
+        ? `all new subscriptions: ${MAX_UNCONFIRMED.page} are unconfirmed`
+        : `subscriptions from ${client}, which has ${MAX_UNCONFIRMED.client} unconfirmed ones. If that is your proxy, set TM_TRUSTED_PROXIES`;
+    const subject = `${page} (${client === null ? 'page' : 'client'} limit)`;
+    const detail = `The status page ${page} refuses ${whom}`;
+    return { topic: 'subscribers.failing', subject, detail, blinds: false };
+  });
+  return [...(await findFailingMail(db)), ...refusing];
+}
 
 /**
  * Pages whose mail has failed for five minutes, through no fault of the recipients and for all of
  * them. A subscriber's cursor lags two minutes behind its last mail.
  */
-export async function findFailingPages(db: Queryable): Promise<Notice[]> {
+async function findFailingMail(db: Queryable): Promise<Notice[]> {
   const { rows } = await db.query<{ page: string; error: string }>(
     `select page, error
        from (select page, min(failing_since) as since, max(last_error) as error

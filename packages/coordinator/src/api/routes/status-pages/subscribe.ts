@@ -1,4 +1,5 @@
 /** "Get updates": visitors subscribe, confirm and unsubscribe. */
+import { clientName } from '@trustmonitor/alerting';
 import { Strict, TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { readComponents } from '../../../publishing/status-pages/view/components.ts';
@@ -51,7 +52,8 @@ export function subscribeRoutes(app: Router, context: ApiContext): void {
     const destination = readDestination(formOf(request), page, secretBox);
     if ('fault' in destination)
       return sendForm(reply.status(400), page, subscribeForm(page, destination.fault));
-    await askToConfirm(context, page, destination);
+    const limit = await askToConfirm(context, page, destination, clientName(request.address));
+    if (limit !== null) return sendForm(reply.status(429), page, subscribeForm(page, 'tooMany'));
     return sendForm(reply, page, CONFIRMATION_SENT);
   });
 

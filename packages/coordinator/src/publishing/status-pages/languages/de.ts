@@ -162,6 +162,8 @@ export const DE: Translation = {
     confirm: 'Abonnement bestätigen',
     components: 'Komponenten wählen',
     componentsHint: 'Ohne Auswahl werden Sie über alles benachrichtigt.',
+    tooMany:
+      'Es wurde kein Link gesendet, weil zu viele Abonnements auf ihre Bestätigung warten. Versuchen Sie es morgen erneut oder nutzen Sie einen Feed.',
     badComponents: 'Die Komponenten haben sich geändert. Wählen Sie erneut.',
     save: 'Auswahl speichern',
     subscribed: 'Abonniert',

@@ -158,6 +158,8 @@ export const EN = {
     confirm: 'Confirm subscription',
     components: 'Choose components',
     componentsHint: 'Select none to be notified of everything.',
+    tooMany:
+      'No link was sent, because too many subscriptions are waiting for confirmation. Try again tomorrow, or use a feed.',
     badComponents: 'The components have changed. Choose again.',
     save: 'Save choice',
     subscribed: 'Subscribed',

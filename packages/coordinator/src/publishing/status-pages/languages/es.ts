@@ -161,6 +161,8 @@ export const ES: Translation = {
     confirm: 'Confirmar suscripción',
     components: 'Elegir componentes',
     componentsHint: 'Si no elige ninguno, recibirá avisos de todo.',
+    tooMany:
+      'No se envió ningún enlace porque hay demasiadas suscripciones sin confirmar. Inténtelo mañana o use un feed.',
     badComponents: 'Los componentes han cambiado. Elija de nuevo.',
     save: 'Guardar selección',
     subscribed: 'Suscripción confirmada',

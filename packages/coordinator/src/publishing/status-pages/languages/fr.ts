@@ -161,6 +161,8 @@ export const FR: Translation = {
     confirm: 'Confirmer l’abonnement',
     components: 'Choisir les composants',
     componentsHint: 'Sans sélection, vous êtes informé de tout.',
+    tooMany:
+      'Aucun lien n’a été envoyé, car trop d’abonnements attendent une confirmation. Réessayez demain ou utilisez un flux.',
     badComponents: 'Les composants ont changé. Choisissez à nouveau.',
     save: 'Enregistrer le choix',
     subscribed: 'Abonnement confirmé',

@@ -161,6 +161,8 @@ export const JA: Translation = {
     confirm: '購読を確定',
     components: 'コンポーネントを選択',
     componentsHint: '何も選択しない場合は、すべての通知を受け取ります。',
+    tooMany:
+      '確認待ちの登録が多すぎるため、リンクは送信されませんでした。明日もう一度お試しいただくか、フィードをご利用ください。',
     badComponents: 'コンポーネントが変更されました。もう一度選択してください。',
     save: '選択を保存',
     subscribed: '購読しました',

@@ -161,6 +161,8 @@ export const PT: Translation = {
     confirm: 'Confirmar inscrição',
     components: 'Escolher componentes',
     componentsHint: 'Sem nenhuma seleção, você é notificado de tudo.',
+    tooMany:
+      'Nenhum link foi enviado porque há muitas inscrições aguardando confirmação. Tente novamente amanhã ou use um feed.',
     badComponents: 'Os componentes mudaram. Escolha novamente.',
     save: 'Salvar seleção',
     subscribed: 'Inscrição confirmada',

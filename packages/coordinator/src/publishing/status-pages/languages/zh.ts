@@ -157,6 +157,7 @@ export const ZH: Translation = {
     confirm: '确认订阅',
     components: '选择组件',
     componentsHint: '不选择任何组件则接收全部通知。',
+    tooMany: '待确认的订阅过多，因此未发送链接。请明天再试，或使用订阅源。',
     badComponents: '组件已变更，请重新选择。',
     save: '保存选择',
     subscribed: '已订阅',

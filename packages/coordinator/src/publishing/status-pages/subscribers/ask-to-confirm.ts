@@ -7,6 +7,10 @@ import { requestSubscription, type Destination } from '../tables/subscribers-tab
 import { confirmationMessage } from './confirmation.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
+import {
+  admitRequest,
+  type SubscriptionLimit,
+} from '../../../platform/store/subscription-requests.ts';
 import type { Logger } from 'pino';
 
 interface Deps {
@@ -16,17 +20,26 @@ interface Deps {
   readonly log: Logger;
 }
 
-/** The message goes out after the response, which is the same and as quick for every address. */
+/**
+ * Returns the limit that refuses the request, if any. The message goes out after the response, which is
+ * the same and as quick for every address.
+ */
 export async function askToConfirm(
   { database, secretBox, settings, log }: Deps,
   page: StatusPage,
   destination: Destination,
-): Promise<void> {
+  client: string,
+): Promise<SubscriptionLimit | null> {
   const { publicUrl, subscriberNetworks } = settings;
-  const secret = await database.transaction((tx) =>
-    requestSubscription(tx, page.id, destination, newSecret()),
-  );
-  if (secret === null) return;
+  const { limit, secret } = await database.transaction(async (tx) => {
+    const reached = await admitRequest(tx, page.id, client, destination.address);
+    if (reached !== null) return { limit: reached, secret: null };
+    return {
+      limit: null,
+      secret: await requestSubscription(tx, page.id, destination, newSecret()),
+    };
+  });
+  if (secret === null) return limit;
   const message = confirmationMessage(page, publicUrl, secret);
   deliver(message, destination, page, { database, secretBox, subscriberNetworks })
     .catch((err: unknown) => {
@@ -34,4 +47,5 @@ export async function askToConfirm(
       return recordFailure(database, { page: page.id, secret }, err);
     })
     .catch((err: unknown) => log.error({ err, page: page.id }, 'cannot record a failed message'));
+  return null;
 }

@@ -1,11 +1,10 @@
 /** The subscribers of status pages. */
 import type { PageSubscriber } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { PENDING_FOR, releaseRequest } from '../../../platform/store/subscription-requests.ts';
 
-/** Anyone can enter any address, so confirmations are limited per address and per page. */
+/** Anyone can enter any address, so confirmations are limited per address. */
 const ASK_AGAIN = '1 hour';
-const MAX_PENDING = 500;
-const PENDING_FOR = '2 days';
 const NO_FAILURE = 'failures = 0, retry_at = null, last_error = null, failing_since = null';
 
 /** The secret for the confirmation to send; null if none is due. */
@@ -21,9 +20,7 @@ export async function requestSubscription(
   );
   const { rows } = await tx.query<{ secret: string }>(
     `insert into status_page_subscriber as s (secret, page, address, kind, sealed_url)
-     select $3, $1, $2, $4, $5
-      where (select count(*) from status_page_subscriber
-              where page = $1 and confirmed_at is null) < ${MAX_PENDING}
+     values ($3, $1, $2, $4, $5)
      on conflict (page, address) do update set asked_at = now()
       where (s.confirmed_at is null or s.suspended_at is not null)
         and s.asked_at < now() - interval '${ASK_AGAIN}'
@@ -59,6 +56,7 @@ export async function confirmSubscription(
       where page = $1 and secret = $2`,
     [page, secret, components],
   );
+  await releaseRequest(db, secret);
 }
 
 export async function deleteSubscription(
