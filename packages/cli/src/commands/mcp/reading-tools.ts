@@ -2,6 +2,8 @@
 import { route } from '@trustmonitor/client';
 import {
   MonitorResource,
+  OnCallResource,
+  PageOf,
   MonitorUptime,
   RoundDetail,
   Slug,
@@ -14,11 +16,14 @@ import {
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { Changes, planOf, summarisePlan } from './changes.ts';
+import { readMonthlyUptime } from './monthly-uptime.ts';
+import { readSilenced } from './silenced.ts';
 import { summariseMonitor, summariseResult, upTo } from './summaries.ts';
 import { tool, type Tool } from './tool.ts';
 
 const DEFAULT_LIMIT = 50;
 const Limit = Type.Optional(Type.Integer({ minimum: 1, maximum: 200, default: DEFAULT_LIMIT }));
+const Search = Type.Optional(Type.String({ description: 'Part of an id, name, group or target.' }));
 
 export const READING_TOOLS: readonly Tool[] = [
   tool({
@@ -39,7 +44,7 @@ export const READING_TOOLS: readonly Tool[] = [
     name: 'list_monitors',
     description: 'List monitors with their states, the worst first.',
     input: Strict({
-      search: Type.Optional(Type.String({ description: 'Part of an id, name, group or target.' })),
+      search: Search,
       state: Type.Optional(MonitorUptime.properties.state),
       limit: Limit,
     }),
@@ -72,6 +77,41 @@ export const READING_TOOLS: readonly Tool[] = [
     input: Strict({ id: Slug, window: Type.Optional(UptimeWindow) }),
     run: (api, { id, window = '24h' }) =>
       api.get(route('/v1/monitors/{id}/uptime', { id, window }), Uptime),
+  }),
+  tool({
+    name: 'get_uptime',
+    description:
+      'Show the uptime of monitors in a calendar month (UTC), the worst first. Uptime is a share ' +
+      'of the measured time, from 0 to 1, and null if nothing was measured.',
+    input: Strict({
+      month: Type.Optional(
+        Type.String({
+          pattern: '^2\\d{3}-(?:0[1-9]|1[0-2])$',
+          description: 'Such as 2026-01. Default: last month.',
+        }),
+      ),
+      search: Search,
+      limit: Limit,
+    }),
+    run: (api, { limit = DEFAULT_LIMIT, ...choice }) => readMonthlyUptime(api, choice, limit),
+  }),
+  tool({
+    name: 'get_on_call',
+    description: 'Show who is on call now and next, in each rotation.',
+    input: Strict({}),
+    async run(api) {
+      const { data } = await api.get('/v1/on-call', PageOf(OnCallResource));
+      return {
+        rotations: data.map(({ shifts: _shifts, overrides: _overrides, ...rotation }) => rotation),
+      };
+    },
+  }),
+  tool({
+    name: 'list_silences',
+    description:
+      'List active and pending silences and running maintenance, each with the monitors that it matches.',
+    input: Strict({ limit: Limit }),
+    run: (api, { limit = DEFAULT_LIMIT }) => readSilenced(api, limit),
   }),
   tool({
     name: 'list_incidents',

@@ -18,6 +18,12 @@ export function summariseResult(result: Result) {
 
 /** Asks for one entry more than `limit`, so that a list that was cut says so. */
 export async function upTo<T>(limit: number, list: (limit: number) => Promise<T[]>) {
-  const entries = await list(limit + 1);
+  return cutList(await list(limit + 1), limit);
+}
+
+export function cutList<T>(
+  entries: readonly T[],
+  limit: number,
+): { entries: T[]; hasMore: boolean } {
   return { entries: entries.slice(0, limit), hasMore: entries.length > limit };
 }
