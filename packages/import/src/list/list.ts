@@ -1,13 +1,14 @@
 /** Lists of URLs or host names: one a line, CSV, or xlsx. Each row becomes a monitor. */
 import { concealUrl } from '../credentials.ts';
-import { settle, type Draft, type Extra, type Imported } from '../draft.ts';
+import { settle, type Draft, type Imported } from '../draft.ts';
 import { refused } from '../json-source.ts';
 import { notesAt, skip, type AddNote, type Note } from '../notes.ts';
 import { quoted } from '../quoted.ts';
 import { readFields } from '../read-fields.ts';
 import { given, isFalse, isTrue, textOf, type Fields } from '../values.ts';
 import { tableOf, type Table } from './columns.ts';
-import { isOneUrl, textSheet, type Sheet } from './sheet.ts';
+import { readDuration } from './duration.ts';
+import { INVISIBLE, isOneUrl, textSheet, unwrap, type Sheet } from './sheet.ts';
 import { bracketed, inputOf, targetOf } from './target.ts';
 import { isZip, workbookSheets } from './workbook.ts';
 
@@ -30,6 +31,7 @@ export function importList(files: readonly SourceFile[]): Imported {
     if (tables.every(({ table }) => table === null))
       throw refused(file, 'has no URL or host name', HINT);
     return tables.flatMap(({ sheet, table }) => {
+      noteComments(sheet, notes);
       if (table !== null) return draftsOf(sheet.name, table, notes);
       if (sheet.rows.length > 0)
         notesAt(notes, sheet.name)('was left out: it has no URL or host name');
@@ -55,6 +57,33 @@ function transposed({ rows }: Sheet): Sheet['rows'] {
   return forms.size === 1 && !forms.has('undefined') ? cells : rows;
 }
 
+function noteComments({ name, rows }: Sheet, notes: Note[]): void {
+  for (const { line, comment = '' } of rows) {
+    const words = comment.replace(/^\s*[#/]+/, '').split(/[\s,;|"]+/);
+    const [target] = words.flatMap((word) => targetOf(word) ?? []);
+    if (target === undefined) continue;
+    const advice = 'if its # or // is part of a name, put the name in quotes';
+    notes.push({
+      where: `${name}:${line}`,
+      what: `is a comment, so ${target.host} gets no monitor: ${advice}`,
+    });
+  }
+}
+
+/** What is requested or compared keeps its spaces. */
+const AS_WRITTEN: ReadonlySet<string> = new Set(['target', 'keyword']);
+
+function readKeyword(cell: string, note: AddNote): string | null {
+  if (unwrap(cell) === '') return null;
+  // Spreadsheets mark a text that looks like a number or a formula.
+  const keyword = cell.replace(/^="(.*)"$|^'(?=[\d=+@-][^']*$)/s, '$1');
+  if (keyword !== unwrap(keyword) || /[\t\n]/.test(keyword)) {
+    const shown = quoted(keyword).replace(INVISIBLE, '<invisible>');
+    note(`keyword ${shown} must be in the response exactly as written: remove stray characters`);
+  }
+  return keyword;
+}
+
 function draftsOf(sheet: string, table: Table, notes: Note[]): Draft[] {
   for (const { line } of table.above) {
     notes.push({ where: `${sheet}:${line}`, what: 'was taken for a title, and left out' });
@@ -70,12 +99,14 @@ function draftsOf(sheet: string, table: Table, notes: Note[]): Draft[] {
   // Without a header, only rows of different lengths show that a separator may be part of a URL.
   const isRagged =
     table.headings.get('target') === '' && table.rows.some(({ cells }) => cells.length === 1);
-  return table.rows.flatMap(({ line, cells }) => {
+  return table.rows.flatMap(({ line, cells, written = cells }) => {
     const where = `${sheet}:${line}`;
     if (isRagged && isOneUrl(cells)) {
       notesAt(notes, where)('its URL ends at the separator: if it goes on, put it in quotes');
     }
-    const fields = Object.fromEntries(table.keys.map((key, i) => [key, cells[i] ?? '']));
+    const fields = Object.fromEntries(
+      table.keys.map((key, i) => [key, (AS_WRITTEN.has(key) ? written : cells)[i] ?? '']),
+    );
     // A column that is left out is noted once, for the sheet.
     return readFields(fields, {}, notesAt(notes, sheet), (row) =>
       draftRow(row, table, where, notesAt(notes, where)),
@@ -93,8 +124,8 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote): Draft[] {
-  const text = bracketed(textOf(row['target']) ?? '');
-  const found = targetOf(text.includes('://') ? text.replaceAll(' ', '%20') : text);
+  const text = bracketed(unwrap(textOf(row['target']) ?? ''));
+  const found = targetOf(text.includes('://') ? text.replace(/\s/g, encodeURIComponent) : text);
   if (found === null)
     return skip(`${text === '' ? 'it has no' : `"${text}" is no`} URL or host name`, note);
   const port = found.port === null ? textOf(row['port']) : null;
@@ -121,13 +152,16 @@ function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote
     }),
     ...concealUrl(address),
   };
-  const [keyword, status] = [textOf(row['keyword']), textOf(row['status'])];
+  const [keyword, status] = [
+    readKeyword(textOf(row['keyword']) ?? '', note),
+    textOf(row['status']),
+  ];
   const assertions = [
     ...(status === null ? [] : [{ text: `status in ${statusesOf(status)}`, source: status }]),
     ...(keyword === null ? [] : [{ text: `body contains ${quoted(keyword)}`, source: keyword }]),
   ];
   const extras = ['interval', 'timeout'].flatMap((key) =>
-    durationOf(key, textOf(row[key]), headings.get(key) ?? '', note),
+    readDuration(key, textOf(row[key]), headings.get(key) ?? '', note),
   );
   return [{ where, input, assertions, extras }];
 }
@@ -146,30 +180,4 @@ function isOn(row: Fields, key: string, note: AddNote): boolean | null {
   if (isFalse(text) || NO.test(text ?? '')) return false;
   if (text !== null) note(`${key} "${text}" was left out: write yes or no`);
   return null;
-}
-
-const UNITS: readonly (readonly [words: RegExp, unit: string])[] = [
-  [/(?<![a-z])(?:ms|millis\w*)\b/, 'ms'],
-  [/(?<![a-z])(?:s|se[ck]\w*)\b/, 's'],
-  [/(?<![a-z])(?:m|min\w*)\b/, 'm'],
-  [/(?<![a-z])(?:h|hrs?|hours?)\b/, 'h'],
-];
-
-/** `60`, `5 min` or `00:05:00`. A bare number has the unit of its heading, or else is seconds. */
-function durationOf(key: string, text: string | null, heading: string, note: AddNote): Extra[] {
-  if (text === null) return [];
-  const unitIn = (words: string) =>
-    UNITS.find(([pattern]) => pattern.test(words.toLowerCase()))?.[1];
-  const [, number, words = ''] =
-    /^(\d+)(?:[.,]0{1,2})? ?([a-z]*)\.?$/i.exec(text.normalize('NFKC')) ?? [];
-  const unit = words === '' ? unitIn(heading) : (unitIn(words) ?? words);
-  if (key === 'interval' && unit === undefined && Number(number) < 20) {
-    note(`interval ${text} is read as seconds: for minutes, write ${text}m`);
-  }
-  const clock = text.replace(/^(\d+):(\d\d):(\d\d)$/, '$1h$2m$3s');
-  const value = number === undefined ? clock : `${number}${unit ?? 's'}`;
-  const form = key === 'timeout' ? '10s, and no longer than the interval' : '60s or 5m';
-  return [
-    { set: { [key]: value }, otherwise: `${key} "${text}" was left out: write it like ${form}` },
-  ];
 }

@@ -1,16 +1,17 @@
 /** The rows of a text file or a workbook. */
-import { decodeText, isTrustMonitorError } from '@trustmonitor/protocol';
+import { decodeText, decodeWindows1252, isTrustMonitorError } from '@trustmonitor/protocol';
 import { refused } from '../json-source.ts';
 import type { AddNote } from '../notes.ts';
 import { targetOf } from './target.ts';
-
-// Every browser and Node has it; this package is compiled without the types of either.
-declare const TextDecoder: new (label: string) => { decode(bytes: Uint8Array): string };
 
 export interface Row {
   /** From 1. */
   readonly line: number;
   readonly cells: readonly string[];
+  /** The cells before they were tidied, for what is compared. */
+  readonly written?: readonly string[];
+  /** The text of a line that begins with `#` or `//`. It has no cells. */
+  readonly comment?: string;
 }
 
 export interface Sheet {
@@ -24,12 +25,12 @@ export function textSheet(file: string, bytes: Uint8Array, note: AddNote): Sheet
   if (whole.includes('\0')) throw refused(file, 'is not text', 'save it as CSV or xlsx');
   // Excel's own way to name the separator.
   const named = /^"?sep=(.)"?\n/i.exec(whole);
-  const text =
-    named === null
-      ? whole.replace(/^[ \t]*(?:#|\/\/) .*$/gm, '')
-      : whole.slice(named[0].length - 1);
+  const text = named === null ? whole : whole.slice(named[0].length - 1);
   const separator = named?.[1] ?? separatorOf(text);
-  return { name: file, rows: separator === undefined ? wordRows(text) : csvRows(text, separator) };
+  return {
+    name: file,
+    rows: separator === undefined ? wordRows(text) : csvRows(text, separator, named === null),
+  };
 }
 
 /** Excel's plain "CSV" is in the code page of Windows. Addresses are ASCII in all of them. */
@@ -39,15 +40,16 @@ function decode(file: string, bytes: Uint8Array, note: AddNote): string {
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
     note('is not UTF-8, and was read as Windows-1252: if names look wrong, save it as CSV UTF-8');
-    return new TextDecoder('windows-1252').decode(bytes).replace(/\r\n?/g, '\n');
+    return decodeWindows1252(bytes).replace(/\r\n?/g, '\n');
   }
 }
 
+const COMMENT = String.raw`(?<=^|\n)[ \t]*(?:#|//) [^\n]*`;
 const SAMPLE_CHARS = 65_536;
 
 /** The one that sets a target apart in most rows. URLs may contain commas and semicolons too. */
 function separatorOf(text: string): string | undefined {
-  const sample = text.slice(0, SAMPLE_CHARS);
+  const sample = text.replace(new RegExp(COMMENT, 'g'), '').slice(0, SAMPLE_CHARS);
   const hasTarget = ({ cells }: Row) => cells.some((cell) => targetOf(cell) !== null);
   const scored = ['\t', ';', ',', '|'].map((separator) => {
     const all = csvRows(sample, separator);
@@ -69,16 +71,27 @@ export const isOneUrl = ([first = '', ...rest]: readonly string[]): boolean =>
   rest.every((cell) => /^\S+$/.test(cell) && !cell.includes('://'));
 
 /** RFC 4180, with spaces around quotes and stray quotes in a cell. */
-function csvRows(text: string, separator: string): Row[] {
+function csvRows(text: string, separator: string, hasComments = false): Row[] {
   const own = `\\u${separator.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  const cell = new RegExp(`(?: *"([^"]*(?:""[^"]*)*)" *|([^${own}\\n]*))(${own}|\\n|$)`, 'gy');
-  const rows = [{ line: 1, cells: [] as string[] }];
+  const skipped = hasComments ? COMMENT : '(?!)';
+  const cell = new RegExp(
+    `(?:(${skipped})| *"([^"]*(?:""[^"]*)*)" *|([^${own}\\n]*))(${own}|\\n|$)`,
+    'gy',
+  );
+  const rows: Row[] = [];
+  let row = { line: 1, written: [] as string[] };
   let line = 1;
-  for (const [whole, inQuotes, plain = '', end] of text.matchAll(cell)) {
-    rows.at(-1)?.cells.push(tidy(inQuotes?.replaceAll('""', '"') ?? plain));
+  for (const [whole, comment, inQuotes, plain = '', end] of text.matchAll(cell)) {
+    row.written.push(inQuotes?.replaceAll('""', '"') ?? plain.trim());
     line += whole.split('\n').length - 1;
+    if (end === separator) continue;
+    rows.push(
+      comment === undefined
+        ? { ...row, cells: row.written.map(tidy) }
+        : { line: row.line, cells: [], comment },
+    );
     if (end === '') break;
-    if (end === '\n') rows.push({ line, cells: [] });
+    row = { line, written: [] };
   }
   return rows;
 }
@@ -86,7 +99,7 @@ function csvRows(text: string, separator: string): Row[] {
 /** Lines such as `https://shop.example/`, `- Shop: shop.example` or `shop.example # the shop`. */
 function wordRows(text: string): Row[] {
   return text.split('\n').map((whole, i) => {
-    if (/^\s*(?:#|\/\/)/.test(whole)) return { line: i + 1, cells: [] };
+    if (/^\s*(?:#|\/\/)/.test(whole)) return { line: i + 1, cells: [], comment: whole };
     const words = tidy(whole)
       .replace(/^(?:[-*•]|\d+[.)])\s+|\s+#.*$/g, '')
       .split(/\s+/)
@@ -101,10 +114,13 @@ function wordRows(text: string): Row[] {
   });
 }
 
+export const INVISIBLE = /[\u200B\u200E\u200F\u2060\uFEFF\u00AD]/g;
+
 /** Without what spreadsheets and copying add: invisible characters, `="…"` and a leading apostrophe. */
-export const tidy = (cell: string): string =>
+export const unwrap = (cell: string): string =>
   cell
-    .replace(/[\u200B\u200E\u200F\u2060\uFEFF\u00AD]/g, '')
-    .replace(/\s+/g, ' ')
+    .replace(INVISIBLE, '')
     .trim()
-    .replace(/^="(.*)"$|^'(?=[^']*$)/, '$1');
+    .replace(/^="(.*)"$|^'(?=[^']*$)/s, '$1');
+
+export const tidy = (cell: string): string => unwrap(cell).replace(/\s+/g, ' ');

@@ -119,15 +119,17 @@ function rowOf(
     const value = plainText(cell['v']);
     const text =
       cell['@t'] === 's' ? (strings[Number(value)] ?? '') : value || richText(cell['is']);
-    cells[Math.min(MAX_COLUMNS, number === 0 ? cells.length : number - 1)] = tidy(text);
+    cells[Math.min(MAX_COLUMNS, number === 0 ? cells.length : number - 1)] = text;
     const link = linked.get(cell['@r']) ?? /^HYPERLINK\("([^"]+)"/i.exec(plainText(cell['f']))?.[1];
     if (link !== undefined && targetOf(link) !== null) links.push(link);
   }
   // A name that links to its site: the link is a column of its own.
-  if (links[0] !== undefined && !cells.some((cell) => targetOf(cell) !== null))
+  if (links[0] !== undefined && !cells.some((cell) => targetOf(tidy(cell)) !== null))
     cells[MAX_COLUMNS] = links[0];
+  const written = Array.from(cells, (cell?: string) => cell ?? '');
   return {
     line: Number(row['@r'] ?? index + 1),
-    cells: Array.from(cells, (cell?: string) => cell ?? ''),
+    cells: written.map(tidy),
+    written,
   };
 }

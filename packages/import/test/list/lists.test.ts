@@ -193,3 +193,45 @@ test('says when an id depends on the order of the source', () => {
     expect.stringMatching(/^list:3: is named like an earlier monitor/),
   ]);
 });
+
+test.each([
+  ['interval (min)', '1.5', '90s', false],
+  ['interval (min)', '0,5', '30s', false],
+  ['interval_hours', '.25', '900s', false],
+  ['interval', '1,5 min', '90s', false],
+  ['interval', '1 800', '1800s', false],
+  ['interval', '1.800,00', '1800s', false],
+  ['interval', '1.800', '1800s', true],
+  ['interval', '60.000', '60s', true],
+  ['timeout (ms)', '2.500', '2500ms', true],
+  ['timeout', '2,500', '2500ms', true],
+])('%s of %s is %s', (heading, cell, value, isAmbiguous) => {
+  const text = `url;${heading}\nshop.example;${cell}`;
+  expect(read(text).monitors).toMatchObject([{ [heading.replace(/[ _].*/, '')]: value }]);
+  expect(notesOf(text)).toEqual(isAmbiguous ? [expect.stringContaining('is ambiguous')] : []);
+});
+
+test.each(['Total:  5', 'Prix\u00A0: 5', "'tis ", 'a\n# b'])(
+  'the keyword %j stays as written',
+  (keyword) => {
+    expect(read(`name,url,keyword\nA  b,shop.example,"${keyword}"`).monitors).toMatchObject([
+      { name: 'A b', assertions: [`body contains ${JSON.stringify(keyword)}`] },
+    ]);
+  },
+);
+
+test('a comment with an address is named', () => {
+  const text = 'name,url\n# ours\n# of orders,https://a.example/\n"# of carts",https://b.example/';
+  expect(read(text).monitors).toMatchObject([{ name: '# of carts' }]);
+  expect(notesOf(text)).toEqual([expect.stringMatching(/^list:3: is a comment, so a\.example/)]);
+  expect(notesOf('#a.example\nb.example')).toEqual([
+    expect.stringMatching(/^list:1: is a comment/),
+  ]);
+});
+
+test('Windows-1252 has a euro sign and curly quotes', () => {
+  const bytes = Buffer.from('name,url,keyword\nAda\x92s,shop.example,5 \x80', 'latin1');
+  expect(read(bytes).monitors).toMatchObject([
+    { name: 'Ada’s', assertions: ['body contains "5 €"'] },
+  ]);
+});
