@@ -1,13 +1,13 @@
 /** A JSON file of another tool. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { parseJsonText, TrustMonitorError } from '@trustmonitor/protocol';
 import type { SourceText } from './draft.ts';
 
 /** Throws `input.malformed`; `hint` describes the expected file. */
 export function readJson({ file, text }: SourceText, hint: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJsonText(text, file);
   } catch (cause) {
-    throw refused(file, 'is not JSON', hint, cause);
+    throw new TrustMonitorError('input.malformed', (cause as Error).message, { where: file, hint });
   }
 }
 

@@ -1,4 +1,5 @@
 /** Reads values from other tools' files, tolerating wrong types. */
+import { parseJsonText } from '@trustmonitor/protocol';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -53,7 +54,7 @@ export const rowsOf = (value: unknown): Fields[] => listOf(value).map(fieldsOf);
 /** Parses a string as JSON (null if invalid). Other values count as already parsed. */
 export function jsonOf(value: unknown): unknown {
   try {
-    return typeof value === 'string' ? JSON.parse(value) : value;
+    return typeof value === 'string' ? parseJsonText(value) : value;
   } catch {
     return null;
   }
@@ -91,3 +92,8 @@ export function merged(input: Fields, set: Fields): Fields {
   });
   return { ...input, ...Object.fromEntries(entries) };
 }
+
+// Every browser and Node has it; this package is compiled without the types of either.
+declare const structuredClone: <T>(value: T) => T;
+
+export const copyDeeply = <T>(value: T): T => structuredClone(value);

@@ -1,9 +1,10 @@
 /** Parses YAML and keeps source positions. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { isMap, isNode, LineCounter, parseAllDocuments, visit, type Document } from 'yaml';
+import { isMap, isNode, LineCounter, visit, type Document } from 'yaml';
 import { expandAliases } from './aliases/index.ts';
 import type { SourceText } from './draft.ts';
 import { notesAt, skip, type Note } from './notes.ts';
+import { parseYaml } from './parse-yaml.ts';
 import { at, isFields, textOf, type Fields } from './values.ts';
 
 export interface YamlSource {
@@ -34,12 +35,10 @@ export function readYaml({ file, text }: SourceText, keepsNumbers = false): Yaml
   const malformed = (what: string, offset?: number) =>
     new TrustMonitorError('input.malformed', `${file} ${what}`, { where: placeAt(offset) });
   const options = {
-    lineCounter: lines,
-    prettyErrors: false,
     merge: true,
     logLevel: 'error',
   } as const;
-  return parseAllDocuments(text, options).flatMap((document): YamlSource[] => {
+  return parseYaml(text, lines, options).flatMap((document): YamlSource[] => {
     const [error] = document.errors;
     if (error !== undefined) throw malformed(`is not YAML: ${error.message}`, error.pos[0]);
     if (!keepsNumbers) keepSourceText(document);

@@ -51,6 +51,7 @@ export * from './resources/status-page.ts';
 export * from './resources/status-update.ts';
 export * from './api/weekly-digest.ts';
 export * from './messages/subjects.ts';
+export * from './parsing/json.ts';
 export * from './parsing/text-file.ts';
 export * from './parsing/text-slips.ts';
 export { Instant, formatTimestamp, parseInstant, parseTimestamp } from './values/time.ts';

@@ -9,6 +9,7 @@ import { PageDirectory } from '../publishing/status-pages/definitions/directory.
 import { pageAtDomain } from './routes/status-pages/domains.ts';
 import { requireTokens } from './http/access/auth.ts';
 import type { ApiContext } from './http/context.ts';
+import { readJsonBodies } from './http/json-body.ts';
 import { allowOrigins } from './http/cors.ts';
 import { Guard } from './http/defence/guard.ts';
 import { POLICY, countRequests, guardAddresses, guardTokens } from './http/defence/rate-limits.ts';
@@ -41,12 +42,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<A
   app.setValidatorCompiler(({ schema, httpPart }) => validatorOf(schema as TSchema, httpPart));
   // Response schemas are documentation only: the handler's value is sent unchanged.
   app.setSerializerCompiler(() => (value) => JSON.stringify(value));
-  // JSON Merge Patch (RFC 7396).
-  app.addContentTypeParser(
-    'application/merge-patch+json',
-    { parseAs: 'string' },
-    app.getDefaultJsonParser('error', 'error'),
-  );
+  readJsonBodies(app);
   installProblems(app, context.log, apiLimits);
   // Many clients set a content type even without a body.
   app.addHook('onRequest', ({ headers }, _reply, done) => {

@@ -2,6 +2,7 @@
 import { type Static, type TObject, type TProperties, type TSchema } from 'typebox';
 import { Build, Check, type EvaluateResult } from 'typebox/schema';
 import { TrustMonitorError, type ErrorCode } from '../errors.ts';
+import { parseJsonText } from './json.ts';
 import { fieldErrorsOf } from './field-errors.ts';
 import { errorsOf } from './discriminated-errors.ts';
 import { isObject, pickBy } from '../values/objects.ts';
@@ -92,17 +93,6 @@ export function signedMessageParserOf<S extends TSchema>(
 function versionOf(value: unknown): number {
   const version = isObject(value) ? value['v'] : undefined;
   return typeof version === 'number' && Number.isInteger(version) && version > 0 ? version : 1;
-}
-
-/** Throws `input.malformed`. */
-function parseJsonText(text: string, what = 'input'): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (cause) {
-    throw new TrustMonitorError('input.malformed', `${what} is not JSON: ${String(cause)}`, {
-      cause,
-    });
-  }
 }
 
 function checkerOf<S extends TSchema>(schema: S): (value: unknown) => value is Static<S> {

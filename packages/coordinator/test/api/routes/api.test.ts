@@ -112,6 +112,15 @@ describe('refusals', () => {
     expectProblem(await post({ raw, headers: { 'content-type': 'application/json' } }), code);
   });
 
+  test.each([
+    ['line 2, column 7', '{\n"a": 1,\n}'],
+    ['nested more than', `{"labels": ${'['.repeat(9_000)}${']'.repeat(9_000)}}`],
+  ])('a body is refused with "%s"', async (words, raw) => {
+    const answer = await post({ raw, headers: { 'content-type': 'application/json' } });
+    expectProblem(answer, 'input.malformed');
+    expect(JSON.stringify(answer.body)).toContain(words);
+  });
+
   test('a body of another media type', async () => {
     const answer = await post({ raw: 'name: x', headers: { 'content-type': 'text/yaml' } });
     expectProblem(answer, 'input.malformed');

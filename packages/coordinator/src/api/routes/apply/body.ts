@@ -2,7 +2,13 @@
  * Parses a plan sent as NDJSON: first the plan without its monitors, then one monitor per line.
  * Parsing many megabytes of JSON at once would delay this process's rounds.
  */
-import { RESOURCE_KINDS, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
+import {
+  RESOURCE_KINDS,
+  TOO_DEEP,
+  isTooDeep,
+  TrustMonitorError,
+  type PlanInput,
+} from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import { limitExceeded, type ApiLimits, type LimitName } from '../../http/limits.ts';
@@ -51,6 +57,7 @@ function parsed(text: string, number: number): object {
       if (key === '__proto__') throw new SyntaxError('has a key __proto__');
       return member;
     });
+    if (isTooDeep(value)) throw new RangeError(TOO_DEEP);
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
   } catch (cause) {
     throw new TrustMonitorError('input.malformed', `line ${number} is not JSON: ${String(cause)}`, {
