@@ -5,8 +5,12 @@
 import { expandAliases } from '@trustmonitor/import/aliases';
 import { MonitorInput } from '@trustmonitor/protocol';
 import { parseDocument } from 'yaml';
-import type { Path } from '../platform/monitors-file/pointer.ts';
-import { branchesOf, schemaAt, type SchemaNode } from '../platform/monitors-file/schema-node.ts';
+import {
+  type Path,
+  branchesOf,
+  schemaAt,
+  type SchemaNode,
+} from '@trustmonitor/import/monitors-file';
 import type { Deployed } from './source.ts';
 
 export type Fields = Record<string, unknown>;

@@ -10,10 +10,8 @@ import {
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, LineCounter } from 'yaml';
-import { SourceDocument } from '../platform/monitors-file/document.ts';
-import type { Fault } from '../platform/monitors-file/fault.ts';
-import { at } from '../platform/monitors-file/pointer.ts';
-import { readSection } from '../platform/monitors-file/sections.ts';
+import { SourceDocument, type Fault, at, readSection } from '@trustmonitor/import/monitors-file';
+import { CHECKS } from '../platform/monitors-file/checks.ts';
 import { misspelledIn, readLabels, type Fields, type LabelSet } from './labels.ts';
 import { addressOf, distinct, isPublic, USUAL_PORTS } from './routes.ts';
 import { originOf, type Deployed, type Route } from './source.ts';
@@ -188,6 +186,7 @@ function faultsIn(fields: Fields): string[] {
     new SourceDocument('', new Document(), new LineCounter(), value, nothing),
     {},
     faults,
+    CHECKS,
   );
   return faults.map(({ field, what }) => `${field.replace(/^monitors\[0\]\.?/, '')}: ${what}`);
 }

@@ -6,7 +6,7 @@ import {
   type TrustMonitorError,
 } from '@trustmonitor/protocol';
 import type { ApiClient } from '../platform/api/client.ts';
-import { fieldName, parsePointer } from '../platform/monitors-file/pointer.ts';
+import { fieldName, parsePointer } from '@trustmonitor/import/monitors-file';
 import type { Remark, Wanted } from './wanted.ts';
 
 export interface Written {

@@ -4,14 +4,14 @@ import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { LoadedMonitors } from '../../platform/monitors-file/load.ts';
-import { printable } from '../../platform/output/printable.ts';
-import { instant } from '../../platform/output/words.ts';
 import {
-  renderChanges,
+  type LoadedMonitors,
   summarise,
   withMovedOwners,
-} from '../../platform/monitors-file/print-plan.ts';
+} from '@trustmonitor/import/monitors-file';
+import { printable } from '../../platform/output/printable.ts';
+import { instant } from '../../platform/output/words.ts';
+import { renderChanges } from '../../platform/monitors-file/print-plan.ts';
 import { loadOrReport, sendOrReport } from '../../platform/monitors-file/send.ts';
 
 const PLAN_HELP = `
@@ -26,6 +26,7 @@ Nothing is written. Errors are the same as for \`apply\`.
 const APPLY_HELP = `
 Examples:
   trustmonitor apply monitors.yaml
+  trustmonitor apply - < monitors.yaml             # paths in it start at the current folder
   trustmonitor apply monitors/ --prune             # delete monitors that were removed
   trustmonitor apply monitors.yaml --owner acme/shop
   trustmonitor apply monitors.yaml --take-over     # take them over from another owner
@@ -46,7 +47,7 @@ interface PlanOptions extends ApiDataOptions {
 export function command(context: Context, name: string): Command {
   const method = name === 'apply' ? 'apply' : 'plan';
   return withApiData(new Command(method))
-    .argument('<path>', 'file, or folder of *.yaml files')
+    .argument('<path>', 'file, folder of *.yaml files, or - for stdin')
     .option('--owner <name>', 'owner of the monitors (`owner` in the file)', ownerName)
     .option('--prune', 'delete what this owner applied and the file omits, except channels')
     .option('--prune-channels', "delete this owner's channels that the file omits")

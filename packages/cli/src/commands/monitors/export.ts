@@ -18,7 +18,7 @@ import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { at } from '../../platform/monitors-file/pointer.ts';
+import { at } from '@trustmonitor/import/monitors-file';
 import { printSecretNames } from '../../platform/monitors-file/secret-names.ts';
 import { exportFile, yamlOf, type Exported } from '../../platform/monitors-file/write.ts';
 import { plural } from '../../platform/output/words.ts';

@@ -1,7 +1,7 @@
 /** `trustmonitor schema` */
 import { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
-import { publishedSchema } from '../../platform/monitors-file/published-schema.ts';
+import { publishedSchema } from '@trustmonitor/import/monitors-file';
 
 const HELP = `
 Example:

@@ -4,8 +4,10 @@ import { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
 import { EXIT } from '../../platform/exit.ts';
 import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
-import { loadMonitors, type LoadedMonitors } from '../../platform/monitors-file/load.ts';
+import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
+import { loadMonitors } from '../../platform/monitors-file/load.ts';
 import { findRevealed, type Revealed } from '../../platform/monitors-file/revealed.ts';
+import { nameFile } from '../../platform/input/read-within.ts';
 import { plural } from '../../platform/output/words.ts';
 import { reportFaults } from '../../platform/monitors-file/send.ts';
 
@@ -20,7 +22,7 @@ a value such as { secret: "\${API_TOKEN}" } is checked without its variable, as 
 
 export function command(context: Context): Command {
   return new Command('validate')
-    .argument('<path>', 'file, or folder of *.yaml files')
+    .argument('<path>', 'file, folder of *.yaml files, or - for stdin')
     .option(...jsonOption)
     .addHelpText('after', HELP)
     .action(async (path: string, options: JsonOption) => {
@@ -78,7 +80,7 @@ function printValid(
   { terminal }: Context,
 ): void {
   const found = [plural(body.monitors.length, 'monitor'), plural(body.channels.length, 'channel')];
-  terminal.say(`${path} is valid: ${found.join(', ')}.`);
+  terminal.say(`${nameFile(path)} is valid: ${found.join(', ')}.`);
   if (unsetSecrets.length === 0) return;
   terminal.say(`To plan or apply it, set (or NAME_FILE): ${unsetSecrets.join(', ')}.`);
 }

@@ -8,11 +8,10 @@ import {
   StatusUpdateList,
   TrustMonitorError,
   UpdatePhase,
-  decodeText,
   type DeclaredIncidentChanges,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { readFile } from 'node:fs/promises';
+import { readTextFile } from '../../platform/input/read-within.ts';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
@@ -267,13 +266,12 @@ const missing = (what: string, hint: string) =>
 async function textOf(written: string | undefined, { file }: Options): Promise<string | undefined> {
   if (file === undefined) return written;
   if (written !== undefined) throw missing('there are two texts', 'give either the text or --file');
-  const bytes = await readFile(file).catch((cause: unknown) => {
+  return readTextFile(file, (cause: unknown) => {
     throw new TrustMonitorError('config.invalid', `cannot read ${file}`, {
       where: '--file',
       cause,
     });
   });
-  return decodeText(bytes, file);
 }
 
 const newestDeclared = async (api: ApiClient): Promise<string | undefined> =>

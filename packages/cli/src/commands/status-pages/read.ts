@@ -1,15 +1,14 @@
 /** Reads a status page file and embeds its logo. */
 import {
-  decodeText,
   inputParserOf,
   parseNamingSlips,
   StatusPage,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { parseDocument } from 'yaml';
-import { readFile } from 'node:fs/promises';
-import { logoUrlOf } from '../../platform/monitors-file/logo-files.ts';
-import { coerceTypes } from '../../platform/monitors-file/types-wanted.ts';
+import { readTextFile } from '../../platform/input/read-within.ts';
+import { logoUrlOf, coerceTypes } from '@trustmonitor/import/monitors-file';
+import { readNamedFile } from '../../platform/monitors-file/read-sources.ts';
 
 const parser = inputParserOf(StatusPage);
 
@@ -19,9 +18,9 @@ export async function readStatusPage(file: string): Promise<StatusPage> {
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new TrustMonitorError('config.invalid', message, { where: file, cause });
   };
-  const bytes = await readFile(file).catch(refused);
+  const text = await readTextFile(file, refused);
   try {
-    return parser.parse(withLogo(parseNamingSlips(decodeText(bytes), valueOf), file), file);
+    return parser.parse(withLogo(parseNamingSlips(text, valueOf), file), file);
   } catch (error) {
     return refused(error);
   }
@@ -39,7 +38,7 @@ function valueOf(text: string): unknown {
 function withLogo(page: unknown, file: string): unknown {
   if (typeof page !== 'object' || page === null || !('logo' in page)) return page;
   if (typeof page.logo !== 'string') return page;
-  const read = logoUrlOf(page.logo, file);
+  const read = logoUrlOf(page.logo, file, readNamedFile);
   if ('what' in read) throw new Error(`/logo: ${read.what}`);
   return { ...page, logo: read.url };
 }

@@ -3,7 +3,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
-import type { Environment } from '../../platform/monitors-file/environment.ts';
+import type { Environment } from '@trustmonitor/import/monitors-file';
 import { homeFolder } from '../../platform/settings.ts';
 import { Endpoint } from '../endpoint.ts';
 

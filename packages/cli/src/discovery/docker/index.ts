@@ -1,6 +1,6 @@
 /** Containers, by the Docker Engine API. Its events only announce changes; each reading lists all. */
 import { slugOf, TrustMonitorError } from '@trustmonitor/protocol';
-import type { Environment } from '../../platform/monitors-file/environment.ts';
+import type { Environment } from '@trustmonitor/import/monitors-file';
 import { hasStatus, type Endpoint } from '../endpoint.ts';
 import type { Deployed, Snapshot, Source, Watcher } from '../source.ts';
 import { caddyRoutes } from './caddy.ts';

@@ -1,7 +1,7 @@
 /** The objects of a cluster, or of some of its namespaces. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { createHash } from 'node:crypto';
-import type { Environment } from '../../platform/monitors-file/environment.ts';
+import type { Environment } from '@trustmonitor/import/monitors-file';
 import { hasStatus, type Endpoint } from '../endpoint.ts';
 import type { Deployed, Outcome, Snapshot, Source, Watcher } from '../source.ts';
 import { Collection } from './collection.ts';

@@ -7,7 +7,7 @@ import type { RequestOptions } from 'node:https';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { parseDocument } from 'yaml';
-import type { Environment } from '../../platform/monitors-file/environment.ts';
+import type { Environment } from '@trustmonitor/import/monitors-file';
 import { homeFolder } from '../../platform/settings.ts';
 import { Endpoint } from '../endpoint.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the API and its token in the flags, the environment or the local stack's files. */
-import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { outbound } from '@trustmonitor/outbound';
-import { readFile } from '../file-system.ts';
+import { readTextFile } from '../input/read-within.ts';
 import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../data-folder/paths.ts';
 import { isStackStarting } from '../data-folder/starting.ts';
@@ -93,14 +93,14 @@ async function findToken(
 
 /** Throws `auth.missing`. */
 export async function readToken(file: string): Promise<string> {
-  const bytes = await readFile(file).catch((cause: unknown) => {
+  const text = await readTextFile(file, (cause: unknown) => {
     throw new TrustMonitorError('auth.missing', `the token file ${file} cannot be read`, {
       where: file,
       hint: 'check the path and who may read it; the local stack writes one when it starts',
       cause,
     });
   });
-  const token = decodeText(bytes, file).trim();
+  const token = text.trim();
   if (/^[\x21-\x7E]+$/.test(token)) return token;
   throw new TrustMonitorError('auth.missing', `${file} does not hold a token`, { where: file });
 }

@@ -7,7 +7,7 @@ import {
   RootFile,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { createReadStream } from 'node:fs';
+import { readWithin } from './read-within.ts';
 
 const MAX_ROOT_FILE_BYTES = 64 * 1024;
 
@@ -38,31 +38,18 @@ export async function readBounded(
   maxBytes: number,
   what: string,
 ): Promise<Uint8Array> {
-  const bytes = await readUpTo(path, maxBytes).catch((cause: unknown) => {
+  const bytes = await readWithin(path, maxBytes).catch((cause: unknown) => {
     throw new TrustMonitorError('input.malformed', `the ${what} ${path} cannot be read`, {
       where: path,
       hint: 'check the path and who may read it',
       cause,
     });
   });
-  if (bytes.length > maxBytes) {
+  if (bytes === null) {
     throw new TrustMonitorError('input.too_large', `${path} is larger than ${maxBytes} bytes`, {
       where: path,
       hint: `no ${what} is that large`,
     });
   }
   return bytes;
-}
-
-/** Stops at the first chunk that exceeds the limit. */
-async function readUpTo(path: string, maxBytes: number): Promise<Uint8Array> {
-  const stream = path === '-' ? process.stdin : createReadStream(path);
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of stream as AsyncIterable<Uint8Array>) {
-    chunks.push(chunk);
-    size += chunk.length;
-    if (size > maxBytes) break;
-  }
-  return Buffer.concat(chunks);
 }

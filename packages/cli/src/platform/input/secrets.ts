@@ -1,15 +1,15 @@
 /** Reads secrets from a prompt or a file, never from arguments, which other users can see. */
-import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
-import { readFile } from 'node:fs/promises';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { readTextFile } from './read-within.ts';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 
 /** Throws `config.invalid` for the option `where` if the file or its first line is missing. */
 export async function firstLineOf(file: string, where: string): Promise<string> {
-  const bytes = await readFile(file).catch((cause: unknown) => {
+  const text = await readTextFile(file, (cause: unknown) => {
     throw new TrustMonitorError('config.invalid', `${file} cannot be read`, { where, cause });
   });
-  const [line = ''] = decodeText(bytes, file).split(/\r?\n/);
+  const [line = ''] = text.split(/\r?\n/);
   if (line !== '') return line;
   throw new TrustMonitorError('config.invalid', `the first line of ${file} is empty`, { where });
 }

@@ -1,7 +1,6 @@
 /** The server skips maintenance that is over, since files often keep it. But its date may be mistyped. */
 import { MAINTENANCE_KIND, parseInstant, type MaintenanceInput } from '@trustmonitor/protocol';
-import type { Fault } from './fault.ts';
-import type { BodyOrigin } from './load.ts';
+import type { Fault, BodyOrigin } from '@trustmonitor/import/monitors-file';
 
 export function pastWindows({ sections }: BodyOrigin, nowMs: number): Fault[] {
   return (sections.get(MAINTENANCE_KIND) ?? []).flatMap(({ source, path, item }) => {

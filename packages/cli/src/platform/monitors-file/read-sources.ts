@@ -1,14 +1,14 @@
-/** Reads a monitors file, or a folder of them. */
+/** Reads a monitors file, a folder of them, or standard input. */
 import type { SourceText } from '@trustmonitor/import';
-import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
-import { join, relative } from 'node:path';
-import { readFile, readdir, stat } from '../file-system.ts';
-
-/** Far larger than any hand-written file: catches a wrong path. */
-const MAX_FILE_BYTES = 4 * 1024 * 1024;
+import { MAX_NAMED_FILE_BYTES, type ReadFile } from '@trustmonitor/import/monitors-file';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { dirname, join, relative, resolve } from 'node:path';
+import { readdir, stat } from '../file-system.ts';
+import { nameFile, readFileWithin, readTextFile } from '../input/read-within.ts';
 
 /** Reads a folder in name order. Throws `not_found`, `input.too_large` or `input.malformed`. */
 export async function readSources(path: string): Promise<SourceText[]> {
+  if (path === '-') return [await readSource(path)];
   const found = await stat(path).catch((cause: unknown) => {
     throw new TrustMonitorError('not_found', `there is no file or folder ${path}`, {
       where: path,
@@ -30,22 +30,26 @@ async function filesIn(folder: string): Promise<string[]> {
 }
 
 async function readSource(path: string): Promise<SourceText> {
-  const file = shortest(path);
-  const bytes = await readFile(path).catch((cause: unknown) => {
+  const file = nameFile(shortest(path));
+  const refuse = (cause: unknown): never => {
     throw new TrustMonitorError('input.malformed', `${file} cannot be read`, {
       where: file,
       hint: 'check that it is a file and that this user may read it',
       cause,
     });
-  });
-  if (bytes.length > MAX_FILE_BYTES) {
-    throw new TrustMonitorError('input.too_large', `${file} is larger than 4 MiB`, {
-      where: file,
-      hint: 'split it, and apply the folder',
-    });
-  }
-  return { file, text: decodeText(bytes, file) };
+  };
+  return { file, text: await readTextFile(path, refuse, 'split it, and apply the folder') };
 }
+
+export const readNamedFile: ReadFile = (name, beside = '.') => {
+  try {
+    const bytes = readFileWithin(resolve(dirname(beside), name), MAX_NAMED_FILE_BYTES);
+    return bytes === null ? { problem: 'is larger than 64 KiB' } : { bytes };
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === 'ENOENT' ? null : { problem: `cannot be read: ${code ?? String(error)}` };
+  }
+};
 
 function shortest(path: string): string {
   const fromHere = relative('.', path);

@@ -1,6 +1,6 @@
 /** What the evidence of a file's monitors would show, although its author may not expect it. */
 import { completeMonitor, exposedSecrets, shownValues } from '@trustmonitor/protocol';
-import type { LoadedMonitors } from './load.ts';
+import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
 
 export interface Revealed {
   /** A variable of the environment, or the name of a value that looks like a secret. */

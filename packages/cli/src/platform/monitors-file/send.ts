@@ -3,10 +3,14 @@ import { isTrustMonitorError, type PlanInput, type PlanResult } from '@trustmoni
 import type { ApiClient } from '../api/client.ts';
 import type { Context } from '../context.ts';
 import { ReportedError } from '../exit.ts';
-import { formatFault, type Fault } from './fault.ts';
-import { loadMonitors, type LoadedMonitors } from './load.ts';
+import {
+  formatFault,
+  type Fault,
+  type LoadedMonitors,
+  faultsOfRefusal,
+} from '@trustmonitor/import/monitors-file';
+import { loadMonitors } from './load.ts';
 import { pastWindows } from './past-windows.ts';
-import { faultsOfRefusal } from './server-faults.ts';
 import { printable } from '../output/printable.ts';
 import { plural } from '../output/words.ts';
 

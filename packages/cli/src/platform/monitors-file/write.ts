@@ -6,9 +6,13 @@ import {
   type ResourceKind,
 } from '@trustmonitor/protocol';
 import { stringify } from 'yaml';
-import { knownKeys, memberOf, type SchemaNode } from './schema-node.ts';
+import {
+  knownKeys,
+  memberOf,
+  type SchemaNode,
+  API_VERSION,
+} from '@trustmonitor/import/monitors-file';
 import { escaped, SecretNames, type NamedSecret } from './secret-names.ts';
-import { API_VERSION } from './sections.ts';
 
 export interface ExportOptions {
   readonly owner: OwnerName | null;

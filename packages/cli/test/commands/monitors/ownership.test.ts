@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { EXIT } from '../../../src/platform/exit.ts';
-import { formatFault } from '../../../src/platform/monitors-file/fault.ts';
+import { formatFault } from '@trustmonitor/import/monitors-file';
 import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
 import { problem, tmWith, type FakeResponse } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';

@@ -3,9 +3,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { formatFault } from '../../../src/platform/monitors-file/fault.ts';
+import { formatFault, publishedSchema } from '@trustmonitor/import/monitors-file';
 import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
-import { publishedSchema } from '../../../src/platform/monitors-file/published-schema.ts';
 import { scratchFolder } from '../../support/harness.ts';
 
 const PAGES =

@@ -2,25 +2,26 @@ import fc from 'fast-check';
 import { RESOURCE_KINDS } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { SourceDocument } from '../../../src/platform/monitors-file/document.ts';
-import { duplicates } from '../../../src/platform/monitors-file/duplicates.ts';
-import type { Fault } from '../../../src/platform/monitors-file/fault.ts';
-import { parseSource } from '../../../src/platform/monitors-file/parse-source.ts';
 import {
+  SourceDocument,
+  duplicates,
+  type Fault,
+  parseSource,
   checkTopLevel,
   readDefaults,
   readSection,
-} from '../../../src/platform/monitors-file/sections.ts';
+} from '@trustmonitor/import/monitors-file';
+import { CHECKS } from '../../../src/platform/monitors-file/checks.ts';
 
 /** Reads a text as `loadMonitors` does, without a file. */
 function read(text: string): readonly Fault[] {
-  const source = parseSource('m.yaml', text, {});
+  const source = parseSource('m.yaml', text, { env: {}, readFile: () => null, checks: CHECKS });
   if (!(source instanceof SourceDocument)) return source;
   const faults: Fault[] = [];
   if (!checkTopLevel(source, faults)) return faults;
-  const defaults = readDefaults(source, faults) ?? {};
+  const defaults = readDefaults(source, faults, CHECKS) ?? {};
   for (const kind of RESOURCE_KINDS) {
-    faults.push(...duplicates(kind, readSection(kind, source, defaults, faults)));
+    faults.push(...duplicates(kind, readSection(kind, source, defaults, faults, CHECKS)));
   }
   return faults;
 }

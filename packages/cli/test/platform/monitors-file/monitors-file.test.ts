@@ -2,13 +2,13 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TrustMonitorError, nearest } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { formatFault } from '../../../src/platform/monitors-file/fault.ts';
 import {
-  loadMonitors,
+  formatFault,
   type Loaded,
   type LoadedMonitors,
-} from '../../../src/platform/monitors-file/load.ts';
-import { faultsOfRefusal } from '../../../src/platform/monitors-file/server-faults.ts';
+  faultsOfRefusal,
+} from '@trustmonitor/import/monitors-file';
+import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
 import { BAD_FILES, HEAD, SHOP } from '../../support/bad-monitors-files.ts';
 import { scratchFolder } from '../../support/harness.ts';
 import { MORE_BAD_FILES } from '../../support/more-bad-monitors-files.ts';
@@ -184,7 +184,7 @@ describe('a valid file', () => {
     await writeFile(join(folder, 'broken.json'), '{');
     for (const [name, what] of [
       ['absent.json', 'there is no file absent.json beside this one'],
-      ['broken.json', 'broken.json is not JSON'],
+      ['broken.json', 'broken.json is not JSON: line 1, column 2: it ends too early'],
     ] as const) {
       await writeFile(file, named(name));
       const refused = (await loadMonitors(file, {})) as Loaded & { ok: false };

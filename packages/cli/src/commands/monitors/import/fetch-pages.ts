@@ -3,7 +3,7 @@ import type { Service, SourceText } from '@trustmonitor/import';
 import { outbound, type Reply } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Environment } from '../../../platform/monitors-file/environment.ts';
+import type { Environment } from '@trustmonitor/import/monitors-file';
 
 const MAX_PAGES = 2_000;
 const MAX_PAGE_BYTES = 16 * 1024 * 1024;

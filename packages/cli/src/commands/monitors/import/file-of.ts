@@ -2,7 +2,7 @@
 import type { Imported } from '@trustmonitor/import';
 import type { OwnerName } from '@trustmonitor/protocol';
 import { escaped, SecretNames } from '../../../platform/monitors-file/secret-names.ts';
-import { API_VERSION } from '../../../platform/monitors-file/sections.ts';
+import { API_VERSION } from '@trustmonitor/import/monitors-file';
 import type { Exported } from '../../../platform/monitors-file/write.ts';
 
 /** With `isLiteral`, `${NAME}` in values is text rather than a variable. */

@@ -13,7 +13,7 @@ import { existsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { Environment } from '../../../platform/monitors-file/environment.ts';
+import type { Environment } from '@trustmonitor/import/monitors-file';
 import { readSourceFile, readTexts } from './read-texts.ts';
 
 type Row = Readonly<Record<string, unknown>>;

@@ -1,10 +1,13 @@
 /** The chores that call the API of the stack's first coordinator. */
 import { ApiClient, readinessAt } from '../../../platform/api/client.ts';
 import { readToken } from '../../../platform/api/locate.ts';
-import { summarise, withMovedOwners } from '../../../platform/monitors-file/print-plan.ts';
+import {
+  summarise,
+  withMovedOwners,
+  type LoadedMonitors,
+} from '@trustmonitor/import/monitors-file';
 import { loadOrReport, sendOrReport } from '../../../platform/monitors-file/send.ts';
 import type { Context } from '../../../platform/context.ts';
-import type { LoadedMonitors } from '../../../platform/monitors-file/load.ts';
 import { demoMonitors } from '../demo.ts';
 import { firstVerdict } from '../first-verdict.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';

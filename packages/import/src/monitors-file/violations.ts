@@ -1,5 +1,6 @@
 /** Collects all validation errors of a value, not just the first. */
 import { isTrustMonitorError, type FieldError } from '@trustmonitor/protocol';
+import { copyDeeply } from '../values.ts';
 import { at, parsePointer, type Path } from './pointer.ts';
 import { mayBeSecret, schemaAt, type SchemaNode } from './schema-node.ts';
 
@@ -31,7 +32,7 @@ export function findViolations(
   check: (value: unknown) => void,
 ): Violation[] {
   const found = new Map<string, Violation>();
-  let rest = structuredClone(value);
+  let rest = copyDeeply(value);
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const fields = refusedBy(check, rest);
     const fresh = fields.filter(
@@ -82,7 +83,7 @@ function refusedBy(check: (value: unknown) => void, value: unknown): readonly Fi
 
 /** A copy without the rejected fields. List items are replaced, so that indexes stay stable. */
 function without(value: unknown, fields: readonly FieldError[]): unknown {
-  const copy = structuredClone(value);
+  const copy = copyDeeply(value);
   for (const { pointer } of fields) {
     const path = parsePointer(pointer);
     const name = path.at(-1);

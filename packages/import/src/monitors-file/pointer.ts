@@ -33,7 +33,7 @@ export function pathOf(ancestors: readonly unknown[]): Path {
     if (isPair(node) && isScalar(node.key)) return [String(node.key.value)];
     if (!isSeq(node)) return [];
     const next = ancestors[i + 1];
-    const index = node.items.findIndex((item) => item === next);
+    const index = node.items.indexOf(next);
     return index < 0 ? [] : [String(index)];
   });
 }

@@ -6,7 +6,7 @@ import { at, parsePointer } from './pointer.ts';
 
 /** Null if none of the error's fields maps to a file. */
 export function faultsOfRefusal(
-  error: TrustMonitorError,
+  error: Pick<TrustMonitorError, 'fields'>,
   loaded: LoadedMonitors,
 ): readonly Fault[] | null {
   const faults = error.fields.flatMap(

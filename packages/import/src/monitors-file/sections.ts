@@ -1,6 +1,4 @@
 /** The top level of a monitors file, section by section. */
-import { requireRuns } from '@trustmonitor/alerting';
-import { validateMonitor } from '@trustmonitor/probes/validate';
 import {
   MAINTENANCE_KIND,
   maintenanceInputParser,
@@ -12,12 +10,13 @@ import {
   RESOURCE_KINDS,
   type FiledMonitor,
   type ResourceKind,
-  type CheckDefinition,
 } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Placed } from './duplicates.ts';
 import type { Fault } from './fault.ts';
-import { checkWindowsOf, monitorOf, validateWindow } from './filed-monitor.ts';
+import { checkWindowsOf, monitorOf } from './filed-monitor.ts';
+import type { Checks } from './host.ts';
+import { copyDeeply } from '../values.ts';
 import { at, type Path } from './pointer.ts';
 import { findViolations, type Violation } from './violations.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
@@ -68,13 +67,17 @@ export function readKeepOwners(source: SourceDocument, faults: Fault[]): boolean
   return value === true;
 }
 
-export function readDefaults(source: SourceDocument, faults: Fault[]): MonitorDefaults | null {
+export function readDefaults(
+  source: SourceDocument,
+  faults: Fault[],
+  checks: Checks,
+): MonitorDefaults | null {
   return readValue(source, 'defaults', MonitorDefaults, faults, (value) => {
     const defaults = defaultsParser.parse(value);
     // Validate a dummy monitor to catch errors that the schema cannot. Its interval is long, so that
     // a default timeout is compared only with the intervals of real monitors.
     const interval = defaults.interval ?? '1d';
-    validateMonitor({ name: 'x', url: 'http://x.invalid/', interval }, defaults);
+    checks.monitor({ name: 'x', url: 'http://x.invalid/', interval }, defaults);
     return defaults;
   });
 }
@@ -99,10 +102,11 @@ export function readSection(
   source: SourceDocument,
   defaults: MonitorDefaults,
   faults: Fault[],
+  checks: Checks,
 ): Placed<unknown>[] {
   const items = readItems(kind, source, faults);
   if (items.length === 0) return items;
-  const check = checkOf(kind, defaults);
+  const check = checkOf(kind, defaults, checks);
   const inherited = kind === MONITOR_KIND ? defaults : {};
   for (const { path, item } of items) {
     checkValue(source, path, schemaFor(item, kind.input), faults, check, inherited);
@@ -135,24 +139,21 @@ function schemaFor(item: unknown, schema: SchemaNode): SchemaNode {
 }
 
 /** Monitors and schedules are validated by packages that the descriptions cannot import. */
-function checkOf(kind: ResourceKind, defaults: MonitorDefaults): (item: unknown) => unknown {
-  if (kind === MONITOR_KIND) return (item) => checkMonitor(item as FiledMonitor, defaults);
-  if (kind === MAINTENANCE_KIND)
-    return (item) => validateWindow(maintenanceInputParser.parse(item));
+function checkOf(
+  kind: ResourceKind,
+  defaults: MonitorDefaults,
+  checks: Checks,
+): (item: unknown) => unknown {
+  if (kind === MONITOR_KIND) return (item) => checkMonitor(item as FiledMonitor, defaults, checks);
+  if (kind === MAINTENANCE_KIND) return (item) => checks.window(maintenanceInputParser.parse(item));
   if (kind.validate !== undefined) return (item) => kind.validate?.(item);
   const parser = parserOf(kind.input);
   return (item) => parser.parse(item);
 }
 
-function checkMonitor(written: FiledMonitor, defaults: MonitorDefaults): void {
-  const { monitor } = validateMonitor(monitorInputParser.parse(monitorOf(written)), defaults);
-  requireSchedule(monitor.check);
-  checkWindowsOf(written);
-}
-
-function requireSchedule(check: CheckDefinition): void {
-  if (check.type !== 'heartbeat' || !('cron' in check.heartbeat)) return;
-  requireRuns(check.heartbeat, Date.now(), { pointer: '/heartbeat' });
+function checkMonitor(written: FiledMonitor, defaults: MonitorDefaults, checks: Checks): void {
+  checks.monitor(monitorInputParser.parse(monitorOf(written)), defaults);
+  checkWindowsOf(written, checks);
 }
 
 /** Reports unknown keys and the errors of `check` with their positions. Returns true if valid. */
@@ -188,7 +189,7 @@ function followsFrom(violation: Violation, unknownKeys: readonly UnknownKey[]): 
 }
 
 function withoutKeys(value: unknown, keys: readonly UnknownKey[]): unknown {
-  const copy = structuredClone(value);
+  const copy = copyDeeply(value);
   for (const { path } of keys) {
     const parent = at(copy, path.slice(0, -1)) as object;
     Reflect.deleteProperty(parent, path.at(-1) ?? '');

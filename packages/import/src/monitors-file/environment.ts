@@ -1,13 +1,5 @@
 /** Substitutes `${NAME}` after parsing, so that no variable can change the file's structure. */
-import { UNSET_SECRET } from '@trustmonitor/probes/validate';
-import {
-  BUILT_IN_VALUES,
-  decodeText,
-  isTrustMonitorError,
-  looksSecret,
-  nearest,
-} from '@trustmonitor/protocol';
-import { readFileSync } from 'node:fs';
+import { BUILT_IN_VALUES, decodeText, looksSecret, nearest } from '@trustmonitor/protocol';
 import {
   Scalar,
   isMap,
@@ -20,22 +12,21 @@ import {
   type YAMLSeq,
 } from 'yaml';
 import type { FaultAtOffset } from './fault.ts';
+import type { Host } from './host.ts';
 import { pathOf } from './pointer.ts';
 import { publishedSchema } from './published-schema.ts';
 import { mayBeSecret, schemaAt } from './schema-node.ts';
 import type { Substituted } from './substituted.ts';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
-
 /** `$${` escapes a literal `${`; `${NAME:-text}` gives `text` if NAME is unset or empty. */
 const REFERENCE = /\$\$\{|\$\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?\}/g;
 
-/** Replaces references in values, never in keys. With `allowUnset`, secrets may be unset. */
+/** Replaces references in values, never in keys. */
 export function substituteEnvironment(
   document: Document,
-  env: Environment,
-  allowUnset: boolean,
+  host: Host,
 ): Substituted & { faults: FaultAtOffset[] } {
+  const { unsetSecret } = host;
   const faults: FaultAtOffset[] = [];
   const unsetSecrets = new Set<string>();
   const unmarked = new Map<string, string>();
@@ -53,7 +44,7 @@ export function substituteEnvironment(
           if (name === undefined) return '${';
           // A journey variable, saved by an earlier step at run time.
           if (saved?.has(name) === true && fallback === undefined) return whole;
-          const found = lookUp(name, env);
+          const found = lookUp(name, host);
           if ('value' in found) {
             if (!secret && mayReachMonitor(ancestors)) unmarked.set(name, found.value);
             return found.value;
@@ -61,20 +52,23 @@ export function substituteEnvironment(
           if (found.what !== null) faults.push({ offset, what: found.what });
           else if (fallback !== undefined) return fallback;
           else if (saved !== null && BUILT_IN_VALUES.has(name)) return whole;
-          else if (allowUnset && (secret || isSecretInUrl(written, Number(place[0]), whole))) {
+          else if (
+            unsetSecret &&
+            (secret || isSecretInUrl(written, Number(place[0]), whole, unsetSecret))
+          ) {
             unsetSecrets.add(name);
-            return UNSET_SECRET;
-          } else if (allowUnset && whole === node.value && takesSecret([...ancestors, node])) {
+            return unsetSecret;
+          } else if (unsetSecret && whole === node.value && takesSecret([...ancestors, node])) {
             unsetSecrets.add(name);
             stored.push(name);
             return whole;
-          } else faults.push({ offset, what: notSet(name, saved) });
+          } else faults.push({ offset, what: host.describeUnset?.(name) ?? notSet(name, saved) });
           return whole;
         },
       );
       if (stored.length > 0) {
         // Treat it as a stored secret, so that its format is not validated.
-        node.value = { secretRef: UNSET_SECRET };
+        node.value = { secretRef: unsetSecret };
         return;
       }
       node.source = text;
@@ -121,7 +115,7 @@ function isPagePassword(ancestors: readonly unknown[]): boolean {
 }
 
 /** Whether the reference stands where a URL's secrets are taken from: in its password, or a parameter such as `token`. */
-function isSecretInUrl(text: string, index: number, reference: string): boolean {
+function isSecretInUrl(text: string, index: number, reference: string, value: string): boolean {
   // Other references may hold any character.
   const plain = (part: string): string => part.replace(REFERENCE, 'x');
   const [before, after] = [
@@ -132,39 +126,29 @@ function isSecretInUrl(text: string, index: number, reference: string): boolean 
     if (/^[^/?#]*@/.test(after)) return true;
   }
   const parameter = /^(?:https?|wss?):\/\/[^#]*[?&]([^?&#=]+)=[^&#]*$/i.exec(before)?.[1];
-  return parameter !== undefined && looksSecret(parameter, UNSET_SECRET);
+  return parameter !== undefined && looksSecret(parameter, value);
 }
 
 function isSecret(parent: unknown): boolean {
   return isPair(parent) && isScalar(parent.key) && parent.key.value === 'secret';
 }
 
-/** Far larger than any secret: catches a wrong path. */
-const MAX_FILE_BYTES = 65_536;
-
 type Found = { readonly value: string } | { readonly what: string | null };
 
 /** NAME, or else the content of the file NAME_FILE without its final line break. */
-function lookUp(name: string, env: Environment): Found {
+function lookUp(name: string, { env, readFile }: Host): Found {
   const value = env[name];
   if (value !== undefined && value !== '') return { value };
   const file = env[`${name}_FILE`];
-  return file === undefined || file === '' ? { what: null } : readValue(file, `${name}_FILE`);
-}
-
-function readValue(file: string, variable: string): Found {
+  if (file === undefined || file === '') return { what: null };
+  const named = `${file}, which ${name}_FILE names`;
+  const read = readFile(file);
+  if (read === null) return { what: `there is no file ${named}` };
+  if ('problem' in read) return { what: `${named}, ${read.problem}` };
   try {
-    const bytes = readFileSync(file);
-    if (bytes.length > MAX_FILE_BYTES) {
-      return { what: `${file}, which ${variable} names, is larger than 64 KiB` };
-    }
-    const text = decodeText(bytes);
-    return { value: text.replace(/\r?\n$/, '') };
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return { what: `there is no file ${file}, which ${variable} names` };
-    const why = isTrustMonitorError(error) ? 'it is not UTF-8 text' : code;
-    return { what: `${file}, which ${variable} names, cannot be read: ${why ?? String(error)}` };
+    return { value: decodeText(read.bytes).replace(/\r?\n$/, '') };
+  } catch {
+    return { what: `${named}, cannot be read: it is not UTF-8 text` };
   }
 }
 

@@ -1,7 +1,5 @@
 /** Separates a monitor from the maintenance windows written inside it. */
-import { requireSchedule } from '@trustmonitor/alerting';
 import {
-  completeMaintenance,
   isTrustMonitorError,
   maintenanceInputParser,
   monitorIdOf,
@@ -14,11 +12,7 @@ import {
   type MonitorMaintenanceInput,
 } from '@trustmonitor/protocol';
 import type { Placed } from './duplicates.ts';
-
-/** Throws `input.invalid` for a window that never occurs, as the server would. */
-export function validateWindow(input: MaintenanceInput): void {
-  requireSchedule(completeMaintenance(input).schedule, Date.now());
-}
+import type { Checks } from './host.ts';
 
 /** Strips the file-only fields. Invalid input is left to the parser. */
 export function monitorOf(written: FiledMonitor): MonitorInput {
@@ -29,13 +23,13 @@ export function monitorOf(written: FiledMonitor): MonitorInput {
 }
 
 /** Throws `input.invalid` with the fields of all windows, below `/maintenance`. */
-export function checkWindowsOf({ maintenance = [] }: FiledMonitor): void {
+export function checkWindowsOf({ maintenance = [] }: FiledMonitor, checks: Checks): void {
   if (!Array.isArray(maintenance)) {
     const message = 'must be a list, each item after a dash';
     throw new TrustMonitorError('input.invalid', message, { where: '/maintenance' });
   }
   const fields = maintenance.flatMap((window, i) =>
-    faultsOfWindow(window).map((field) => ({
+    faultsOfWindow(window, checks).map((field) => ({
       ...field,
       pointer: `/maintenance/${i}${field.pointer}`,
     })),
@@ -45,9 +39,9 @@ export function checkWindowsOf({ maintenance = [] }: FiledMonitor): void {
   throw new TrustMonitorError('input.invalid', first.detail, { where: first.pointer, fields });
 }
 
-function faultsOfWindow(window: MonitorMaintenanceInput): readonly FieldError[] {
+function faultsOfWindow(window: MonitorMaintenanceInput, checks: Checks): readonly FieldError[] {
   try {
-    validateWindow(
+    checks.window(
       maintenanceInputParser.parse({ id: 'x', ...window, selector: { monitors: ['x'] } }),
     );
     return [];

@@ -1,0 +1,22 @@
+/** Reads TrustMonitor's own monitors files, for the command line and the console. */
+export { SourceDocument } from './document.ts';
+export { duplicates } from './duplicates.ts';
+export { type Fault, formatFault } from './fault.ts';
+export { type Checks, type Environment, MAX_NAMED_FILE_BYTES, type ReadFile } from './host.ts';
+export { type BodyOrigin, type Loaded, type LoadedMonitors, readMonitorsFiles } from './load.ts';
+export { logoUrlOf } from './logo-files.ts';
+export { parseSource } from './parse-source.ts';
+export {
+  describePublished,
+  listOtherChanges,
+  nameMonitors,
+  summarise,
+  takenFrom,
+  withMovedOwners,
+} from './plan-words.ts';
+export { type Path, at, fieldName, parsePointer } from './pointer.ts';
+export { publishedSchema } from './published-schema.ts';
+export { type SchemaNode, branchesOf, knownKeys, memberOf, schemaAt } from './schema-node.ts';
+export { API_VERSION, checkTopLevel, readDefaults, readSection } from './sections.ts';
+export { faultsOfRefusal } from './server-faults.ts';
+export { coerceTypes } from './types-wanted.ts';

@@ -1,0 +1,163 @@
+/** Parses YAML into a document, or returns all its syntax errors. */
+import { expandAliases, type AliasFault } from '../aliases/index.ts';
+import { parseYaml } from '../parse-yaml.ts';
+import { causeIn } from '@trustmonitor/protocol';
+import { LineCounter, isScalar, visit, type Document, type YAMLError } from 'yaml';
+import { SourceDocument, offsetOfNode, placeAt } from './document.ts';
+import { substituteEnvironment } from './environment.ts';
+import type { Fault, FaultAtOffset } from './fault.ts';
+import type { Host } from './host.ts';
+import { findInvisible } from './invisible.ts';
+import { readLogoFiles } from './logo-files.ts';
+import { fieldName, pathOf } from './pointer.ts';
+import { coerceTypes } from './types-wanted.ts';
+import { publishedSchema } from './published-schema.ts';
+import { readSchemaFiles } from './schema-files.ts';
+
+export function parseSource(
+  file: string,
+  text: string,
+  host: Host,
+): SourceDocument | readonly Fault[] {
+  const lines = new LineCounter();
+  const whole = (what: string): Fault[] => [{ file, line: 1, column: 1, field: '', what }];
+  const [document, second] = parseYaml(text, lines, { stringKeys: true });
+  if (document === undefined) return whole('is empty');
+  const faults = findSyntaxFaults(file, text, lines, document);
+  if (faults.length > 0) return faults;
+  if (document.contents === null) return whole('is empty');
+  if (second !== undefined) {
+    const place = placeAt(file, lines, second.range[0]);
+    return [{ ...place, field: '', what: 'a second YAML document; write one per file' }];
+  }
+  const locate = (found: readonly FaultAtOffset[]): Fault[] => {
+    const fields = nameFields(document, new Set(found.map(({ offset }) => offset)));
+    return found.map(({ offset, what }) => ({
+      ...placeAt(file, lines, offset),
+      field: fields.get(offset) ?? '',
+      what,
+    }));
+  };
+  const invisible = findInvisible(document);
+  if (invisible.length > 0) return locate(invisible);
+  const { faults: unset, ...substituted } = substituteEnvironment(document, host);
+  coerceTypes(document, publishedSchema);
+  // A logo whose variable is unset has no path to read.
+  const logos = unset.length > 0 ? [] : readLogoFiles(document, file, host.readFile);
+  const unresolved = [...unset, ...readSchemaFiles(document, file, host.readFile), ...logos];
+  if (unresolved.length > 0) return locate(unresolved);
+  const wrong = expandAliases(document);
+  if (wrong.length > 0) return aliasFaults(file, lines, document, wrong);
+  return new SourceDocument(file, document, lines, document.toJS() as unknown, substituted);
+}
+
+/** Once the parser has lost the structure, it reports every further line of the file. */
+const isAftermath = ({ message }: YAMLError): boolean => message.includes('token in YAML stream');
+
+/** What to write instead, where an unquoted value has a character that means something to YAML. */
+function adviceFor({ code, pos: [offset] }: YAMLError, text: string): string {
+  if (text.startsWith('${', offset - 1)) {
+    return "; inside { } or [ ], put a variable in quotes ('${NAME}'), or give the field its own line";
+  }
+  if (code === 'BAD_ALIAS' && text[offset] === '*') return "; put a pattern in quotes ('*')";
+  return code === 'BLOCK_AS_IMPLICIT_KEY'
+    ? '; check the indentation, or quote a value with ": "'
+    : '';
+}
+
+/** Every line may have a fault, so nothing here walks the document once for each. */
+function findSyntaxFaults(
+  file: string,
+  text: string,
+  lines: LineCounter,
+  document: Document,
+): Fault[] {
+  // One mistake causes several parser errors; the first on each line is the real one.
+  const byLine = new Map<number, YAMLError>();
+  for (const error of [...document.errors, ...document.warnings]) {
+    const { line } = placeAt(file, lines, error.pos[0]);
+    if (!byLine.has(line) && (byLine.size === 0 || !isAftermath(error))) byLine.set(line, error);
+  }
+  if (byLine.size === 0) return [];
+  const causes = findCauses(file, text, byLine.keys());
+  if (causes.length > 0) return causes;
+  const repeated = findRepeatedKeys(document, lines);
+  return [...byLine.values()].map((error) => ({
+    ...placeAt(file, lines, error.pos[0]),
+    field: '',
+    what: `not valid YAML: ${error.message.replace(/\.$/, '')}${adviceFor(error, text)}`,
+    ...(error.code === 'DUPLICATE_KEY' && repeated.get(error.pos[0])),
+  }));
+}
+
+type Repeated = Map<number, Pick<Fault, 'field' | 'what'>>;
+
+/** By the offset of the repetition. */
+function findRepeatedKeys(document: Document, lines: LineCounter): Repeated {
+  const repeated: Repeated = new Map();
+  visit(document, {
+    Map(_key, map, ancestors) {
+      const firsts = new Map<string, number>();
+      for (const key of map.items.map((pair) => pair.key).filter(isScalar)) {
+        const [name, offset] = [String(key.value), offsetOfNode(key) ?? 0];
+        const first = firsts.get(name) ?? offset;
+        firsts.set(name, first);
+        if (first === offset) continue;
+        const what = `is given twice; the first is in line ${lines.linePos(first).line}`;
+        repeated.set(offset, { field: fieldName([...pathOf([...ancestors, map]), name]), what });
+      }
+    },
+  });
+  return repeated;
+}
+
+/** The fields whose values begin at these offsets. */
+function nameFields(document: Document, offsets: ReadonlySet<number>): Map<number, string> {
+  const fields = new Map<number, string>();
+  visit(document, {
+    Scalar(key, node, ancestors) {
+      const offset = node.range?.[0] ?? -1;
+      if (key !== 'key' && offsets.has(offset))
+        fields.set(offset, fieldName(pathOf([...ancestors, node])));
+    },
+  });
+  return fields;
+}
+
+function aliasFaults(
+  file: string,
+  lines: LineCounter,
+  document: Document,
+  wrong: readonly AliasFault[],
+): Fault[] {
+  const left = new Map(wrong.map(({ alias, what }) => [alias, what]));
+  const faults: Fault[] = [];
+  visit(document, {
+    Alias(_key, alias, ancestors) {
+      const what = left.get(alias);
+      if (what === undefined) return undefined;
+      const field = fieldName(pathOf([...ancestors, alias]));
+      faults.push({ ...placeAt(file, lines, offsetOfNode(alias) ?? 0), field, what });
+      left.delete(alias);
+      return left.size === 0 ? visit.BREAK : undefined;
+    },
+  });
+  return faults;
+}
+
+/** Reports each known cause once, at its first line. */
+function findCauses(file: string, text: string, faulty: Iterable<number>): Fault[] {
+  const lines = text.split('\n');
+  const causes = new Map<string, { line: number; others: number }>();
+  for (const line of faulty) {
+    const what = causeIn(lines[line - 1] ?? '');
+    if (what === null) continue;
+    const known = causes.get(what);
+    if (known === undefined) causes.set(what, { line, others: 0 });
+    else known.others += 1;
+  }
+  return [...causes].map(([what, { line, others }]) => {
+    const more = others === 0 ? '' : `; also in ${others} more lines`;
+    return { file, line, column: 1, field: '', what: what + more };
+  });
+}
