@@ -92,7 +92,7 @@ interface DifferenceProps {
 }
 
 /** Asks for the names of rotations and people only if the change mentions one. */
-function Difference({ fields }: DifferenceProps) {
+export function Difference({ fields }: DifferenceProps) {
   const isOnCall = /"(?:rotation|person):/.test(JSON.stringify(fields));
   return isOnCall ? <NamedFields fields={fields} /> : <Fields fields={fields} />;
 }

@@ -1,7 +1,9 @@
-/** Import from another tool: its files are read in the browser. */
+/** Import of monitors files, lists and the files of other tools, which are read in the browser. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { get, getAll, hasStatus } from '../api/client.ts';
+import { findOwnFiles, type OwnFiles } from './own-files.ts';
+import { OwnReview } from './own-review.tsx';
 import type { Existing } from './plan.ts';
 import { PASTED, readFiles, type Source } from './read-files.ts';
 import { useAction } from '../parts/act.tsx';
@@ -9,6 +11,7 @@ import { Facts, ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { ImportReview } from './review.tsx';
 
 const FILES = [
+  { name: 'TrustMonitor', value: 'Monitors files, with the logos and schemas that they name' },
   { name: 'A list', value: 'URLs or host names: one a line, CSV or xlsx' },
   {
     name: 'Uptime Kuma',
@@ -31,11 +34,16 @@ const FILES = [
 
 export function ImportPage() {
   const [read, setRead] = useState<{ source: Source; existing: Existing } | null>(null);
+  const [own, setOwn] = useState<OwnFiles | null>(null);
   const [pasted, setPasted] = useState('');
   const act = useAction();
+  if (own !== null) return <OwnReview files={own} onCancel={() => setOwn(null)} />;
   if (read !== null) return <ImportReview {...read} onCancel={() => setRead(null)} />;
   const choose = (files: readonly File[]): void =>
     act.run(async () => {
+      const found = await findOwnFiles(files).catch(withHint);
+      setOwn(found);
+      if (found !== null) return;
       const [source, existing] = await Promise.all([
         readFiles(files).catch(withHint),
         readExisting(),
@@ -47,7 +55,9 @@ export function ImportPage() {
       <PageHead title="Import monitors" lead="Review and test everything before it is saved." />
       <label className="drop-zone">
         <b>{act.isBusy ? 'Reading…' : 'Drop files here, or choose them'}</b>
-        <span>Files are read in your browser. Each monitor is tested once from your regions.</span>
+        <span>
+          Files are read in your browser. Converted monitors are tested from your regions.
+        </span>
         <input
           type="file"
           multiple

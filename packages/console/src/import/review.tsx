@@ -68,6 +68,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
       <ErrorMessage error={act.error} />
       <Notes source={source} />
       <MissingValues
+        aside="Items with a missing value are skipped"
         labels={[...new Set([...channels, ...monitors].flatMap(({ asks }) => asks))]}
         onValue={(label, value) => setTyped(new Map(typed).set(label, value))}
       />
@@ -122,15 +123,16 @@ function Notes({ source }: Pick<ReviewProps, 'source'>) {
 }
 
 interface MissingProps {
+  readonly aside: string;
   readonly labels: readonly string[];
   readonly onValue: (label: string, value: string) => void;
 }
 
 /** Values apply on blur, so that a partial password is never sent to a target. */
-function MissingValues({ labels, onValue }: MissingProps) {
+export function MissingValues({ labels, aside, onValue }: MissingProps) {
   if (labels.length === 0) return null;
   return (
-    <Section title="Missing values" aside="Items with a missing value are skipped">
+    <Section title="Missing values" aside={aside}>
       <div className="form-grid">
         {labels.map((label) => (
           <label key={label} className="field">
