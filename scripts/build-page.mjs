@@ -73,26 +73,19 @@ async function landPath() {
 
 async function bundleScript(script) {
   // Imported lazily: loading it takes longer than the freshness check.
-  const { build } = await import('vite');
-  const result = await build({
-    root: PAGE,
-    configFile: false,
+  const { build } = await import('esbuild');
+  const { outputFiles } = await build({
+    entryPoints: [join(PAGE, script)],
+    bundle: true,
+    write: false,
+    format: 'iife',
+    target: 'es2022',
+    conditions: ['@trustmonitor/source'],
+    minify: true,
     logLevel: 'error',
-    resolve: { conditions: ['@trustmonitor/source', 'import', 'browser', 'default'] },
-    build: {
-      write: false,
-      target: 'es2022',
-      modulePreload: false,
-      rollupOptions: {
-        input: join(PAGE, script),
-        output: { format: 'iife', inlineDynamicImports: true },
-      },
-    },
   });
-  const { output } = Array.isArray(result) ? result[0] : result;
-  if (output.length !== 1) throw new Error(`the page has ${output.length} parts, not one`);
   // Escape the sequences that the HTML parser recognises inside a script element.
-  return `\n${output[0].code.trim().replaceAll(/<(\/script|!--)/gi, '\\x3C$1')}\n`;
+  return `\n${outputFiles[0].text.trim().replaceAll(/<(\/script|!--)/gi, '\\x3C$1')}\n`;
 }
 
 /** Only this script may run, and it may connect only to its own origin. */
