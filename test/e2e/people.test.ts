@@ -239,4 +239,18 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await cli('users', 'remove', 'ben@example.com');
     await ben.getByRole('heading', { name: 'Sign in' }).waitFor();
   });
+
+  test('an admin moves a monitor to another team, and back', async () => {
+    expect(await cli('teams', 'move', 'checkout', '--to', 'office')).toBe(
+      'Moved checkout to office.',
+    );
+    await ada.goto('/monitors/checkout');
+    await shows(ada, /^Team: office/);
+    await press(ada, 'Change team');
+    await ada.getByRole('checkbox', { name: 'office' }).uncheck();
+    await ada.getByRole('checkbox', { name: 'Payments' }).check();
+    await review(ada, 'people-move');
+    await press(ada, 'Move monitor');
+    await shows(ada, /^Team: Payments/);
+  });
 });

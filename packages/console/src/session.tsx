@@ -1,11 +1,5 @@
 /** The signed-in user. */
-import {
-  isSelected,
-  type Scope,
-  type Selectable,
-  type SessionInput,
-  type SessionResource,
-} from '@trustmonitor/protocol';
+import type { Scope, Selectable, SessionInput, SessionResource } from '@trustmonitor/protocol';
 import { createContext, useContext } from 'react';
 import { hasStatus, remove, write } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
@@ -43,7 +37,8 @@ export function may(
   monitor?: Selectable,
 ): boolean {
   const isFor = (team: (typeof teams)[number]): boolean =>
-    hasScope(team.scopes, scope) && (monitor === undefined || isSelected(monitor, team.selector));
+    hasScope(team.scopes, scope) &&
+    (monitor === undefined || monitor.teams?.includes(team.id) === true);
   return hasScope(scopes, scope) || (IN_TEAMS.includes(scope) && teams.some(isFor));
 }
 

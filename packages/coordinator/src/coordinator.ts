@@ -66,6 +66,7 @@ import { Registrar } from './history/evidence/rules/registrar.ts';
 import { Timestamper } from './history/evidence/timestamps/timestamper.ts';
 import type { TaskDeps } from './platform/leases/periodic-task.ts';
 import { CalendarReader } from './alerting/on-call/calendar-reader.ts';
+import { Claimer } from './platform/teams/claimer.ts';
 
 export interface RunningCoordinator {
   /** Where the API listens. */
@@ -153,6 +154,7 @@ async function start(
       router,
       new MaintenancePlanner(common),
       new StaleIncidentCloser(common),
+      new Claimer(common),
       ...notifyingTasks({ ...notifying, clocks, own }, config),
     ],
     log,

@@ -38,6 +38,7 @@ import { onNetworkTime } from './platform/store/network-time.ts';
 import { ensurePartitions } from './platform/store/partitions.ts';
 import { migrate } from './platform/store/migrate.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
+import { claimUnclaimed } from './platform/teams/review.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Coordinators can share it and the
@@ -172,6 +173,7 @@ async function migrateDatabase(
   try {
     const applied = await migrate(database);
     if (applied.length > 0) log.info({ applied }, 'database migrated');
+    await claimUnclaimed(database);
     time.resume(await selectAnchors(database), confirmedDate);
   } finally {
     await database.close();

@@ -38,6 +38,7 @@ export const ERROR_CATALOGUE = {
   'auth.stale': { title: 'A recent sign-in is required', http: 403 },
   'user.exists': { title: 'The person has access already', http: 409 },
   'team.in_use': { title: 'The team has members', http: 409 },
+  'team.unmovable': { title: 'It cannot move to those teams', http: 409 },
   'oidc.unavailable': { title: 'The identity provider is unavailable', http: 503 },
   'oidc.expired': { title: 'The sign-in has expired', http: 401 },
   'oidc.refused': { title: 'The identity provider refused the sign-in', http: 401 },

@@ -1,9 +1,9 @@
-import { isSelected, type Selectable, type Selector } from '@trustmonitor/protocol';
+import { isSelected, type Selectable, type ConfinedSelector } from '@trustmonitor/protocol';
 
 /** One occurrence of a window. */
 export interface PlannedWindow {
   readonly id: string;
-  readonly selector: Selector;
+  readonly selector: ConfinedSelector;
   /** From `fromMs` up to, not including, `untilMs`; milliseconds since the epoch. */
   readonly fromMs: number;
   readonly untilMs: number;

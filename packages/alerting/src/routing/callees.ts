@@ -8,7 +8,7 @@
  * but reaches nobody. Nor does the channel of another team, which gets the alert without its details.
  * If nobody at all is reached, every channel is notified.
  */
-import { isSelected, type Selectable, type Selector } from '@trustmonitor/protocol';
+import { isSelected, type Selectable, type ConfinedSelector } from '@trustmonitor/protocol';
 import type { AlertFacts, Callee, Responder, RoutingConfig } from './types.ts';
 
 interface Call {
@@ -110,14 +110,18 @@ function sharedChannels({ channels }: RoutingConfig): string[] {
 
 const atOnce = (ids: readonly string[]): Call[] => ids.map((channel) => ({ channel, afterMs: 0 }));
 
-function seesAll(teams: readonly Selector[] | null, facts: AlertFacts, config: RoutingConfig) {
+function seesAll(
+  teams: readonly ConfinedSelector[] | null,
+  facts: AlertFacts,
+  config: RoutingConfig,
+) {
   if (teams === null) return true;
   const covered = (facts.covers ?? []).map((id) => config.subjects.get(id)?.monitor ?? null);
   const monitors = covered.length > 0 ? covered : monitorsOf(facts, config);
   return monitors.every((one) => isWithin(one, teams));
 }
 
-const isWithin = (monitor: Selectable | null, teams: readonly Selector[]): boolean =>
+const isWithin = (monitor: Selectable | null, teams: readonly ConfinedSelector[]): boolean =>
   monitor !== null && teams.some((selector) => isSelected(monitor, selector));
 
 /** Null for one that is not known. */

@@ -2,7 +2,7 @@
  * Tracks monitors that are down, to inhibit their dependents' alerts. Selectors can create dependency cycles;
  * monitors in a cycle do not inhibit each other.
  */
-import { isSelected, type Dependency, type Selectable } from '@trustmonitor/protocol';
+import { isSelected, areApart, type Dependency, type Selectable } from '@trustmonitor/protocol';
 
 export interface Dependent {
   readonly monitor: Selectable;
@@ -32,7 +32,7 @@ export class Causes {
   /** The first of its dependencies that is down; null where none is. */
   downOf({ monitor, dependsOn }: Dependent): string | null {
     const isCause = (id: string): boolean => id !== monitor.id && !this.#reaches(id, monitor.id);
-    return this.#firstOf(dependsOn, 'down', isCause);
+    return this.#firstOf({ monitor, dependsOn }, 'down', isCause);
   }
 
   /** The first dependency that recovered after `sinceMs`. */
@@ -42,30 +42,30 @@ export class Causes {
   ): { readonly id: string; readonly ms: number } | null {
     const isRecent = (id: string): boolean =>
       id !== monitor.id && (this.#recoveredAtMs.get(id)?.ms ?? -Infinity) > sinceMs;
-    const id = this.#firstOf(dependsOn, 'recovered', isRecent);
+    const id = this.#firstOf({ monitor, dependsOn }, 'recovered', isRecent);
     return id === null ? null : { id, ms: this.#recoveredAtMs.get(id)?.ms ?? sinceMs };
   }
 
   #firstOf(
-    dependsOn: readonly Dependency[],
+    { monitor, dependsOn }: Dependent,
     of: 'down' | 'recovered',
     isMeant: (id: string) => boolean,
   ): string | null {
     for (const dependency of dependsOn) {
-      const found = this.#matching(dependency, of).find(isMeant);
+      const found = this.#matching(monitor, dependency, of).find(isMeant);
       if (found !== undefined) return found;
     }
     return null;
   }
 
-  #matching(dependency: Dependency, of: 'down' | 'recovered'): readonly string[] {
+  #matching(from: Selectable, dependency: Dependency, of: 'down' | 'recovered'): readonly string[] {
     const among = of === 'down' ? this.#down : this.#recoveredAtMs;
     if (typeof dependency === 'string') return among.has(dependency) ? [dependency] : [];
-    const key = `${of} ${JSON.stringify(dependency)}`;
+    const key = `${of} ${JSON.stringify([from.teams, dependency])}`;
     const known = this.#found.get(key);
     if (known !== undefined) return known;
     const found = [...among.values()].flatMap(({ monitor }) =>
-      isSelected(monitor, dependency) ? [monitor.id] : [],
+      !areApart(from, monitor) && isSelected(monitor, dependency) ? [monitor.id] : [],
     );
     this.#found.set(key, found);
     return found;
@@ -75,8 +75,10 @@ export class Causes {
   #reaches(from: string, to: string): boolean {
     const seen = new Set([from]);
     for (const id of seen) {
-      for (const dependency of this.#down.get(id)?.dependsOn ?? []) {
-        for (const next of this.#matching(dependency, 'down')) seen.add(next);
+      const one = this.#down.get(id);
+      if (one === undefined) continue;
+      for (const dependency of one.dependsOn) {
+        for (const next of this.#matching(one.monitor, dependency, 'down')) seen.add(next);
       }
     }
     return from !== to && seen.has(to);

@@ -5,7 +5,7 @@ import type {
   QuietHours,
   Routing,
   Selectable,
-  Selector,
+  ConfinedSelector,
   Verdict,
 } from '@trustmonitor/protocol';
 import type { Life } from '../life/life.ts';
@@ -232,7 +232,7 @@ export interface Routed {
 
 export interface Silence {
   readonly id: string;
-  readonly match: Selector;
+  readonly match: ConfinedSelector;
   readonly fromMs: number;
   readonly untilMs: number;
   readonly reason: string;
@@ -259,7 +259,7 @@ export interface ChannelFacts {
   /** A personal channel whose messages do not arrive. */
   readonly isFailing?: boolean;
   /** The selectors of the teams that it belongs to; absent if it is everybody's. */
-  readonly teams?: readonly Selector[];
+  readonly teams?: readonly ConfinedSelector[];
 }
 
 /** A person who can be notified. */
@@ -267,7 +267,7 @@ export interface Responder {
   /** In their order. */
   readonly channels: readonly { readonly channel: string; readonly afterMs: number }[];
   /** The selectors of their teams; null if they see every monitor. */
-  readonly sees: readonly Selector[] | null;
+  readonly sees: readonly ConfinedSelector[] | null;
 }
 
 /** What the name of a person or a rotation in a route stands for now. */

@@ -2,11 +2,13 @@
 import { route } from '@trustmonitor/client';
 import {
   isSelected,
+  confine,
   type IncidentResource,
   type MaintenanceResource,
   type MonitorUptime,
   type SilenceResource,
   type UptimeOverview,
+  type Selector,
 } from '@trustmonitor/protocol';
 import { startOf, type RangeName } from '../model/bars.ts';
 import { get } from './client.ts';
@@ -59,9 +61,14 @@ export function useQuietTimes(): QuietTimes {
   };
 }
 
-type Selected = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels'>;
+type Selected = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels' | 'teams'>;
 
-const byMonitor = (selected: Selected) => ({ ...selected, id: selected.monitor });
+const isCovered = (
+  selected: Selected,
+  selector: Selector,
+  teams: readonly string[] = [],
+): boolean =>
+  isSelected({ ...selected, id: selected.monitor }, confine(selector, { teams, isJoint: true }));
 
 /** The monitor's active silence that ends last, or null. */
 export function silenceOf(
@@ -69,7 +76,7 @@ export function silenceOf(
   silences: readonly SilenceResource[],
 ): SilenceResource | null {
   const own = silences.filter(
-    ({ state, match }) => state === 'active' && isSelected(byMonitor(monitor), match),
+    ({ state, match, teams }) => state === 'active' && isCovered(monitor, match, teams),
   );
   return own.toSorted((a, b) => b.until.localeCompare(a.until))[0] ?? null;
 }
@@ -81,7 +88,7 @@ export function maintenanceUntil(
 ): string | null {
   const ends = windows
     .filter(
-      ({ state, selector }) => state === 'running' && isSelected(byMonitor(monitor), selector),
+      ({ state, selector, teams }) => state === 'running' && isCovered(monitor, selector, teams),
     )
     .flatMap(({ occurrences }) => occurrences.at(-1)?.endsAt ?? []);
   return ends.toSorted().at(-1) ?? null;

@@ -22,6 +22,7 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PublicPlaces } from '../status-pages/public-places.tsx';
 import { expectation } from './heartbeat.tsx';
+import { MonitorTeam } from './team.tsx';
 
 interface HeadProps {
   readonly monitor: MonitorResource;
@@ -81,6 +82,7 @@ function Situation({ monitor, silence }: SituationProps) {
         </p>
       )}
       {silence !== null && <Silenced silence={silence} />}
+      <MonitorTeam monitor={monitor} />
       <PublicPlaces monitor={monitor} />
       {openIncident !== null && (
         <p>

@@ -44,6 +44,7 @@ export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource
               </b>
               <p className="muted">
                 {plural(team.monitors, 'monitor')}: {namesOf(team.selector)}
+                {team.statusPages?.map((id) => ` · status page ${id}`)}
                 {team.channels.length > 0 && ` · notifies ${team.channels.join(', ')}`}
               </p>
             </div>

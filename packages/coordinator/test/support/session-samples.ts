@@ -27,6 +27,11 @@ const PEOPLE_SAMPLES = {
     body: { selector: { groups: ['shop'] } },
   }),
   'GET /v1/teams': () => ({ path: '/v1/teams', status: 200 }),
+  'POST /v1/moves': () => ({
+    path: '/v1/moves',
+    status: 200,
+    body: { ids: ['shown'], teams: ['shop'] },
+  }),
   'POST /v1/users': () => ({
     path: '/v1/users',
     status: 201,

@@ -2,6 +2,7 @@ import Type, { type Static } from 'typebox';
 import { MaintenanceInput, MaintenanceWindow } from '../resources/maintenance.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { OwnerName } from './owner.ts';
+import { OwningTeams } from '../selectors/selector.ts';
 
 /** One occurrence, as it was announced in the log. */
 const OccurrenceResource = Strict({
@@ -19,6 +20,7 @@ const OccurrenceResource = Strict({
 export const MaintenanceResource = Strict({
   ...MaintenanceWindow.properties,
   owner: Nullable(OwnerName),
+  teams: OwningTeams,
   state: Type.Enum(['planned', 'running', 'over']),
   /** The latest announced occurrences, oldest first. */
   occurrences: Type.Array(OccurrenceResource),

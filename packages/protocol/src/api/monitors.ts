@@ -8,6 +8,7 @@ import { InMaintenanceResource } from './maintenance.ts';
 import { PatchOf } from './patch.ts';
 import { OwnerName } from './owner.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
+import { OwningTeams } from '../selectors/selector.ts';
 
 /** A monitor's newest revision and current state. */
 export const MonitorResource = Strict({
@@ -45,6 +46,7 @@ export const MonitorResource = Strict({
   updatedAt: Timestamp,
   /** The owner that manages it as code, or null. */
   owner: Nullable(OwnerName),
+  teams: OwningTeams,
 });
 export type MonitorResource = Static<typeof MonitorResource>;
 

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { Selector } from '../selectors/selector.ts';
+import { Selector, OwningTeams } from '../selectors/selector.ts';
 import { writtenText } from '../parsing/text.ts';
 
 export const SilenceInput = Strict({
@@ -18,6 +18,7 @@ export type SilenceInput = Static<typeof SilenceInput>;
 export const SilenceResource = Strict({
   id: Uuid7,
   match: Selector,
+  teams: OwningTeams,
   state: Type.Enum(['pending', 'active', 'ended']),
   from: Timestamp,
   until: Timestamp,

@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { OwnerName } from './owner.ts';
+import { OwningTeams } from '../selectors/selector.ts';
 
 export const MonitorUptime = Strict({
   monitor: Slug,
@@ -21,6 +22,7 @@ export const MonitorUptime = Strict({
   flapping: Nullable(Strict({ since: Timestamp })),
   /** The owner that manages it as code, or null. */
   owner: Nullable(OwnerName),
+  teams: OwningTeams,
 });
 export type MonitorUptime = Static<typeof MonitorUptime>;
 

@@ -110,5 +110,26 @@ export type Team = Static<typeof Team>;
 export const TeamResource = Strict({
   ...Team.properties,
   monitors: Type.Integer({ minimum: 0, description: 'How many monitors it has now.' }),
+  slos: Type.Optional(Type.Array(Slug)),
+  statusPages: Type.Optional(Type.Array(Slug)),
 });
 export type TeamResource = Static<typeof TeamResource>;
+
+export const MOVABLE_KINDS = ['monitor', 'slo', 'maintenance', 'status_page'] as const;
+
+export const MoveInput = Strict({
+  kind: Type.Optional(Type.Enum([...MOVABLE_KINDS], { default: 'monitor' })),
+  ids: Type.Array(Slug, { minItems: 1, maxItems: 500, uniqueItems: true }),
+  teams: Type.Array(Slug, {
+    maxItems: 32,
+    uniqueItems: true,
+    description: 'The teams that own them afterwards. Empty: none.',
+  }),
+});
+export type MoveInput = Static<typeof MoveInput>;
+
+export const MoveResult = Strict({
+  moved: Type.Array(Slug, { description: 'The ids that were not there already.' }),
+  teams: Type.Array(Slug, { description: 'With the teams whose selectors include theirs.' }),
+});
+export type MoveResult = Static<typeof MoveResult>;

@@ -7,7 +7,44 @@ export interface Selectable {
   readonly name?: string;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
+  /** The teams that own it. Absent: none. */
+  readonly teams?: readonly string[];
 }
+
+/** The teams that own something. What no team owns selects among all monitors. */
+export interface Claim {
+  readonly teams: readonly string[];
+  /**
+   * It spans the teams: it selects the monitors of any, and needs a role in all. Otherwise it selects
+   * the monitors that they share, and a role in one is enough.
+   */
+  readonly isJoint?: boolean;
+}
+
+/** A selector as it is evaluated. It is never stored or signed in this form. */
+export type ConfinedSelector = Selector & { readonly within?: Claim };
+
+export const confine = (selector: Selector, claim: Claim | null): ConfinedSelector =>
+  claim === null || claim.teams.length === 0 ? selector : { ...selector, within: claim };
+
+export const matchTeam = ({ id }: { readonly id: string }): ConfinedSelector => ({
+  within: { teams: [id] },
+});
+
+type Member = Pick<Selectable, 'teams'>;
+
+export const sharesTeam = ({ teams = [] }: Member, other: Member): boolean =>
+  teams.some((id) => other.teams?.includes(id) === true);
+
+export function isWithinClaim(monitor: Member, claim: Claim | null = null): boolean {
+  if (claim === null || claim.teams.length === 0) return true;
+  if (claim.isJoint === true) return sharesTeam(monitor, claim);
+  return claim.teams.every((id) => monitor.teams?.includes(id) === true);
+}
+
+/** Whether both have teams, and none in common. A selector in `dependsOn` does not match across that. */
+export const areApart = (one: Member, other: Member): boolean =>
+  [one, other].every(({ teams = [] }) => teams.length > 0) && !sharesTeam(one, other);
 
 /** Whether the selector matches every possible monitor: it is empty, or only `*`. */
 export function isEverything({ monitors, groups, labels = {} }: Selector): boolean {
@@ -16,8 +53,10 @@ export function isEverything({ monitors, groups, labels = {} }: Selector): boole
   return isAll(monitors) && groups === undefined && Object.keys(labels).length === 0;
 }
 
-export function isSelected({ id, name, group, labels }: Selectable, selector: Selector): boolean {
+export function isSelected(monitor: Selectable, selector: ConfinedSelector): boolean {
+  const { id, name, group, labels } = monitor;
   return (
+    isWithinClaim(monitor, selector.within) &&
     (fitsOne(id, selector.monitors) || fitsOne(name, selector.monitors)) &&
     fitsOne(group, selector.groups) &&
     Object.entries(selector.labels ?? {}).every(

@@ -19,3 +19,7 @@ export type Selector = Static<typeof Selector>;
 /** A dependency: one monitor by id, or all that a selector matches. */
 export const Dependency = Type.Union([Slug, Selector]);
 export type Dependency = Static<typeof Dependency>;
+
+export const OwningTeams = Type.Optional(
+  Type.Array(Slug, { description: 'The teams that own it. Absent: none.' }),
+);

@@ -1,7 +1,14 @@
-/** `trustmonitor teams [list|set|delete]` */
+/** `trustmonitor teams [list|set|move|delete]` */
 import { route } from '@trustmonitor/client';
-import { PageOf, TeamResource } from '@trustmonitor/protocol';
-import { Command } from 'commander';
+import {
+  PageOf,
+  TeamResource,
+  MOVABLE_KINDS,
+  MoveResult,
+  TrustMonitorError,
+  type MoveInput,
+} from '@trustmonitor/protocol';
+import { Command, Option } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
@@ -19,10 +26,17 @@ interface SetOptions extends ApiDataOptions, SelectorOptions {
   readonly channel: string[];
 }
 
+interface MoveOptions extends ApiDataOptions {
+  readonly to: string[];
+  readonly none?: boolean;
+  readonly kind: NonNullable<MoveInput['kind']>;
+}
+
 export function command(context: Context): Command {
   return new Command('teams')
     .addCommand(listCommand(context), { isDefault: true })
     .addCommand(setCommand(context))
+    .addCommand(moveCommand(context))
     .addCommand(deleteCommand(context));
 }
 
@@ -60,6 +74,43 @@ Example:
     });
 }
 
+function moveCommand({ settings, terminal }: Context): Command {
+  return withApiData(new Command('move'))
+    .description('move monitors or other resources to a team; needs rights in both teams')
+    .argument('<ids...>', 'what to move')
+    .option(
+      '--to <team>',
+      'the team that owns them afterwards; repeat it to share them',
+      collect,
+      [],
+    )
+    .option('--none', 'take them out of all teams')
+    .addOption(
+      new Option('--kind <kind>', 'what the ids name').choices(MOVABLE_KINDS).default('monitor'),
+    )
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ trustmonitor teams move checkout checkout-db --to payments
+  $ trustmonitor teams move shop --kind status_page --to payments`,
+    )
+    .action(async (ids: string[], options: MoveOptions) => {
+      const { kind, to, none = false } = options;
+      if (none !== (to.length === 0)) {
+        throw new TrustMonitorError('input.invalid', 'give either --to or --none', {
+          hint: 'such as --to payments',
+        });
+      }
+      const api = await connectApi(options, settings);
+      const result = await api.post('/v1/moves', MoveResult, { kind, ids, teams: to });
+      const place = result.teams.join(' and ') || 'no team';
+      if (options.json === true) terminal.json(result);
+      else if (result.moved.length === 0) terminal.print(`Nothing to move: already in ${place}.`);
+      else terminal.print(`Moved ${result.moved.join(', ')} to ${place}.`);
+    });
+}
+
 function deleteCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('delete'))
     .description('delete a team that has no members; its monitors stay')
@@ -76,4 +127,5 @@ const COLUMNS: Column<TeamResource>[] = [
   { title: 'SELECTOR', cell: ({ selector }) => selectorWords(selector) },
   { title: 'MONITORS', cell: ({ monitors }) => String(monitors) },
   { title: 'CHANNELS', cell: ({ channels }) => channels.join(', ') },
+  { title: 'STATUS PAGES', cell: ({ statusPages = [] }) => statusPages.join(', ') },
 ];

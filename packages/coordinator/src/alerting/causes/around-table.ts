@@ -10,7 +10,7 @@ export interface OtherIncident {
   readonly reason: string;
 }
 
-interface Row extends Required<Selectable> {
+interface Row extends Omit<Required<Selectable>, 'teams'> {
   addresses: string[] | null;
   failed_at_ms: string | null;
   opened_at: Date;

@@ -1,17 +1,17 @@
 /** The context of a failure: other incidents, and maintenance. */
 import type { Neighbour, PlannedWindow, PlannedWork } from '@trustmonitor/alerting';
 import { isIP } from 'node:net';
-import { isSelected, type Monitor, type Team } from '@trustmonitor/protocol';
+import { isSelected, areApart, type Monitor } from '@trustmonitor/protocol';
 import ipaddr from 'ipaddr.js';
 import { runningWindows } from '../../history/maintenance/running.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectOthers, type OtherIncident } from './around-table.ts';
-import { selectTeams } from '../../platform/teams/index.ts';
+import { selectMemberships, type Memberships } from '../../platform/teams/index.ts';
 
 export interface Around {
   readonly others: readonly OtherIncident[];
   readonly windows: readonly PlannedWindow[];
-  readonly teams: readonly Team[];
+  readonly memberships: Memberships;
 }
 
 /** Stands for a monitor that some who read the explanation may not see. */
@@ -27,22 +27,29 @@ export async function lookAround(db: Queryable, atMs: number): Promise<Around> {
   const others = all.filter(
     ({ monitor }, i) => all.findIndex((one) => one.monitor.id === monitor.id) === i,
   );
-  return { others, windows: await runningWindows(db, atMs), teams: await selectTeams(db) };
+  return {
+    others,
+    windows: await runningWindows(db, atMs),
+    memberships: await selectMemberships(db),
+  };
 }
 
 /** `addresses`: the IP addresses that were probed. */
 export function neighboursOf(
   monitor: Monitor,
   addresses: readonly string[],
-  { others, teams }: Around,
+  { others, memberships }: Around,
 ): Neighbour[] {
-  const readers = teams.filter(({ selector }) => isSelected(monitor, selector));
+  const readers = memberships.get(monitor.id) ?? [];
   return others.flatMap((other): Neighbour[] => {
     const { id, name } = other.monitor;
     if (id === monitor.id) return [];
+    const teams = memberships.get(id) ?? [];
+    if (areApart({ teams: readers }, { teams }) && monitor.dependsOn?.includes(id) !== true)
+      return [];
     const shared = sharedWith(monitor, addresses, other);
     if (shared === null) return [];
-    const isKnown = readers.every(({ selector }) => isSelected(other.monitor, selector));
+    const isKnown = readers.every((team) => teams.includes(team));
     const told = isKnown ? { name, reason: other.reason } : { name: UNNAMED, reason: 'it is down' };
     return [{ ...told, ...shared, failedAtMs: other.failedAtMs }];
   });
@@ -74,9 +81,14 @@ function networkOf(address: string): string | null {
 }
 
 /** The monitor's maintenance in progress at that time. */
-export function plannedFor(monitor: Monitor, atMs: number, { windows }: Around): PlannedWork[] {
+export function plannedFor(
+  monitor: Monitor,
+  atMs: number,
+  { windows, memberships }: Around,
+): PlannedWork[] {
+  const teams = memberships.get(monitor.id) ?? [];
   return windows
     .filter(({ fromMs, untilMs }) => fromMs <= atMs && untilMs > atMs)
-    .filter(({ selector }) => isSelected(monitor, selector))
+    .filter(({ selector }) => isSelected({ ...monitor, teams }, selector))
     .map(({ reason, fromMs }) => ({ reason, fromMs }));
 }

@@ -1,8 +1,8 @@
 /**
  * Fits a message to the teams whose channel or member gets it. The router has chosen them by what they
- * may see; this asks again at each attempt, since teams and labels change while a message waits.
+ * may see; this asks again at each attempt, since teams change while a message waits.
  */
-import type { NoticeTopic } from '@trustmonitor/protocol';
+import { confine, type NoticeTopic } from '@trustmonitor/protocol';
 import { selectSlo } from '../slo/slos-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { Reach, selectTeams } from '../../platform/teams/index.ts';
@@ -64,7 +64,7 @@ async function isWithin(db: Queryable, alert: AlertMessage, reach: Reach, among:
     const stored = await selectSlo(db, alert.slo);
     // The last message of a deleted SLO holds only its id, as its key does.
     if (stored === null) return alert.objective === null;
-    return reach.hasSelected(db, stored.definition.selector);
+    return reach.hasSelected(db, confine(stored.definition.selector, stored.claim));
   }
   if (!among.includes(alert.monitor.id)) return false;
   if (!isWarning(alert)) return true;

@@ -103,7 +103,7 @@ export function burnFacts({ slo, sli, alerts, ...facts }: Burning): AlertFacts {
 }
 
 /**
- * The group and labels that several monitors share, for matching routes, silences and maintenance. A
+ * The teams, group and labels that several monitors share, for matching routes, silences and maintenance. A
  * selector that matches each by those also matches this.
  */
 export function commonOf(id: string, all: readonly Selectable[]): Selectable {
@@ -112,6 +112,9 @@ export function commonOf(id: string, all: readonly Selectable[]): Selectable {
     all.every(({ labels }) => labels[name] === value);
   return {
     id,
+    teams: (first?.teams ?? []).filter((team) =>
+      all.every(({ teams = [] }) => teams.includes(team)),
+    ),
     group: all.every(({ group }) => group === first?.group) ? (first?.group ?? null) : null,
     labels: Object.fromEntries(
       Object.entries(first?.labels ?? {}).filter(([name, value]) => isCommon(name, value)),

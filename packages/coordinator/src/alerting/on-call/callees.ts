@@ -1,6 +1,6 @@
 /** Says whom the names of people and rotations stand for, and who stands in when nobody else is reached. */
 import { nextShift, type Callee, type Responder } from '@trustmonitor/alerting';
-import { channelsOf, covers, parseRecipient } from '@trustmonitor/protocol';
+import { channelsOf, covers, parseRecipient, matchTeam } from '@trustmonitor/protocol';
 import { reachOf } from '../../platform/teams/index.ts';
 import { findPerson, whyUnreachable, type Person } from './people.ts';
 import type { StoredRotation } from './rotations-table.ts';
@@ -67,5 +67,5 @@ export function responderOf(person: Person | null): Responder[] {
   const usable = person?.channels.filter(({ stored }) => stored !== null) ?? [];
   if (reach === null || usable.length === 0) return [];
   const channels = usable.map(({ id, afterMs }) => ({ channel: id, afterMs }));
-  return [{ channels, sees: reach.teams?.map(({ selector }) => selector) ?? null }];
+  return [{ channels, sees: reach.teams?.map(matchTeam) ?? null }];
 }

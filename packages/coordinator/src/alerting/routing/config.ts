@@ -1,6 +1,13 @@
 /** Loads the router's current configuration. */
 import { maintenanceOf, type ChannelFacts, type RoutingConfig } from '@trustmonitor/alerting';
-import type { ChannelType, QuarantineReason, Routing, Team } from '@trustmonitor/protocol';
+import {
+  confine,
+  matchTeam,
+  type ChannelType,
+  type QuarantineReason,
+  type Routing,
+  type Team,
+} from '@trustmonitor/protocol';
 import { runningWindows } from '../../history/maintenance/running.ts';
 import { selectRouting } from '../messages/alerts-table.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
@@ -29,7 +36,7 @@ import {
 import { loadPeople, storedChannelsOf } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { selectFailingChannels } from '../channels/outbox-table.ts';
-import { selectTeams } from '../../platform/teams/index.ts';
+import { selectTeams, confineRoutes } from '../../platform/teams/index.ts';
 
 /** The most alerts in one message. */
 const MAX_ITEMS = 100;
@@ -105,7 +112,7 @@ async function readRules(
   keys: readonly string[],
   unsaved: Routing | undefined,
 ): Promise<Omit<RoutingConfig, 'version' | 'channels'>> {
-  const tree = unsaved ?? (await selectRouting(db)) ?? {};
+  const tree = await confineRoutes(db, unsaved ?? (await selectRouting(db)) ?? {});
   const windows = await runningWindows(db, atMs);
   const quarantined = quarantinedIn(await selectQuarantine(db));
   const { region: drained } = await selectDrains(db);
@@ -113,9 +120,9 @@ async function readRules(
     tree,
     subjects: await selectSubjects(db, keys),
     silences: (await selectOpenSilences(db, new Date(atMs))).map(
-      ({ id, match, startsAt, endsAt, reason }) => ({
+      ({ id, match, claim, startsAt, endsAt, reason }) => ({
         id,
-        match,
+        match: confine(match, claim),
         reason,
         fromMs: startsAt.getTime(),
         untilMs: endsAt.getTime(),
@@ -146,7 +153,7 @@ function recipientsAt(tree: Routing, names: readonly string[], known: Known, atM
   const callees = names.map((name) => [name, calleeAt(name, known, atMs)] as const);
   const admins = adminsAmong(people).flatMap(responderOf);
   const shared = channels.map(({ id, type, receiver }): [string, ChannelFacts] => {
-    const own = teams.filter((team) => team.channels.includes(id)).map(({ selector }) => selector);
+    const own = teams.filter((team) => team.channels.includes(id)).map(matchTeam);
     return [id, { ...factsOfType(type), receiver, ...(own.length > 0 && { teams: own }) }];
   });
   const ofPeople = personal.map((one): [string, ChannelFacts] => {

@@ -4,13 +4,14 @@ import {
   dependencyPath,
   TrustMonitorError,
   isSelected,
+  areApart,
   type Selector,
 } from '@trustmonitor/protocol';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectDependents, type Dependent } from '../../platform/store/monitors.ts';
 import { listSome } from '../../platform/runtime/text.ts';
-import type { Reach } from '../../platform/teams/index.ts';
+import { placeMonitors, type Reach } from '../../platform/teams/index.ts';
 
 export interface FaultyDependency {
   readonly monitor: string;
@@ -20,11 +21,11 @@ export interface FaultyDependency {
 }
 
 export interface DependencyChange {
-  readonly written: readonly Dependent[];
+  readonly written: readonly Omit<Dependent, 'teams'>[];
   /** Ids. */
   readonly removed: readonly string[];
-  /** Errors name only these monitors. Default: all. */
-  readonly reach?: Reach;
+  /** Errors name only these monitors. */
+  readonly reach: Reach;
 }
 
 /** Checks the written monitors against the state after the whole change. */
@@ -33,13 +34,13 @@ export async function faultyDependencies(
   change: DependencyChange,
 ): Promise<FaultyDependency[]> {
   if (change.written.every(isIndependent)) return [];
-  return faultsOf(change, afterChange(await selectDependents(db), change));
+  return faultsOf(change, await readAfter(db, change));
 }
 
 /** Throws `monitor.needed` if an unchanged monitor depends on a removed one. */
 export async function requireUnneeded(db: Queryable, change: DependencyChange): Promise<void> {
   if (change.removed.length === 0) return;
-  refuseNeeded(change, afterChange(await selectDependents(db), change));
+  refuseNeeded(change, await readAfter(db, change));
 }
 
 /**
@@ -49,7 +50,7 @@ export async function requireUnneeded(db: Queryable, change: DependencyChange): 
 export async function requireDependencies(tx: Queryable, change: DependencyChange): Promise<void> {
   if (change.removed.length === 0 && change.written.every(isIndependent)) return;
   await lock(tx, 'dependencies');
-  const all = afterChange(await selectDependents(tx), change);
+  const all = await readAfter(tx, change);
   refuseNeeded(change, all);
   const [first] = faultsOf(change, all);
   if (first === undefined) return;
@@ -61,22 +62,23 @@ export async function requireDependencies(tx: Queryable, change: DependencyChang
   });
 }
 
-const isIndependent = ({ dependsOn = [] }: Dependent): boolean => dependsOn.length === 0;
+const isIndependent = ({ dependsOn = [] }: Pick<Dependent, 'dependsOn'>): boolean =>
+  dependsOn.length === 0;
 
 type Dependents = ReadonlyMap<string, Dependent>;
 
-function afterChange(
-  stored: readonly Dependent[],
-  { written, removed }: DependencyChange,
-): Dependents {
-  const all = new Map(stored.map((one) => [one.id, one]));
+async function readAfter(
+  db: Queryable,
+  { written, removed, reach }: DependencyChange,
+): Promise<Dependents> {
+  const all = new Map((await selectDependents(db)).map((one) => [one.id, one]));
   for (const id of removed) all.delete(id);
-  for (const one of written) all.set(one.id, one);
+  for (const one of await placeMonitors(db, reach, written)) all.set(one.id, one);
   return all;
 }
 
-const nameOf = (monitor: Dependent, reach: Reach | undefined): string =>
-  reach?.has(monitor) === false ? 'a monitor of another team' : monitor.id;
+const nameOf = (monitor: Dependent, reach: Reach): string =>
+  reach.has(monitor) ? monitor.id : 'a monitor of another team';
 
 function refuseNeeded({ written, removed, reach }: DependencyChange, all: Dependents): void {
   const rewritten = new Set(written.map(({ id }) => id));
@@ -101,7 +103,7 @@ function faultsOf(
     dependsOn.flatMap((other, i) => {
       const detail =
         typeof other !== 'string'
-          ? faultOfSelector(id, other, all)
+          ? faultOfSelector(id, other, all, reach)
           : removed.includes(other)
             ? `${other} is deleted by the same plan`
             : faultOf(id, other, all, reach);
@@ -110,12 +112,20 @@ function faultsOf(
   );
 }
 
-function faultOfSelector(id: string, selector: Selector, all: Dependents): string | null {
-  const isFound = [...all.values()].some((one) => one.id !== id && isSelected(one, selector));
+function faultOfSelector(
+  id: string,
+  selector: Selector,
+  all: Dependents,
+  reach: Reach,
+): string | null {
+  const isHidden = (one: Dependent) => !reach.has(one) && areApart(all.get(id) ?? {}, one);
+  const isFound = [...all.values()].some(
+    (one) => one.id !== id && isSelected(one, selector) && !isHidden(one),
+  );
   return isFound ? null : 'matches no other monitor';
 }
 
-function faultOf(id: string, other: string, all: Dependents, reach?: Reach): string | null {
+function faultOf(id: string, other: string, all: Dependents, reach: Reach): string | null {
   if (!all.has(other)) return `there is no monitor ${other}`;
   const path = dependencyPath(other, id, all);
   const names = path?.flatMap((step) => all.get(step) ?? []).map((step) => nameOf(step, reach));

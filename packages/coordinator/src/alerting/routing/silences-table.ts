@@ -1,10 +1,11 @@
 /** Stored silences: their monitors and duration. */
-import { TrustMonitorError, type Selector, type Uuid7 } from '@trustmonitor/protocol';
+import { TrustMonitorError, type Selector, type Uuid7, type Claim } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface StoredSilence {
   readonly id: Uuid7;
   readonly match: Selector;
+  readonly claim: Claim | null;
   readonly startsAt: Date;
   readonly endsAt: Date;
   readonly reason: string;
@@ -14,17 +15,17 @@ export interface StoredSilence {
   readonly endedBy: string | null;
 }
 
-const COLUMNS = `id, match, starts_at as "startsAt", ends_at as "endsAt", reason,
+const COLUMNS = `id, match, claim, starts_at as "startsAt", ends_at as "endsAt", reason,
   created_at as "createdAt", created_by as "createdBy", ended_at as "endedAt", ended_by as "endedBy"`;
 
 type NewSilence = Omit<StoredSilence, 'id' | 'createdAt' | 'endedAt' | 'endedBy'>;
 
 export async function insertSilence(tx: Queryable, silence: NewSilence): Promise<StoredSilence> {
-  const { match, startsAt, endsAt, reason, createdBy } = silence;
+  const { match, startsAt, endsAt, reason, createdBy, claim } = silence;
   const { rows } = await tx.query<StoredSilence>(
-    `insert into silence (match, starts_at, ends_at, reason, created_by)
-     values ($1, $2, $3, $4, $5) returning ${COLUMNS}`,
-    [match, startsAt, endsAt, reason, createdBy],
+    `insert into silence (match, starts_at, ends_at, reason, created_by, claim)
+     values ($1, $2, $3, $4, $5, $6) returning ${COLUMNS}`,
+    [match, startsAt, endsAt, reason, createdBy, claim],
   );
   const [stored] = rows;
   if (stored === undefined) throw new TrustMonitorError('internal', 'a silence was not written');

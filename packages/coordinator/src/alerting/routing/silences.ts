@@ -7,16 +7,31 @@ import type { Queryable, Database } from '../../platform/store/database.ts';
 import { endSilence, insertSilence, selectSilence, type StoredSilence } from './silences-table.ts';
 import { found, requireInstant } from '../../platform/runtime/input-errors.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
+import { decideClaim, type Reach } from '../../platform/teams/index.ts';
+import { shareLock } from '../../platform/store/advisory-locks.ts';
 
 export async function createSilence(
   { database, clock }: { readonly database: Database; readonly clock: Clock },
   body: SilenceInput,
   actor: Actor,
+  reach: Reach,
 ): Promise<StoredSilence> {
   const { match, reason } = body;
   const time = timeOf(body, clock());
   return database.transaction(async (tx) => {
-    const stored = await insertSilence(tx, { match, reason, ...time, createdBy: actor.name });
+    await shareLock(tx, 'telling');
+    const claim = await decideClaim(tx, reach, {
+      kind: 'silence',
+      selectors: [match],
+      where: '/match',
+    });
+    const stored = await insertSilence(tx, {
+      match,
+      claim,
+      reason,
+      ...time,
+      createdBy: actor.name,
+    });
     await insertAudit(tx, {
       actor,
       action: 'silence.created',

@@ -3,6 +3,7 @@ import { lifeOf, type OwnRoute, type Subject } from '@trustmonitor/alerting';
 import type { Dependency, Monitor, Selectable } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { ownRoutes, settleMsOf } from '../messages/facts.ts';
+import { SELECTABLE } from '../../platform/store/selectable-table.ts';
 
 interface MonitorRow extends Required<Selectable> {
   readonly revision: number;
@@ -30,9 +31,8 @@ export async function selectSubjects(
   if (keys.length === 0) return new Map();
   const shared = await selectSharedWarnings(db, keys);
   const { rows: monitors } = await db.query<MonitorRow>(
-    `select m.id, m.revision, m.deleted_at is not null as is_deleted,
-            r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
-            r.definition -> 'labels' as labels, (r.definition ->> 'enabled')::boolean as enabled,
+    `select ${SELECTABLE}, m.revision, m.deleted_at is not null as is_deleted,
+            (r.definition ->> 'enabled')::boolean as enabled,
             r.definition -> 'dependsOn' as depends_on, nullif(r.definition -> 'alerts', 'null') as alerts,
             (r.definition ->> 'intervalMs')::float8 as interval_ms,
             (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds
@@ -46,9 +46,10 @@ export async function selectSubjects(
             nullif(definition -> 'alerts', 'null') as alerts
        from slo where 'slo/' || id = any($1::text[])
      union all
-     select 'slo/monitor:' || m.id, m.revision::text,
+     select 'slo/monitor:' || m.id, concat(m.revision, nullif(m.teams, '{}')),
             jsonb_build_object('id', m.id, 'name', r.definition -> 'name',
-              'group', r.definition -> 'group', 'labels', r.definition -> 'labels'),
+              'group', r.definition -> 'group', 'labels', r.definition -> 'labels',
+              'teams', coalesce(m.teams, '{}')),
             nullif(r.definition -> 'alerts', 'null')
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any($2::text[])`,
@@ -83,7 +84,8 @@ async function selectSharedWarnings(db: Queryable, keys: readonly string[]): Pro
   const { rows } = await db.query<SharedRow>(
     `select 'warning/' || s.warning as id, array_agg(m.id order by m.id) as covers,
             array_agg(m.id order by m.id) filter (where s.is_seen) as about,
-            sum(hashtextextended(m.id || s.is_seen::text, m.revision))::text as revision
+            sum(hashtextextended(concat(m.id, s.is_seen::text, nullif(m.teams, '{}')), m.revision))::text
+              as revision
        from warning_monitor s join monitor m on m.id = s.monitor
       where s.warning = any($1::uuid[]) group by s.warning having bool_or(s.is_seen)`,
     [ids],
@@ -92,12 +94,12 @@ async function selectSharedWarnings(db: Queryable, keys: readonly string[]): Pro
 }
 
 function subjectOfMonitor(row: MonitorRow): Subject {
-  const { id, name, group, labels } = row;
+  const { id, name, group, labels, teams } = row;
   const policy = { recoverRounds: row.recover_rounds };
   return {
-    revision: `${row.revision}${row.is_deleted ? ' deleted' : ''}`,
+    revision: `${[row.revision, ...teams].join()}${row.is_deleted ? ' deleted' : ''}`,
     life: lifeOf(row.is_deleted ? null : row),
-    monitor: { id, name, group, labels },
+    monitor: { id, name, group, labels, teams },
     dependsOn: row.depends_on ?? [],
     settleMs: settleMsOf({ intervalMs: row.interval_ms, policy }),
     alerts: ownRoutes(row.alerts),

@@ -1,14 +1,14 @@
 /** Saves and deletes one SLO that spans several monitors. */
 import type { Slo } from '@trustmonitor/protocol';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
+import { removeSlo, requireSloChannels, writeSlo, claimSlo } from './write.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import { selectChannels } from '../../platform/store/channels.ts';
 import { lockSlos, selectSlo, type StoredSlo } from './slos-table.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';
-import { requireOwnChannels, takenId, type Reach } from '../../platform/teams/index.ts';
+import { requireOwnChannels, type Reach } from '../../platform/teams/index.ts';
 import { requireCallees } from '../on-call/own-alerts.ts';
 
 /** `check` sees the stored one under its lock, and throws to refuse. */
@@ -22,14 +22,12 @@ export function saveSlo(
     await shareLock(tx, 'telling');
     await lockSlos(tx);
     const stored = await selectSlo(tx, definition.id);
-    const contains = await reach.containing(tx);
-    if (stored !== null && !contains(stored.definition.selector)) throw takenId(definition.id);
-    await reach.requireContains(tx, definition.selector, '/selector');
+    const claim = await claimSlo(tx, reach, definition);
     requireOwnChannels(reach, definition.alerts, stored?.definition.alerts);
     check(stored);
     requireSloChannels(definition, await selectChannels(tx));
     await requireCallees(tx, reach, definition.alerts, stored?.definition.alerts);
-    await writeSlo(tx, { definition, owner: null }, stored, actor);
+    await writeSlo(tx, { definition, owner: null, claim }, stored, actor);
   });
 }
 

@@ -1,6 +1,7 @@
 /** Loads SLOs: those defined on a monitor, and those that select several. */
 import {
   isSelected,
+  confine,
   type OwnerName,
   type Selector,
   type ServiceLevel,
@@ -60,8 +61,8 @@ export async function objectivesAbout(
   readFleet: () => Promise<readonly LevelledMonitor[]>,
 ): Promise<Objective[]> {
   const asked = await selectLevelledMonitors(db, monitors);
-  const slos = (await selectSlos(db)).filter(({ definition: { selector } }) =>
-    asked.some((monitor) => isSelected(monitor, selector)),
+  const slos = (await selectSlos(db)).filter(({ definition: { selector }, claim }) =>
+    asked.some((monitor) => isSelected(monitor, confine(selector, claim))),
   );
   const own = ownObjectives(asked);
   if (slos.length === 0) return own.toSorted(byId);
@@ -93,10 +94,10 @@ function commonObjectives(
   monitors: readonly LevelledMonitor[],
   slos: readonly StoredSlo[],
 ): Objective[] {
-  return slos.map(({ definition, owner }) => ({
+  return slos.map(({ definition, owner, claim }) => ({
     ...definition,
     owner,
     monitor: null,
-    members: monitors.filter((monitor) => isSelected(monitor, definition.selector)),
+    members: monitors.filter((monitor) => isSelected(monitor, confine(definition.selector, claim))),
   }));
 }

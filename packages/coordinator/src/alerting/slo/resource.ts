@@ -2,10 +2,10 @@
 import { SLO_KIND, completeSlo, type Slo, type SloInput } from '@trustmonitor/protocol';
 import { ownerAfter, type Resource } from '../../platform/resources/index.ts';
 import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
-import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
+import { removeSlo, requireSloChannels, writeSlo, claimSlo } from './write.ts';
 import { requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
-import { owningBySelector, requireOwnChannels } from '../../platform/teams/index.ts';
+import { requireOwnChannels } from '../../platform/teams/index.ts';
 
 export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
   kind: SLO_KIND,
@@ -27,9 +27,9 @@ export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
       () => rotationsAfter(db, run),
     ),
   teams: {
-    owning: owningBySelector,
+    readClaim: ({ claim }) => claim,
     async requireWithin(db, { item, stored }, reach) {
-      await reach.requireContains(db, item.selector, '/selector');
+      await claimSlo(db, reach, item);
       requireOwnChannels(reach, item.alerts, stored?.definition.alerts);
       await requireColleagues(db, reach, item.alerts, stored?.definition.alerts);
     },
@@ -41,7 +41,8 @@ export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
   async write(tx, changed, run, { actor }) {
     for (const { item, stored } of changed) {
       const owner = ownerAfter(run, SLO_KIND, stored?.owner ?? null);
-      await writeSlo(tx, { definition: item, owner }, stored, actor);
+      const claim = await claimSlo(tx, run.reach, item);
+      await writeSlo(tx, { definition: item, owner, claim }, stored, actor);
     }
   },
   async remove(tx, pruned, _run, { actor }) {

@@ -1,13 +1,15 @@
 /** Stored SLOs, and their monitors. */
-import type { Monitor, OwnerName, ServiceLevel, Slo, Uuid7 } from '@trustmonitor/protocol';
+import type { Monitor, OwnerName, ServiceLevel, Slo, Uuid7, Claim } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
+import { SELECTABLE } from '../../platform/store/selectable-table.ts';
 
 /** The monitor fields that SLOs need. */
 export interface LevelledMonitor extends Pick<
   Monitor,
   'id' | 'name' | 'group' | 'labels' | 'intervalMs' | 'enabled' | 'alerts'
 > {
+  readonly teams: readonly string[];
   /** Its own objective; null for none. */
   readonly level: ServiceLevel | null;
   readonly owner: OwnerName | null;
@@ -20,8 +22,7 @@ export async function selectLevelledMonitors(
   ids: readonly string[] | null = null,
 ): Promise<LevelledMonitor[]> {
   const { rows } = await db.query<LevelledMonitor>(
-    `select m.id, r.definition->>'name' as name, r.definition->>'group' as "group",
-            r.definition->'labels' as labels,
+    `select ${SELECTABLE},
             (r.definition->>'intervalMs')::float8 as "intervalMs",
             (r.definition->>'enabled')::boolean as enabled,
             nullif(r.definition->'alerts', 'null') as alerts,
@@ -45,18 +46,22 @@ export async function selectMonitorsWithSlo(db: Queryable): Promise<string[]> {
 export interface StoredSlo {
   readonly definition: Slo;
   readonly owner: OwnerName | null;
+  readonly claim: Claim | null;
 }
 
 /** In order of id. */
 export async function selectSlos(db: Queryable): Promise<StoredSlo[]> {
-  const { rows } = await db.query<StoredSlo>('select definition, owner from slo order by id');
+  const { rows } = await db.query<StoredSlo>(
+    'select definition, owner, claim from slo order by id',
+  );
   return rows;
 }
 
 export async function selectSlo(db: Queryable, id: string): Promise<StoredSlo | null> {
-  const { rows } = await db.query<StoredSlo>('select definition, owner from slo where id = $1', [
-    id,
-  ]);
+  const { rows } = await db.query<StoredSlo>(
+    'select definition, owner, claim from slo where id = $1',
+    [id],
+  );
   return rows[0] ?? null;
 }
 
@@ -65,7 +70,10 @@ export async function lockSlos(tx: Queryable): Promise<void> {
   await tx.query('lock table slo in share row exclusive mode');
 }
 
-export async function upsertSlo(tx: Queryable, { definition, owner }: StoredSlo): Promise<void> {
+export async function upsertSlo(
+  tx: Queryable,
+  { definition, owner }: Omit<StoredSlo, 'claim'>,
+): Promise<void> {
   await tx.query(
     `insert into slo (id, definition, owner) values ($1, $2, $3)
      on conflict (id) do update

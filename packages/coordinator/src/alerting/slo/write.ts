@@ -5,6 +5,10 @@ import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { deleteSlo, upsertSlo, type StoredSlo } from './slos-table.ts';
+import { decideClaim, updateClaim, type Reach } from '../../platform/teams/index.ts';
+
+export const claimSlo = (db: Queryable, reach: Reach, { id, selector }: Slo) =>
+  decideClaim(db, reach, { kind: 'slo', id, selectors: [selector], where: '/selector' });
 
 /** Writes the SLO if it has changed. `stored` must be locked. */
 export async function writeSlo(
@@ -17,6 +21,7 @@ export async function writeSlo(
   const [before, after] = [stored && digestOfState(stored.definition), digestOfState(definition)];
   if (before === after) return;
   await upsertSlo(tx, slo);
+  await updateClaim(tx, 'slo', definition.id, slo.claim);
   const detail = { ...(owner === null ? {} : { owner }), ...auditedFields(SLO_KIND, stored, slo) };
   const entry = { actor, action: 'slo.written', subject: definition.id };
   await insertAudit(tx, { ...entry, detail, before, after });

@@ -26,8 +26,8 @@ import { paginate } from '../http/page.ts';
 import { acceptEitherForm } from '../http/written.ts';
 import { requireSameId } from '../../platform/runtime/input-errors.ts';
 import { saveSlo, deleteSlo, requireUnowned, noSlo } from '../../alerting/slo/change.ts';
-import { idIn, ofSelector, reachIn, type TeamGuard } from '../http/access/teams.ts';
-import { takenId, type Reach } from '../../platform/teams/index.ts';
+import { idIn, ofClaimed, reachIn, type TeamGuard } from '../http/access/teams.ts';
+import { takenId, listOwn, type Reach } from '../../platform/teams/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
@@ -47,15 +47,17 @@ export function sloRoutes(app: Router, context: ApiContext): void {
 }
 
 async function loadWithin(db: Queryable, selection: SloSelection, reach: Reach) {
-  const contains = await reach.containing(db);
-  return (await loadObjectives(db, selection)).filter(({ selector, members }) =>
-    selector === null ? members.every((monitor) => reach.has(monitor)) : contains(selector),
+  const own = await listOwn(db, reach, 'slo');
+  return (await loadObjectives(db, selection)).filter(({ id, selector, members }) =>
+    selector === null
+      ? members.every((monitor) => reach.has(monitor))
+      : (own?.includes(id) ?? true),
   );
 }
 
 const ofOwnOrNewSlo: TeamGuard = async (request, reach, db) => {
   const stored = await selectSlo(db, idIn(request));
-  if (stored === null || (await reach.containing(db))(stored.definition.selector)) return;
+  if (stored === null || reach.has(stored.claim)) return;
   throw takenId(idIn(request));
 };
 
@@ -162,10 +164,7 @@ function writeRoutes(api: Endpoints, { database }: ApiContext): void {
 
   api.delete('/v1/slos/:id', {
     scope: 'monitors:write',
-    teams: ofSelector(
-      'objective',
-      async (db, id) => (await selectSlo(db, id))?.definition.selector,
-    ),
+    teams: ofClaimed('objective', 'slo'),
     summary: 'Delete an SLO for several monitors',
     params: Strict({ id: Slug }),
     handler: ({ params: { id }, actor }) => deleteSlo(database, id, actor),

@@ -1,11 +1,14 @@
-/** Teams. Only an admin of everything changes one, since its selector decides what it sees. */
+/** Teams, and moves between them. Only an admin of everything changes a team, since its selector takes monitors in. */
 import {
   PageOf,
   Slug,
   Strict,
   TeamInput,
   TeamResource,
-  isSelected,
+  MoveInput,
+  MoveResult,
+  RESOURCE_KINDS,
+  MONITOR_KIND,
   type Team,
 } from '@trustmonitor/protocol';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
@@ -14,16 +17,21 @@ import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { removeTeam, saveTeam } from '../../platform/teams/change.ts';
 import { selectTeams } from '../../platform/teams/teams-table.ts';
+import { Reach, listOwn } from '../../platform/teams/index.ts';
+import { moveToTeams } from '../../platform/teams/move.ts';
+import { reachFor } from '../http/access/auth.ts';
 
 const Path = Strict({ id: Slug });
 
-export function teamRoutes(app: Router, { database }: ApiContext): void {
+export function teamRoutes(app: Router, { database, directory }: ApiContext): void {
   const api = endpoints(app, 'users');
   const showing = async () => {
     const all = await selectSelectable(database);
-    return (team: Team): TeamResource => ({
+    return async (team: Team): Promise<TeamResource> => ({
       ...team,
-      monitors: all.filter((monitor) => isSelected(monitor, team.selector)).length,
+      monitors: all.filter(({ teams }) => teams.includes(team.id)).length,
+      slos: (await listOwn(database, new Reach([team]), 'slo')) ?? [],
+      statusPages: (await listOwn(database, new Reach([team]), 'status_page')) ?? [],
     });
   };
 
@@ -34,7 +42,7 @@ export function teamRoutes(app: Router, { database }: ApiContext): void {
     response: { 200: PageOf(TeamResource) },
     handler: async (request) => {
       const teams = reachIn(request).teams ?? (await selectTeams(database));
-      return { data: teams.map(await showing()), nextCursor: null };
+      return { data: await Promise.all(teams.map(await showing())), nextCursor: null };
     },
   });
 
@@ -46,6 +54,25 @@ export function teamRoutes(app: Router, { database }: ApiContext): void {
     response: { 200: TeamResource },
     handler: async ({ params, body, actor }) =>
       (await showing())(await saveTeam(database, params.id, body, actor)),
+  });
+
+  api.post('/v1/moves', {
+    scope: 'monitors:read',
+    teams: 'filtered',
+    operationId: 'moveToTeams',
+    summary: 'Move monitors, SLOs, maintenance windows or status pages to other teams',
+    description: 'Atomic. Needs the scope that changes them, in the old and the new teams.',
+    body: MoveInput,
+    response: { 200: MoveResult },
+    handler: async (request) => {
+      const { body, actor } = request;
+      const { scopes } = RESOURCE_KINDS.find(({ name }) => name === body.kind) ?? MONITOR_KIND;
+      const [seen, writable] = [reachIn(request), reachFor(request, scopes.write)];
+      const reach = seen.covers(writable) ? writable : new Reach([]);
+      const result = await moveToTeams(database, body, { actor, reach });
+      directory.generation += 1;
+      return result;
+    },
   });
 
   api.delete('/v1/teams/:id', {

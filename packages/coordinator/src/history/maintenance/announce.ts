@@ -19,15 +19,17 @@ import {
   formatTimestamp,
   isSelected,
   makeUuid7,
+  confine,
   type MaintenancePredicate,
   type MaintenanceWindow,
+  type Claim,
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import type { RingReference } from '../../core/signing/sign-record.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
-import { updatePlannedUntil } from './maintenance-table.ts';
+import { updatePlannedUntil, type WrittenWindow } from './maintenance-table.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
 import {
   insertOccurrence,
@@ -57,7 +59,7 @@ export const ANNOUNCE_AHEAD_MS = 86_400_000;
  */
 export async function announceDue(
   tx: Queryable,
-  window: MaintenanceWindow,
+  { definition: window, claim }: WrittenWindow,
   plannedUntilMs: number,
   nowMs: number,
   announcer: Announcer,
@@ -68,11 +70,12 @@ export async function announceDue(
     (occurrence) => occurrence.untilMs > nowMs,
   );
   if (due.length > 0) {
-    const monitors = await monitorsOf(tx, window);
+    const monitors = await monitorsOf(tx, window, claim);
     const planned = due.map((occurrence): StoredOccurrence => ({
       id: makeUuid7(nowMs, randomBytes(10)),
       window: window.id,
       definition: window,
+      claim,
       startsAtMs: occurrence.fromMs,
       endsAtMs: occurrence.untilMs,
       monitors,
@@ -100,8 +103,14 @@ export async function endUnfinished(
 }
 
 /** Fixed at the announcement: monitors created later are not included. */
-async function monitorsOf(tx: Queryable, { id, selector }: MaintenanceWindow): Promise<string[]> {
-  const monitors = (await selectSelectable(tx)).filter((monitor) => isSelected(monitor, selector));
+async function monitorsOf(
+  tx: Queryable,
+  { id, selector }: MaintenanceWindow,
+  claim: Claim | null,
+): Promise<string[]> {
+  const monitors = (await selectSelectable(tx)).filter((monitor) =>
+    isSelected(monitor, confine(selector, claim)),
+  );
   if (monitors.length <= MAX_MAINTAINED) return monitors.map((monitor) => monitor.id).toSorted();
   const message = `${id} selects ${monitors.length} monitors; the limit per window is ${MAX_MAINTAINED}`;
   throw tooLarge('/selector', message, 'Write several windows, each for some of them.');

@@ -1,5 +1,5 @@
 /** Stored maintenance windows, and how far ahead each is announced. */
-import type { MaintenanceWindow, OwnerName } from '@trustmonitor/protocol';
+import type { MaintenanceWindow, OwnerName, Claim } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 
@@ -7,12 +7,15 @@ export interface StoredWindow {
   readonly definition: MaintenanceWindow;
   /** The owner that manages it as code, or null. */
   readonly owner: OwnerName | null;
+  readonly claim: Claim | null;
   /** Occurrences that start earlier are announced or skipped. */
   readonly plannedUntilMs: number;
   readonly createdAtMs: number;
 }
 
-const SELECT = `select definition, owner, ${epochMs('planned_until')} as "plannedUntilMs",
+export type WrittenWindow = Pick<StoredWindow, 'definition' | 'owner' | 'claim'>;
+
+const SELECT = `select definition, owner, claim, ${epochMs('planned_until')} as "plannedUntilMs",
   ${epochMs('created_at')} as "createdAtMs" from maintenance_window where removed_at is null`;
 
 export async function selectWindow(db: Queryable, id: string): Promise<StoredWindow | null> {
@@ -75,8 +78,7 @@ export async function selectWindowsToPlan(db: Queryable, untilMs: number): Promi
 /** Also restores a removed window. */
 export async function upsertWindow(
   tx: Queryable,
-  definition: MaintenanceWindow,
-  owner: OwnerName | null,
+  { definition, owner }: WrittenWindow,
   plannedUntilMs: number,
 ): Promise<void> {
   await tx.query(

@@ -1,6 +1,6 @@
 /** Occurrences of maintenance, and the signed statements that announced them. */
 import type { Span } from '@trustmonitor/evidence';
-import type { Envelope, MaintenanceWindow, Uuid7 } from '@trustmonitor/protocol';
+import type { Envelope, MaintenanceWindow, Uuid7, Claim } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 
@@ -9,6 +9,7 @@ export interface StoredOccurrence {
   readonly window: string;
   /** The window as it was when this was announced. */
   readonly definition: MaintenanceWindow;
+  readonly claim: Claim | null;
   readonly startsAtMs: number;
   /** The same as the start for one that was cancelled. */
   readonly endsAtMs: number;
@@ -27,7 +28,7 @@ export interface StoredStatement {
 
 async function selectWhere(db: Queryable, clauses: string, values: readonly unknown[]) {
   const { rows } = await db.query<StoredOccurrence>(
-    `select id, window_id as "window", definition, monitors,
+    `select id, window_id as "window", definition, claim, monitors,
             ${epochMs('starts_at')} as "startsAtMs", ${epochMs('ends_at')} as "endsAtMs"
        from maintenance_occurrence where ${clauses}`,
     values,
@@ -36,11 +37,11 @@ async function selectWhere(db: Queryable, clauses: string, values: readonly unkn
 }
 
 export async function insertOccurrence(tx: Queryable, occurrence: StoredOccurrence): Promise<void> {
-  const { id, window, definition, startsAtMs, endsAtMs, monitors } = occurrence;
+  const { id, window, definition, startsAtMs, endsAtMs, monitors, claim } = occurrence;
   await tx.query(
-    `insert into maintenance_occurrence (id, window_id, definition, starts_at, ends_at, monitors)
-     values ($1, $2, $3, $4, $5, $6)`,
-    [id, window, definition, new Date(startsAtMs), new Date(endsAtMs), monitors],
+    `insert into maintenance_occurrence (id, window_id, definition, starts_at, ends_at, monitors, claim)
+     values ($1, $2, $3, $4, $5, $6, $7)`,
+    [id, window, definition, new Date(startsAtMs), new Date(endsAtMs), monitors, claim],
   );
 }
 

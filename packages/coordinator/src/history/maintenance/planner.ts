@@ -40,11 +40,11 @@ export class MaintenancePlanner extends PeriodicTask<PlannerDeps> {
       await lockById(tx, 'window', id);
       const window = await selectWindow(tx, id);
       if (window?.definition.schedule.type !== 'cron') return;
-      const { definition, plannedUntilMs } = window;
+      const { plannedUntilMs } = window;
       const nowMs = clock();
       // Catch up on occurrences that were due while no planner ran.
       const fromMs = Math.max(plannedUntilMs, nowMs - window.definition.schedule.durationMs);
-      await announceDue(tx, definition, fromMs, nowMs, { network, signer, ring, isLogged });
+      await announceDue(tx, window, fromMs, nowMs, { network, signer, ring, isLogged });
     });
   }
 }

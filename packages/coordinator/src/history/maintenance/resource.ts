@@ -19,9 +19,9 @@ import {
   removeWindow,
   requireChangeable,
   writeWindow,
+  claimWindow,
   type Change,
 } from './windows.ts';
-import { owningBySelector } from '../../platform/teams/index.ts';
 
 export const WINDOWS: Resource<
   MaintenanceInput,
@@ -42,8 +42,8 @@ export const WINDOWS: Resource<
     requireChangeable(db, item, stored, nowMs),
   refusal: exists,
   teams: {
-    owning: owningBySelector,
-    requireWithin: (db, { item }, reach) => reach.requireContains(db, item.selector, '/selector'),
+    readClaim: ({ claim }) => claim,
+    requireWithin: (db, { item }, reach) => claimWindow(db, reach, item),
   },
   before: ({ definition }) => ({ definition }),
   after: ({ item }) => ({ definition: item }),
@@ -55,7 +55,8 @@ export const WINDOWS: Resource<
   async write(tx, changed, run, by) {
     for (const { item, stored } of changed) {
       const owner = ownerAfter(run, MAINTENANCE_KIND, stored?.owner ?? null);
-      await writeWindow(tx, item, stored, owner, by);
+      const claim = await claimWindow(tx, run.reach, item);
+      await writeWindow(tx, { definition: item, owner, claim }, stored, by);
     }
   },
   async remove(tx, pruned, _run, by) {

@@ -2,14 +2,14 @@
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
+  confine,
   type MonitorResource,
   type PlanResult,
-  type Selectable,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWindowsOwned } from './maintenance-table.ts';
 import { selectRunning, type StoredOccurrence } from './occurrences-table.ts';
-import { selectSelectable } from '../../platform/store/selectable-table.ts';
+import { selectSelectable, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 
 /** Running occurrences, in the form that `maintenanceOf` expects. */
@@ -17,14 +17,26 @@ export async function runningWindows(db: Queryable, nowMs: number): Promise<Plan
   return (await selectRunning(db, nowMs)).map(planned);
 }
 
-function planned({ window, definition, startsAtMs, endsAtMs }: StoredOccurrence): PlannedWindow {
+function planned({
+  window,
+  definition,
+  claim,
+  startsAtMs,
+  endsAtMs,
+}: StoredOccurrence): PlannedWindow {
   const { selector, reason } = definition;
-  return { id: window, selector, fromMs: startsAtMs, untilMs: endsAtMs, reason };
+  return {
+    id: window,
+    selector: confine(selector, claim),
+    fromMs: startsAtMs,
+    untilMs: endsAtMs,
+    reason,
+  };
 }
 
 export function shownMaintenance(
   running: readonly PlannedWindow[],
-  monitor: Selectable,
+  monitor: TeamMonitor,
   nowMs: number,
 ): MonitorResource['inMaintenance'] {
   const found = maintenanceOf(running, monitor, nowMs);
@@ -46,12 +58,10 @@ export async function runningAfter(
   if (running.length === 0) return {};
   const applied = new Set(changes.flatMap(({ id, action }) => (action === 'delete' ? [] : id)));
   const owned = new Set(await selectWindowsOwned(db, owner, []));
-  const contains = await reach.containing(db);
   const inMaintenance = running
     .filter(
-      ({ window, definition, monitors }) =>
-        monitors.some((id) => applied.has(id)) ||
-        (owned.has(window) && contains(definition.selector)),
+      ({ window, claim, monitors }) =>
+        monitors.some((id) => applied.has(id)) || (owned.has(window) && reach.has(claim)),
     )
     .map(planned)
     .map(({ id, untilMs, reason }) => ({ window: id, until: formatTimestamp(untilMs), reason }));

@@ -13,12 +13,13 @@ import {
   type StoredOccurrence,
   type StoredStatement,
 } from './occurrences-table.ts';
+import { showTeams } from '../../platform/teams/index.ts';
 
 const MAX_SHOWN = 50;
 
 export async function showWindow(
   db: Queryable,
-  { definition, owner, createdAtMs }: StoredWindow,
+  { definition, owner, claim, createdAtMs }: StoredWindow,
   nowMs: number,
 ): Promise<MaintenanceResource> {
   const occurrences = await selectNewestOccurrences(db, definition.id, MAX_SHOWN);
@@ -28,6 +29,7 @@ export async function showWindow(
   return {
     ...definition,
     owner,
+    ...showTeams(claim),
     state: isRunning ? 'running' : nextMs === null ? 'over' : 'planned',
     occurrences: occurrences.map((occurrence) => showOccurrence(occurrence, statements)),
     nextAt: nextMs === null ? null : formatTimestamp(nextMs),

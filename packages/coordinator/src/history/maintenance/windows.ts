@@ -14,9 +14,15 @@ import { auditedFields } from '../../platform/resources/index.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { markWindowRemoved, upsertWindow, type StoredWindow } from './maintenance-table.ts';
+import {
+  markWindowRemoved,
+  upsertWindow,
+  type StoredWindow,
+  type WrittenWindow,
+} from './maintenance-table.ts';
 import { selectBegunUntil } from './occurrences-table.ts';
 import { announceDue, endUnfinished, type Announcer } from './announce.ts';
+import { decideClaim, updateClaim, type Reach } from '../../platform/teams/index.ts';
 
 export interface Change {
   readonly actor: Actor;
@@ -31,6 +37,9 @@ export function prepareWindow(input: MaintenanceInput, nowMs: number): Maintenan
   return window;
 }
 
+export const claimWindow = (db: Queryable, reach: Reach, { id, selector }: MaintenanceWindow) =>
+  decideClaim(db, reach, { kind: 'maintenance', id, selectors: [selector], where: '/selector' });
+
 /**
  * Writes a locked window if it has changed. Announced occurrences that have not started are cancelled
  * and announced again; ended ones stay ended. Throws `maintenance.begun` for a one-off window that
@@ -38,19 +47,20 @@ export function prepareWindow(input: MaintenanceInput, nowMs: number): Maintenan
  */
 export async function writeWindow(
   tx: Queryable,
-  window: MaintenanceWindow,
+  written: WrittenWindow,
   stored: StoredWindow | null,
-  owner: OwnerName | null,
   { actor, nowMs, announcer }: Change,
 ): Promise<void> {
+  const { definition: window } = written;
   if (stored !== null && isDeepStrictEqual(stored.definition, window)) return;
   const { id } = window;
   const begunUntilMs = stored === null ? null : await selectBegunUntil(tx, id, nowMs);
   await requireChangeable(tx, window, stored, nowMs);
   await endUnfinished(tx, id, { running: false, announced: true }, nowMs, announcer);
   const plannedUntilMs = plannedFrom(window, begunUntilMs, nowMs);
-  await upsertWindow(tx, window, owner, plannedUntilMs);
-  await announceDue(tx, window, plannedUntilMs, nowMs, announcer);
+  await upsertWindow(tx, written, plannedUntilMs);
+  await updateClaim(tx, 'maintenance', id, written.claim);
+  await announceDue(tx, written, plannedUntilMs, nowMs, announcer);
   await insertAudit(tx, {
     actor,
     action: stored === null ? 'maintenance.created' : 'maintenance.changed',

@@ -7,10 +7,8 @@ import {
   STATUS_PAGE_KIND,
   type Published,
   type ResourceKind,
-  type Selectable,
   type StatusPage,
   type FieldError,
-  type Monitor,
   type MonitorChange,
   type Offer,
   type PlanInput,
@@ -44,10 +42,15 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { STATUS_PAGES } from '../../publishing/status-pages/definitions/resource.ts';
 import { ROTATIONS } from '../../alerting/on-call/resource.ts';
 import { PERSONAL_CHANNELS } from '../../alerting/on-call/filed-channels.ts';
-import { selectSelectable } from '../../platform/store/selectable-table.ts';
+import { selectSelectable, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
 import { publishedBy } from '../../publishing/status-pages/definitions/published.ts';
-import { selectPageRules } from '../../publishing/status-pages/tables/status-pages-table.ts';
+import {
+  selectPageRules,
+  confinePage,
+} from '../../publishing/status-pages/tables/status-pages-table.ts';
+import { placeMonitors } from '../../platform/teams/index.ts';
+import { claimPage } from '../../publishing/status-pages/definitions/teams.ts';
 
 type By = Applying & Change & Writer;
 
@@ -76,6 +79,8 @@ export function scopesToApply(body: PlanInput): Scope[] {
 export class Plan {
   #run: Run;
   #offers: Offer[] = [];
+  /** The file's monitors, with the teams that they get. */
+  #placed: readonly TeamMonitor[] = [];
   readonly #sections: readonly Section<By>[];
 
   private constructor(run: Run) {
@@ -101,12 +106,16 @@ export class Plan {
       const progress = section.kind === MONITOR_KIND ? onChecked : ignore;
       faults = faults.concat(await section.prepare(db, run, progress));
     }
-    plan.#run = { ...run, reach: run.reach.withPlanned(plan.#monitorsAfter([])) };
+    const listed = plan
+      .#listItems<PreparedMonitor>(MONITOR_KIND)
+      .map(({ definition }) => definition);
+    plan.#placed = await placeMonitors(db, run.reach, listed);
+    plan.#run = { ...run, reach: run.reach.withPlanned(plan.#placed) };
     // Before the faults, which may say something about what is stored.
     for (const section of plan.#sections) await section.requireWithin(db, plan.#run);
     requireNoFaults(faults);
     for (const section of plan.#sections) section.requireOwn();
-    plan.#offers = listOffers(written, plan.#monitorsAfter([]) as Monitor[]);
+    plan.#offers = listOffers(written, listed);
     return plan;
   }
 
@@ -150,21 +159,31 @@ export class Plan {
     return this.#sections.find((section) => section.kind === kind);
   }
 
-  #monitorsAfter(stored: readonly Selectable[]): readonly Selectable[] {
-    const definitionOf = (item: unknown): Selectable => (item as PreparedMonitor).definition;
-    return this.#sectionOf(MONITOR_KIND)?.after(stored, definitionOf) ?? stored;
+  #listItems<Item>(kind: ResourceKind): Item[] {
+    return (this.#sectionOf(kind)?.items ?? []) as Item[];
+  }
+
+  /** Those that the plan neither writes nor prunes. */
+  #keepUntouched<T extends { readonly id: string }>(kind: ResourceKind, stored: readonly T[]): T[] {
+    const settled = new Set(this.#sectionOf(kind)?.ids);
+    return stored.filter(({ id }) => !settled.has(id));
   }
 
   /** Call before anything is written. */
   async #published(db: Queryable): Promise<Published[]> {
     const pages = await selectPageRules(db);
-    const pagesAfter =
-      this.#sectionOf(STATUS_PAGE_KIND)?.after(pages, (item) => item as StatusPage) ?? pages;
+    const pagesAfter = this.#keepUntouched(STATUS_PAGE_KIND, pages);
+    for (const page of this.#listItems<StatusPage>(STATUS_PAGE_KIND)) {
+      pagesAfter.push(confinePage(page, await claimPage(db, this.#run.reach, page)));
+    }
     if (pagesAfter.length === 0) return [];
     const monitors = await selectSelectable(db);
     return publishedBy(
       { pages, monitors },
-      { pages: pagesAfter, monitors: this.#monitorsAfter(monitors) },
+      {
+        pages: pagesAfter,
+        monitors: [...this.#keepUntouched(MONITOR_KIND, monitors), ...this.#placed],
+      },
     );
   }
 

@@ -17,11 +17,16 @@ import { newlyPublished } from '../../publishing/status-pages/definitions/places
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import { selectChannels } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { lockMonitors, selectMonitors, type StoredMonitor } from '../../platform/store/monitors.ts';
+import {
+  lockMonitors,
+  selectMonitors,
+  withTeams,
+  type StoredMonitor,
+} from '../../platform/store/monitors.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Editor, MonitorChangeDeps } from './change.ts';
 import { removeMonitors, writeLocked, type Writer } from './monitors.ts';
-import { requireWritable, type Reach } from '../../platform/teams/index.ts';
+import { requireWritable, placeMonitors, type Reach } from '../../platform/teams/index.ts';
 
 /** The limit of a monitor's `alerts`. */
 const MAX_ALERTS = 16;
@@ -89,22 +94,16 @@ export async function previewBulk(
     return { monitors: ids.map((id) => ({ id, change: 'delete' })) };
   }
   await requireKnownChannels(db, input, reach);
-  const edits: { before: Monitor; after: Monitor }[] = [];
-  for (const part of partsOf(ids)) {
-    const stored = await selectMonitors(db, part);
-    requireUnowned(stored, input);
-    edits.push(
-      ...stored.map(({ definition: before }) => ({ before, after: changed(before, input) })),
-    );
-  }
-  const published = await newlyPublished(
-    db,
-    edits.filter(({ after }) => reach.has(after)),
-  );
+  const stored: StoredMonitor[] = [];
+  for (const part of partsOf(ids)) stored.push(...(await selectMonitors(db, part)));
+  requireUnowned(stored, input);
+  const edited = stored.map(({ definition }) => changed(definition, input));
+  const placed = (await placeMonitors(db, reach, edited)).filter((one) => reach.has(one));
+  const published = await newlyPublished(db, stored.map(withTeams), placed);
   return {
-    monitors: edits.map(({ before, after }) => ({
-      id: before.id,
-      change: isDeepStrictEqual(before, after) ? 'unchanged' : 'update',
+    monitors: stored.map(({ definition }, i) => ({
+      id: definition.id,
+      change: isDeepStrictEqual(definition, edited[i]) ? 'unchanged' : 'update',
     })),
     ...(published.length > 0 && { published }),
   };
@@ -132,8 +131,8 @@ async function applyBulk(
   box: SecretBox,
   { reach, ...by }: Writer & Editor,
 ): Promise<Changes> {
-  // Keeps a channel from being deleted meanwhile.
-  if (input.action === 'set-channels') await shareLock(tx, 'telling');
+  // Keeps channels and teams as they are meanwhile.
+  await shareLock(tx, 'telling');
   await requireKnownChannels(tx, input, reach);
   const ids = await selectedIds(tx, input, reach);
   if (input.action === 'move') await requireAcyclic(tx, ids, input, reach);
@@ -143,9 +142,7 @@ async function applyBulk(
   const locked = await lockMonitors(tx, ids);
   const changes: Changes = [];
   for (const part of partsOf(ids)) {
-    const stored = (await selectMonitors(tx, part)).filter(({ definition }) =>
-      reach.has(definition),
-    );
+    const stored = (await selectMonitors(tx, part)).filter((one) => reach.has(one));
     if (isDeletion) {
       await removeMonitors(tx, stored, by);
       changes.push(...stored.map(({ definition: { id } }) => ({ id, change: 'delete' as const })));
@@ -153,7 +150,7 @@ async function applyBulk(
       requireUnowned(stored, input);
       const prepared = preparedOf(stored, input);
       for (const { definition } of prepared) await requireWritable(tx, reach, definition);
-      const written = await writeLocked(tx, prepared, { ...by, locked, box });
+      const written = await writeLocked(tx, prepared, { ...by, locked, box, reach });
       for (const [id, change] of written) {
         changes.push({ id, change: change === 'unchanged' ? change : 'update' });
       }

@@ -64,7 +64,7 @@ export async function replaceMonitor(
     // Another team may have taken the id before it was locked.
     await requireWritable(tx, reach, prepared.definition);
     precondition(await selectMonitor(tx, id));
-    await writeMonitor(tx, prepared, deps.secretBox, { actor, closings });
+    await writeMonitor(tx, prepared, deps.secretBox, { actor, closings, reach });
   });
   deps.cycle.monitorsChanged([id]);
 }
@@ -82,7 +82,7 @@ export async function editMonitor(
     await lockMonitor(tx, id);
     const prepared = edit(await requireMonitor(tx, id));
     await requireReferences(tx, prepared, reach);
-    await writeMonitor(tx, prepared, deps.secretBox, { actor, closings });
+    await writeMonitor(tx, prepared, deps.secretBox, { actor, closings, reach });
   });
   deps.cycle.monitorsChanged([id]);
 }
@@ -100,7 +100,7 @@ export async function deleteMonitor(
     // Serialises the deletion with the opening of an incident.
     await lockMonitor(tx, id);
     const stored = await requireMonitor(tx, id);
-    if (!reach.has(stored.definition)) throw takenId(id);
+    if (!reach.has(stored)) throw takenId(id);
     precondition(stored);
     await removeMonitors(tx, [stored], change);
   });

@@ -43,6 +43,7 @@ import { noteLastRounds } from '../../platform/store/rounds.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { listMembers } from '../../core/rounds/scheduler.ts';
 import { countGroups } from '../../fleet/drains/rule.ts';
+import { placeMonitors, storePlaces, type Reach } from '../../platform/teams/index.ts';
 
 export type Change = 'create' | 'update' | 'unchanged';
 
@@ -183,11 +184,11 @@ export async function writeMonitor(
   tx: Queryable,
   prepared: PreparedMonitor,
   box: SecretBox,
-  { actor, closings }: Writer,
+  by: Omit<Writing, 'locked' | 'box'>,
 ): Promise<Change> {
   const { id } = prepared.definition;
   const locked = await lockMonitors(tx, [id]);
-  const changes = await writeLocked(tx, [prepared], { locked, box, actor, closings });
+  const changes = await writeLocked(tx, [prepared], { ...by, locked, box });
   return changes.get(id) ?? 'unchanged';
 }
 
@@ -195,6 +196,7 @@ export interface Writing extends Writer {
   /** The newest revisions, also of deleted monitors, by id. */
   readonly locked: ReadonlyMap<string, Pick<LockedMonitor, 'revision'>>;
   readonly box: SecretBox;
+  readonly reach: Reach;
 }
 
 /** Writes a revision of each changed monitor. All must be locked, with unique ids. */
@@ -235,11 +237,13 @@ export async function writeRevisions(
     checkDigest: checkDigest(item.definition.check),
     sealedSecrets: sealSecrets(item, stored, keeping),
   }));
+  const definitions = revisions.map(({ definition }) => definition);
+  const placed = await placeMonitors(tx, writing.reach, definitions);
   await insertRevisions(tx, revisions);
+  await storePlaces(tx, placed, writing);
   const updated = changed.flatMap(({ item, stored }) =>
     stored === null ? [] : [[stored, lifeOf(item.definition)] as const],
   );
-  const definitions = revisions.map(({ definition }) => definition);
   const before = new Map(updated.map(([stored]) => [stored.definition.id, stored]));
   await expectReports(tx, definitions, before);
   await endWith(tx, updated, writing.closings);

@@ -51,7 +51,7 @@ export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Ap
   requireUnused: (db, listed, _settles, reach) =>
     requireUnneeded(db, dependencyChange(listed, reach)),
   teams: {
-    owning: (_db, reach) => Promise.resolve(({ definition }) => reach.has(definition)),
+    readClaim: (stored) => stored,
     async requireWithin(db, { item: { definition }, stored }, reach) {
       await requireWritable(db, reach, definition);
       await requireColleagues(db, reach, definition.alerts, stored?.definition.alerts);
@@ -69,9 +69,14 @@ export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Ap
     await closings.expect([...paused, ...pruned]);
     await lockMonitors(tx, [...ids, ...pruned]);
   },
-  async write(tx, changed, { box }, by) {
+  async write(tx, changed, { box, reach }, by) {
     const ids = changed.map(({ item }) => item.definition.id);
-    await writeRevisions(tx, changed, { ...by, box, locked: await selectRevisionNumbers(tx, ids) });
+    await writeRevisions(tx, changed, {
+      ...by,
+      box,
+      reach,
+      locked: await selectRevisionNumbers(tx, ids),
+    });
   },
   remove: (tx, pruned, { owner }, by) => removeMonitors(tx, pruned, by, { prunedBy: owner }),
   updateOwners,

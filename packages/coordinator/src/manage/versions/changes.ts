@@ -1,6 +1,7 @@
 /** The history of a resource: who changed what, and each version in the form that restores it. */
 import {
   MONITOR_KIND,
+  SLO_KIND,
   type ChangeResource,
   type ResourceKind,
   type Selector,
@@ -9,7 +10,7 @@ import {
 import { RESOURCES } from '../apply/plan.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectRevision } from '../../platform/store/revisions.ts';
-import type { Reach } from '../../platform/teams/index.ts';
+import { isOwn, type Reach } from '../../platform/teams/index.ts';
 import { selectChangePage, type StoredChange } from './changes-table.ts';
 
 export interface Subject {
@@ -33,7 +34,7 @@ export async function selectChanges(
   const rows = await selectChangePage(db, { kind: kind.name, id, before }, limit);
   const hidden = await presentHiddenFields(db, subject);
   const changes: ChangeResource[] = [];
-  for (const row of kind === MONITOR_KIND ? rows : await sinceWithin(db, rows, reach)) {
+  for (const row of kind === MONITOR_KIND ? rows : await sinceWithin(db, subject, rows, reach)) {
     const { actor, actorName, action, fields, revision } = row;
     const definition =
       action === 'delete' || !mayWrite
@@ -59,8 +60,14 @@ async function presentHiddenFields(db: Queryable, { kind, id }: Subject): Promis
 }
 
 /** A team sees the history of an SLO or a window back to when it last selected other monitors. */
-async function sinceWithin(db: Queryable, rows: StoredChange[], reach: Reach) {
+async function sinceWithin(
+  db: Queryable,
+  { kind, id }: Subject,
+  rows: StoredChange[],
+  reach: Reach,
+) {
   if (!reach.isLimited) return rows;
+  if (!(await isOwn(db, reach, kind === SLO_KIND ? 'slo' : 'maintenance', id))) return [];
   const contains = await reach.containing(db);
   const isWithin = (version: { readonly selector?: Selector } | null): boolean =>
     version?.selector !== undefined && contains(version.selector);

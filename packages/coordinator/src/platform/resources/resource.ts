@@ -8,6 +8,7 @@ import type {
   ResourceKind,
   Scope,
   TrustMonitorError,
+  Claim,
 } from '@trustmonitor/protocol';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import type { Actor } from '../store/audit.ts';
@@ -53,9 +54,6 @@ interface Listed<Item> {
   readonly ids: readonly string[];
   readonly pruned: readonly string[];
 }
-
-/** A method's type, so that any resource fits `AnyResource`. */
-type Owns<Stored> = { test(stored: Stored): boolean }['test'];
 
 interface Held<Definition> {
   readonly definition: Definition;
@@ -105,10 +103,9 @@ export interface Resource<
 
   /** Absent for a kind that no team can have. Asked only for a caller who is limited to teams. */
   readonly teams?: {
-    /** Returns a test of whether a stored one is the teams'. */
-    owning(db: Queryable, reach: Reach): Promise<Owns<Stored>>;
+    readClaim(stored: Stored): Claim | null;
     /** Throws `auth.forbidden` if the item would reach beyond the teams. */
-    requireWithin(db: Queryable, writing: Writing<Item, Stored>, reach: Reach): Promise<void>;
+    requireWithin(db: Queryable, writing: Writing<Item, Stored>, reach: Reach): Promise<unknown>;
   };
 
   before(stored: Stored): View<Stored['definition']>;

@@ -59,6 +59,11 @@ export class Section<By extends Applying> {
     return [...this.#listed.ids, ...this.#pruned];
   }
 
+  /** What the file lists, completed. */
+  get items(): unknown[] {
+    return this.#listed.items;
+  }
+
   get #listed() {
     const [items, ids] = [this.#entries.map(({ item }) => item), this.#entries.map(({ id }) => id)];
     return { items, ids, pruned: this.#pruned };
@@ -113,8 +118,9 @@ export class Section<By extends Applying> {
       const message = `only a role for everything can apply ${kind.plural}`;
       throw refusal(message, `/${kind.planKey}`, 'Leave this section out of the file.');
     }
-    const [owns, rows] = [await teams.owning(db, reach), await this.#resource.select(db, this.ids)];
-    const isOthers = (id: string) => [rows.get(id) ?? []].flat().some((one) => !owns(one));
+    const rows = await this.#resource.select(db, this.ids);
+    const isOthers = (id: string) =>
+      [rows.get(id) ?? []].flat().some((one) => !reach.has(teams.readClaim(one)));
     if (this.#pruned.some(isOthers)) {
       const message = `pruning would delete ${kind.plural} of "${owner}" that are outside your teams`;
       throw refusal(message, '/owner', 'Give the file an owner that only your team uses.');
@@ -132,15 +138,6 @@ export class Section<By extends Applying> {
         );
       }
     }
-  }
-
-  /** The definitions that exist once it is applied. `itemOf` gives the definition of an item. */
-  after<T extends { readonly id: string }>(
-    stored: readonly T[],
-    itemOf: (item: unknown) => T,
-  ): T[] {
-    const settled = new Set(this.ids);
-    return [...stored.filter(({ id }) => !settled.has(id)), ...this.#listed.items.map(itemOf)];
   }
 
   /** Changes in the order of the file, then deletions by id. */
@@ -189,7 +186,16 @@ export class Section<By extends Applying> {
 
   async #selectPruned(db: Queryable, run: Run): Promise<string[]> {
     if (!prunes(run, this.kind)) return [];
-    return (await this.#resource.selectOwned?.(db, run.owner, this.#listed.ids)) ?? [];
+    const ids = (await this.#resource.selectOwned?.(db, run.owner, this.#listed.ids)) ?? [];
+    const { teams } = this.#resource;
+    if (teams === undefined || !run.reach.isLimited) return ids;
+    // Another team can give its file the same owner, which must not block this one.
+    const rows = await this.#resource.select(db, ids);
+    return ids.filter((id) => {
+      const stored = rows.get(id);
+      const claim = stored === undefined ? null : teams.readClaim(stored);
+      return claim === null || claim.teams.length === 0 || run.reach.has(claim);
+    });
   }
 
   /** Reads what is stored for the entries, and validates them against it. */

@@ -16,7 +16,7 @@ const LOCKS = {
   history: 7_070_003,
   /** The log's tiles are packed in order. */
   tiles: 7_070_117,
-  /** Guards the set of channels, references to them, and alert routing. */
+  /** Guards the set of channels, references to them, alert routing, and teams. */
   telling: 7_070_025,
   /** Concurrent edits of dependencies could create a cycle. */
   dependencies: 7_070_018,

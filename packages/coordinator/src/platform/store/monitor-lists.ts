@@ -4,6 +4,7 @@ import type { Queryable } from './database.ts';
 import { SHOWN_VERDICT } from './monitors.ts';
 import { answersIn } from './latency.ts';
 import { allRows } from './blocks/rollup-block.ts';
+import { SELECTABLE } from './selectable-table.ts';
 
 const LAST_MINUTES = {
   monitor: 'm.id',
@@ -114,6 +115,7 @@ export interface MonitorRow {
   readonly name: string;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
+  readonly teams: readonly string[];
   readonly state: ListedState;
   readonly intervalMs: number;
   readonly createdAt: Date;
@@ -130,8 +132,7 @@ export async function selectMonitorRows(
   filter: MonitorFilter,
 ): Promise<MonitorRow[]> {
   const { rows } = await db.query<MonitorRow>(
-    `select m.id, r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
-            r.definition -> 'labels' as labels, ${STATE} as state,
+    `select ${SELECTABLE}, ${STATE} as state,
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
             s.last_round_at as "lastRoundAt", m.owner,
             (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince",

@@ -5,6 +5,7 @@ import { lock, lockById, shareLock } from './advisory-locks.ts';
 import { OPEN_ANOMALIES, type ShownAnomaly } from './anomalies.ts';
 import type { Queryable } from './database.ts';
 import { readDefinition, type DefinitionRow } from './revisions.ts';
+import { SELECTABLE, TEAMS, type TeamMonitor } from './selectable-table.ts';
 
 export interface StoredMonitor {
   readonly definition: Monitor;
@@ -28,6 +29,7 @@ export interface StoredMonitor {
   readonly openAnomalies: readonly ShownAnomaly[];
   /** The owner that applied it as code, or null. */
   readonly owner: OwnerName | null;
+  readonly teams: readonly string[];
 }
 
 interface Row extends DefinitionRow {
@@ -45,6 +47,7 @@ interface Row extends DefinitionRow {
   updated_at: Date;
   open_anomalies: ShownAnomaly[];
   owner: OwnerName | null;
+  teams: string[];
 }
 
 /** SQL on `monitor_state s`: a heartbeat is up until its first deadline, which says nothing about its job. */
@@ -58,6 +61,8 @@ const SELECT = `
   select r.definition, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
          r.judgements, r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
          f.flapping_since, m.created_at, m.updated_at, m.owner,
+         r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
+         f.flapping_since, m.created_at, m.updated_at, m.owner, ${TEAMS},
          ${IS_WAITING} is true as is_waiting,
          ${OPEN_ANOMALIES}
     from monitor m
@@ -84,8 +89,15 @@ function toStored(row: Row): StoredMonitor {
     updatedAt: row.updated_at,
     openAnomalies: row.open_anomalies,
     owner: row.owner,
+    teams: row.teams,
   };
 }
+
+/** The monitor as selectors see it. */
+export const withTeams = ({ definition, teams }: StoredMonitor): Monitor & TeamMonitor => ({
+  ...definition,
+  teams,
+});
 
 export async function selectShardMonitors(db: Queryable, shard: number): Promise<StoredMonitor[]> {
   const { rows } = await db.query<Row>(`${SELECT} and m.shard = $1 order by m.id`, [shard]);
@@ -145,13 +157,12 @@ export async function selectMonitors(
   return rows.map(toStored);
 }
 
-export type Dependent = Pick<Monitor, 'id' | 'name' | 'group' | 'labels' | 'dependsOn'>;
+export type Dependent = TeamMonitor & Pick<Monitor, 'dependsOn'>;
 
 /** Every monitor, with what it depends on. */
 export async function selectDependents(db: Queryable): Promise<Dependent[]> {
   const { rows } = await db.query<Dependent>(
-    `select m.id, r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
-            r.definition -> 'labels' as labels,
+    `select ${SELECTABLE},
             coalesce(r.definition -> 'dependsOn', '[]') as "dependsOn"
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision

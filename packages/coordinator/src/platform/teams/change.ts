@@ -5,6 +5,7 @@ import { insertAudit, type Actor } from '../store/audit.ts';
 import { selectChannels } from '../store/channels.ts';
 import type { Database } from '../store/database.ts';
 import { deleteTeam, lockTeam, selectMemberNames, upsertTeam } from './teams-table.ts';
+import { lockClaims, followTeams } from './review.ts';
 
 export function saveTeam(database: Database, id: string, input: TeamInput, actor: Actor) {
   const { selector, channels = [] } = input;
@@ -14,6 +15,7 @@ export function saveTeam(database: Database, id: string, input: TeamInput, actor
     throw invalidInput('/selector', 'the team would have every monitor', hint);
   }
   return database.transaction(async (tx): Promise<Team> => {
+    await lockClaims(tx);
     const before = await lockTeam(tx, id);
     const known = [...(await selectChannels(tx)).map((one) => one.id), ...(before?.channels ?? [])];
     const unknown = channels.find((channel) => !known.includes(channel));
@@ -23,6 +25,7 @@ export function saveTeam(database: Database, id: string, input: TeamInput, actor
     }
     const after = { id, name: input.name ?? before?.name ?? id, selector, channels };
     await upsertTeam(tx, after);
+    await followTeams(tx);
     await insertAudit(tx, {
       actor,
       action: 'team.written',
@@ -35,6 +38,7 @@ export function saveTeam(database: Database, id: string, input: TeamInput, actor
 
 export function removeTeam(database: Database, id: string, actor: Actor): Promise<void> {
   return database.transaction(async (tx) => {
+    await lockClaims(tx);
     const before = found(await lockTeam(tx, id), `team ${id}`);
     const members = await selectMemberNames(tx, id);
     if (members.length > 0) {
@@ -43,6 +47,7 @@ export function removeTeam(database: Database, id: string, actor: Actor): Promis
       });
     }
     await deleteTeam(tx, id);
+    await followTeams(tx);
     await insertAudit(tx, { actor, action: 'team.deleted', subject: id, detail: { before } });
   });
 }

@@ -1,10 +1,9 @@
-/** Teams limit a person to the monitors that a selector matches. */
+/** Teams own monitors and what selects them, and limit a person to those. `rules.ts` says who owns what. */
+export { decideClaim, isOwn, listOwn, showTeams, takenId } from './claims.ts';
+export { selectClaimed, updateClaim, type ClaimedKind } from './claims-table.ts';
+export { selectEverSelectable, selectMemberships, type Memberships } from './members-table.ts';
+export { placeMonitors, storePlaces } from './membership.ts';
 export { Reach, holds, reachOf } from './reach.ts';
+export { confineRoutes } from './routes.ts';
 export { lockTeam, selectTeams } from './teams-table.ts';
-export {
-  owningBySelector,
-  requireOwnChannel,
-  requireOwnChannels,
-  requireWritable,
-  takenId,
-} from './writable.ts';
+export { requireOwnChannel, requireOwnChannels, requireWritable } from './writable.ts';

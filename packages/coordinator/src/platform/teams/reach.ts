@@ -5,32 +5,34 @@ import {
   covers,
   isSelected,
   type Scope,
-  type Selectable,
-  type Selector,
   type Team,
+  type Claim,
+  type ConfinedSelector,
+  type Selector,
 } from '@trustmonitor/protocol';
 import type { StoredToken } from '../accounts/permissions-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectEverSelectable } from './members-table.ts';
-import { selectSelectable } from '../store/selectable-table.ts';
+import { selectSelectable, type TeamMonitor } from '../store/selectable-table.ts';
+import { contains, indexMonitors, type Monitors } from './rules.ts';
 
-/** Without a limit, no method reads the database. */
+/** Without a limit, no test reads the database. */
 export class Reach {
   static readonly ALL = new Reach(null);
 
   /** Null for a caller who is not limited. */
   readonly teams: readonly Team[] | null;
 
-  readonly #planned: readonly Selectable[];
+  readonly #planned: readonly TeamMonitor[];
 
-  constructor(teams: readonly Team[] | null, planned: readonly Selectable[] = []) {
+  constructor(teams: readonly Team[] | null, planned: readonly TeamMonitor[] = []) {
     this.teams = teams;
     this.#planned = planned;
   }
 
-  /** Lets selectors name the monitors that a file is about to create. */
-  withPlanned(monitors: readonly Selectable[]): Reach {
-    return this.isLimited ? new Reach(this.teams, monitors) : this;
+  /** Lets selectors name the monitors that a file is about to write. */
+  withPlanned(monitors: readonly TeamMonitor[]): Reach {
+    return new Reach(this.teams, monitors);
   }
 
   /** Whether it has all the teams of the other. */
@@ -45,8 +47,13 @@ export class Reach {
     return this.teams !== null;
   }
 
-  has(monitor: Selectable): boolean {
-    return this.teams?.some(({ selector }) => isSelected(monitor, selector)) ?? true;
+  /** Whether it has a stored monitor, or what carries this claim. */
+  has(owned: Claim | null): boolean {
+    const { teams } = this;
+    if (teams === null) return true;
+    if (owned === null || owned.teams.length === 0) return false;
+    const isOwn = (team: string) => teams.some(({ id }) => id === team);
+    return owned.isJoint === true ? owned.teams.every(isOwn) : owned.teams.some(isOwn);
   }
 
   hasChannel(id: string): boolean {
@@ -54,7 +61,7 @@ export class Reach {
   }
 
   /** Including deleted ones; null without a limit. */
-  async monitors(db: Queryable): Promise<Selectable[] | null> {
+  async monitors(db: Queryable): Promise<TeamMonitor[] | null> {
     if (!this.isLimited) return null;
     return (await selectEverSelectable(db, null)).filter((monitor) => this.has(monitor));
   }
@@ -69,7 +76,7 @@ export class Reach {
   }
 
   /** Whether it has every monitor that the selector matches now. */
-  async hasSelected(db: Queryable, selector: Selector): Promise<boolean> {
+  async hasSelected(db: Queryable, selector: ConfinedSelector): Promise<boolean> {
     if (!this.isLimited) return true;
     const all = await selectSelectable(db);
     return all.every((monitor) => this.has(monitor) || !isSelected(monitor, selector));
@@ -82,22 +89,17 @@ export class Reach {
     return new Set(named.filter((monitor) => this.has(monitor)).map(({ id }) => id));
   }
 
-  /**
-   * Returns a test of whether a selector stays within it: either it repeats a team's selector, and so
-   * can never match more, or it names only monitors of the teams.
-   */
+  /** The monitors of all teams, including deleted and planned ones. */
+  async readMonitors(db: Queryable): Promise<Monitors> {
+    return indexMonitors([...(await selectEverSelectable(db, null)), ...this.#planned]);
+  }
+
+  /** Returns a test of whether a selector repeats a team's, or names only monitors of the teams. */
   async containing(db: Queryable): Promise<(selector: Selector) => boolean> {
     const { teams } = this;
     if (teams === null) return () => true;
-    const stored = await selectEverSelectable(db, null);
-    const taken = new Set(stored.map(({ id }) => id));
-    const all = [...stored, ...this.#planned.filter(({ id }) => !taken.has(id))];
-    const own = new Set(all.filter((monitor) => this.has(monitor)).map(({ id }) => id));
-    const others = all.filter(({ id }) => !own.has(id));
-    return (selector) =>
-      teams.some((team) => narrows(selector, team.selector)) ||
-      (selector.monitors?.every((id) => own.has(id)) === true &&
-        !others.some((monitor) => isSelected(monitor, selector)));
+    const monitors = await this.readMonitors(db);
+    return (selector) => contains(teams, selector, monitors);
   }
 
   /** Throws `auth.forbidden` for a selector that could match other monitors. */
@@ -121,19 +123,8 @@ export function reachOf(token: StoredToken, scope: Scope): Reach | null {
 }
 
 /** Whether the token has the scope for this monitor. */
-export const holds = (token: StoredToken | null, scope: Scope, monitor: Selectable): boolean =>
+export const holds = (token: StoredToken | null, scope: Scope, monitor: Claim): boolean =>
   token !== null && reachOf(token, scope)?.has(monitor) === true;
-
-/** Whether `inner` has every condition of `outer`, with the same patterns or fewer. */
-function narrows(inner: Selector, outer: Selector): boolean {
-  const isSubset = (some: readonly string[] | undefined, all: readonly string[] | undefined) =>
-    all === undefined || some?.every((pattern) => all.includes(pattern)) === true;
-  return (
-    isSubset(inner.monitors, outer.monitors) &&
-    isSubset(inner.groups, outer.groups) &&
-    Object.entries(outer.labels ?? {}).every(([name, pattern]) => inner.labels?.[name] === pattern)
-  );
-}
 
 function wordsOf({ monitors, groups, labels = {} }: Selector): string {
   return [

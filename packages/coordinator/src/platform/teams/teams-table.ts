@@ -1,5 +1,5 @@
 /** Teams, and who has a role in them. */
-import type { Team } from '@trustmonitor/protocol';
+import type { Team, Selector } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
 export async function selectTeams(db: Queryable): Promise<Team[]> {
@@ -34,4 +34,26 @@ export async function selectMemberNames(db: Queryable, team: string): Promise<st
     [team],
   );
   return rows.map(({ name }) => name);
+}
+
+/** A team whose selector differs from the one by which its monitors were decided. Null: no such team. */
+export interface UnsettledTeam {
+  readonly id: string;
+  readonly before: Selector | null;
+  readonly after: Selector | null;
+}
+
+export const UNSETTLED = `select id, s.selector as before, t.selector as after
+  from team t full join settled_team s using (id) where t.selector is distinct from s.selector`;
+
+export async function selectUnsettled(db: Queryable): Promise<UnsettledTeam[]> {
+  return (await db.query<UnsettledTeam>(UNSETTLED)).rows;
+}
+
+export async function settleTeams(tx: Queryable): Promise<void> {
+  await tx.query(
+    `with gone as (delete from settled_team where id not in (select id from team))
+     insert into settled_team select id, selector from team
+     on conflict (id) do update set selector = excluded.selector`,
+  );
 }

@@ -4,12 +4,13 @@ import {
   TrustMonitorError,
   parseRecipient,
   type Monitor,
-  type Selector,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { selectMonitor } from '../store/monitors.ts';
 import { selectEverSelectable } from './members-table.ts';
 import type { Reach } from './reach.ts';
+import { takenId } from './claims.ts';
+import { placeMonitors } from './membership.ts';
 
 /** Throws `auth.forbidden`. References that the monitor has already may stay. */
 export async function requireWritable(db: Queryable, reach: Reach, monitor: Monitor) {
@@ -18,7 +19,8 @@ export async function requireWritable(db: Queryable, reach: Reach, monitor: Moni
   // A deleted monitor counts too: its history would come back with its id.
   const [earlier] = await selectEverSelectable(db, [id]);
   if (earlier !== undefined && !reach.has(earlier)) throw takenId(id);
-  if (!reach.has(monitor)) throw reach.refusal('the monitor would be outside your teams', '');
+  const [placed = null] = await placeMonitors(db, reach, [monitor]);
+  if (!reach.has(placed)) throw reach.refusal('the monitor would be outside your teams', '');
   const before = (await selectMonitor(db, id))?.definition;
   requireOwnChannels(reach, monitor.alerts, before?.alerts);
   await requireOwnDependencies(db, reach, monitor, before);
@@ -34,18 +36,6 @@ export async function requireWritable(db: Queryable, reach: Reach, monitor: Moni
     },
   );
 }
-
-/** Returns a test of whether a stored SLO or maintenance window is the teams'. */
-export async function owningBySelector(db: Queryable, reach: Reach) {
-  const contains = await reach.containing(db);
-  return ({ definition }: { definition: { selector: Selector } }) => contains(definition.selector);
-}
-
-export const takenId = (id: string): TrustMonitorError =>
-  new TrustMonitorError('auth.forbidden', `the id ${id} is not available to your teams`, {
-    where: '/id',
-    hint: 'Choose another id.',
-  });
 
 type Alerts = readonly { readonly notify: string }[] | null;
 

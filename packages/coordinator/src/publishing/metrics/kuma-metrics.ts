@@ -1,7 +1,7 @@
 /** Assembles `/kuma/metrics`. Verdicts come from the database, so any coordinator reports all monitors. */
 import { runningWindows, shownMaintenance } from '../../history/maintenance/running.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectDependents, selectMonitors } from '../../platform/store/monitors.ts';
+import { selectDependents, selectMonitors, withTeams } from '../../platform/store/monitors.ts';
 import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { expose, gauge } from './exposition.ts';
 import { kumaFamilies } from './kuma-families.ts';
@@ -24,10 +24,10 @@ export function kumaMetrics(
     const ids = await allIds();
     const running = await runningWindows(database, clock());
     const monitors = (await selectMonitors(database, ids.slice(0, limit)))
-      .filter(({ definition }) => definition.enabled && reach.has(definition))
+      .filter((stored) => stored.definition.enabled && reach.has(stored))
       .map((stored) => ({
         stored,
-        isInMaintenance: shownMaintenance(running, stored.definition, clock()) !== null,
+        isInMaintenance: shownMaintenance(running, withTeams(stored), clock()) !== null,
         seen: metrics.probesOf(stored).map(({ seen }) => seen),
       }));
     const omitted = gauge(

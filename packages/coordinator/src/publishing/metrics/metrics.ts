@@ -18,8 +18,7 @@ import { exposeProcess } from './process-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-families.ts';
 import { storedFamilies } from './stored-families.ts';
 import type { GaugesDeps } from './cached-gauges.ts';
-import { selectSlos } from '../../alerting/slo/slos-table.ts';
-import { Reach } from '../../platform/teams/index.ts';
+import { Reach, listOwn } from '../../platform/teams/index.ts';
 
 export interface MetricsDeps extends FleetDeps, GaugesDeps {
   readonly stats: CycleStats;
@@ -67,15 +66,13 @@ export class Metrics {
   async #exposeWithin(reach: Reach): Promise<string> {
     const { database, anomalies } = this.#deps;
     await within(DATABASE_LIMIT_MS, this.#slos.refresh(), () => undefined);
-    const isOwn = ({ definition }: ScheduledMonitor) => reach.has(definition);
+    const own = new Set(await reach.ids(database));
+    const isOwn = ({ definition }: ScheduledMonitor) => own.has(definition.id);
     const scheduled = this.#monitors();
     const shown = scheduled.shown.filter(isOwn);
-    const contains = await reach.containing(database);
     const slos = new Set([
-      ...((await reach.ids(database)) ?? []).map((id) => `monitor:${id}`),
-      ...(await selectSlos(database)).flatMap(({ definition: { id, selector } }) =>
-        contains(selector) ? [id] : [],
-      ),
+      ...[...own].map((id) => `monitor:${id}`),
+      ...((await listOwn(database, reach, 'slo')) ?? []),
     ]);
     const ofSlos = [...sloFamilies(this.#slos.known)].map((family) => ({
       ...family,

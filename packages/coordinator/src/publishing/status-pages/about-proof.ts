@@ -1,9 +1,9 @@
 /** The names and the logo that a proof page shows beside the evidence. Nothing of it is signed. */
 import { isInGroup, type StatusPage } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectMonitor } from '../../platform/store/monitors.ts';
+import { selectMonitor, withTeams } from '../../platform/store/monitors.ts';
 import { isPrivate } from './definitions/passwords.ts';
-import { selectStatusPages } from './tables/status-pages-table.ts';
+import { selectPageRules, selectStatusPage } from './tables/status-pages-table.ts';
 import type { PageView } from './view/view.ts';
 
 interface About {
@@ -12,8 +12,6 @@ interface About {
   readonly names: Readonly<Record<string, string>>;
 }
 
-const MAX_PAGES = 50;
-
 export const aboutOnPage = ({ page, incidents }: PageView): About => ({
   ...brandOf(page),
   names: Object.fromEntries(incidents.map(({ component: { id, name } }) => [id, name])),
@@ -21,15 +19,17 @@ export const aboutOnPage = ({ page, incidents }: PageView): About => ({
 
 /** For a shared link: the brand of the first public page that shows the monitor. Other pages may be a customer's. */
 export async function aboutMonitor(db: Queryable, id: string): Promise<About> {
-  const monitor = (await selectMonitor(db, id))?.definition;
-  if (monitor === undefined) return { names: {} };
-  const page = (await selectStatusPages(db, '', MAX_PAGES)).find(
+  const stored = await selectMonitor(db, id);
+  if (stored === null) return { names: {} };
+  const monitor = withTeams(stored);
+  const showing = (await selectPageRules(db)).find(
     (one) =>
       !isPrivate(one) &&
       one.draft !== true &&
       one.listed !== false &&
       one.groups.some((group) => isInGroup(monitor, group)),
   );
+  const page = showing && (await selectStatusPage(db, showing.id))?.page;
   return { ...(page && brandOf(page)), names: { [id]: page?.names?.[id] ?? monitor.name } };
 }
 

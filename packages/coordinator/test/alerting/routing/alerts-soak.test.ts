@@ -33,6 +33,7 @@ import {
   type Team,
 } from '../../support/soak-model.ts';
 import { monitorOf } from '../../support/scheduled.ts';
+import { Reach } from '../../../src/platform/teams/index.ts';
 
 const HOURS = Number(process.env['TM_SOAK_HOURS'] ?? 2);
 const SEED = Number(process.env['TM_TEST_SEED'] ?? 20_260_110);
@@ -165,7 +166,13 @@ class World {
     const silenced = 'monitors' in match ? model : this.#teams[model.team]!;
     silenced.silentUntilMs = Math.max(silenced.silentUntilMs, endMs);
     const times = { startsAt: new Date(this.atMs), endsAt: new Date(endMs) };
-    await insertSilence(database, { match, ...times, reason: 'a test', createdBy: 'a test' });
+    await insertSilence(database, {
+      match,
+      claim: null,
+      ...times,
+      reason: 'a test',
+      createdBy: 'a test',
+    });
   }
 
   async #route(): Promise<void> {
@@ -242,7 +249,7 @@ class World {
       await closings.expect([this.#id(i)]);
       if (definition !== null) {
         const prepared = { definition, secrets: {} };
-        await writeMonitor(tx, prepared, box, writer);
+        await writeMonitor(tx, prepared, box, { ...writer, reach: Reach.ALL });
       } else {
         await removeMonitors(tx, [(await selectMonitor(tx, this.#id(i)))!], writer);
       }

@@ -17,6 +17,7 @@ import { testStore } from '../../support/database.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { until } from '../../support/until.ts';
 import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
+import { Reach } from '../../../src/platform/teams/index.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();
@@ -106,7 +107,7 @@ test('a new silence holds an outage back', async () => {
   await insertMonitor(database, 'quiet', QUICK);
   const until1h = new Date(Date.now() + 3_600_000).toISOString();
   const silence = { match: { monitors: ['quiet'] }, until: until1h, reason: 'known' };
-  await createSilence(parts, silence, SYSTEM);
+  await createSilence(parts, silence, SYSTEM, Reach.ALL);
   // Once a later change is followed, the silence has been read too.
   await setChannel('/newer');
   await watch('first');

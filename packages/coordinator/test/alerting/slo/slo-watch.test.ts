@@ -211,6 +211,7 @@ test('downtime in maintenance is excluded, unless the window counts it', async (
   await insertMaintenance(database, { monitors: ['quiet'], ...span, uptime: 'excluded' });
   await insertMaintenance(database, { monitors: ['shop'], ...span, uptime: 'counted' });
   await insertSilence(database, {
+    claim: null,
     match: { groups: ['w*'] },
     startsAt: new Date(now),
     endsAt: new Date(now + HOUR),

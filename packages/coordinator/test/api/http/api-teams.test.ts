@@ -352,10 +352,16 @@ test("the likely cause in a team's messages does not name another's monitor", as
   const others = [
     { monitor: other, addresses: ['192.0.2.1'], failedAtMs: 0, reason: 'okapi refused' },
   ];
-  const team = { id: 'pay', name: 'Pay', selector: PAY, channels: [] };
   const shop = await api.monitor('shop');
-  const told = (teams: (typeof team)[]) =>
-    neighboursOf(shop, ['192.0.2.1'], { others, windows: [], teams });
-  expect(told([])).toMatchObject([{ name: 'okapi' }]);
-  expect(told([team])).toMatchObject([{ name: 'a monitor of another team', reason: 'it is down' }]);
+  const told = (teams: Record<string, string[]>) =>
+    neighboursOf(shop, ['192.0.2.1'], {
+      others,
+      windows: [],
+      memberships: new Map(Object.entries(teams)),
+    });
+  expect(told({})).toMatchObject([{ name: 'okapi' }]);
+  expect(told({ shop: ['pay'] })).toMatchObject([
+    { name: 'a monitor of another team', reason: 'it is down' },
+  ]);
+  expect(told({ shop: ['pay'], zebra: ['zebra-team'] })).toEqual([]);
 });

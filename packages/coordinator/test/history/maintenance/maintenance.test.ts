@@ -256,7 +256,9 @@ describe('in the log', () => {
       },
       day(0),
     );
-    await change(day(0), (tx, all) => writeWindow(tx, window, null, null, all));
+    await change(day(0), (tx, all) =>
+      writeWindow(tx, { definition: window, owner: null, claim: null }, null, all),
+    );
     await Promise.all([planAt(day(1)), planAt(day(1))]);
     await planAt(day(2));
     // The clock is put forward on 29 March: the hour is 00:30 UTC, then 23:30 UTC of the day before.
@@ -288,7 +290,12 @@ describe('in the log', () => {
     change(nowMs, async (tx, all) => {
       await lockById(tx, 'window', input.id);
       const stored = await selectWindow(tx, input.id);
-      await writeWindow(tx, prepareWindow(input, nowMs), stored, null, all);
+      await writeWindow(
+        tx,
+        { definition: prepareWindow(input, nowMs), owner: null, claim: null },
+        stored,
+        all,
+      );
     });
   const endAt = (nowMs: number, id: string) =>
     change(nowMs, async (tx, all) => endWindow(tx, (await selectWindow(tx, id))!, all));

@@ -14,6 +14,7 @@ import { incidentFacts } from '../../messages/facts.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import type { FiringNotice } from '../notices/notices.ts';
 import type { SpareOutage } from './fallback-rounds.ts';
+import type { Memberships } from '../../../platform/teams/index.ts';
 
 /** One message to one channel. */
 export interface SpareMessage {
@@ -35,7 +36,12 @@ export class FallbackRouter {
   readonly #notices = new Map<string, { notice: FiringNotice; facts: AlertFacts }>();
 
   /** `outages`: all that last now. Returns the messages that are due, in order. */
-  step(outages: readonly SpareOutage[], config: RoutingConfig, atMs: number): SpareMessage[] {
+  step(
+    outages: readonly SpareOutage[],
+    config: RoutingConfig,
+    atMs: number,
+    memberships: Memberships,
+  ): SpareMessage[] {
     const lasting = new Set(outages.map(({ monitor }) => monitor.id));
     const news: AlertChange[] = [];
     for (const [monitor, facts] of this.#down) {
@@ -44,19 +50,25 @@ export class FallbackRouter {
       news.push({ id: ++this.#lastNews, step: 'resolved', facts });
     }
     for (const outage of outages.filter(({ monitor }) => !this.#down.has(monitor.id))) {
-      news.push({ id: ++this.#lastNews, step: 'opened', facts: this.#begin(outage, atMs) });
+      news.push({
+        id: ++this.#lastNews,
+        step: 'opened',
+        facts: this.#begin(outage, atMs, memberships),
+      });
     }
     const { state, sends } = route(this.#state, { atMs, news }, config);
     this.#state = state;
     return sends.flatMap((send) => this.#split(send, config));
   }
 
-  #begin({ monitor, reason }: SpareOutage, atMs: number): AlertFacts {
-    const facts = incidentFacts(monitor, {
+  #begin({ monitor, reason }: SpareOutage, atMs: number, memberships: Memberships): AlertFacts {
+    const incident = incidentFacts(monitor, {
       id: newRoundId(atMs),
       verdict: 'down',
       regionsDown: [],
     });
+    const teams = memberships.get(monitor.id) ?? [];
+    const facts = { ...incident, monitor: incident.monitor && { ...incident.monitor, teams } };
     this.#down.set(monitor.id, facts);
     const notice: FiringNotice = {
       topic: 'outage.unrecorded',

@@ -27,6 +27,7 @@ import { FallbackSender } from './fallback-sender.ts';
 import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../messages/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
+import { selectMemberships, type Memberships } from '../../../platform/teams/index.ts';
 
 const ROUNDS_EVERY_MS = 500;
 /** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */
@@ -60,6 +61,7 @@ export class UnrecordedOutages {
   #awaySince: number | null = null;
   #spare: { readonly rounds: FallbackRounds; readonly router: FallbackRouter } | null = null;
   #groupedAt = -Infinity;
+  #memberships: Memberships = new Map();
   #isReading = false;
   #read: ReadMark | null = null;
 
@@ -110,7 +112,8 @@ export class UnrecordedOutages {
     const { outages } = rounds;
     const alerts = outages.map(({ monitor }) => monitor.alerts);
     const config = this.#routing.configAt(clock(), { alerts, failing: this.#sender.failing });
-    for (const due of router.step(outages, config, clock())) this.#send(due, why);
+    for (const due of router.step(outages, config, clock(), this.#memberships))
+      this.#send(due, why);
   }
 
   /** Never rejects, and starts no read while another hangs. */
@@ -122,6 +125,7 @@ export class UnrecordedOutages {
       if (await this.#isCurrent()) return;
       const mark = await markRead(database, clock());
       this.channels = await readNoticeChannels(database, mark.atMs);
+      this.#memberships = await selectMemberships(database);
       this.#routing = await readRouting(database, mark.atMs);
       this.#sender.channels = this.#routing.channels;
       this.#read = mark;

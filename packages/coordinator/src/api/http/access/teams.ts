@@ -5,10 +5,10 @@
  * - `filtered`: its handler applies `reachIn(request)`. If it does not ask, the answer is withheld.
  * - a guard, such as `ofMonitor`: it runs before the handler, and throws for what is out of reach.
  */
-import { TrustMonitorError, type Scope, type Selector } from '@trustmonitor/protocol';
+import { TrustMonitorError, type Scope } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { Reach } from '../../../platform/teams/index.ts';
+import { Reach, isOwn, type ClaimedKind } from '../../../platform/teams/index.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 
 /** Runs only for a limited caller. The path is valid by then; the query and the body may not be. */
@@ -81,13 +81,9 @@ export function ofOwner(
 }
 
 /** For a path whose `:id` names something that selects monitors, such as a silence. */
-export function ofSelector(
-  what: string,
-  selectorOf: (db: Queryable, id: string) => Promise<Selector | undefined>,
-): TeamGuard {
+export function ofClaimed(what: string, kind: ClaimedKind): TeamGuard {
   return async (request, reach, db) => {
-    const selector = await selectorOf(db, idIn(request));
-    if (selector !== undefined && (await reach.containing(db))(selector)) return;
+    if (await isOwn(db, reach, kind, idIn(request))) return;
     throw outOfReach(what, idIn(request));
   };
 }

@@ -10,16 +10,13 @@ import {
 import Type from 'typebox';
 import { silenceWarnings } from '../../../alerting/routing/silence-warnings.ts';
 import { selectSelectable } from '../../../platform/store/selectable-table.ts';
-import {
-  selectSilence,
-  selectSilencePage,
-  type StoredSilence,
-} from '../../../alerting/routing/silences-table.ts';
+import { selectSilencePage, type StoredSilence } from '../../../alerting/routing/silences-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { keeping, paginate, BY_UUID } from '../../http/page.ts';
 import { createSilence, stopSilence, requireSilence } from '../../../alerting/routing/silences.ts';
-import { ofSelector, reachIn } from '../../http/access/teams.ts';
+import { ofClaimed, reachIn } from '../../http/access/teams.ts';
+import { showTeams } from '../../../platform/teams/index.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -29,7 +26,7 @@ const ListQuery = Strict({
   ),
 });
 
-const ofSilence = ofSelector('silence', async (db, id) => (await selectSilence(db, id))?.match);
+const ofSilence = ofClaimed('silence', 'silence');
 
 export function silenceRoutes(app: Router, { database, clock }: ApiContext): void {
   const api = endpoints(app, 'silences');
@@ -41,11 +38,11 @@ export function silenceRoutes(app: Router, { database, clock }: ApiContext): voi
     response: { 200: PageOf(SilenceResource) },
     handler: async (request) => {
       const { state = null } = request.query;
-      const contains = await reachIn(request).containing(database);
+      const reach = reachIn(request);
       const select = keeping(
         (before, limit) => selectSilencePage(database, { state, before }, limit),
         ({ id }) => id,
-        (rows) => rows.filter(({ match }) => contains(match)),
+        (rows) => rows.filter(({ claim }) => reach.has(claim)),
       );
       const page = await paginate(request.query, BY_UUID, select);
       return { ...page, data: page.data.map((row) => showSilence(row, clock())) };
@@ -69,8 +66,7 @@ export function silenceRoutes(app: Router, { database, clock }: ApiContext): voi
     response: { 201: SilenceResource },
     handler: async (request, reply) => {
       const [{ body, actor }, reach] = [request, reachIn(request)];
-      await reach.requireContains(database, body.match, '/match');
-      const written = await createSilence({ database, clock }, body, actor);
+      const written = await createSilence({ database, clock }, body, actor, reach);
       reply.status(201).header('location', `/v1/silences/${written.id}`);
       const monitors = (await selectSelectable(database)).filter((one) => reach.has(one));
       const warnings = silenceWarnings(body.match, body.all ?? false, monitors);
@@ -93,6 +89,7 @@ function showSilence(silence: StoredSilence, nowMs: number): SilenceResource {
   return {
     id,
     match,
+    ...showTeams(silence.claim),
     reason,
     createdBy,
     endedBy,

@@ -24,6 +24,7 @@ import { MonitorSelection, filterOf } from '../../http/monitor-selection.ts';
 import { Instant, instantOf } from '../../http/page.ts';
 import { grouped } from '../../../history/rollups/summary.ts';
 import { reachIn } from '../../http/access/teams.ts';
+import { showTeams } from '../../../platform/teams/index.ts';
 
 /** The approximate lag of rollups. */
 const ROLLING_MS = 2 * MINUTE_MS;
@@ -139,6 +140,7 @@ function show(
     name,
     group,
     labels: { ...labels },
+    ...showTeams(row),
     state,
     measuredMs,
     expectedMs,

@@ -2,7 +2,7 @@
 import type { MaintenanceInput, MaintenanceWindow } from '@trustmonitor/protocol';
 import { changeSigned, type SignedChangeDeps } from '../../../alerting/incidents/signed-change.ts';
 import { found, invalidInput } from '../../../platform/runtime/input-errors.ts';
-import { lockById } from '../../../platform/store/advisory-locks.ts';
+import { lockById, shareLock } from '../../../platform/store/advisory-locks.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectWindow, type StoredWindow } from '../../../history/maintenance/maintenance-table.ts';
@@ -13,6 +13,7 @@ import {
   prepareWindow,
   removeWindow,
   writeWindow,
+  claimWindow,
   type Change,
 } from '../../../history/maintenance/windows.ts';
 import type { Reach } from '../../../platform/teams/index.ts';
@@ -30,11 +31,12 @@ export function scheduleMaintenance(
 ): Promise<void> {
   const window = prepareUpcoming(input, deps.clock());
   return changeSigned(deps, actor, async (tx, change) => {
-    await reach.requireContains(tx, window.selector, '/selector');
+    await shareLock(tx, 'telling');
     await lockById(tx, 'window', window.id);
     const stored = await selectWindow(tx, window.id);
     if (stored !== null) throw exists(window.id, '/id', reach.isLimited ? null : stored.owner);
-    await writeWindow(tx, window, null, null, change);
+    const claim = await claimWindow(tx, reach, window);
+    await writeWindow(tx, { definition: window, owner: null, claim }, null, change);
   });
 }
 
@@ -46,8 +48,8 @@ export function changeMaintenance(
 ): Promise<void> {
   const window = prepareUpcoming(input, deps.clock());
   return changeLocked(deps, window.id, actor, async (tx, stored, change) => {
-    await reach.requireContains(tx, window.selector, '/selector');
-    await writeWindow(tx, window, stored, stored.owner, change);
+    const claim = await claimWindow(tx, reach, window);
+    await writeWindow(tx, { definition: window, owner: stored.owner, claim }, stored, change);
   });
 }
 
@@ -66,6 +68,7 @@ function changeLocked(
   work: (tx: Queryable, stored: StoredWindow, change: Change) => Promise<void>,
 ): Promise<void> {
   return changeSigned(deps, actor, async (tx, change) => {
+    await shareLock(tx, 'telling');
     await lockById(tx, 'window', id);
     await work(tx, await requireWindow(tx, id), change);
   });

@@ -23,14 +23,11 @@ import { endpoints, type Endpoints } from '../../http/endpoints.ts';
 import { keeping, paginate, BY_SLUG } from '../../http/page.ts';
 import { acceptEitherForm } from '../../http/written.ts';
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';
-import { ofSelector, reachIn } from '../../http/access/teams.ts';
+import { ofClaimed, reachIn } from '../../http/access/teams.ts';
 
 const Path = Strict({ id: Slug });
 
-const ofWindow = ofSelector(
-  'window',
-  async (db, id) => (await selectWindow(db, id))?.definition.selector,
-);
+const ofWindow = ofClaimed('window', 'maintenance');
 
 export function maintenanceRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'maintenance');
@@ -52,11 +49,11 @@ function readRoutes(api: Endpoints, context: ApiContext): void {
     querystring: PageQuery,
     response: { 200: PageOf(MaintenanceResource) },
     handler: async (request) => {
-      const contains = await reachIn(request).containing(database);
+      const reach = reachIn(request);
       const select = keeping(
         (after, limit) => selectWindowPage(database, after ?? '', limit),
         ({ definition }) => definition.id,
-        (rows) => rows.filter(({ definition }) => contains(definition.selector)),
+        (rows) => rows.filter(({ claim }) => reach.has(claim)),
       );
       const page = await paginate(request.query, BY_SLUG, async (after, limit) => {
         const rows = await select(after, limit);

@@ -57,8 +57,8 @@ async function silence(body: BulkInput, caller: Caller, context: ApiContext): Pr
   const ids = await selectedIds(context.database, body, reachIn(caller));
   const changes = ids.map((id) => ({ id, change: 'silence' as const }));
   if (body.dryRun === true) return resultOf(body, changes, null);
-  await reachFor(caller, 'incidents:write').requireContains(context.database, match, '/match');
-  const made = await createSilence(context, { match, until, reason }, caller.actor);
+  const reach = reachFor(caller, 'incidents:write');
+  const made = await createSilence(context, { match, until, reason }, caller.actor, reach);
   return resultOf(body, changes, made.id);
 }
 

@@ -129,7 +129,7 @@ const editorOf = (request: Pick<FastifyRequest, 'actor' | 'token'>): Editor => (
 
 const ofOwnOrNewMonitor: TeamGuard = async (request, reach, db) => {
   const stored = await selectMonitor(db, idIn(request));
-  if (stored !== null && !reach.has(stored.definition)) throw takenId(idIn(request));
+  if (stored !== null && !reach.has(stored)) throw takenId(idIn(request));
 };
 
 function writeRoutes(api: Endpoints, context: ApiContext): void {

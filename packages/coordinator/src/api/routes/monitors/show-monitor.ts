@@ -15,11 +15,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { showUnconfirmed } from '../../../alerting/messages/second-opinion.ts';
 import { runningWindows, shownMaintenance } from '../../../history/maintenance/running.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import type { StoredMonitor } from '../../../platform/store/monitors.ts';
+import { withTeams, type StoredMonitor } from '../../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../../platform/store/revisions.ts';
 import { listMembers } from '../../../core/rounds/scheduler.ts';
 import type { ApiContext } from '../../http/context.ts';
-import { holds } from '../../../platform/teams/index.ts';
+import { holds, showTeams } from '../../../platform/teams/index.ts';
 
 /** A revision never changes, and finding its shortest form takes a fraction of a millisecond. */
 const MAX_SPECS = 20_000;
@@ -72,7 +72,7 @@ export function showMonitor(
       ? { unable: whyUnable(definition.check, isOld, lacks()) }
       : {};
   const overruled = stored.state?.overruled;
-  const showsPing = !isProbed(definition.check) && holds(token, 'monitors:write', definition);
+  const showsPing = !isProbed(definition.check) && holds(token, 'monitors:write', stored);
   return {
     ...definition,
     spec: specOf(stored, database),
@@ -87,11 +87,12 @@ export function showMonitor(
     pingUrl: showsPing ? pings.urlOf(definition.id) : null,
     openIncident: stored.openIncident,
     flapping: stored.flappingSince === null ? null : { since: stored.flappingSince.toISOString() },
-    inMaintenance: shownMaintenance(running, definition, clock()),
+    inMaintenance: shownMaintenance(running, withTeams(stored), clock()),
     lastRoundAt: stored.lastRoundAt?.toISOString() ?? null,
     createdAt: stored.createdAt.toISOString(),
     updatedAt: stored.updatedAt.toISOString(),
     owner: stored.owner,
+    ...showTeams(stored),
   };
 }
 

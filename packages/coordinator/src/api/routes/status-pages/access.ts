@@ -21,7 +21,7 @@ import { type ApiContext, type Router } from '../../http/context.ts';
 import { bearerOf } from '../../http/access/auth.ts';
 import { findToken } from '../../../manage/sign-in/find-token.ts';
 import { reachOf } from '../../../platform/teams/index.ts';
-import { owningPages } from '../../../publishing/status-pages/definitions/teams.ts';
+import { hasPage } from '../../../publishing/status-pages/definitions/teams.ts';
 
 /** Redirect only to the page's own documents. */
 const nextOf = (path: string): string =>
@@ -70,7 +70,7 @@ export async function admit(
 
 async function mayRead(token: StoredToken | null, page: StatusPage, { database }: ApiContext) {
   const reach = token && reachOf(token, 'pages:read');
-  return reach !== null && (await owningPages(database, reach))(page);
+  return reach !== null && hasPage(database, reach, page.id);
 }
 
 function knowsPassword(

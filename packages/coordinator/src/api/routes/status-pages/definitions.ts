@@ -32,6 +32,7 @@ import { requireSameId } from '../../../platform/runtime/input-errors.ts';
 import { savePage, deletePage } from '../../../publishing/status-pages/definitions/change.ts';
 import { pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
 import { ofPage } from './teams.ts';
+import { placeMonitors } from '../../../platform/teams/index.ts';
 
 const Path = Strict({ id: Slug });
 
@@ -117,9 +118,11 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
       'List the status pages that show a monitor, or would once it is saved; changes nothing',
     body: PlacesQuery,
     response: { 200: Strict({ places: Type.Array(PublicPlace) }) },
-    handler: async (request) => ({
-      places: reachIn(request).has(request.body) ? await readPlaces(database, request.body) : [],
-    }),
+    handler: async (request) => {
+      const reach = reachIn(request);
+      const [monitor] = await placeMonitors(database, reach, [request.body]);
+      return { places: monitor && reach.has(monitor) ? await readPlaces(database, monitor) : [] };
+    },
   });
 }
 

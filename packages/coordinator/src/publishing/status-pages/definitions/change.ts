@@ -1,7 +1,7 @@
 /** Saves and deletes one status page. `check` sees the stored one under its lock, and throws to refuse. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { requirePresentable } from './presentable.ts';
-import { lockById } from '../../../platform/store/advisory-locks.ts';
+import { lockById, shareLock } from '../../../platform/store/advisory-locks.ts';
 import { requireStatusPage, type PageDirectory } from './directory.ts';
 import { removePage, writePage } from './write.ts';
 import { selectStatusPage } from '../tables/status-pages-table.ts';
@@ -25,11 +25,12 @@ export async function savePage(
 ): Promise<StatusPage> {
   requirePresentable(input);
   const page = await database.transaction(async (tx) => {
+    await shareLock(tx, 'telling');
     await lockById(tx, 'statusPage', input.id);
     const stored = await selectStatusPage(tx, input.id);
-    await requireOwnPage(tx, reach, input, stored?.page ?? null);
+    const claim = await requireOwnPage(tx, reach, input, stored?.page ?? null);
     check(stored?.page ?? null);
-    return writePage(tx, input, stored, secretBox, actor);
+    return writePage(tx, { written: input, claim }, stored, secretBox, actor);
   });
   await directory.refresh();
   return page;

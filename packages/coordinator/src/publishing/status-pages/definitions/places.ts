@@ -1,15 +1,11 @@
 /** Where a monitor is public, or would be once it is saved. */
-import {
-  isInGroup,
-  type BulkResult,
-  type PublicPlace,
-  type Selectable,
-} from '@trustmonitor/protocol';
+import { isInGroup, type BulkResult, type PublicPlace } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectPageRules } from '../tables/status-pages-table.ts';
 import { kindsOf } from './subscriber-kinds.ts';
+import type { TeamMonitor } from '../../../platform/store/selectable-table.ts';
 
-export async function readPlaces(db: Queryable, monitor: Selectable): Promise<PublicPlace[]> {
+export async function readPlaces(db: Queryable, monitor: TeamMonitor): Promise<PublicPlace[]> {
   return (await selectPageRules(db)).flatMap((page) => {
     const group = page.groups.find((one) => isInGroup(monitor, one));
     if (group === undefined) return [];
@@ -19,15 +15,17 @@ export async function readPlaces(db: Queryable, monitor: Selectable): Promise<Pu
   });
 }
 
-/** The pages that would begin to show monitors after these edits. Drafts show nothing. */
+/** The pages that would begin to show monitors after an edit. Drafts show nothing. */
 export async function newlyPublished(
   db: Queryable,
-  edits: readonly { readonly before: Selectable; readonly after: Selectable }[],
+  before: readonly TeamMonitor[],
+  after: readonly TeamMonitor[],
 ): Promise<NonNullable<BulkResult['published']>> {
   return (await selectPageRules(db)).flatMap(({ id: page, title, draft, groups }) => {
-    const shows = (monitor: Selectable): boolean => groups.some((one) => isInGroup(monitor, one));
-    const added = edits.filter(({ before, after }) => shows(after) && !shows(before));
+    const shows = (monitor: TeamMonitor): boolean => groups.some((one) => isInGroup(monitor, one));
+    const shown = new Set(before.filter(shows).map(({ id }) => id));
+    const added = after.filter((monitor) => shows(monitor) && !shown.has(monitor.id));
     if (draft === true || added.length === 0) return [];
-    return [{ page, title, monitors: added.map(({ after }) => after.id) }];
+    return [{ page, title, monitors: added.map(({ id }) => id) }];
   });
 }

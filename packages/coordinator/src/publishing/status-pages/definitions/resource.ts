@@ -13,7 +13,7 @@ import {
   type OwnedPage,
 } from '../tables/status-pages-table.ts';
 import { protect, removePage, requireOtherHost, viewOf, writePage } from './write.ts';
-import { owningPages, requireOwnPage } from './teams.ts';
+import { claimPage, requireOwnPage } from './teams.ts';
 
 export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
   kind: STATUS_PAGE_KIND,
@@ -52,10 +52,7 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
   },
 
   teams: {
-    async owning(db, reach) {
-      const owns = await owningPages(db, reach);
-      return ({ definition }) => owns(definition);
-    },
+    readClaim: ({ claim }) => claim,
     requireWithin: (db, { item, stored }, reach) =>
       requireOwnPage(db, reach, item, stored?.definition ?? null),
   },
@@ -70,14 +67,15 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
       await lockById(tx, 'statusPage', key);
     }
   },
-  async write(tx, changed, { box }, { actor, requireScope }) {
+  async write(tx, changed, { box, reach }, { actor, requireScope }) {
     await releaseDomains(
       tx,
       changed.map(({ item }) => item.id),
     );
     for (const { item, stored } of changed) {
       if (newDomainOf(item, stored) !== undefined) requireScope('admin');
-      await writePage(tx, item, stored && held(stored), box, actor);
+      const claim = await claimPage(tx, reach, item);
+      await writePage(tx, { written: item, claim }, stored && held(stored), box, actor);
     }
   },
   async remove(tx, pruned, _run, { actor }) {

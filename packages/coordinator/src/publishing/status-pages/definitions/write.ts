@@ -1,5 +1,5 @@
 /** Creates, replaces and deletes a page. */
-import { NO_MONITOR, STATUS_PAGE_KIND, type StatusPage } from '@trustmonitor/protocol';
+import { NO_MONITOR, STATUS_PAGE_KIND, type StatusPage, type Claim } from '@trustmonitor/protocol';
 import { auditedFields, type View } from '../../../platform/resources/index.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { digestOfState } from '../../../platform/runtime/state-digest.ts';
@@ -16,13 +16,14 @@ import {
 import { deleteAllSubscribers, skipUnsent } from '../tables/subscribers-table.ts';
 import { invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { requireEmailChannel } from '../../../platform/store/channels.ts';
+import { updateClaim } from '../../../platform/teams/index.ts';
 
 type Held = Pick<StoredPage, 'page' | 'passwordDigest'>;
 
 /** Returns the page without its password. Throws `input.invalid`. */
 export async function writePage(
   tx: Queryable,
-  written: StatusPage,
+  { written, claim }: { readonly written: StatusPage; readonly claim: Claim },
   stored: Held | null,
   box: SecretBox,
   actor: Actor,
@@ -36,6 +37,7 @@ export async function writePage(
     passwordDigest === stored?.passwordDigest && page.access === stored.page.access;
   if (before === after && isSameAccess) return page;
   await upsertStatusPage(tx, page, passwordDigest);
+  await updateClaim(tx, 'status_page', page.id, claim);
   // Subscribers would otherwise keep getting updates of a page that they can no longer open.
   if (isPrivate(page) && !isSameAccess) await deleteAllSubscribers(tx, page.id);
   // What happened while it was a draft is no news.

@@ -1,8 +1,19 @@
 /** Status pages and the data that they show. */
-import type { OwnerName, StatusPage, UpdatePhase, Uuid7, Verdict } from '@trustmonitor/protocol';
+import {
+  confine,
+  isWithinClaim,
+  type OwnerName,
+  type StatusPage,
+  type UpdatePhase,
+  type Uuid7,
+  type Verdict,
+  type Claim,
+} from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { SHOWN_VERDICT } from '../../../platform/store/monitors.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
+import { SELECTABLE } from '../../../platform/store/selectable-table.ts';
+import { selectClaimed } from '../../../platform/teams/index.ts';
 
 export interface StoredPage {
   readonly page: StatusPage;
@@ -25,6 +36,7 @@ export interface OwnedPage {
   readonly passwordDigest: string | null;
   /** The owner that applied it as code, or null. */
   readonly owner: OwnerName | null;
+  readonly claim: Claim | null;
 }
 
 export async function selectPagesById(
@@ -32,7 +44,7 @@ export async function selectPagesById(
   ids: readonly string[],
 ): Promise<Map<string, OwnedPage>> {
   const { rows } = await db.query<OwnedPage>(
-    `select definition, password_digest as "passwordDigest", owner
+    `select definition, password_digest as "passwordDigest", owner, claim
        from status_page where id = any($1::text[])`,
     [ids],
   );
@@ -82,12 +94,20 @@ export async function selectPageDomains(db: Queryable): Promise<PageDomain[]> {
   return rows;
 }
 
-/** All pages without their logos, by id. */
+/** For matching only: its groups select within its teams. */
+export const confinePage = (page: StatusPage, claim: Claim | null): StatusPage => ({
+  ...page,
+  groups: page.groups.map((group) =>
+    group.select === undefined ? group : { ...group, select: confine(group.select, claim) },
+  ),
+});
+
+/** All pages, confined and without their logos, by id. */
 export async function selectPageRules(db: Queryable): Promise<StatusPage[]> {
-  const { rows } = await db.query<{ page: StatusPage }>(
-    `select definition - 'logo' as page from status_page order by id`,
+  const { rows } = await db.query<{ page: StatusPage; claim: Claim | null }>(
+    `select definition - 'logo' as page, claim from status_page order by id`,
   );
-  return rows.map(({ page }) => page);
+  return rows.map(({ page, claim }) => confinePage(page, claim));
 }
 
 /** One page of the list in order of id, beginning after `after`. */
@@ -146,6 +166,7 @@ export interface PublicMonitor {
   readonly name: string;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
+  readonly teams?: readonly string[];
   /** Null before the first verdict. */
   readonly verdict: Verdict | null;
   readonly createdAt: Date;
@@ -153,11 +174,10 @@ export interface PublicMonitor {
   readonly isRetired?: boolean;
 }
 
-/** Active monitors and those retired since the page was created, by name. */
+/** The monitors of the page's teams that are active, or retired since it was created, by name. */
 export async function selectPublicMonitors(db: Queryable, page: string): Promise<PublicMonitor[]> {
   const { rows } = await db.query<PublicMonitor>(
-    `select m.id, r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
-            r.definition -> 'labels' as labels, ${SHOWN_VERDICT} as verdict,
+    `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict,
             m.created_at as "createdAt",
             m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
        from monitor m
@@ -168,7 +188,8 @@ export async function selectPublicMonitors(db: Queryable, page: string): Promise
       order by r.definition ->> 'name', m.id`,
     [page],
   );
-  return rows;
+  const [owned] = await selectClaimed(db, 'status_page', page);
+  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim));
 }
 
 /** The public part of an incident. */

@@ -1,5 +1,5 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
-import { uuid7Time, type StatusPage } from '@trustmonitor/protocol';
+import { uuid7Time, confine, type StatusPage } from '@trustmonitor/protocol';
 import type { StoredOccurrence } from '../../../history/maintenance/occurrences-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectPublicIncidents, selectPublicMonitors } from '../tables/status-pages-table.ts';
@@ -20,6 +20,6 @@ export async function loadIncidents(db: Queryable, page: StatusPage, since: Date
 
 export function publicWindow(occurrence: StoredOccurrence): PublicWindow {
   const { id, window, definition, startsAtMs: fromMs, endsAtMs: untilMs, monitors } = occurrence;
-  const { selector, reason } = definition;
+  const [selector, { reason }] = [confine(definition.selector, occurrence.claim), definition];
   return { id: window, selector, reason, monitors, fromMs, untilMs, announcedAtMs: uuid7Time(id) };
 }
