@@ -3,7 +3,7 @@
  * routes, reminders, silences, maintenance and dependencies.
  *
  *     none -- a monitor reports the problem ------> open       notified
- *     open -- another monitor reports it ---------> open
+ *     open -- a monitor of its team reports it ---> open
  *     open -- it is reported at a higher stage ---> open       notified again, no longer acknowledged
  *     open -- it is acknowledged -----------------> open       see `acknowledge.ts`
  *     open -- no monitor reports it any more -----> resolved   notified
@@ -26,6 +26,7 @@ import {
   upsertWarning,
   type StoredWarning,
 } from './warnings-table.ts';
+import { selectEverSelectable } from '../../platform/teams/index.ts';
 
 export interface Report {
   readonly kind: { readonly name: string; readonly route?: 'outage' };
@@ -67,10 +68,13 @@ async function raise(
   problem: WarningDetails,
   writing: Writing,
 ): Promise<StoredWarning> {
-  const known = await selectOpenWarning(tx, writing.kind.name, subjectOf(problem, writing.monitor));
+  const { kind, monitor } = writing;
+  const teams = (await selectEverSelectable(tx, [monitor.id]))[0]?.teams ?? [];
+  const subject = subjectOf(problem, monitor);
+  const known = await selectOpenWarning(tx, { kind: kind.name, subject, teams }, monitor.id);
   const words = wordsOf(problem);
   if (known === null)
-    return step(tx, 'opened', { ...newWarning(problem, writing), ...words }, writing);
+    return step(tx, 'opened', { ...newWarning(problem, writing), ...words, teams }, writing);
   if (words.stage > known.stage || writing.alert !== undefined) {
     return step(tx, 'updated', { ...known, ...words, acknowledged: null }, writing);
   }

@@ -9,6 +9,8 @@ export interface StoredWarning {
   readonly kind: string;
   readonly subject: string;
   readonly isShared: boolean;
+  /** Those of its first monitor. Only monitors with the same teams join it. */
+  readonly teams: readonly string[];
   readonly alertKey: string;
   readonly severity: Severity;
   readonly stage: number;
@@ -25,33 +27,47 @@ export interface StoredWarning {
 const COLUMNS = `
   w.id, w.kind, w.subject, w.is_shared as "isShared", w.alert_key as "alertKey", w.severity, w.stage,
   w.summary, w.reason, w.advice, w.regions, w.opened_at as "openedAt", w.resolved_at as "resolvedAt",
-  w.resolution, w.acknowledged`;
+  w.resolution, w.acknowledged, w.teams`;
 
 export async function upsertWarning(tx: Queryable, warning: StoredWarning): Promise<void> {
   const { id, kind, subject, isShared, alertKey, severity, openedAt } = warning;
   const { stage, summary, reason, advice, regions, resolvedAt, resolution, acknowledged } = warning;
   await tx.query(
     `insert into warning (id, kind, subject, is_shared, alert_key, severity, opened_at,
-                          stage, summary, reason, advice, regions, resolved_at, resolution, acknowledged)
-     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+                          stage, summary, reason, advice, regions, resolved_at, resolution, acknowledged, teams)
+     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16)
      on conflict (id) do update
        set stage = $8, summary = $9, reason = $10, advice = $11, regions = $12,
            resolved_at = $13, resolution = $14, acknowledged = $15`,
     [
       ...[id, kind, subject, isShared, alertKey, severity, openedAt],
-      ...[stage, summary, reason, advice, regions, resolvedAt, resolution, acknowledged],
+      ...[
+        stage,
+        summary,
+        reason,
+        advice,
+        regions,
+        resolvedAt,
+        resolution,
+        acknowledged,
+        warning.teams,
+      ],
     ],
   );
 }
 
+/** The one that the monitor sees already, or else that of its teams. */
 export async function selectOpenWarning(
   tx: Queryable,
-  kind: string,
-  subject: string,
+  { kind, subject, teams }: Pick<StoredWarning, 'kind' | 'subject' | 'teams'>,
+  monitor: string,
 ): Promise<StoredWarning | null> {
   const { rows } = await tx.query<StoredWarning>(
-    `select ${COLUMNS} from warning w where kind = $1 and subject = $2 and resolved_at is null`,
-    [kind, subject],
+    `select ${COLUMNS} from warning w
+       left join warning_monitor s on s.warning = w.id and s.monitor = $4 and s.is_seen
+      where kind = $1 and subject = $2 and resolved_at is null and (w.teams = $3 or s.is_seen)
+      order by s.is_seen nulls last limit 1`,
+    [kind, subject, teams, monitor],
   );
   return rows[0] ?? null;
 }
