@@ -2,8 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type DefaultTheme } from 'vitepress';
-
-const ROOT = resolve(import.meta.dirname, '../..');
+import { renameReadme, rewriteLinks, ROOT } from './links.ts';
 
 /** `| run it in production | [operations](docs/operations.md), ... |` */
 const ROW = /^\| ([^|]+?) +\| (\[[^|]+?) +\|$/gm;
@@ -16,7 +15,7 @@ function sidebar(): DefaultTheme.SidebarItem[] {
     text: capitalised(title),
     items: [...links.matchAll(LINK)].map(([, text = '', path = '']) => ({
       text: capitalised(text),
-      link: `/${path}`,
+      link: renameReadme(`/${path}`),
     })),
   }));
 }
@@ -26,14 +25,14 @@ const capitalised = (text: string): string => text.charAt(0).toUpperCase() + tex
 export default defineConfig({
   title: 'TrustMonitor',
   description: 'Uptime monitoring by quorum, with evidence of every outage',
+  base: process.env['SITE_BASE'] ?? '/',
   srcDir: ROOT,
   srcExclude: ['packages/**', 'deploy/**', 'bench/**', 'test/**', 'site/**'],
   outDir: resolve(ROOT, 'site/dist'),
   cacheDir: resolve(ROOT, 'site/node_modules/.cache'),
   rewrites: { 'README.md': 'index.md', ':folder(.*)/README.md': ':folder/index.md' },
-  ignoreDeadLinks: ['./LICENSE'],
   // Disable HTML, so that placeholders such as `<ID>` stay text.
-  markdown: { html: false },
+  markdown: { html: false, config: rewriteLinks },
   themeConfig: {
     search: { provider: 'local' },
     sidebar: sidebar(),
