@@ -8,6 +8,7 @@ const PREFIX = join(ROOT, '.cache/conda');
 
 /** Maps each package to a program that it provides. */
 export const CONDA_JUDGES = {
+  actionlint: 'actionlint',
   cosign: 'cosign',
   'docker-compose': 'docker-compose',
   'kubernetes-helm': 'helm',

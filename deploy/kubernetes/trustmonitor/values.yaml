@@ -1,7 +1,7 @@
 # See docs/kubernetes.md for the installation steps. Secrets are referenced by name and must already
 # exist.
 
-# Your image: docker build -f deploy/Dockerfile. A digest overrides the tag.
+# A published chart names its image. From a clone, name the one that you built and pushed. A digest overrides the tag.
 image:
   repository: trustmonitor
   # Defaults to the chart's appVersion.

@@ -1,0 +1,75 @@
+/** What a tag would publish. Nothing is sent anywhere. */
+// @module-tag scenario
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { findHelm } from './support/helm.ts';
+
+const ROOT = resolve(import.meta.dirname, '../..');
+const { version } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as {
+  version: string;
+};
+const env = { ...process.env, GITHUB_REPOSITORY: 'Acme/Monitor', GITHUB_REF: 'refs/tags/v0.0.0' };
+
+async function run(program: string, ...args: string[]): Promise<string> {
+  return (await promisify(execFile)(program, args, { cwd: ROOT, env })).stdout;
+}
+const release = (...args: string[]) => run(process.execPath, 'scripts/release.mjs', ...args);
+
+test('actionlint accepts the workflows', async ({ skip }) => {
+  const files = await readdir(join(ROOT, '.github/workflows'));
+  const ran = spawnSync(
+    'actionlint',
+    files.map((file) => `.github/workflows/${file}`),
+    { cwd: ROOT, encoding: 'utf8' },
+  );
+  if (ran.error !== undefined) skip('actionlint is not installed (conda-forge: actionlint)');
+  expect([ran.status, ran.stdout]).toEqual([0, '']);
+});
+
+test('the tag of another version is refused', async () => {
+  await expect(release('docs', '--publish')).rejects.toThrow(`only the tag v${version} publishes`);
+});
+
+test('the chart runs an image that the release pushes', async ({ skip }) => {
+  const helm = findHelm();
+  if ('missing' in helm) skip(helm.missing);
+  const [, chart = ''] =
+    /helm push (\S+) oci:\/\/ghcr.io\/acme\/monitor\//.exec(await release('chart')) ?? [];
+  const image = `ghcr.io/acme/monitor:${version}`;
+  expect(await run('helm', 'template', chart)).toContain(`image: "${image}"`);
+  const builds = await release('images');
+  expect(builds).toContain(`--tag=${image} `);
+  const dockerfile = await readFile(join(ROOT, 'deploy/Dockerfile'), 'utf8');
+  const targets = builds.match(/(?<=--target=)\w+/g) ?? [];
+  expect(targets.filter((target) => dockerfile.includes(` AS ${target}\n`))).toHaveLength(3);
+});
+
+test(
+  'the npm packages install under the repository’s name, and run',
+  { tags: 'long' },
+  async () => {
+    const prefix = await mkdtemp(join(tmpdir(), 'tm-release-'));
+    onTestFinished(() => rm(prefix, { recursive: true }));
+    const files = (await release('npm')).match(/(?<=npm publish )\S+/g) ?? [];
+    await run(
+      'npm',
+      'install',
+      '--prefix',
+      prefix,
+      '--omit=optional',
+      '--prefer-offline',
+      ...files,
+    );
+    expect(await readdir(join(prefix, 'node_modules/@acme'))).toEqual([
+      'monitor',
+      'monitor-verify',
+    ]);
+    const commands = join(prefix, 'node_modules/.bin');
+    expect(await run(join(commands, 'trustmonitor'), '--version')).toContain(version);
+    expect(await run(join(commands, 'trustmonitor-verify'), '--help')).toContain('--root');
+  },
+);
