@@ -48,10 +48,15 @@ export const JUDGES = {
 /** Packages that only `npm run test:long` needs. */
 export const LONG_JUDGES = {
   debootstrap: 'debootstrap',
+  iptables: 'iptables',
   'jupyter-notebook': 'jupyter-notebook',
   ldnsutils: 'ldns-signzone',
+  mmdebstrap: 'mmdebstrap',
+  netavark: '../lib/podman/netavark',
   nsd: 'nsd',
+  podman: 'podman',
   'python3-django': 'django-admin',
+  runc: 'runc',
   socat: 'socat',
   unbound: 'unbound',
 };

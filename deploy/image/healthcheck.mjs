@@ -13,10 +13,14 @@ function fail(reason) {
 
 if (existsSync(stackFile)) {
   const { apiUrl } = JSON.parse(readFileSync(stackFile, 'utf8'));
-  get(`${apiUrl}/readyz?scope=api`, { agent: false }, (response) => {
-    process.exitCode = response.statusCode === 200 ? 0 : 1;
-    response.pipe(process.stdout);
-  }).on('error', ({ message }) => fail(message));
+  get(
+    `${apiUrl}/readyz?scope=api`,
+    { agent: false, signal: AbortSignal.timeout(8_000) },
+    (response) => {
+      process.exitCode = response.statusCode === 200 ? 0 : 1;
+      response.pipe(process.stdout);
+    },
+  ).on('error', ({ message }) => fail(message));
 } else if (readFileSync('/proc/1/cmdline', 'utf8').split('\0').includes('up')) {
   fail('the server has not started');
 }
