@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type DefaultTheme } from 'vitepress';
-import { renameReadme, rewriteLinks, ROOT } from './links.ts';
+import { renameReadme, rewriteLinks, ROOT, slugify } from './links.ts';
 
 /** `| run it in production | [operations](docs/operations.md), ... |` */
 const ROW = /^\| ([^|]+?) +\| (\[[^|]+?) +\|$/gm;
@@ -32,7 +32,7 @@ export default defineConfig({
   cacheDir: resolve(ROOT, 'site/node_modules/.cache'),
   rewrites: { 'README.md': 'index.md', ':folder(.*)/README.md': ':folder/index.md' },
   // Disable HTML, so that placeholders such as `<ID>` stay text.
-  markdown: { html: false, config: rewriteLinks },
+  markdown: { html: false, config: rewriteLinks, anchor: { slugify } },
   themeConfig: {
     search: { provider: 'local' },
     sidebar: sidebar(),

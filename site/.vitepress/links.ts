@@ -9,6 +9,13 @@ const { GITHUB_REPOSITORY, GITHUB_SHA = 'HEAD' } = process.env;
 
 export const renameReadme = (link: string): string => link.replace(/\bREADME\.md/, 'index.md');
 
+/** As GitHub derives an anchor from a heading. */
+export const slugify = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+
 /** A link to another file leads to the repository, or becomes text if none is known. A missing file fails the build. */
 export function rewriteLinks(markdown: MarkdownRenderer): void {
   markdown.core.ruler.push('repository-links', ({ tokens, env }) => {
