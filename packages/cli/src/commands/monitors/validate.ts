@@ -7,7 +7,7 @@ import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
 import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
 import { loadMonitors } from '../../platform/monitors-file/load.ts';
 import { findRevealed, type Revealed } from '../../platform/monitors-file/revealed.ts';
-import { nameFile } from '../../platform/input/read-within.ts';
+import { nameFile } from '../../platform/read-within.ts';
 import { plural } from '../../platform/output/words.ts';
 import { reportFaults } from '../../platform/monitors-file/send.ts';
 

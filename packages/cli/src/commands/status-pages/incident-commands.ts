@@ -11,7 +11,7 @@ import {
   type DeclaredIncidentChanges,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { readTextFile } from '../../platform/input/read-within.ts';
+import { readTextFile } from '../../platform/read-within.ts';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';

@@ -6,7 +6,7 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { parseDocument } from 'yaml';
-import { readTextFile } from '../../platform/input/read-within.ts';
+import { readTextFile } from '../../platform/read-within.ts';
 import { logoUrlOf, coerceTypes } from '@trustmonitor/import/monitors-file';
 import { readNamedFile } from '../../platform/monitors-file/read-sources.ts';
 

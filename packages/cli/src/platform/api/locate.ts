@@ -1,7 +1,7 @@
 /** Finds the API and its token in the flags, the environment or the local stack's files. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { outbound } from '@trustmonitor/outbound';
-import { readTextFile } from '../input/read-within.ts';
+import { readTextFile } from '../read-within.ts';
 import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../data-folder/paths.ts';
 import { isStackStarting } from '../data-folder/starting.ts';

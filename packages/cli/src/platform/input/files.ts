@@ -7,7 +7,7 @@ import {
   RootFile,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { readWithin } from './read-within.ts';
+import { readWithin } from '../read-within.ts';
 
 const MAX_ROOT_FILE_BYTES = 64 * 1024;
 

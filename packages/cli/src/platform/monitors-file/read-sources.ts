@@ -4,7 +4,7 @@ import { MAX_NAMED_FILE_BYTES, type ReadFile } from '@trustmonitor/import/monito
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { dirname, join, relative, resolve } from 'node:path';
 import { readdir, stat } from '../file-system.ts';
-import { nameFile, readFileWithin, readTextFile } from '../input/read-within.ts';
+import { nameFile, readFileWithin, readTextFile } from '../read-within.ts';
 
 /** Reads a folder in name order. Throws `not_found`, `input.too_large` or `input.malformed`. */
 export async function readSources(path: string): Promise<SourceText[]> {
