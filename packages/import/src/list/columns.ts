@@ -31,7 +31,10 @@ export interface Table {
 }
 
 function meaningOf(heading: string): Meaning | undefined {
-  const plain = heading.toLowerCase().replace(/\s*[([].*$|[:*]$/, '');
+  const plain = heading
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/\s*[([].*$|[:*]$/, '');
   return (Object.keys(HEADINGS) as Meaning[]).find((key) => HEADINGS[key].test(plain));
 }
 

@@ -38,7 +38,7 @@ function convert(key: string, text: string, heading: string, note: AddNote): str
   const [, digits, words = ''] =
     /^\+?([\d.,'’ ]*\d(?:e[+-]?\d+)?) ?(\p{L}*)\.?$/iu.exec(text.normalize('NFKC')) ?? [];
   if (digits === undefined) return text.replace(/^(\d+):(\d\d):(\d\d)$/, '$1h$2m$3s');
-  const named = findUnit(words || heading);
+  const named = findUnit(words || heading.normalize('NFKC'));
   if (named === undefined && words !== '') return digits + words;
   const unit = named ?? SECONDS;
   const longestMs = key === 'timeout' ? 5 * MINUTE_MS : DAY_MS;

@@ -198,6 +198,7 @@ test.each([
   ['interval (min)', '1.5', '90s', false],
   ['interval (min)', '0,5', '30s', false],
   ['interval_hours', '.25', '900s', false],
+  ['interval （min）', '2', '2m', false],
   ['interval', '1,5 min', '90s', false],
   ['interval', '1 800', '1800s', false],
   ['interval', '1.800,00', '1800s', false],
