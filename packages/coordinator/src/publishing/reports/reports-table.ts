@@ -85,12 +85,14 @@ export async function selectReportedGroup(
   db: Queryable,
   group: string,
   { fromMs }: Span,
+  among: readonly string[] | null,
   limit: number,
 ): Promise<ReportedMonitor[]> {
   const { rows } = await db.query<ReportedMonitor>(
     `${MONITORS} where r.definition ->> 'group' = $1 and (m.deleted_at is null or m.deleted_at > $2)
+        and ($4::text[] is null or m.id = any($4))
       order by m.id limit $3`,
-    [group, new Date(fromMs), limit],
+    [group, new Date(fromMs), limit, among],
   );
   return rows;
 }

@@ -53,7 +53,7 @@ export async function selectionOf(
   const named =
     group === undefined
       ? await selectReportedMonitors(db, [monitor ?? ''])
-      : await selectReportedGroup(db, group, period, MAX_GROUP_REPORTS + 1);
+      : await selectReportedGroup(db, group, period, await reach.ids(db), MAX_GROUP_REPORTS + 1);
   const own = await reach.among(
     db,
     named.map((one) => one.monitor),

@@ -18,6 +18,7 @@ import { startReceiver, status } from '../../support/receiver.ts';
 import { until } from '../../support/until.ts';
 import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
+import { saveTeam } from '../../../src/platform/teams/change.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();
@@ -103,8 +104,9 @@ test('a message that waits goes to the channel’s new address', async () => {
   await until('the delivery', () => about('cart').some(({ path }) => path === '/new'));
 });
 
-test('a new silence holds an outage back', async () => {
+test('a new silence of its team holds an outage back', async () => {
   await insertMonitor(database, 'quiet', QUICK);
+  await saveTeam(database, 'quiet', { selector: { monitors: ['quiet'] } }, SYSTEM);
   const until1h = new Date(Date.now() + 3_600_000).toISOString();
   const silence = { match: { monitors: ['quiet'] }, until: until1h, reason: 'known' };
   await createSilence(parts, silence, SYSTEM, Reach.ALL);

@@ -121,6 +121,18 @@ test(
   },
 );
 
+test("an SLO's history is its team's alone", async () => {
+  const count = async (by: ApiClient) =>
+    (await by.get<List<unknown>>('/v1/slos/posts/changes')).data.length;
+  await send(blog, 'POST', '/v1/slos', {
+    name: 'posts',
+    selector: { ...BLOG, ...SHOP },
+    target: 99,
+  });
+  expect([await count(blog), await count(shop)]).toEqual([1, 0]);
+  await send(blog, 'DELETE', '/v1/slos/posts');
+});
+
 test('each team has its own warning about a shared subject', async () => {
   await send(blog, 'POST', '/v1/monitors', makeJob('post', BLOG));
   const problems = [{ subject: 'example.com', summary: 'It expires', reason: 'soon' }];
