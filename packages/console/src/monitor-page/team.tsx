@@ -42,6 +42,7 @@ export function MonitorTeam({ monitor }: { readonly monitor: MonitorResource }) 
   return (
     <ActionForm work={move}>
       <div className="boxes" role="group" aria-label="Teams">
+        <span>Team:</span>
         {offered.map(({ id, name }) => (
           <Checkbox
             key={id}
