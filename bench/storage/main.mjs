@@ -1,6 +1,6 @@
 // What history takes on disk and how fast it is read, beside Prometheus with blackbox_exporter.
 //
-//     npm run build && npm run bench:storage -- [--steady] [--permanent] [--rollups] [--written] [--reads] [--month] [--monitors 3]
+//     npm run build && npm run bench:storage -- [--steady] [--permanent] [--rollups] [--written] [--reads] [--figures] [--month] [--monitors 3]
 //
 // Without a flag all parts run, then the reference. The first three together also give the sum of a year.
 // `--monitors` is the size of the month's sample. docs/benchmarks/storage.md has the method and the figures.
@@ -8,6 +8,7 @@ import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
 import { RETENTION, total, withServer } from './database.mjs';
+import { measureFigures } from './figures.mjs';
 import { measureMonth } from './month.mjs';
 import { measurePermanent } from './permanent.mjs';
 import { measureReads } from './reads.mjs';
@@ -24,6 +25,7 @@ const PARTS = {
   rollups: measureRollups,
   written: measureWritten,
   reads: measureReads,
+  figures: measureFigures,
   month: (server) => measureMonth(server, Number(options.monitors)),
 };
 const names = Object.keys(PARTS);

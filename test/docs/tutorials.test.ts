@@ -90,7 +90,6 @@ async function photographOverview(reader: Reader): Promise<void> {
   await writeFile(join(reader.folder, 'sample.yaml'), file);
   await shell('trustmonitor apply sample.yaml', reader);
   const link = linkIn((await shell('trustmonitor console', reader)).output);
-  // The uptime of the broken monitor appears with its first rollup.
   await photograph('console', link, undefined, /^0\.00\s%/);
 }
 

@@ -19,9 +19,12 @@ const executablePath = process.env['TM_CONSOLE_TASKS'] === undefined ? null : fi
 /** The checkout was down for 18 of the last 60 minutes, and its users' requests failed meanwhile. */
 const PAST = [
   `update monitor set created_at = now() - interval '100 days' where id <> 'young'`,
-  `update verdict_minute set up = 0, up_ms = 0, down = 2, down_ms = 60000
+  `update verdict_minute set up = 0, down = 2
     where monitor = 'checkout' and at > now() - interval '38 minutes' and at <= now() - interval '20 minutes'`,
-  `delete from verdict_minute where monitor = 'wiki'`,
+  `insert into timeline (monitor, at_ms, state)
+   select monitor, (extract(epoch from now()) - minutes * 60) * 1000, state
+     from (values ('checkout', 38, 'down'), ('checkout', 20, 'up'), ('wiki', 1440, 'unwatched'), ('wiki', 20, 'up'))
+          c (monitor, minutes, state)`,
   `insert into alert_monitor (monitor, state, flapping_since) values ('cart', '{}', now())`,
   `insert into traffic_step (service, at, stage, report, agent, requests, errors, client_errors, unread,
                              total_us, buckets, counts, saturation_ppm)
@@ -82,11 +85,6 @@ describe('every day in the console', async () => {
     await send('POST', '/v1/monitors', { name: 'Young', url });
     const sql = new Sql(database.url);
     for (const statement of PAST) await sql.rows(statement);
-    await sql.rows(`delete from verdict_hour where monitor = 'wiki'`);
-    await sql.rows(
-      `insert into verdict_minute select 'wiki', at, up, degraded, partial, down, unknown, up_ms, degraded_ms, partial_ms, down_ms, unknown_ms
-         from verdict_minute where monitor = 'cart' order by at desc limit 20 on conflict do nothing`,
-    );
     await sql.close();
     const until = new Date(Date.now() + 3_600_000).toISOString();
     await send('POST', '/v1/silences', {

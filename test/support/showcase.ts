@@ -26,16 +26,15 @@ export function writeKumaDatabase(file: string, url: string, checkoutUrl: string
 
 export async function inventPast(databaseUrl: string, regions: readonly string[]): Promise<void> {
   const sql = new Sql(databaseUrl);
-  for (const [unit, count, ms] of [
-    ['minute', 120, 60_000],
-    ['hour', 48, 3_600_000],
-    ['day', 90, 86_400_000],
+  for (const [unit, count] of [
+    ['minute', 120],
+    ['hour', 48],
+    ['day', 90],
   ] as const) {
     const buckets = `monitor m, generate_series(1, ${count}) n,
       lateral (select date_trunc('${unit}', now(), 'UTC') - n * interval '1 ${unit}' as at) t`;
     await sql.rows(
-      `insert into verdict_${unit} select id, at, 2, 0, 0, sign(bad), 0, ${ms} - bad, 0, 0, bad, 0 from ${buckets},
-         lateral (select case when '${unit}' = 'day' and hashtext(id || n) % 60 = 0 then 420000 else 0 end as bad) b
+      `insert into verdict_${unit} select id, at, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0 from ${buckets}
        on conflict do nothing`,
     );
     await sql.rows(
@@ -46,5 +45,15 @@ export async function inventPast(databaseUrl: string, regions: readonly string[]
       [regions],
     );
   }
+  // One day in sixty begins with an outage of seven minutes.
+  await sql.rows(
+    `insert into timeline (monitor, at_ms, state)
+     select id, extract(epoch from date_trunc('day', now(), 'UTC')) * 1000 - n * 86400000::bigint + after_ms, state
+       from monitor, generate_series(2, 91) n, (values (0, 'down'), (420000, 'up')) c (after_ms, state)
+      where n = 91 or hashtext(id || n) % 60 = 0
+     union all
+     select id, extract(epoch from created_at) * 1000, 'unwatched' from monitor
+     on conflict do nothing`,
+  );
   await sql.close();
 }

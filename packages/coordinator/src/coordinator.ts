@@ -33,6 +33,7 @@ import { PartitionManager } from './history/retention/partition-manager.ts';
 import { StaleIncidentCloser } from './manage/monitors/stale-incident-closer.ts';
 import { PingAvailability } from './fleet/heartbeats/ping-availability.ts';
 import { PushVoter, type PushVoterDeps } from './fleet/heartbeats/voter.ts';
+import { TimelineBackfill } from './history/timeline/backfill.ts';
 import { Roller } from './history/rollups/roller.ts';
 import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
@@ -186,6 +187,7 @@ async function start(
     closing,
   );
   await loop.start();
+  await launch(new TimelineBackfill(history), closing);
   await launch(new Roller({ ...history, heldShards: loop.heldShards }), closing);
   own?.start(closing);
   openDeadMan({ ...common, loop, own }, config, closing);

@@ -249,3 +249,5 @@ export { compareCheckpoints, type Beginning, type Comparison } from './log/compa
 export { asOfFile, sourceOfAsOf } from './verify/as-of.ts';
 export { regionsOutside } from './rule/regions.ts';
 export { logsRules } from './rule/logged.ts';
+export { measureTimeline, sortSpans } from './uptime/timeline.ts';
+export type { Availability, Timeline, TimelineSpan } from './uptime/timeline.ts';

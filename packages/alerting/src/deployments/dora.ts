@@ -24,6 +24,8 @@ export interface Outage {
   readonly openedAtMs: number;
   /** Null while it is open. */
   readonly resolvedAtMs: number | null;
+  /** By its monitor's timeline. Default: the time for which it was open. */
+  readonly outageMs?: number;
 }
 
 export interface DoraInput {
@@ -169,8 +171,8 @@ function failureRateOf(
 
 /** Counts resolved incidents only: an open one has no duration yet. */
 function restoreOf(incidents: readonly Outage[], none: string): Figure {
-  const durationsMs = incidents.flatMap(({ openedAtMs, resolvedAtMs }) =>
-    resolvedAtMs === null ? [] : [resolvedAtMs - openedAtMs],
+  const durationsMs = incidents.flatMap(({ openedAtMs, resolvedAtMs, outageMs }) =>
+    resolvedAtMs === null ? [] : [outageMs ?? resolvedAtMs - openedAtMs],
   );
   return medianOf(durationsMs, incidents.length === 0 ? none : 'every such incident is still open');
 }

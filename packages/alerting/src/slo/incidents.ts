@@ -1,6 +1,6 @@
 /** Attributes spent error budget to incidents. */
 
-/** One monitor's bad time in one rollup: a minute, an hour or a day. */
+/** One monitor's bad time in a span of its timeline, or in a rollup of requests. */
 export interface BadSlice {
   readonly monitor: string;
   readonly fromMs: number;

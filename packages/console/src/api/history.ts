@@ -14,12 +14,11 @@ import {
 } from '../model/bars.ts';
 import type { Span } from '../model/incident-picture.ts';
 import { useLive } from './live.ts';
-import { useRecentRounds } from './recent-rounds.ts';
+import { changesVerdict, useRecentRounds } from './recent-rounds.ts';
 import { useLastSeen, useResource } from './resource.ts';
 import { useNow } from '../model/now.ts';
 
-/** Rollups are computed every minute. */
-const READ_EVERY_MS = 30_000;
+const READ_EVERY_MS = 10_000;
 const MAX_LIVE_VOTES = 400;
 
 export interface ShownBars {
@@ -30,14 +29,17 @@ export interface ShownBars {
 }
 
 export function useBars(
-  { id, verdict, lastRoundAt }: MonitorResource,
+  { id }: MonitorResource,
   range: RangeName,
   /** The regions that check it. The array's identity must be stable. */
   asked: readonly string[],
 ): ShownBars {
   const grid = useGrid(range);
   const { toMs, step } = grid;
-  const resource = useResource(historyPath(id, grid), { everyMs: READ_EVERY_MS });
+  const resource = useResource(historyPath(id, grid), {
+    everyMs: READ_EVERY_MS,
+    on: changesVerdict(id),
+  });
   // Keep the previous bars while the grid advances.
   const last = useLastSeen(resource);
   const history = last?.monitor === id && last.step === step ? last : null;
@@ -50,11 +52,10 @@ export function useBars(
     setLive((before) => [...before.slice(-MAX_LIVE_VOTES), { ...vote, round: event.round }]);
   });
   const bars = useMemo(() => {
-    const now = { verdict, lastRoundMs: lastRoundAt === null ? null : Date.parse(lastRoundAt) };
     const read = new Set(rounds?.map((one) => one.id));
     const votes = [...votesOf(rounds ?? []), ...live.filter(({ round }) => !read.has(round))];
-    return barsOf(history, grid, votes, { ...now, rounds }, asked);
-  }, [history, grid, live, rounds, verdict, lastRoundAt, asked]);
+    return barsOf(history, grid, votes, asked);
+  }, [history, grid, live, rounds, asked]);
   return { grid, bars, history };
 }
 
@@ -75,5 +76,5 @@ export function useGrid(range: RangeName): Grid {
 /** Statistics over a whole window. Null until loaded. */
 export function useUptime(id: string, window: UptimeWindow): Uptime | null {
   const path = route('/v1/monitors/{id}/uptime', { id, window });
-  return useResource(path, { everyMs: 60_000 }).data;
+  return useResource(path, { everyMs: READ_EVERY_MS, on: changesVerdict(id) }).data;
 }

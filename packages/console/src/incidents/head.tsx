@@ -87,7 +87,7 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
         </>
       ) : (
         <>
-          for {duration(Date.parse(resolvedAt) - Date.parse(openedAt))},{' '}
+          for {duration(incident.outageMs ?? Date.parse(resolvedAt) - Date.parse(openedAt))},{' '}
           <span className="state-resolved">resolved</span>
         </>
       )}

@@ -94,7 +94,10 @@ export function IncidentList({ incidents }: { readonly incidents: readonly Incid
                 open for <Since at={incident.openedAt} />
               </>
             ) : (
-              duration(Date.parse(incident.resolvedAt) - Date.parse(incident.openedAt))
+              duration(
+                incident.outageMs ??
+                  Date.parse(incident.resolvedAt) - Date.parse(incident.openedAt),
+              )
             )}
           </span>
         </li>

@@ -66,46 +66,30 @@ export interface LiveVote {
   readonly vote: Vote;
 }
 
-export type RecentRound = Pick<RoundResource, 'openedAt' | 'verdict' | 'votes'>;
+export type RecentRound = Pick<RoundResource, 'openedAt' | 'votes'>;
 
 export const votesOf = (rounds: readonly RecentRound[]): LiveVote[] =>
   rounds.flatMap(({ openedAt, votes }) =>
     votes.map(({ region, vote }) => ({ atMs: Date.parse(openedAt), region, vote })),
   );
 
-/** The current verdict and its time. */
-export interface Now {
-  readonly verdict: Verdict | null;
-  readonly lastRoundMs: number | null;
-  /** Rounds that are not rolled up yet. Without them, the cells of that time stay empty. */
-  readonly rounds?: readonly RecentRound[] | null;
-}
+/** Later votes are not in its counts yet. */
+export const countedToMs = ({ countedTo, to }: History): number => Date.parse(countedTo ?? to);
 
 /** `asked`: regions that get a bar even without data. */
 export function barsOf(
   history: History | null,
   grid: Grid,
   live: readonly LiveVote[] = [],
-  now: Now = { verdict: null, lastRoundMs: null },
   asked: readonly string[] = [],
 ): Bars {
   const buckets = new Map((history?.buckets ?? []).map((one) => [Date.parse(one.at), one]));
   const starts = Array.from({ length: grid.cells }, (_, i) => grid.fromMs + i * grid.stepMs);
   const voted = [...(history?.regions ?? []), ...live.map(({ region }) => region)];
   const regions = [...new Set([...asked, ...voted])];
-  const rolledUpToMs = history === null ? -Infinity : Date.parse(history.to);
-  const isRecent = ({ atMs }: Timed): boolean => atMs >= rolledUpToMs;
-  const verdicts = verdictsOf(now).filter(isRecent);
-  const votes = live.filter(isRecent);
-  const steady = now.rounds ? steadyVerdict(history, verdicts, now.verdict) : null;
+  const votes = live.filter(({ atMs }) => history === null || atMs >= countedToMs(history));
   return {
-    quorum: starts.map((atMs) => {
-      const known = buckets.get(atMs)?.quorum ?? null;
-      const recent = worstOf(within(verdicts, atMs, grid).map(({ verdict }) => verdict));
-      if (known !== null) return quorumCell(atMs, known, recent);
-      const state = recent ?? (isRecent({ atMs }) ? steady : null);
-      return { atMs, state, words: state ?? 'no data' };
-    }),
+    quorum: starts.map((atMs) => quorumCell(atMs, buckets.get(atMs)?.quorum ?? null)),
     regions: regions.toSorted().map((region) => {
       const own = votes.filter((one) => one.region === region);
       const cells = starts.map((atMs) => {
@@ -123,53 +107,16 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) =>
 /** A cell shows its worst verdict, so a brief outage is not averaged away. */
 const WORST_FIRST = ['down', 'partial', 'degraded', 'up', 'unknown'] as const;
 
-const worstOf = (verdicts: readonly (Verdict | null)[]): Verdict | null =>
-  WORST_FIRST.find((one) => verdicts.includes(one)) ?? null;
-
-interface Timed {
-  readonly atMs: number;
-}
-
-interface TimedVerdict extends Timed {
-  readonly verdict: Verdict;
-}
-
-const within = <T extends Timed>(all: readonly T[], startMs: number, { stepMs }: Grid): T[] =>
+const within = (all: readonly LiveVote[], startMs: number, { stepMs }: Grid): LiveVote[] =>
   all.filter(({ atMs }) => atMs >= startMs && atMs < startMs + stepMs);
 
-function verdictsOf({ rounds, verdict, lastRoundMs }: Now): TimedVerdict[] {
-  const read = (rounds ?? []).map((one) => ({
-    atMs: Date.parse(one.openedAt),
-    verdict: one.verdict,
-  }));
-  return verdict === null || lastRoundMs === null
-    ? read
-    : [...read, { atMs: lastRoundMs, verdict }];
-}
-
-/** `recent`: the worst verdict in the part of the cell that is not rolled up yet. */
-function quorumCell(atMs: number, { rounds, timeMs }: QuorumHistory, recent: Verdict | null): Cell {
-  const seen = WORST_FIRST.filter((verdict) => timeMs[verdict] > 0 || rounds[verdict] > 0);
-  const state = worstOf([...seen, recent]);
-  const parts = seen
-    .filter((verdict) => timeMs[verdict] > 0)
-    .map((verdict) => `${verdict} ${duration(timeMs[verdict])}`);
-  if (recent !== null && !seen.includes(recent)) parts.push(`recently ${recent}`);
-  return { atMs, state, words: state === null ? 'no data' : parts.join(', ') || state };
-}
-
-/**
- * The current verdict, if the latest bucket and every round since had no other. It fills the recent
- * cells between two rounds.
- */
-function steadyVerdict(
-  history: History | null,
-  since: readonly TimedVerdict[],
-  current: Verdict | null,
-): Verdict | null {
-  const last = history?.buckets.at(-1)?.quorum ?? null;
-  if (last === null || since.some(({ verdict }) => verdict !== current)) return null;
-  return WORST_FIRST.every((one) => one === current || last.timeMs[one] === 0) ? current : null;
+function quorumCell(atMs: number, quorum: QuorumHistory | null): Cell {
+  if (quorum === null) return { atMs, state: null, words: 'no data' };
+  const { timeMs, excludedMs } = quorum;
+  const seen = WORST_FIRST.filter((verdict) => timeMs[verdict] > 0);
+  const parts = seen.map((verdict) => `${verdict} ${duration(timeMs[verdict])}`);
+  if (excludedMs !== undefined) parts.push(`maintenance ${duration(excludedMs)}`);
+  return { atMs, state: seen[0] ?? null, words: parts.join(', ') || 'no data' };
 }
 
 type VoteCounts = Pick<RegionHistory, 'up' | 'down' | 'abstain' | 'slow'>;

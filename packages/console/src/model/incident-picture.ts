@@ -6,7 +6,7 @@ import {
   type History,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { stateOfVotes, votesCell, votesOf, type RecentRound } from './bars.ts';
+import { countedToMs, stateOfVotes, votesCell, votesOf, type RecentRound } from './bars.ts';
 import type { TimelineEvent } from './timeline.ts';
 
 export interface Span {
@@ -48,7 +48,7 @@ export interface Lane {
 
 /** `rounds` fill the minutes that are not rolled up yet, which is all of a fresh outage. */
 export function lanesOf(history: History, rounds: readonly RecentRound[]): Lane[] {
-  const votes = votesOf(rounds).filter(({ atMs }) => atMs >= Date.parse(history.to));
+  const votes = votesOf(rounds).filter(({ atMs }) => atMs >= countedToMs(history));
   const regions = [
     ...new Set([...history.regions, ...votes.map(({ region }) => region)]),
   ].toSorted();

@@ -93,7 +93,8 @@ function Lane({ name, cells, isQuorum = false, chosen, onPick }: LaneProps) {
         <TimeBars label={name} cells={cells} chosen={chosen} onPick={onPick} />
       </div>
       <span className="figure">
-        {known.length === 0 ? 'no data' : `${up} of ${known.length} up`}
+        {/* The quorum's figures stand below: a count of its cells would be a second one. */}
+        {!isQuorum && (known.length === 0 ? 'no data' : `${up} of ${known.length} up`)}
       </span>
     </div>
   );
@@ -118,7 +119,7 @@ function UptimeFigure({ id, createdAt, window }: FigureProps) {
   }
   const { quorum, from, to } = uptime;
   const sinceMs = Math.max(Date.parse(from), Date.parse(createdAt));
-  const low = lowCoverage(quorum.measuredMs, Date.parse(to) - sinceMs);
+  const low = lowCoverage(quorum.measuredMs, Date.parse(to) - sinceMs - (quorum.excludedMs ?? 0));
   const basis = [
     sinceMs > Date.parse(from) && `since ${SHORT_DATE.format(sinceMs)}`,
     quorum.latency !== null && `p50 ${latency(quorum.latency.p50Us)}`,

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { maintenanceUntil, silenceOf, type QuietTimes } from '../api/overview.ts';
 import { useRowHistory } from './row-history.ts';
 import type { Grid } from '../model/bars.ts';
-import { lowCoverage } from '../model/coverage.ts';
+import { describeCoverage, lowCoverage } from '../model/coverage.ts';
 import { SHOWN_STATES } from '../model/monitor-filter-and-sort.ts';
 import type { ListItem } from './list-items.ts';
 import { shortReason } from '../model/reason.ts';
@@ -68,8 +68,9 @@ export function MonitorRow(props: RowProps) {
   const { monitor, at, grid, incident, quiet, isPicked, onPick, onChange } = props;
   const { monitor: id, name, state, uptime, measuredMs, expectedMs, latencyUs } = monitor;
   const silence = silenceOf(monitor, quiet.silences);
-  const coverage = uptime === null ? null : lowCoverage(measuredMs, expectedMs);
-  const { cells, latencies, isRecentlyDown } = useRowHistory(monitor, grid);
+  const coverage =
+    uptime === null ? null : describeCoverage(measuredMs, expectedMs, grid.toMs - grid.fromMs);
+  const { cells, latencies } = useRowHistory(id, grid);
   return (
     <div
       role="row"
@@ -96,9 +97,12 @@ export function MonitorRow(props: RowProps) {
         <Reason monitor={monitor} incident={incident} quiet={quiet} />
       </div>
       <div role="cell" className="uptime">
-        {/* The figure ends two minutes ago, and must not deny an outage since then. */}
-        {isRecentlyDown && uptime === 1 ? '< 100 %' : percent(uptime)}
-        {coverage !== null && <small>{coverage}</small>}
+        {percent(uptime)}
+        {coverage !== null && (
+          <small className={lowCoverage(measuredMs, expectedMs) === null ? 'muted' : 'low'}>
+            {coverage}
+          </small>
+        )}
       </div>
       <div role="cell" className="history">
         <HistoryStrip label={`${name}, history`} cells={cells} />

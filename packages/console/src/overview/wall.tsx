@@ -1,9 +1,9 @@
 /** The wall display: worst monitors first, and never green with stale data. */
-import type { MonitorUptime } from '@trustmonitor/protocol';
+import { DAY_MS, type MonitorUptime } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
-import { lowCoverage } from '../model/coverage.ts';
+import { describeCoverage } from '../model/coverage.ts';
 import { countStates, inOrder, matcherOf, readFilters } from '../model/monitor-filter-and-sort.ts';
 import { headlineOf } from './headline.ts';
 import { shortReason } from '../model/reason.ts';
@@ -87,7 +87,7 @@ function figuresOf(listed: MonitorUptime): string {
   const { state, uptime, measuredMs, expectedMs, latencyUs, flapping } = listed;
   const figures =
     state === 'up' && uptime !== null
-      ? [percent(uptime), lowCoverage(measuredMs, expectedMs), latency(latencyUs)]
+      ? [percent(uptime), describeCoverage(measuredMs, expectedMs, DAY_MS), latency(latencyUs)]
       : [capitalised(state)];
   return [...figures, flapping && 'flapping'].filter(Boolean).join(' · ');
 }

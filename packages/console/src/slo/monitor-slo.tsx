@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { SliStatus } from '@trustmonitor/protocol';
 import { useFirstPage } from '../api/resource.ts';
-import { lowCoverage } from '../model/coverage.ts';
+import { describeCoverage } from '../model/coverage.ts';
 import { capitalised, duration, percent } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Section } from '../parts/basics.tsx';
@@ -11,7 +11,8 @@ import { burnWords } from './budget-series.ts';
 
 export function MonitorSlos({ id }: { readonly id: string }) {
   const { data } = useFirstPage(route('/v1/slos', { monitor: id }), {
-    everyMs: 60_000,
+    everyMs: 10_000,
+    on: ({ type }) => type.startsWith('incident.'),
   });
   if (data === null || data.length === 0) return null;
   return (
@@ -35,9 +36,13 @@ export function MonitorSlos({ id }: { readonly id: string }) {
 }
 
 export function Budget({ indicator }: { readonly indicator: SliStatus }) {
-  const { sli, target, ratio, budget, alert, measuredMs, unknownMs } = indicator;
+  const { sli, target, ratio, budget, alert, measuredMs, unknownMs, from, to } = indicator;
   const burn = burnWords(indicator);
-  const coverage = lowCoverage(measuredMs, measuredMs + unknownMs);
+  const coverage = describeCoverage(
+    measuredMs,
+    measuredMs + unknownMs,
+    Date.parse(to) - Date.parse(from),
+  );
   const left = Math.max(0, Math.min(1, budget.leftRatio));
   const tone = left <= 0 ? 'budget spent' : left < 0.25 ? 'budget low' : 'budget';
   return (

@@ -56,49 +56,43 @@ describe('bars', () => {
       { atMs: NOW, region: 'eu', vote: 'down' as const },
       { atMs: NOW - 3_600_000, region: 'eu', vote: 'up' as const },
     ];
-    const now = { verdict: 'down' as const, lastRoundMs: NOW - 1_000, rounds: [] };
-    const { quorum: all, regions } = barsOf(history, grid, live, now, ['ap']);
-    expect(all.at(-1)).toMatchObject({ state: 'down', words: 'down' });
+    const { regions } = barsOf(history, grid, live, ['ap']);
     expect(regions.map(({ region: name, cells }) => [name, cells.at(-1)?.state])).toEqual([
       ['ap', null],
       ['eu', 'down'],
       ['us', null],
     ]);
-    // The latest minutes are not rolled up yet: they repeat the previous state, unless it changed.
-    const known = { ...history, to: minute(1) };
-    const [, , last] = history.buckets;
-    const steady = {
-      ...known,
-      buckets: [...history.buckets.slice(0, 2), { ...last!, at: minute(2) }],
-    };
-    const standing = { verdict: 'up' as const, lastRoundMs: NOW, rounds: [] };
-    const unread = { ...standing, rounds: null };
-    expect(states(barsOf(steady, grid, [], unread).quorum)).toEqual(['down', 'up', null, 'up']);
-    expect(states(barsOf(steady, grid, [], standing).quorum)).toEqual(['down', 'up', 'up', 'up']);
-    expect(states(barsOf(steady, grid, [], now).quorum)).toEqual(['down', 'up', null, 'down']);
-    const stale = barsOf(null, grid, [], { verdict: 'up', lastRoundMs: NOW - 300_000 });
-    expect(states(stale.quorum)).toEqual([null, null, null, null]);
   });
 
-  test('show an outage that has ended before it was rolled up', () => {
-    const buckets = [{ at: minute(4), quorum: quorum({ up: 60_000 }), regions: {} }];
-    const rounds = [{ openedAt: minute(3), verdict: 'down' as const, votes: [] }];
-    const before = { ...history, to: minute(3), buckets } as unknown as History;
-    const bars = barsOf(before, grid, [], { verdict: 'up', lastRoundMs: NOW, rounds });
-    expect(states(bars.quorum)).toEqual(['down', null, null, 'up']);
+  test('show neither excluded maintenance nor a refuted failure as down', () => {
+    const rounds = { ...none, down: 2 };
+    const buckets = [
+      {
+        at: minute(0),
+        quorum: { ...quorum({ up: 5_000 }), rounds, excludedMs: 15_000 },
+        regions: {},
+      },
+    ];
+    const { quorum: all } = barsOf({ ...history, buckets } as unknown as History, grid);
+    expect(all.at(-1)).toMatchObject({ state: 'up', words: 'up 5 s, maintenance 15 s' });
   });
 
   test('add recent checks to an hour that is partly rolled up, and count none twice', () => {
     const regions = { eu: region({ up: 27 }) };
-    const buckets = [{ at: minute(30), quorum: quorum({ up: 27 * 60_000 }), regions }];
-    const before = { regions: ['eu'], to: minute(3), buckets } as unknown as History;
+    const buckets = [{ at: minute(30), quorum: quorum({ up: 27 * 60_000, down: 1_000 }), regions }];
+    const before = {
+      regions: ['eu'],
+      to: minute(0),
+      countedTo: minute(3),
+      buckets,
+    } as unknown as History;
     const live = [
       { atMs: Date.parse(minute(4)), region: 'eu', vote: 'up' as const },
       { atMs: NOW, region: 'eu', vote: 'down' as const },
     ];
-    const bars = barsOf(before, gridOf('24h', NOW), live, { verdict: 'down', lastRoundMs: NOW });
+    const bars = barsOf(before, gridOf('24h', NOW), live);
     expect(readingOf(bars, null).lines).toEqual([
-      { name: 'quorum', state: 'down', words: 'up 27 min, recently down' },
+      { name: 'quorum', state: 'down', words: 'down 1 s, up 27 min' },
       { name: 'eu', state: 'partial', words: '1 down, 27 up' },
     ]);
   });

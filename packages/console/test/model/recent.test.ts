@@ -10,7 +10,8 @@ const history: History = {
   monitor: 'shop',
   step: '1m',
   from: at('00:00'),
-  to: at('00:00'),
+  to: at('02:30'),
+  countedTo: at('00:00'),
   regions: [],
   buckets: [],
 };
@@ -21,17 +22,13 @@ const round = (clock: string, vote: 'up' | 'down') => ({
 });
 const rounds = [round('02:10', 'down'), round('00:40', 'down'), round('00:10', 'up')];
 
-test('bars show them from their checks, and leave a minute without one empty', () => {
+test('the regions’ bars show them from their checks, and leave a minute without one empty', () => {
   const grid = gridOf('1h', Date.parse(at('02:30')));
-  const bars = barsOf(history, grid, votesOf(rounds), {
-    verdict: 'down',
-    lastRoundMs: null,
-    rounds,
-  });
+  const bars = barsOf(history, grid, votesOf(rounds));
   expect(barsCsv(bars).split('\r\n').slice(-4, -1)).toEqual([
-    `${at('00:00')},down,partial`,
+    `${at('00:00')},,partial`,
     `${at('01:00')},,`,
-    `${at('02:00')},down,down`,
+    `${at('02:00')},,down`,
   ]);
 });
 

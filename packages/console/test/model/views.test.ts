@@ -9,7 +9,7 @@ import {
   type TrafficFigures,
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { lowCoverage } from '../../src/model/coverage.ts';
+import { describeCoverage, lowCoverage } from '../../src/model/coverage.ts';
 import { assertionLists } from '../../src/monitor-page/assertion-lists.ts';
 import { splitManaged } from '../../src/overview/managed.ts';
 import { search } from '../../src/palette/search.ts';
@@ -138,4 +138,9 @@ test('restoring a status page asks before it shows visitors more', () => {
   expect(ask(page(['*'], { draft: true }), page(['*']))).toContain('Publish');
   expect(ask(page(['*'], { access: 'password' }), page(['*']))).toContain('public');
   expect(ask(page(['*']), page(['*'], { evidence: true }))).toContain('evidence');
+});
+
+test('the figure of a young monitor says how little it rests on', () => {
+  expect(describeCoverage(5 * MINUTE_MS, 5 * MINUTE_MS, 60 * MINUTE_MS)).toBe('5 min of data');
+  expect(describeCoverage(59 * MINUTE_MS, 59 * MINUTE_MS, 60 * MINUTE_MS)).toBeNull();
 });

@@ -1,4 +1,5 @@
 /** A page with one incident, as data. */
+import { layOut, measureTimeline, sortSpans, type Span } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
 import type { PageParts } from '../../src/publishing/status-pages/view/view.ts';
 
@@ -18,10 +19,21 @@ export const monitorOf = (id: string, verdict: 'up' | 'down' | null = 'up', grou
 });
 export const dayOf = (monitor: string, ago: number, times: Partial<typeof DAY> = {}) => ({
   monitor,
-  day: new Date(TODAY - ago * DAY_MS),
-  ...DAY,
-  ...times,
+  fromMs: TODAY - ago * DAY_MS,
+  toMs: TODAY - (ago - 1) * DAY_MS,
+  timeMs: { ...DAY, ...times },
 });
+/** A page's `measure`, from timelines that have these days. */
+export function measureBy(days: readonly ReturnType<typeof dayOf>[]) {
+  const timelines = new Map<string, ReturnType<typeof layOut>>();
+  for (const day of days)
+    timelines.set(
+      day.monitor,
+      sortSpans([...(timelines.get(day.monitor) ?? []), ...layOut(day, [], [])]),
+    );
+  return (monitor: string, period?: Span) =>
+    measureTimeline(timelines.get(monitor) ?? [], [], period!);
+}
 export const INCIDENT = {
   id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
   monitor: 'api',
@@ -55,7 +67,7 @@ export const INCIDENT = {
   ],
 };
 export const PAGE = { id: 'shop', title: 'Shop', groups: [{ name: 'All', select: {} }] };
-export const NOTHING: PageParts = { monitors: [], days: [], incidents: [], windows: [], past: [] };
+export const NOTHING: PageParts = { monitors: [], incidents: [], windows: [], past: [] };
 export const SITE = {
   proofPage: () => Promise.resolve(''),
   root: {

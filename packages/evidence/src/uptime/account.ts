@@ -9,16 +9,9 @@ import {
   type UptimeTime,
   type Verdict,
 } from '@trustmonitor/protocol';
-import {
-  intersection,
-  lengthOf,
-  outsideOf,
-  overlap,
-  timeWithin,
-  total,
-  type Span,
-} from './spans.ts';
+import { intersection, lengthOf, outsideOf, timeWithin, total, type Span } from './spans.ts';
 import type { Standing } from './standing.ts';
+import { measureTimeline, sortSpans } from './timeline.ts';
 
 export type { Span };
 
@@ -61,10 +54,14 @@ export function measuredIncident(
   spans: readonly VerdictSpan[],
   excluded: readonly Span[] = [],
 ): IncidentTime {
-  const inside = outsideOf(period, excluded).flatMap((part) =>
-    standings.map((standing) => intersection(standing, part)).filter((one) => lengthOf(one) > 0),
+  const timeline = sortSpans(spans);
+  const times = standings.map(
+    (one) => measureTimeline(timeline, excluded, intersection(one, period)).timeMs,
   );
-  return { downMs: timeAt('down', spans, inside), partialMs: timeAt('partial', spans, inside) };
+  return {
+    downMs: total(times.map(({ down }) => down)),
+    partialMs: total(times.map(({ partial }) => partial)),
+  };
 }
 
 /**
@@ -77,25 +74,18 @@ export function accountTime(
   spans: readonly VerdictSpan[],
   excluded: readonly Span[] = [],
 ): UptimeTime {
-  const parts = outsideOf(period, excluded);
-  const time = (verdict: Verdict): number => timeAt(verdict, spans, parts);
-  const confirmed = incidents.map((one) => measuredIncident(one, period, spans, excluded));
-  const downMs = total(confirmed.map((one) => one.downMs));
-  const known = {
-    upMs: time('up'),
-    degradedMs: time('degraded'),
-    partialMs: time('partial'),
+  const { timeMs, ...whole } = measureTimeline(sortSpans(spans), excluded, period);
+  const { downMs } = measuredIncident(incidents.flat(), period, spans, excluded);
+  return {
+    upMs: timeMs.up,
+    degradedMs: timeMs.degraded,
+    partialMs: timeMs.partial,
     downMs,
-    unconfirmedDownMs: time('down') - downMs,
-    unknownMs: time('unknown'),
+    unconfirmedDownMs: timeMs.down - downMs,
+    unknownMs: timeMs.unknown,
+    unmeasuredMs: whole.unmeasuredMs - timeMs.unknown,
+    maintenanceMs: whole.excludedMs,
   };
-  const unmeasuredMs = total(parts.map(lengthOf)) - total(Object.values(known));
-  return { ...known, unmeasuredMs, maintenanceMs: excludedMs(period, excluded) };
-}
-
-function timeAt(verdict: Verdict, spans: readonly VerdictSpan[], parts: readonly Span[]): number {
-  const matching = spans.filter((span) => span.verdict === verdict);
-  return total(parts.map((part) => total(matching.map((span) => overlap(span, part)))));
 }
 
 export function excludedMs(period: Span, excluded: readonly Span[]): number {
@@ -110,10 +100,7 @@ export interface Measured {
   readonly badMs: number;
 }
 
-/**
- * Defines uptime for the API, console, status pages, SLOs and reports: the share of measured time that was not bad.
- * An SLO may count more verdicts than `down` as bad.
- */
+/** An SLO may count more verdicts than `down` as bad. */
 export function measuredOf(
   time: MeasuredTime,
   bad: readonly (keyof MeasuredTime)[] = ['down'],

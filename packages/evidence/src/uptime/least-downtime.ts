@@ -6,7 +6,7 @@ import {
   parseTimestamp,
   uuid7Time,
   type IncidentPredicate,
-  type UptimeHistory,
+  type UptimeRevision,
   type UptimePredicate,
 } from '@trustmonitor/protocol';
 import { ROUND_ID_SKEW_MS } from '../record/clock-skew-limit.ts';
@@ -18,7 +18,10 @@ import { endOfOutageAt, standingsOf, type IncidentSteps } from './standing.ts';
 const SHORTEST_INTERVAL_MS = 1_000;
 
 /** `history` gives the interval, and so how long a round's verdict may stand. Older reports have none. */
-export function provenDown(steps: IncidentSteps, history: UptimeHistory | undefined): Span[] {
+export function provenDown(
+  steps: IncidentSteps,
+  history: { readonly revisions: readonly Pick<UptimeRevision, 'intervalMs'>[] } | undefined,
+): Span[] {
   const intervals = history?.revisions.map(({ intervalMs }) => intervalMs) ?? [Infinity];
   const holdMs = UPTIME_POLICY.holdIntervals * Math.max(...intervals);
   const relief = steps.flatMap((step) => reliefIn(step, holdMs));

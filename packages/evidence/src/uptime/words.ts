@@ -34,6 +34,7 @@ export function headlineFacts(signed: UptimePredicate, uncountedMs: number): Rep
   return [
     ['Uptime', uptimeInWords(predicate)],
     ...(uncountedMs === 0 ? [] : [['Corrected', correction] as const]),
+    ...describeProof(predicate),
     ...slaFacts(predicate),
     ['Checked', intervalsInWords(predicate)],
     ['Changes', changesInWords(predicate)],
@@ -43,6 +44,16 @@ export function headlineFacts(signed: UptimePredicate, uncountedMs: number): Rep
         `trustmonitor log audit --monitor ${predicate.monitor} --root root.json --url URL --token-file FILE`,
     ],
   ];
+}
+
+function describeProof({ figure, time, policy }: UptimePredicate): ReportFact[] {
+  if (figure.downMs === 0) return [];
+  const restMs = policy.downtime === 'incident-down' ? 0 : time.unconfirmedDownMs;
+  const provenMs = figure.downMs - restMs;
+  const proven = `signed incidents prove ${provenMs === 0 ? 'none' : formatSpan(provenMs)} of the ${formatSpan(figure.downMs)} of downtime`;
+  const rest =
+    '; the rest is failed checks outside them, or an outage whose evidence was lost, as in a restore';
+  return [['Proven', restMs === 0 ? proven : proven + rest]];
 }
 
 function slaFacts(predicate: UptimePredicate): ReportFact[] {

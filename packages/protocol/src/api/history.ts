@@ -45,13 +45,15 @@ export type RegionHistory = Static<typeof RegionHistory>;
 const byVerdict = <T extends typeof Count>(each: T) =>
   Strict({ up: each, degraded: each, partial: each, down: each, unknown: each });
 
-/** The rounds' verdicts, weighted by their duration. */
+/** The rounds' verdicts, and the times of the monitor's timeline. */
 export const QuorumHistory = Strict({
   rounds: byVerdict(Count),
-  /** Milliseconds. A verdict lasts until the next round, and for two intervals at most. */
+  /** Milliseconds, without excluded maintenance. */
   timeMs: byVerdict(Count),
   /** Time with a verdict other than `unknown`. */
   measuredMs: Count,
+  /** Excluded maintenance. Absent if there was none. */
+  excludedMs: Type.Optional(Count),
   /** The share of time that is unknown or unmeasured. It never affects uptime. */
   unknownShare: Share,
   /** Share of the measured time in which it was not down; null when nothing was measured. */
@@ -69,8 +71,10 @@ export const History = Strict({
   step: Type.Enum([...STEPS]),
   /** Aligned to the step, in UTC. */
   from: Timestamp,
-  /** The requested end, or the end of the data if that is earlier. */
+  /** The requested end, or now if that is earlier. */
   to: Timestamp,
+  /** Counts and latencies end here, up to two minutes earlier. */
+  countedTo: Type.Optional(Timestamp),
   regions: Type.Array(Slug),
   /** Every bucket from `from` to `to`. Null means no data. */
   buckets: Type.Array(
@@ -94,7 +98,7 @@ export type HistoryQuery = Static<typeof HistoryQuery>;
 export const UptimeWindow = Type.Enum(['1h', '24h', '7d', '30d', '90d']);
 export type UptimeWindow = Static<typeof UptimeWindow>;
 
-/** The window ends with the latest data; `measuredMs` gives the coverage. */
+/** The window ends now; `measuredMs` gives the coverage. */
 export const Uptime = Strict({
   monitor: Slug,
   window: UptimeWindow,

@@ -20,6 +20,8 @@ export const IncidentResource = Strict({
   kind: Type.Enum(['down', 'partial']),
   openedAt: Timestamp,
   resolvedAt: Nullable(Timestamp),
+  /** Once it is resolved: its down and partial time, from its first failed check to the first of its recovery. */
+  outageMs: Type.Optional(Type.Integer({ minimum: 0 })),
   /** Regions that saw it down, and all members, in the round that opened it. */
   regionsDown: Type.Array(Slug),
   regions: Type.Array(Slug),

@@ -27,7 +27,6 @@ export const MonitorUptime = Strict({
 export type MonitorUptime = Static<typeof MonitorUptime>;
 
 export const UptimeOverview = Strict({
-  /** Aligned to the period's rollups: minutes, hours or days. */
   from: Timestamp,
   to: Timestamp,
   total: Count,

@@ -6,9 +6,11 @@ import {
   parserOf,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
+import Type from 'typebox';
 import type { Transport } from './transport.ts';
 
 const envelopeParser = parserOf(Envelope, 'message.malformed');
+const envelopesParser = parserOf(Type.Array(Envelope), 'message.malformed');
 const monitorLogParser = parserOf(MonitorLogResource, 'message.malformed');
 
 /** Missing tiles and documents are null; other transport errors are thrown. */
@@ -42,6 +44,16 @@ export class LogClient {
     if (page.next === null || page.next <= after) return page;
     const rest = await this.monitorLog(monitor, page.next);
     return { ...rest, documents: [...page.documents, ...rest.documents] };
+  }
+
+  /** What witnesses gave back of one monitor after a restore. Earlier servers do not say. */
+  async recoveredRecords(monitor: string): Promise<Envelope[]> {
+    const bytes = await unlessNotFound(
+      this.#get(`/log/monitors/${encodeURIComponent(monitor)}/recovered`),
+    );
+    return bytes === null
+      ? []
+      : envelopesParser.parseJson(textOf(bytes), `the recovered records of ${monitor}`);
   }
 
   /** All versions of the key ring, oldest first. */

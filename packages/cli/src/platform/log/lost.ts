@@ -16,7 +16,7 @@ export interface LostIncident {
 
 /** `digests` are in log order. The root has signed them, so a matching payload needs no other check. */
 export async function lostIncidents(
-  client: LogClient,
+  client: Pick<LogClient, 'payload'>,
   digests: readonly string[],
 ): Promise<LostIncident[]> {
   const found = new Map<string, LostIncident>();
@@ -31,6 +31,22 @@ export async function lostIncidents(
     found.set(id, { record, incident: { id, monitor, openedAt, resolvedAt } });
   }
   return [...found.values()];
+}
+
+/** Those of one monitor, for a reader who may see no others. */
+export async function findLostIncidents(
+  client: LogClient,
+  monitor: string,
+  digests: readonly string[],
+): Promise<LostIncident[]> {
+  const served = await client.recoveredRecords(monitor);
+  const byDigest = new Map(
+    served.map((one) => [digestOf(decodeBase64(one.payload, 'the payload')), one]),
+  );
+  const payload = (digest: string) => Promise.resolve(byDigest.get(digest) ?? null);
+  return (await lostIncidents({ payload }, digests)).filter(
+    ({ incident }) => incident?.monitor === monitor,
+  );
 }
 
 export function lostIncidentLine({ record, incident }: LostIncident): string {

@@ -24,6 +24,7 @@ import {
 } from '../../platform/store/incidents.ts';
 import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
+import { interruptTimelines } from '../../platform/store/timeline.ts';
 import { signAmendment } from '../../core/signing/amendment.ts';
 import { extendChain, selectChain } from '../../core/signing/record-chain-table.ts';
 import type { RingReference } from '../../core/signing/sign-record.ts';
@@ -119,6 +120,8 @@ export class Closings {
     const record = signAmendment(chain.last, reason, this.#deps);
     const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#deps.clock(), incident.openedAtMs);
     const closed = { ...incident, resolvedAtMs };
+    const state = why.by === 'hand' ? 'unwatched' : 'paused';
+    await interruptTimelines(tx, [incident.monitor], { atMs: resolvedAtMs, state });
     await resolveIncident(tx, incident.id, incident.verdict, resolvedAtMs);
     await deleteState(tx, incident.monitor);
     const { isDateDoubtful = false } = this.#deps;

@@ -21,7 +21,9 @@ export async function budgetHistory(
   const spansMs = startsMs.map((startMs) => toMs - startMs);
   const measurement = await measure(db, [inFull(objective)], { nowMs, withBudgets: true, spansMs });
   return {
-    times: [...startsMs, toMs].map((atMs) => formatTimestamp(atMs)),
+    times: [...startsMs, measurement.period(objective, 'availability', 0).toMs].map((atMs) =>
+      formatTimestamp(atMs),
+    ),
     indicators: slisOf(objective.level).map((sli) => {
       const { measured, budget } = spentOf(objective, sli, measurement);
       const within = measurement.measured(objective, sli);
@@ -30,7 +32,8 @@ export async function budgetHistory(
         measured.bad === 0
           ? 1
           : 1 - (1 - budget.leftRatio) * Math.max(0, 1 - badSince / measured.bad);
-      const earlier = spansMs.map((spanMs) => leftBefore(within(spanMs).bad));
+      const endMs = measurement.period(objective, sli, 0).toMs;
+      const earlier = startsMs.map((startMs) => leftBefore(within(endMs - startMs).bad));
       return { sli, leftRatios: [...earlier, budget.leftRatio] };
     }),
   };

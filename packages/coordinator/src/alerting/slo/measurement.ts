@@ -9,24 +9,22 @@ import {
   type Measured,
   bucketOf,
 } from '@trustmonitor/alerting';
-import { measuredOf } from '@trustmonitor/evidence';
+import { measuredOf, type Availability, type Span } from '@trustmonitor/evidence';
 import { MINUTE_MS, type ServiceLevel, type SliStatus } from '@trustmonitor/protocol';
 import { grouped } from '../../history/rollups/summary.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectAnswerSums,
   selectVerdictSums,
-  timeOf,
   type AnswerSums,
   type Counted,
   type LatencyLimit,
   type VerdictSums,
 } from '../../history/uptime/slo-sums-table.ts';
-import { excludedTimes } from '../../history/uptime/excluded-times.ts';
+import { readTimelines, type Timelines } from '../../history/timeline/timelines.ts';
 import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
-import type { ExcludedTime } from '../../history/maintenance/occurrences-table.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 
 /** The approximate delay before a minute is rolled up. */
@@ -34,7 +32,7 @@ const ROLLING_MS = 60_000;
 
 export type Sli = SliStatus['sli'];
 
-/** The end of every window: later data is not rolled up yet. */
+/** The end of the windows of counted answers, requests and rounds: later ones are not rolled up yet. */
 export function settledMs(nowMs: number): number {
   return Math.floor((nowMs - ROLLING_MS) / MINUTE_MS) * MINUTE_MS;
 }
@@ -53,7 +51,8 @@ export interface MeasureOptions {
 
 export class Measurement {
   readonly grid: Grid;
-  readonly #excluded: readonly ExcludedTime[];
+  readonly #nowMs: number;
+  readonly #timelines: Timelines;
   readonly #verdicts: ReadonlyMap<string, readonly VerdictSums[]>;
   readonly #answers: ReadonlyMap<string, readonly AnswerSums[]>;
   /** By objective. */
@@ -61,16 +60,25 @@ export class Measurement {
 
   constructor(
     grid: Grid,
-    excluded: readonly ExcludedTime[],
+    nowMs: number,
+    timelines: Timelines,
     verdicts: readonly VerdictSums[],
     answers: readonly AnswerSums[],
     requests: ReadonlyMap<string, readonly RequestSlice[]>,
   ) {
     this.#requests = requests;
     this.grid = grid;
-    this.#excluded = excluded;
+    this.#nowMs = nowMs;
+    this.#timelines = timelines;
     this.#verdicts = grouped(verdicts, ({ monitor }) => monitor);
     this.#answers = grouped(answers, ({ monitor, bucket }) => `${bucket} ${monitor}`);
+  }
+
+  /** The window of this length. That of a timeline ends now, and that of counts is aligned to the rollups. */
+  period(objective: Objective, sli: Sli, spanMs: number): Span {
+    return countsTime(objective, sli)
+      ? { fromMs: this.#nowMs - spanMs, toMs: this.#nowMs }
+      : { fromMs: startOf(this.grid, spanMs), toMs: this.grid.toMs };
   }
 
   /** Milliseconds for availability, answers for latency; requests for both with `source: traffic`. */
@@ -79,7 +87,16 @@ export class Measurement {
     for (const [segment, measured] of this.#rowsOf(objective, sli)) {
       segments.set(segment, addMeasured([segments.get(segment) ?? NOTHING, measured]));
     }
-    return (spanMs) => measuredIn(segments, this.grid, spanMs);
+    if (!countsTime(objective, sli)) return (spanMs) => measuredIn(segments, this.grid, spanMs);
+    const verdicts = badVerdictsOf(objective.level);
+    return (spanMs) => {
+      const times = this.#measureMembers(objective, sli, spanMs);
+      const bad = sum(times.map(({ timeMs }) => measuredOf(timeMs, verdicts).badMs));
+      const { badRounds } = BURN_WINDOWS_MS.includes(spanMs)
+        ? measuredIn(segments, this.grid, spanMs)
+        : NOTHING;
+      return { good: sum(times.map(({ measuredMs }) => measuredMs)) - bad, bad, badRounds };
+    };
   }
 
   /** Milliseconds in which the indicator was measured. */
@@ -89,29 +106,27 @@ export class Measurement {
       return (spanMs) =>
         sum(slices.map((one) => (one.fromMs >= startOf(this.grid, spanMs) ? one.readMs : 0)));
     }
-    if (sli === 'latency') return this.#answeredMs(objective);
-    const measured = this.measured(objective, sli);
-    return (spanMs) => measured(spanMs).good + measured(spanMs).bad;
+    // Latency is measured only while the target responds.
+    const read = ({ measuredMs, downMs }: Availability): number =>
+      measuredMs - (sli === 'latency' ? downMs : 0);
+    return (spanMs) => sum(this.#measureMembers(objective, sli, spanMs).map(read));
   }
 
-  /** The time in which the target responded. */
-  #answeredMs(objective: Objective): (spanMs: number) => number {
-    const level = { ...objective.level, degraded: 'good', partial: 'good' } as const;
-    const measured = this.measured({ ...objective, level }, 'availability');
-    return (spanMs) => measured(spanMs).good;
+  /** The part of the window that could have been measured, and was not. */
+  unknownMs(objective: Objective, sli: Sli, spanMs: number): number {
+    const { fromMs, toMs } = this.period(objective, sli, spanMs);
+    const lived = unitsOf(objective).map(({ id, createdAtMs }) =>
+      this.#timelines.measure(id, { fromMs: Math.max(fromMs, createdAtMs), toMs }),
+    );
+    const unmeasuredMs = sum(lived.map((one) => one.unmeasuredMs));
+    if (!countsRequests(objective)) return unmeasuredMs;
+    const possibleMs = unmeasuredMs + sum(lived.map((one) => one.measuredMs));
+    return Math.max(0, possibleMs - this.measuredMs(objective, sli)(spanMs));
   }
 
-  /** The part of the window that could have been measured. */
-  possibleMs(objective: Objective, spanMs: number): number {
-    const members = unitsOf(objective);
-    const { toMs } = this.grid;
-    const from = startOf(this.grid, spanMs);
-    const lived = members.map(({ createdAtMs }) => Math.max(0, toMs - Math.max(from, createdAtMs)));
-    const ids = new Set(members.map(({ id }) => id));
-    const left = this.#excluded
-      .filter(({ monitor }) => ids.has(monitor))
-      .map((span) => Math.max(0, Math.min(span.toMs, toMs) - Math.max(span.fromMs, from)));
-    return Math.max(0, sum(lived) - sum(left));
+  #measureMembers(objective: Objective, sli: Sli, spanMs: number): Availability[] {
+    const period = this.period(objective, sli, spanMs);
+    return objective.members.map(({ id }) => this.#timelines.measure(id, period));
   }
 
   #slicesOf(objective: Objective): RequestSlice[] {
@@ -128,7 +143,10 @@ export class Measurement {
     for (const { id } of members) {
       if (sli === 'availability') {
         for (const row of this.#verdicts.get(id) ?? []) {
-          yield [row.segment, availabilityOf(row, level)];
+          yield [
+            row.segment,
+            { ...NOTHING, badRounds: sum(badVerdictsOf(level).map((one) => row[one])) },
+          ];
         }
       } else {
         for (const row of this.#answers.get(`${limitOf(level)} ${id}`) ?? []) {
@@ -158,14 +176,15 @@ export async function measure(
   );
   const budgets = withBudgets ? objectives.map(({ level }) => level.windowMs) : [];
   const grid = gridOf(settledMs(nowMs), [...BURN_WINDOWS_MS, ...budgets, ...spansMs]);
-  // Latency SLOs need verdicts too, to know how much of a window was measured.
+  // Latency SLOs need timelines too, to know how much of a window was measured.
   const monitors = [...new Set(objectives.flatMap(({ members }) => members.map(({ id }) => id)))];
-  const excluded = await excludedTimes(db, monitors, {
-    fromMs: grid.startsMs[0] ?? grid.toMs,
-    toMs: grid.toMs,
-  });
+  const period = { fromMs: grid.startsMs[0] ?? grid.toMs, toMs: nowMs };
+  const timelines = await readTimelines(db, monitors, period, nowMs);
+  const { excluded } = timelines;
+  // One bad round starts no alert, so the rounds behind bad time are counted.
+  const burning = { fromMs: nowMs - Math.max(...BURN_WINDOWS_MS), toMs: nowMs };
   const verdicts: VerdictSums[] = [];
-  for (const some of partsOf(monitors)) {
+  for (const some of partsOf(monitors.filter((id) => mayBurn(timelines.measure(id, burning))))) {
     verdicts.push(...(await selectVerdictSums(db, some, { grid, excluded })));
   }
   const answers: AnswerSums[] = [];
@@ -177,7 +196,7 @@ export async function measure(
     const bucket = limitOf(objective.level);
     requests.set(objective.id, await readRequests(db, objective, bucket, { grid, excluded }));
   }
-  return new Measurement(grid, excluded, verdicts, answers, requests);
+  return new Measurement(grid, nowMs, timelines, verdicts, answers, requests);
 }
 
 export function limitsOf({ level, members }: Objective): LatencyLimit[] {
@@ -200,14 +219,10 @@ export function badVerdictsOf({ degraded, partial }: ServiceLevel): Counted[] {
   return bad;
 }
 
-function availabilityOf(sums: VerdictSums, level: ServiceLevel): Measured {
-  const bad = badVerdictsOf(level);
-  const { measuredMs, badMs } = measuredOf(timeOf(sums), bad);
-  return {
-    good: measuredMs - badMs,
-    bad: badMs,
-    badRounds: sum(bad.map((verdict) => sums[verdict])),
-  };
-}
+/** Whether any of the time could count as bad. */
+export const mayBurn = ({ measuredMs, timeMs }: Availability): boolean => measuredMs > timeMs.up;
+
+const countsTime = (objective: Objective, sli: Sli): boolean =>
+  sli === 'availability' && !countsRequests(objective);
 
 const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);

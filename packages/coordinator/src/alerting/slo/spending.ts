@@ -3,9 +3,9 @@ import { spendingOf, type BadSlice, type Grid } from '@trustmonitor/alerting';
 import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
 import { firstKeptMs } from '../../history/retention/retention.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectBadSlices, type SumsOf } from '../../history/uptime/slo-sums-table.ts';
+import type { SumsOf } from '../../history/uptime/slo-sums-table.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
-import { excludedTimes } from '../../history/uptime/excluded-times.ts';
+import { readTimelines, type Timelines } from '../../history/timeline/timelines.ts';
 import { badVerdictsOf, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';
@@ -24,26 +24,25 @@ export interface SpendingOptions {
   readonly retention: Pick<Retention, 'minuteDays' | 'hourDays'>;
 }
 
-/** Uses the finest retained rollups: minutes, then hours, then days. */
+/** Requests are read from the finest retained rollups. */
 export async function budgetSpending(
   db: Queryable,
   objective: Objective,
   { nowMs, fromMs, totalMs, retention }: SpendingOptions,
 ): Promise<SloDetail['spending']> {
   const monitors = objective.members.map(({ id }) => id);
-  const toMs = settledMs(nowMs);
   const grid: Grid = {
-    toMs,
+    toMs: settledMs(nowMs),
     minutesFromMs: Math.max(fromMs, firstKeptMs(nowMs, retention.minuteDays)),
     hoursFromMs: Math.max(fromMs, firstKeptMs(nowMs, retention.hourDays)),
     startsMs: [fromMs],
   };
-  const excluded = await excludedTimes(db, monitors, { fromMs, toMs });
+  const timelines = await readTimelines(db, monitors, { fromMs, toMs: nowMs }, nowMs);
   const isByService = countsRequests(objective);
   const slices = isByService
-    ? await failedRequests(db, objective, { grid, excluded })
-    : await selectBadSlices(db, monitors, badVerdictsOf(objective.level), { grid, excluded });
-  const window = [new Date(fromMs), new Date(toMs)] as const;
+    ? await failedRequests(db, objective, { grid, excluded: timelines.excluded })
+    : listBadSpans(timelines, objective);
+  const window = [new Date(fromMs), new Date(nowMs)] as const;
   const incidents = await selectBudgetIncidents(db, monitors, window, MAX_INCIDENTS);
   const { byIncident, besideMs } = spendingOf(
     slices,
@@ -66,6 +65,15 @@ export async function budgetSpending(
     };
   });
   return { incidents: shown.slice(0, MAX_SHOWN), besideMs: Math.round(besideMs) };
+}
+
+function listBadSpans({ spans, measure }: Timelines, { members, level }: Objective): BadSlice[] {
+  const bad = new Set<string>(badVerdictsOf(level));
+  return members.flatMap(({ id: monitor }) =>
+    spans(monitor)
+      .filter(({ verdict }) => bad.has(verdict))
+      .map((span) => ({ ...span, monitor, badMs: measure(monitor, span).measuredMs })),
+  );
 }
 
 /** By service. Each request represents an equal share of the measured time. */

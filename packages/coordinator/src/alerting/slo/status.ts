@@ -5,7 +5,6 @@ import {
   burnPairOf,
   burnRatesOf,
   indicatorOf,
-  startOf,
   type Budget,
   type BurnAlertState,
   type BurnRates,
@@ -102,19 +101,18 @@ function statusOf(
   measurement: Measurement,
   burn: StoredBurn | null,
 ): SliStatus {
-  const { grid } = measurement;
   const { windowMs } = objective.level;
   const { measured, measuredMs, budget } = spentOf(objective, sli, measurement);
-  const knownMs = measurement.measuredMs(objective, 'availability')(windowMs);
+  const { fromMs, toMs } = measurement.period(objective, sli, windowMs);
   const state = burn?.state ?? NOT_BURNING;
   return {
     sli,
     target: targetOf(objective, sli),
-    from: formatTimestamp(startOf(grid, windowMs)),
-    to: formatTimestamp(grid.toMs),
+    from: formatTimestamp(fromMs),
+    to: formatTimestamp(toMs),
     ratio: indicatorOf(measured),
     measuredMs,
-    unknownMs: Math.max(0, measurement.possibleMs(objective, windowMs) - knownMs),
+    unknownMs: measurement.unknownMs(objective, sli, windowMs),
     answers: sli === 'latency' ? { all: measured.good + measured.bad, slow: measured.bad } : null,
     ...(countsRequests(objective) && {
       requests: { all: measured.good + measured.bad, bad: measured.bad },

@@ -8,9 +8,18 @@
  * evaluated, since nearly every hour has a failed request.
  */
 import { lockBurns, replaceBurns, selectBurns, type StoredBurn } from './slo-alerts-table.ts';
-import { selectSlowMonitors, selectSuspects } from '../../history/uptime/slo-sums-table.ts';
+import { selectSlowMonitors } from '../../history/uptime/slo-sums-table.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { burnChanges, storedAfter } from './burns.ts';
-import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from './measurement.ts';
+import {
+  limitsOf,
+  mayBurn,
+  measure,
+  settledMs,
+  slisOf,
+  type Measurable,
+  type Sli,
+} from './measurement.ts';
 import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { notifyOfBurns } from './notify.ts';
@@ -76,8 +85,15 @@ export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string 
     const toMs = settledMs(nowMs);
     const since = Math.max(toMs - SUSPECT_MS, this.#scannedUntilMs - LATE_MS);
     const limits = objectives.flatMap(limitsOf);
+    const ids = [...new Set(objectives.flatMap(({ members }) => members.map(({ id }) => id)))];
+    const recent = await readTimelines(
+      database,
+      ids,
+      { fromMs: nowMs - SUSPECT_MS, toMs: nowMs },
+      nowMs,
+    );
     const found: Readonly<Record<Sli, ReadonlySet<string>>> = {
-      availability: await selectSuspects(database, toMs - SUSPECT_MS, toMs),
+      availability: new Set(ids.filter((id) => mayBurn(recent.measure(id)))),
       latency: await selectSlowMonitors(database, limits, since, toMs),
     };
     const burning = new Set(stored.map(({ slo, sli }) => `${sli} ${slo}`));

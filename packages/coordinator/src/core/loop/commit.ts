@@ -1,4 +1,5 @@
 /** Writes one turn's decisions in a single transaction. */
+import { uuid7Time } from '@trustmonitor/protocol';
 import { lockOwnedShards, noteTurn, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
@@ -11,6 +12,7 @@ import { insertBatches, insertResults } from '../../platform/store/results.ts';
 import { insertRounds } from '../../platform/store/rounds.ts';
 import { RingSuperseded } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
+import { expireAt, extendTimelines } from '../rounds/timeline.ts';
 import { appendToLog } from '../signing/log.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
 import { listLiveEvents } from './live-events.ts';
@@ -87,6 +89,7 @@ async function storeVotes(tx: Queryable, decisions: Decisions): Promise<Loggable
 
 async function storeRounds(tx: Queryable, decisions: Decisions): Promise<void> {
   await insertRounds(tx, listRoundRows(decisions));
+  await extendTimelines(tx, decisions);
   await upsertStates(tx, listStateRows(decisions));
 }
 
@@ -119,7 +122,11 @@ function listStateRows({ rounds, states }: Decisions): Parameters<typeof upsertS
   const lastRound = new Map(
     rounds.map(({ scheduled, effect }) => [
       scheduled.definition.id,
-      { shard: scheduled.shard, lastRoundAtMs: effect.round.closedAt },
+      {
+        shard: scheduled.shard,
+        lastRoundAtMs: effect.round.closedAt,
+        standsUntilMs: expireAt(uuid7Time(effect.round.id), scheduled.definition),
+      },
     ]),
   );
   return [...lastRound].flatMap(([monitor, last]) => {

@@ -15,6 +15,7 @@ import {
   type StoredDeployment,
 } from './deployments-table.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
+import { addOutageTimes } from '../timeline/outages.ts';
 
 /** Bounds memory; more deployments or incidents than a service has in a year. */
 const MAX_ROWS = 20_000;
@@ -48,7 +49,12 @@ export async function doraMetricsOf(
       'Request a shorter period.',
     );
   }
-  const dora = doraOf({ ...request, nowMs, deployments: deployments.map(asDeployed), incidents });
+  const dora = doraOf({
+    ...request,
+    nowMs,
+    deployments: deployments.map(asDeployed),
+    incidents: await addOutageTimes(db, incidents),
+  });
   return {
     service,
     from: formatTimestamp(fromMs),

@@ -9,7 +9,7 @@
 import { expireCaptures } from '../screenshots/index.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { keepDays } from '../days/days.ts';
+import { backfillTimelines } from '../timeline/backfill.ts';
 import { archiveTiles } from '../rollups/archive-log.ts';
 import { dropPackedBatches } from '../rollups/pack-log.ts';
 import { deleteRollupBlocks } from '../rollups/rollup-blocks-table.ts';
@@ -78,7 +78,9 @@ export async function applyRetention(
   ] as const;
   const cutoffDay = (table: PartitionedTable, days: number): number =>
     Math.min(firstKeptDay(nowMs, days), firstKeptDay(pending[table] ?? Infinity, 1));
-  await keepDays(database, await selectExpired(database, 'round', cutoffDay('round', rawDays)));
+  // Only the rounds of an earlier release say exactly when each verdict applied.
+  const expiring = await selectExpired(database, 'round', cutoffDay('round', rawDays));
+  if (expiring.length > 0) await backfillTimelines(database);
   let dropped = 0;
   for (const { table, days } of expiries) {
     dropped += await expire(database, table, cutoffDay(table, days));

@@ -4,7 +4,7 @@ import type { Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
 import {
   packedRows,
-  VERDICT_COLUMNS,
+  VERDICTS,
   type RollupTable,
 } from '../../platform/store/blocks/rollup-block.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -39,8 +39,7 @@ export interface RegionRow {
   readonly measurements?: Readonly<Record<string, StoredFigure>> | null;
 }
 
-export type VerdictRow = { readonly atMs: number } & Readonly<Record<Verdict, number>> &
-  Readonly<Record<`${Verdict}_ms`, number>>;
+export type VerdictRow = { readonly atMs: number } & Readonly<Record<Verdict, number>>;
 
 /** The periods to read from one level, in order. */
 export interface Source {
@@ -137,7 +136,7 @@ export function rowsStatement(monitor: string, sources: readonly Source[]): [str
     );
     return `concat_ws(',', ${levels.join()})`;
   };
-  const verdicts = rowsOf('verdict', () => VERDICT_COLUMNS.join());
+  const verdicts = rowsOf('verdict', () => VERDICTS.join());
   return [`select ${rowsOf('rollup', regionColumns)} as regions, ${verdicts} as verdicts`, values];
 }
 
@@ -164,6 +163,6 @@ function regionRowOf(values: unknown[]): RegionRow {
 
 function verdictRowOf(values: unknown[]): VerdictRow {
   const row: Record<string, unknown> = { atMs: values[0] };
-  VERDICT_COLUMNS.forEach((column, i) => (row[column] = values[i + 1]));
+  VERDICTS.forEach((column, i) => (row[column] = values[i + 1]));
   return row as VerdictRow;
 }

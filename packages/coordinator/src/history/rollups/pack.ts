@@ -34,7 +34,6 @@ import {
   takeDueHours,
   takeResults,
   takeRounds,
-  type Stretch,
 } from './packing-table.ts';
 
 /** At a 30 s interval, an hour is 130 kB of rows. */
@@ -114,15 +113,11 @@ export async function unpackFor(
   minutes: readonly MonitorBucket[],
   nowMs: number,
 ): Promise<void> {
-  const stretches = new Map<string, Stretch>();
-  for (const { monitor, at } of minutes) {
-    const known = stretches.get(monitor);
-    const from = known === undefined || at < known.from ? at : known.from;
-    const to = known === undefined || at > known.to ? at : known.to;
-    stretches.set(monitor, { monitor, from, to });
-  }
-  if (stretches.size === 0) return;
-  const hours = await selectHoursToUnpack(tx, [...stretches.values()]);
+  if (minutes.length === 0) return;
+  const hours = await selectHoursToUnpack(
+    tx,
+    minutes.map(({ monitor, at }) => ({ monitor, hour: hourOf(at.getTime()) })),
+  );
   for (let at = 0; at < hours.length; at += HOURS_AT_ONCE) {
     const some = hours.slice(at, at + HOURS_AT_ONCE);
     await unpack(tx, some);

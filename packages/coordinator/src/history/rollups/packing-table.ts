@@ -173,45 +173,15 @@ function resultRow(stored: Unpacked['results'][number]): object {
   };
 }
 
-/** The first and last of a monitor's minutes to rebuild. */
-export interface Stretch {
-  readonly monitor: string;
-  readonly from: Date;
-  readonly to: Date;
-}
-
-/**
- * The packed hours that a rollup of these stretches reads: the stretches' own hours, and those with
- * the preceding round and the last round before that round's minute.
- */
+/** Those of these hours that are packed. */
 export async function selectHoursToUnpack(
   tx: Queryable,
-  stretches: readonly Stretch[],
+  hours: readonly MonitorHour[],
 ): Promise<MonitorHour[]> {
   const { rows } = await tx.query<MonitorHour>(
-    `select b.monitor, b.hour
-       from unnest($1::text[], $2::timestamptz[], $3::timestamptz[]) as s (monitor, lo, hi)
-      cross join lateral (
-        select coalesce(uuid7_time((
-                 select id from round where monitor = s.monitor and id < uuid7_floor(s.lo)
-                  order by id desc limit 1)), '-infinity') as at) as before
-      cross join lateral (
-        select case when before.at = '-infinity' then before.at else coalesce(uuid7_time((
-                 select id from round where monitor = s.monitor
-                    and id < uuid7_floor(date_bin('1 minute', before.at, 'epoch'))
-                  order by id desc limit 1)), '-infinity') end as at) as first
-       join round_block b on b.monitor = s.monitor and b.hour <= s.hi
-            and b.hour > first.at - interval '1 hour'
-            and b.hour >= coalesce((
-                  select min(hour) from (
-                    select hour from round_block
-                     where monitor = s.monitor and hour < date_bin('1 hour', s.lo, 'epoch')
-                     order by hour desc limit 2) as earlier), '-infinity')`,
-    [
-      stretches.map(({ monitor }) => monitor),
-      stretches.map(({ from }) => from),
-      stretches.map(({ to }) => to),
-    ],
+    `select distinct monitor, hour
+       from unnest($1::text[], $2::timestamptz[]) as d (monitor, hour) join round_block using (monitor, hour)`,
+    columnsOf(hours),
   );
   return rows;
 }

@@ -21,7 +21,6 @@ export interface Stretch {
   readonly level: Level;
   /** Aligned to the level. */
   readonly fromMs: number;
-  /** Aligned to the minute. Later data has not settled yet. */
   readonly toMs: number;
 }
 

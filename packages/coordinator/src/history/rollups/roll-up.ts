@@ -38,10 +38,7 @@ import type { Retention } from '../../platform/settings-and-defaults.ts';
 const MINUTE_MS = 60_000;
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */
 const MINUTE_SETTLES_MS = 15_000;
-/**
- * Longer than any reader's settling delay (`history.ts`), so that a partly settled bucket is still
- * read from its parts.
- */
+/** The last hour stays in rows, and late results seldom make a bucket due again. */
 const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
 const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
 
@@ -85,7 +82,7 @@ export async function rollUpMinutes(
     if (notes.length === 0) return written;
     for (let at = 0; at < minutes.length; at += MINUTES_AT_ONCE) {
       const chunk = minutes.slice(at, at + MINUTES_AT_ONCE);
-      const count = await runStep(database, (tx) => rollMinutes(tx, chunk, since, nowMs));
+      const count = await runStep(database, (tx) => rollMinutes(tx, chunk, nowMs));
       written += count;
       if (count === 0 || !(await pace())) return written;
     }
@@ -106,20 +103,15 @@ export async function rollUpCoarse(
 async function rollMinutes(
   tx: Queryable,
   minutes: readonly MonitorBucket[],
-  since: Date,
   nowMs: number,
 ): Promise<number> {
   const monitors = minutes.map(({ monitor }) => monitor);
   await lockMonitors(tx, monitors);
   const late = minutes.filter((minute) => mayBePacked(minute, nowMs));
-  const recent = minutes.filter((minute) => !mayBePacked(minute, nowMs));
   await unpackFor(tx, late, nowMs);
   await rollMinutesByRegion(tx, minutes);
   await rollMinutesByMeasurement(tx, minutes);
-  // Apart, because the hours between the two stay packed.
-  for (const some of [late, recent]) {
-    if (some.length > 0) await rollMinutesByVerdict(tx, some, since);
-  }
+  await rollMinutesByVerdict(tx, minutes);
   await unpackParts(tx, await selectDueBlocks(tx, monitors));
   return minutes.length;
 }

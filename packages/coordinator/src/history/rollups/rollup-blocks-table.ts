@@ -104,21 +104,6 @@ export async function selectDueBlocks(
   return rows;
 }
 
-/** The blocks of a monitor that overlap a time. */
-export async function selectBlocksBetween(
-  db: Queryable,
-  monitor: string,
-  from: Date,
-  to: Date,
-): Promise<BlockKey[]> {
-  const { rows } = await db.query<BlockKey>(
-    `select level, monitor, at from rollup_block
-      where monitor = $1 and at >= date_bin(('1 ' || level)::interval, $2, 'epoch') and at < $3`,
-    [monitor, from, to],
-  );
-  return rows;
-}
-
 const restore = (table: RollupTable, level: PackedLevel): string =>
   `insert into ${table}_${level} (monitor, at, ${VALUE_COLUMNS[table]})
    ${rowsIn(table, level, 'taken')} on conflict do nothing`;

@@ -3,7 +3,6 @@ import { textArray, timeArray } from '../../platform/store/arrays.ts';
 import { VERDICT_COLUMNS } from '../../platform/store/blocks/rollup-block.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { isAnswer } from '../../platform/store/latency.ts';
-import { endedAfter, standsUntil } from '../../platform/store/verdict-time.ts';
 
 /** A bucket of one monitor, identified by its start time. */
 export interface MonitorBucket {
@@ -84,110 +83,31 @@ export async function rollMinutesByRegion(
 
 const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'] as const;
 
-const verdictsOf = (row: string): string =>
-  VERDICT_COLUMNS.map((column) => `${row}.${column}`).join(', ');
-
-/** A minute is computed again with the next one, and often has not changed. */
-const REPLACE_VERDICT = `
-  on conflict (monitor, at) do update
-     set (${VERDICT_COLUMNS.join(', ')}) = (${verdictsOf('excluded')})
-   where (${verdictsOf('stored')}) <> (${verdictsOf('excluded')})`;
+const replaceColumns = (columns: readonly string[]): string =>
+  `on conflict (monitor, at) do update set ${columns.map((one) => `${one} = excluded.${one}`).join(', ')}`;
 
 const SUM_VERDICTS = VERDICT_COLUMNS.map((column) => `sum(${column})::int`).join(', ');
 
-const intervalOf = (monitor: string, revision: string): string =>
-  `(select (v.definition->>'intervalMs')::bigint from monitor_revision v
-     where v.monitor = ${monitor} and v.revision = ${revision})`;
-
-/**
- * A monitor's last round before the id `before`, and not before the time `oldest`. The last hour is tried first,
- * because the full search descends the index of every day's partition.
- */
-function previousRound(monitor: string, before: string, oldest: string): string {
-  const since = (at: string) =>
-    `(select id, verdict, revision from round where monitor = ${monitor} and id < ${before}
-         and id >= (select uuid7_floor(${at})) and id < uuid7_floor($5) order by id desc limit 1)`;
-  const recent = since(`greatest(${oldest}, $4::timestamptz - interval '1 hour')`);
-  return `(${recent} union all ${since(oldest)} limit 1)`;
-}
-
-/**
- * Counts these minutes' rounds by verdict, and sums each verdict's duration (`verdict-time.ts`). An
- * active monitor's last round has no end yet.
- *
- * A minute's first round settles the time since the previous round, so the minutes since that round
- * are rewritten too. `oldest` bounds the search for it. So is everything between a monitor's first and last
- * minute, whose rounds must all be in rows.
- */
+/** Counts these minutes' rounds by verdict. Only earlier releases fill in the times, which the backfill reads. */
 export async function rollMinutesByVerdict(
   tx: Queryable,
   minutes: readonly MonitorBucket[],
-  oldest: Date,
 ): Promise<void> {
-  // The planner expects one round between two bounds. It would read and sort hundreds to find the nearest.
-  await tx.query('set local enable_sort = off');
   await tx.query(
     `with ${DUE},
-     stretch as (
-       select monitor, min(at) as lo, uuid7_floor(min(at)) as lo_id,
-              max(at) + interval '1 minute' as hi from due group by 1),
-     edge as materialized (
-       select s.monitor, s.hi, before.revision, greatest(
-                date_bin('1 minute', coalesce(uuid7_time(before.id), s.lo), 'epoch'), $3) as since
-         from stretch s left join lateral ${previousRound('s.monitor', 's.lo_id', '$3')} as before on true),
-     -- Computed once for a monitor, and not for each round or each partition of each lookup.
-     bounds as materialized (
-       select *, uuid7_floor(since) as since_id, uuid7_floor(hi) as hi_id,
-              ${intervalOf('edge.monitor', 'edge.revision')} as interval_ms from edge),
-     near as (
-       select e.monitor, e.since, e.hi, r.id, uuid7_time(r.id) as t, r.verdict, r.revision,
-              case when r.revision = e.revision then e.interval_ms
-                   else ${intervalOf('e.monitor', 'r.revision')} end as interval_ms
-         from bounds e cross join lateral (
-           ${previousRound('e.monitor', 'e.since_id', "$3 - interval '2 days'")}
-           union all
-           select id, verdict, revision from round
-            where monitor = e.monitor and id >= e.since_id and id < e.hi_id
-           union all
-           (select id, verdict, revision from round
-             where monitor = e.monitor and id >= e.hi_id
-               -- Skips the empty partitions of the coming days.
-               and id <= (select id from round order by id desc limit 1) order by id limit 1)
-         ) as r
-       offset 0),
-     stood as (
-       select monitor, since, hi, verdict, t,
-              lead(t) over later as next, coalesce(interval_ms, 60000) as interval_ms,
-              -- Only another revision can have paused it.
-              case when t < hi and lead(revision) over later is distinct from revision
-                   then ${endedAfter('near.monitor', 'near.revision')} end as ended
-         from near window later as (partition by monitor collate "C" order by id)),
-     span as (
-       select monitor, since, hi, verdict, t as starts,
-              ${standsUntil('t', 'next', 'interval_ms', 'ended')} as ends
-         from stood where coalesce(next, ended) is not null),
-     fact as (
-       select monitor, date_bin('1 minute', t, 'epoch') as at, verdict, 1 as n, 0 as ms
-         from stood where t >= since and t < hi
-       union all
-       select monitor, m.at, verdict, 0,
-              extract(epoch from least(ends, m.at + interval '1 minute')
-                                 - greatest(starts, m.at)) * 1000
-         from span, generate_series(date_bin('1 minute', greatest(starts, since), 'epoch'),
-                                    least(ends, hi) - interval '1 millisecond',
-                                    interval '1 minute') as m (at)),
      written as (
-       insert into verdict_minute as stored (monitor, at, ${VERDICT_COLUMNS.join(', ')})
-       select monitor, at,
-              ${VERDICTS.map((v) => `coalesce(sum(n) filter (where verdict = '${v}'), 0)`).join(', ')},
-              ${VERDICTS.map((v) => `coalesce(sum(ms) filter (where verdict = '${v}'), 0)`).join(', ')}
-         from fact group by monitor, at
-       ${REPLACE_VERDICT}
+       insert into verdict_minute (monitor, at, ${VERDICT_COLUMNS.join(', ')})
+       select monitor, at, ${VERDICTS.map((one) => `count(*) filter (where verdict = '${one}')`).join(', ')},
+              0, 0, 0, 0, 0
+         from (select monitor, at, uuid7_floor(at) as lo,
+                      uuid7_floor(at + interval '1 minute') as hi from due offset 0) as d,
+         lateral (select verdict from round where monitor = d.monitor and id >= d.lo and id < d.hi offset 0) as r
+        group by monitor, at
+       ${replaceColumns(VERDICTS)}
        returning monitor, at)
      ${MARK_DUE}`,
-    [...columnsOf(minutes), oldest, ...boundsOf(minutes, MINUTE_MS)],
+    columnsOf(minutes),
   );
-  await tx.query('set local enable_sort to default');
 }
 
 export type CoarseLevel = 'hour' | 'day';
@@ -241,7 +161,7 @@ export async function rollUpByRegion(
   );
 }
 
-/** A coarse bucket's verdicts and their times, added up. */
+/** A coarse bucket's verdicts, added up. */
 export async function rollUpByVerdict(
   tx: Queryable,
   level: CoarseLevel,
@@ -250,11 +170,11 @@ export async function rollUpByVerdict(
   const { widthMs } = LEVELS[level];
   await tx.query(
     `with ${DUE}
-     insert into verdict_${level} as stored (monitor, at, ${VERDICT_COLUMNS.join(', ')})
+     insert into verdict_${level} (monitor, at, ${VERDICT_COLUMNS.join(', ')})
      select d.monitor, d.at, ${SUM_VERDICTS}
        from due d, ${partsOf('verdict', level)}
       group by d.monitor, d.at
-     ${REPLACE_VERDICT}`,
+     ${replaceColumns(VERDICT_COLUMNS)}`,
     [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
   );
 }

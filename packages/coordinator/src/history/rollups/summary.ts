@@ -1,9 +1,9 @@
 /** Sums rollup rows of any level into the API's format. */
 import { countOf, mergeHistograms, quantile } from '@trustmonitor/alerting';
-import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
+import type { Availability } from '@trustmonitor/evidence';
 import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@trustmonitor/protocol';
 import { countTimeouts } from '../../platform/store/latency.ts';
-import type { RegionRow, StoredFigure, VerdictRow } from './history-table.ts';
+import type { HistoryRows, RegionRow, StoredFigure } from './history-table.ts';
 
 export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {
   let [up, down, abstain, slow] = [0, 0, 0, 0];
@@ -29,27 +29,19 @@ export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null 
   };
 }
 
-/** Null if there are no verdict rows. `spanMs` is the total time, measured or not. */
+/** Counts and latencies from the rollups, and times from the timeline. Null if neither has anything. */
 export function quorumHistory(
-  {
-    verdicts,
-    regions,
-  }: {
-    readonly verdicts: readonly Omit<VerdictRow, 'atMs'>[];
-    readonly regions: readonly RegionRow[];
-  },
-  spanMs: number,
+  { verdicts, regions }: HistoryRows,
+  { timeMs, measuredMs, excludedMs, unmeasuredMs, uptime }: Availability,
 ): QuorumHistory | null {
-  if (verdicts.length === 0) return null;
-  const timeMs = byVerdict((verdict) => sum(verdicts, (row) => row[TIME_COLUMNS[verdict]]));
-  const measured = measuredOf(timeMs);
-  const { measuredMs } = measured;
+  if (verdicts.length === 0 && measuredMs + excludedMs + timeMs.unknown === 0) return null;
   return {
     rounds: byVerdict((verdict) => sum(verdicts, (row) => row[verdict])),
     timeMs,
     measuredMs,
-    unknownShare: spanMs <= 0 ? 0 : Math.max(0, 1 - measuredMs / spanMs),
-    uptime: uptimeOf(measured),
+    ...(excludedMs > 0 && { excludedMs }),
+    unknownShare: shareOf(unmeasuredMs, measuredMs + unmeasuredMs) ?? 0,
+    uptime,
     latency: latencyOf(regions),
     ...timeoutsOf(regions),
   };
@@ -106,8 +98,6 @@ function latencyOf(rows: readonly RegionRow[]): LatencySummary | null {
   const meanUs = Math.round(sum(rows, ({ totalUs }) => totalUs) / count);
   return { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) };
 }
-
-const TIME_COLUMNS = byVerdict((verdict) => `${verdict}_ms` as const);
 
 function byVerdict<T>(of: (verdict: Verdict) => T): Record<Verdict, T> {
   return {

@@ -1,4 +1,5 @@
 /** A monitor's history, in aligned buckets and over windows. */
+import type { Availability, Span } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   formatTimestamp,
@@ -8,12 +9,10 @@ import {
   type UptimeWindow,
 } from '@trustmonitor/protocol';
 import type { Database } from '../../platform/store/database.ts';
-import { excludedTimes } from './excluded-times.ts';
-import { selectVerdictSums, type VerdictSums } from './slo-sums-table.ts';
 import type { HistoryRows, HistorySubject, Level, RegionRow } from '../rollups/history-table.ts';
-import { WIDTH_MS, readRows, type Stretch } from '../rollups/read.ts';
+import { WIDTH_MS, readRows } from '../rollups/read.ts';
 import { grouped, quorumHistory, regionHistory } from '../rollups/summary.ts';
-import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
+import { readTimelines } from '../timeline/timelines.ts';
 
 const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<
   History['step'],
@@ -31,17 +30,21 @@ const ENOUGH_BUCKETS = 400;
 
 /** Approximate delay between the end of a minute and its rollup. */
 const ROLLING_MS = 60_000;
-const LONGEST_GRACE_MS = HOUR_MS;
 
 const floorTo = (at: number, width: number): number => Math.floor(at / width) * width;
 
-/**
- * The end of settled history: a verdict's duration is known only when the next round closes. For
- * monitors with long intervals, the most recent time shows as unknown rather than being omitted.
- */
-function settledUntil({ definition }: HistorySubject, nowMs: number) {
-  const grace = Math.min(2 * definition.intervalMs, LONGEST_GRACE_MS) + ROLLING_MS;
-  return floorTo(nowMs - grace, WIDTH_MS.minute);
+/** Time before the monitor was created does not count as unknown. */
+async function readTimes(
+  database: Database,
+  { definition: { id }, createdAt }: HistorySubject,
+  period: Span,
+  nowMs: number,
+): Promise<(part: Span) => Availability> {
+  const { measure } = await readTimelines(database, [id], period, nowMs);
+  return ({ fromMs, toMs }) => ({
+    ...measure(id, { fromMs, toMs }),
+    unmeasuredMs: measure(id, { fromMs: Math.max(fromMs, createdAt.getTime()), toMs }).unmeasuredMs,
+  });
 }
 
 /** Throws `input.invalid` if the range is invalid, empty or has too many buckets. */
@@ -60,34 +63,31 @@ export async function historyOf(
   const level = LEVELS[chosen];
   const width = WIDTH_MS[level];
   const fromMs = floorTo(startMs, width);
-  const toMs = Math.max(fromMs, Math.min(askedMs, settledUntil(monitor, nowMs)));
+  const toMs = Math.max(fromMs, Math.min(askedMs, nowMs));
   if ((toMs - fromMs) / width > MOST_BUCKETS) {
     throw refused('/step', `this step makes more than ${MOST_BUCKETS} buckets`);
   }
-  const rows = await readRows(database, { monitor: id, level, fromMs, toMs });
+  const countedMs = Math.max(fromMs, Math.min(toMs, floorTo(nowMs - ROLLING_MS, WIDTH_MS.minute)));
+  const rows = await readRows(database, { monitor: id, level, fromMs, toMs: countedMs });
+  const measure = await readTimes(database, monitor, { fromMs, toMs }, nowMs);
   const regions = regionsOf(rows.regions).filter((region) => (query.region ?? region) === region);
   return {
     monitor: id,
     step: chosen,
     from: formatTimestamp(fromMs),
     to: formatTimestamp(toMs),
+    countedTo: formatTimestamp(countedMs),
     regions,
-    buckets: bucketsOf(rows, regions, width, { fromMs, toMs, bornMs: monitor.createdAt.getTime() }),
+    buckets: bucketsOf(rows, regions, width, { fromMs, toMs }, measure),
   };
-}
-
-interface Span {
-  readonly fromMs: number;
-  readonly toMs: number;
-  /** Time before the monitor was created does not count as unknown. */
-  readonly bornMs: number;
 }
 
 function bucketsOf(
   rows: HistoryRows,
   regions: readonly string[],
   width: number,
-  { fromMs, toMs, bornMs }: Span,
+  { fromMs, toMs }: Span,
+  measure: (part: Span) => Availability,
 ): History['buckets'] {
   const bucketOf = ({ atMs }: { readonly atMs: number }) => floorTo(atMs, width);
   const verdicts = grouped(rows.verdicts, bucketOf);
@@ -98,7 +98,7 @@ function bucketsOf(
     const byRegion = grouped(here.regions, ({ region }) => region);
     buckets.push({
       at: formatTimestamp(at),
-      quorum: quorumHistory(here, Math.min(at + width, toMs) - Math.max(at, bornMs)),
+      quorum: quorumHistory(here, measure({ fromMs: at, toMs: Math.min(at + width, toMs) })),
       regions: Object.fromEntries(
         regions.map((region) => [region, regionHistory(byRegion.get(region) ?? [])]),
       ),
@@ -115,10 +115,7 @@ const WINDOWS: Readonly<Record<UptimeWindow, { spanMs: number; level: Level }>> 
   '90d': { spanMs: 90 * DAY_MS, level: 'day' },
 };
 
-/**
- * A window starts on a UTC minute, hour or day, so it may be up to that much longer. Excluded
- * maintenance is not counted, as in SLOs and reports.
- */
+/** Times are exact. Counts and latencies begin with the minute, hour or day in which the window does. */
 export async function uptimeOf(
   database: Database,
   monitor: HistorySubject,
@@ -127,23 +124,18 @@ export async function uptimeOf(
 ): Promise<Uptime> {
   const { spanMs, level } = WINDOWS[window];
   const { id } = monitor.definition;
-  const toMs = settledUntil(monitor, nowMs);
-  const fromMs = floorTo(toMs - spanMs, WIDTH_MS[level]);
-  const stretch = { monitor: id, level, fromMs, toMs };
-  const [{ regions, verdicts: all }, excluded] = await Promise.all([
-    readRows(database, stretch),
-    excludedTimes(database, [id], stretch),
+  const [fromMs, toMs] = [nowMs - spanMs, nowMs];
+  const [{ regions, verdicts }, measure] = await Promise.all([
+    readRows(database, { monitor: id, level, fromMs: floorTo(fromMs, WIDTH_MS[level]), toMs }),
+    readTimes(database, monitor, { fromMs, toMs }, nowMs),
   ]);
-  const verdicts = excluded.length === 0 ? all : await verdictsWithout(database, stretch, excluded);
-  const excludedMs = excluded.reduce((sum, span) => sum + span.toMs - span.fromMs, 0);
-  const livedMs = toMs - Math.max(fromMs, monitor.createdAt.getTime());
   const byRegion = grouped(regions, ({ region }) => region);
   return {
     monitor: id,
     window,
     from: formatTimestamp(fromMs),
     to: formatTimestamp(toMs),
-    quorum: quorumHistory({ verdicts, regions }, livedMs - excludedMs),
+    quorum: quorumHistory({ verdicts, regions }, measure({ fromMs, toMs })),
     regions: Object.fromEntries(
       regionsOf(regions).flatMap((region) => {
         const history = regionHistory(byRegion.get(region) ?? []);
@@ -151,21 +143,6 @@ export async function uptimeOf(
       }),
     ),
   };
-}
-
-/** Only where needed: this statement is planned over every partition of the window. */
-function verdictsWithout(
-  database: Database,
-  { monitor, level, fromMs, toMs }: Stretch,
-  excluded: readonly ExcludedTime[],
-): Promise<VerdictSums[]> {
-  const grid = {
-    toMs,
-    minutesFromMs: level === 'minute' ? fromMs : floorTo(toMs, HOUR_MS),
-    hoursFromMs: floorTo(level === 'day' ? toMs : fromMs, DAY_MS),
-    startsMs: [fromMs],
-  };
-  return selectVerdictSums(database, [monitor], { grid, excluded });
 }
 
 function stepFor(spanMs: number): History['step'] {

@@ -5,40 +5,27 @@
  * A bucket is read from its parts if it is due for a rollup, or overlaps excluded time. If its
  * minutes have expired, the whole bucket is omitted.
  */
-import type { Grid, BadSlice } from '@trustmonitor/alerting';
-import type { MeasuredTime } from '@trustmonitor/evidence';
-import { HOUR_MS, MINUTE_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
-import { packedRows } from '../../platform/store/blocks/rollup-block.ts';
+import type { Grid } from '@trustmonitor/alerting';
+import { MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
+import { packedRows, VERDICTS } from '../../platform/store/blocks/rollup-block.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { answersIn, timeoutsIn } from '../../platform/store/latency.ts';
-import { epochMs } from '../../platform/store/sql-time.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
 
 export interface SumsOf {
   readonly grid: Grid;
-  /** Whole minutes that count as neither good nor bad. */
+  /** The minutes that lie wholly within these count as neither good nor bad. */
   readonly excluded: readonly ExcludedTime[];
 }
 
 export type Counted = Exclude<Verdict, 'unknown'>;
 
-/** The time and the number of rounds for each verdict. */
+/** The number of rounds for each verdict. */
 export type VerdictSums = {
   readonly monitor: string;
   /** Index of the beginning in the grid's `startsMs`. */
   readonly segment: number;
-} & Readonly<Record<Verdict | `${Verdict}_ms`, number>>;
-
-/** Converts sums for `measuredOf`. */
-export const timeOf = (sums: VerdictSums): MeasuredTime => ({
-  up: sums.up_ms,
-  degraded: sums.degraded_ms,
-  partial: sums.partial_ms,
-  down: sums.down_ms,
-});
-
-const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'] as const satisfies Verdict[];
-const VERDICT_COLUMNS = VERDICTS.flatMap((verdict) => [verdict, `${verdict}_ms`]);
+} & Readonly<Record<Verdict, number>>;
 
 export async function selectVerdictSums(
   db: Queryable,
@@ -46,30 +33,12 @@ export async function selectVerdictSums(
   of: SumsOf,
 ): Promise<VerdictSums[]> {
   if (monitors.length === 0) return [];
-  const sums = VERDICT_COLUMNS.map((column) => `sum(${column})::float8 as ${column}`);
+  const sums = VERDICTS.map((column) => `sum(${column})::float8 as ${column}`);
   const { rows } = await db.query<VerdictSums>(
     `with asked as (select distinct monitor from unnest($1::text[]) as a (monitor)),
-     ${partsOf('verdict', VERDICT_COLUMNS)}
+     ${partsOf('verdict', VERDICTS)}
      select monitor, width_bucket(at, $9::timestamptz[]) - 1 as segment, ${sums.join(', ')}
        from part where at >= ($9::timestamptz[])[1] group by 1, 2`,
-    [monitors, ...valuesOf(of)],
-  );
-  return rows;
-}
-
-/** Every row with time in one of these verdicts. */
-export async function selectBadSlices(
-  db: Queryable,
-  monitors: readonly string[],
-  verdicts: readonly Counted[],
-  of: SumsOf,
-): Promise<BadSlice[]> {
-  const bad = verdicts.map((verdict) => `${verdict}_ms`).join(' + ');
-  const { rows } = await db.query<BadSlice>(
-    `with asked as (select distinct monitor from unnest($1::text[]) as a (monitor)),
-     ${partsOf('verdict', VERDICT_COLUMNS)}
-     select monitor, ${epochMs('at')} as "fromMs", ${epochMs('at')} + width_ms as "toMs", ${bad} as "badMs"
-       from part where at >= ($9::timestamptz[])[1] and ${bad} > 0 order by at`,
     [monitors, ...valuesOf(of)],
   );
   return rows;
@@ -151,8 +120,7 @@ const slowIn = (row: string): string => `
 
 function partsOf(table: 'verdict' | 'rollup', columns: readonly string[]): string {
   const named = columns.map((column) => `v.${column}`).join(', ');
-  const selected = (widthMs: number): string =>
-    `select v.monitor, v.at, ${widthMs} as width_ms, ${named}`;
+  const selected = `select v.monitor, v.at, ${named}`;
   const notDue = (level: string): string =>
     `not exists (select from due x where x.level = '${level}' and x.monitor = v.monitor and x.at = v.at)`;
   const asked = (from: string, to: string) => ({ monitor: 'any ($1::text[])', from, to });
@@ -174,31 +142,31 @@ function partsOf(table: 'verdict' | 'rollup', columns: readonly string[]): strin
              generate_series(date_bin(width, greatest(lo, $2), 'epoch'),
                              least(hi, $3) - interval '1 millisecond', width) as at),
     part as (
-      ${selected(MINUTE_MS)} from asked join ${table}_minute v using (monitor)
+      ${selected} from asked join ${table}_minute v using (monitor)
        where v.at >= $3 and v.at < $5 and ${NOT_EXCLUDED}
       union all
-      ${selected(HOUR_MS)} from asked join ${table}_hour v using (monitor)
+      ${selected} from asked join ${table}_hour v using (monitor)
        where v.at >= greatest($2, $4) and v.at < $3 and ${notDue('hour')}
       union all
-      ${selected(MINUTE_MS)} from ${packedRows(table, 'minute', asked('$3', '$5'))} v where ${NOT_EXCLUDED}
+      ${selected} from ${packedRows(table, 'minute', asked('$3', '$5'))} v where ${NOT_EXCLUDED}
       union all
-      ${selected(HOUR_MS)} from ${packedRows(table, 'hour', asked('greatest($2, $4)', '$3'))} v
+      ${selected} from ${packedRows(table, 'hour', asked('greatest($2, $4)', '$3'))} v
        where ${notDue('hour')}
       union all
-      ${selected(HOUR_MS)} from due d, lateral ${packedRows(table, 'hour', ofDue('24 hours', '$4'))} v
+      ${selected} from due d, lateral ${packedRows(table, 'hour', ofDue('24 hours', '$4'))} v
        where d.level = 'day' and d.at < $4 and ${notDue('hour')}
       union all
-      ${selected(MINUTE_MS)} from due d, lateral ${packedRows(table, 'minute', ofDue('1 hour', '$3'))} v
+      ${selected} from due d, lateral ${packedRows(table, 'minute', ofDue('1 hour', '$3'))} v
        where d.level = 'hour' and ${NOT_EXCLUDED}
       union all
-      ${selected(DAY_MS)} from asked join ${table}_day v using (monitor)
+      ${selected} from asked join ${table}_day v using (monitor)
        where v.at >= $2 and v.at < $4 and ${notDue('day')}
       union all
-      ${selected(HOUR_MS)} from due d join ${table}_hour v
+      ${selected} from due d join ${table}_hour v
           on v.monitor = d.monitor and v.at >= d.at and v.at < d.at + interval '24 hours'
        where d.level = 'day' and d.at < $4 and v.at >= $2 and v.at < $4 and ${notDue('hour')}
       union all
-      ${selected(MINUTE_MS)} from due d cross join lateral (
+      ${selected} from due d cross join lateral (
           select * from ${table}_minute
            where monitor = d.monitor and at >= d.at and at < d.at + interval '1 hour'
              and at >= $2 and at < $3
@@ -211,7 +179,14 @@ const NOT_EXCLUDED =
   'not exists (select from excluded e where e.monitor = v.monitor and v.at >= e.lo and v.at < e.hi)';
 
 /** `$2` to `$9`. */
-function valuesOf({ grid, excluded }: SumsOf): unknown[] {
+function valuesOf({ grid, excluded: exact }: SumsOf): unknown[] {
+  const excluded = exact
+    .map(({ monitor, fromMs, toMs }) => ({
+      monitor,
+      fromMs: Math.ceil(fromMs / MINUTE_MS) * MINUTE_MS,
+      toMs: Math.floor(toMs / MINUTE_MS) * MINUTE_MS,
+    }))
+    .filter(({ fromMs, toMs }) => fromMs < toMs);
   const at = (ms: number): Date => new Date(ms);
   return [
     at(grid.startsMs[0] ?? grid.toMs),
@@ -223,20 +198,6 @@ function valuesOf({ grid, excluded }: SumsOf): unknown[] {
     excluded.map(({ toMs }) => at(toMs)),
     grid.startsMs.map(at),
   ];
-}
-
-/** Monitors that may have bad time in the span, which is too recent to be packed. Uses a dedicated index. */
-export async function selectSuspects(
-  db: Queryable,
-  fromMs: number,
-  toMs: number,
-): Promise<Set<string>> {
-  const { rows } = await db.query<{ monitor: string }>(
-    `select distinct monitor from verdict_minute
-      where at >= $1 and at < $2 and down_ms + degraded_ms + partial_ms > 0`,
-    [new Date(fromMs), new Date(toMs)],
-  );
-  return new Set(rows.map(({ monitor }) => monitor));
 }
 
 /** Monitors with a timeout or a response above their latency limit in the span, which is recent too. */

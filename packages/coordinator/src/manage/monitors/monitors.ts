@@ -39,7 +39,7 @@ import {
   type StoredMonitor,
 } from '../../platform/store/monitors.ts';
 import { insertRevisions, type NewRevision } from '../../platform/store/revisions.ts';
-import { noteLastRounds } from '../../platform/store/rounds.ts';
+import { pauseTimelines } from '../../platform/store/timeline.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { listMembers } from '../../core/rounds/scheduler.ts';
 import { countGroups } from '../../fleet/drains/rule.ts';
@@ -302,8 +302,11 @@ async function endWith(
     const by = closingOf(life);
     if (by !== null && openIncident !== null) await closings.add(openIncident, { by });
   }
-  const unmeasured = monitors.filter(([, life]) => LIVES[life].time === 'not measured');
-  await noteLastRounds(
+  // An outage lasts until its incident is closed, which then pauses the timeline.
+  const unmeasured = monitors.filter(
+    ([{ openIncident }, life]) => LIVES[life].time === 'not measured' && openIncident === null,
+  );
+  await pauseTimelines(
     tx,
     unmeasured.map(([{ definition }]) => definition.id),
   );

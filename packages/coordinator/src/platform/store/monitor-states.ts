@@ -8,6 +8,8 @@ export interface StateRow {
   readonly shard: number;
   readonly state: MonitorState;
   readonly lastRoundAtMs: number;
+  /** When that round's verdict expires. */
+  readonly standsUntilMs: number;
 }
 
 /**
@@ -17,22 +19,25 @@ export interface StateRow {
 export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Promise<void> {
   if (rows.length === 0) return;
   await tx.query(
-    `insert into monitor_state (monitor, state, verdict, last_round_at)
-     select decided.monitor, decided.state, decided.verdict, decided.last_round_at
+    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until)
+     select decided.monitor, decided.state, decided.verdict, decided.last_round_at,
+            decided.last_round_at, decided.stands_until
        from unnest($1::text[], $2::text[]::jsonb[], $3::text[], $4::timestamptz[],
-                   $5::smallint[])
-         as decided (monitor, state, verdict, last_round_at, shard)
+                   $5::smallint[], $6::timestamptz[])
+         as decided (monitor, state, verdict, last_round_at, shard, stands_until)
       -- As a join, this reads all monitors in every turn.
       where decided.shard = (select shard from monitor where id = decided.monitor)
      on conflict (monitor) do update
        set state = excluded.state, verdict = excluded.verdict,
-           last_round_at = excluded.last_round_at, updated_at = now()`,
+           last_round_at = excluded.last_round_at, traced_at = excluded.traced_at,
+           stands_until = excluded.stands_until, updated_at = now()`,
     [
       textArray(rows.map((row) => row.monitor)),
       textArray(rows.map((row) => JSON.stringify(row.state))),
       rows.map((row) => row.state.verdict),
       timeArray(rows.map((row) => row.lastRoundAtMs)),
       rows.map((row) => row.shard),
+      timeArray(rows.map((row) => row.standsUntilMs)),
     ],
   );
 }

@@ -36,15 +36,6 @@ export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]
   );
 }
 
-/** Marks monitors that are no longer checked for rollup, which ends their last verdicts. */
-export async function noteLastRounds(tx: Queryable, monitors: readonly string[]): Promise<void> {
-  if (monitors.length === 0) return;
-  await tx.query(
-    `insert into rollup_dirty (minute, monitors) values (date_bin('1 minute', now(), 'epoch'), $1)`,
-    [monitors],
-  );
-}
-
 /** Selects a `StoredRound`. */
 export const ROUND_COLUMNS = `id, monitor, revision, ${epochMs('opened_at')} as "openedAtMs",
   ${epochMs('closed_at')} as "closedAtMs", verdict, required, members, votes`;

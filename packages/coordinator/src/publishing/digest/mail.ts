@@ -100,7 +100,7 @@ function rowOf({ id, name, days }: MonitorWeek, publicUrl: string): Markup {
 
 function colourOf({ measuredMs, badMs }: Time): string {
   if (measuredMs === 0) return '#c4cad3';
-  return badMs > 0 ? '#d0343b' : '#2e9a62';
+  return badMs > 0 ? '#c62828' : '#2e9a62';
 }
 
 function uptimeWords(time: Time): string {

@@ -1,8 +1,6 @@
 /** The figures of one week, Monday to Sunday in UTC, counted as everywhere else. */
-import { measuredOf } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
-import { excludedTimes } from '../../history/uptime/excluded-times.ts';
-import { selectVerdictSums, timeOf } from '../../history/uptime/slo-sums-table.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWarningsSince, type WarningsSince } from '../../alerting/warnings/index.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
@@ -47,14 +45,13 @@ export async function readWeek(db: Queryable, toMs: number): Promise<Week> {
   const daysMs = Array.from({ length: 7 }, (_, i) => fromMs + i * DAY_MS);
   const all = await selectDigestMonitors(db, new Date(fromMs), new Date(toMs));
   const ids = all.map(({ id }) => id);
-  const grid = { toMs, minutesFromMs: toMs, hoursFromMs: toMs, startsMs: daysMs };
-  const excluded = await excludedTimes(db, ids, { fromMs, toMs });
-  const sums = await selectVerdictSums(db, ids, { grid, excluded });
-  const times = new Map(
-    sums.map((sum) => [`${sum.monitor} ${sum.segment}`, measuredOf(timeOf(sum))]),
-  );
+  const { measure } = await readTimelines(db, ids, { fromMs, toMs }, toMs);
+  const measureDay = (id: string, dayMs: number): Time => {
+    const { measuredMs, downMs } = measure(id, { fromMs: dayMs, toMs: dayMs + DAY_MS });
+    return { measuredMs, badMs: downMs };
+  };
   const monitors = all
-    .map((one) => ({ ...one, days: daysMs.map((_, i) => times.get(`${one.id} ${i}`) ?? NO_TIME) }))
+    .map((one) => ({ ...one, days: daysMs.map((dayMs) => measureDay(one.id, dayMs)) }))
     .filter(({ days, incidents }) => incidents > 0 || totalOf(days).measuredMs > 0);
   return {
     daysMs,

@@ -1,12 +1,14 @@
 /**
- * Gauges from the database, cached for a minute. If reading fails, it retries with backoff and serves
- * the last values for five minutes.
+ * Gauges from the database, cached for two seconds, or up to a minute where they are slow to read. If reading
+ * fails, it retries with backoff and serves the last values for five minutes.
  */
 import type { Logger } from 'pino';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Database } from '../../platform/store/database.ts';
 
-const KEPT_MS = 60_000;
+const KEPT_MS = { least: 2_000, most: 60_000 };
+/** Reading takes at most a twentieth of the time. */
+const KEPT_PER_READ = 20;
 /** Older values would be mistaken for current ones. */
 const SHOWN_MS = 300_000;
 const LONGEST_WAIT_MS = 600_000;
@@ -58,8 +60,12 @@ export class CachedGauges<T> {
       this.#failures += 1;
       log.warn({ err: error }, `cannot read the metrics of ${this.#subject}`);
     }
+    const keptMs = Math.min(
+      KEPT_MS.most,
+      Math.max(KEPT_MS.least, KEPT_PER_READ * (clock() - nowMs)),
+    );
     // Measured from completion, so a slow database gets a pause between queries.
-    const waitMs = Math.min(LONGEST_WAIT_MS, KEPT_MS * 2 ** this.#failures);
-    this.#nextAtMs = (this.#failures === 0 ? nowMs : clock()) + waitMs;
+    const retryAtMs = clock() + Math.min(LONGEST_WAIT_MS, KEPT_MS.most * 2 ** this.#failures);
+    this.#nextAtMs = this.#failures === 0 ? nowMs + keptMs : retryAtMs;
   }
 }

@@ -1,13 +1,8 @@
 /** Each monitor's uptime and mean latency over the windows that Uptime Kuma reports. */
 import { gridOf, startOf } from '@trustmonitor/alerting';
-import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import { excludedTimes } from '../../history/uptime/excluded-times.ts';
-import {
-  selectLatencySums,
-  selectVerdictSums,
-  timeOf,
-} from '../../history/uptime/slo-sums-table.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
+import { selectLatencySums } from '../../history/uptime/slo-sums-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface KumaWindow {
@@ -30,19 +25,17 @@ export async function kumaWindows(
   const toMs = Math.floor(nowMs / MINUTE_MS) * MINUTE_MS;
   const spansMs = WINDOW_DAYS.map((days) => days * DAY_MS);
   const grid = gridOf(toMs, spansMs);
-  const excluded = await excludedTimes(db, ids, { fromMs: grid.startsMs[0] ?? toMs, toMs });
-  const verdicts = await selectVerdictSums(db, ids, { grid, excluded });
+  const period = { fromMs: grid.startsMs[0] ?? toMs, toMs: nowMs };
+  const { excluded, measure } = await readTimelines(db, ids, period, nowMs);
   const latencies = await selectLatencySums(db, ids, { grid, excluded });
   return WINDOW_DAYS.flatMap((days) => {
     const first = grid.startsMs.indexOf(startOf(grid, days * DAY_MS));
-    const measuredMs = totals(verdicts, first, (row) => measuredOf(timeOf(row)).measuredMs);
-    const badMs = totals(verdicts, first, (row) => measuredOf(timeOf(row)).badMs);
     const answers = totals(latencies, first, (row) => row.answers);
     const totalUs = totals(latencies, first, (row) => row.totalUs);
     return ids.map((monitor) => ({
       monitor,
       window: `${days}d`,
-      uptime: uptimeOf({ measuredMs: measuredMs(monitor), badMs: badMs(monitor) }),
+      uptime: measure(monitor, { fromMs: nowMs - days * DAY_MS, toMs: nowMs }).uptime,
       meanSeconds:
         answers(monitor) === 0 ? null : Math.round(totalUs(monitor) / answers(monitor)) / 1e6,
     }));

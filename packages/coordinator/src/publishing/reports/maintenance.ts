@@ -1,5 +1,6 @@
 /** The maintenance that an uptime report lists, and its proofs. */
 import {
+  MAX_CLOCK_SKEW_MS,
   endOfOutageAt,
   payloadOf,
   parseMaintenance,
@@ -29,8 +30,8 @@ import {
 import { tooLarge } from '../../platform/runtime/errors.ts';
 
 /**
- * The monitor's announced maintenance in the period, in time order. Time is excluded only after
- * witnesses saw the announcement. Throws `evidence.pending` until they have, and `input.too_large`
+ * The monitor's announced maintenance in the period, in time order. Throws `evidence.pending` until
+ * witnesses have seen its announcements, and `input.too_large`
  * for too many windows.
  */
 export async function maintenanceOfPeriod(
@@ -75,7 +76,9 @@ async function excludedFromMs(
   if (definition.uptime === 'counted') return null;
   const witnessedMs = await seenMs(db, plan, ring);
   const recoveredMs = endOfOutageAt(plan.recordedAtMs, witnessedMs, incidents);
-  const fromMs = Math.max(startsAtMs, plan.recordedAtMs, witnessedMs, recoveredMs);
+  // Verifiers give witnesses this long, so a report excludes what every other figure does.
+  const provableMs = witnessedMs - MAX_CLOCK_SKEW_MS;
+  const fromMs = Math.max(startsAtMs, plan.recordedAtMs, provableMs, recoveredMs);
   return fromMs < endsAtMs ? fromMs : null;
 }
 

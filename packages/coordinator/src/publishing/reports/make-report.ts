@@ -10,7 +10,6 @@ import {
   creditFor,
   excludedIn,
   figureOf,
-  layOut,
   measuredIncident,
   provenDown,
   signUptime,
@@ -20,6 +19,7 @@ import {
   type SlaTerms,
   type Span,
   type TrustedKeyRing,
+  type VerdictSpan,
 } from '@trustmonitor/evidence';
 import {
   MAX_REPORTED,
@@ -34,7 +34,7 @@ import {
 import { predicateOf } from '../../history/evidence/evidence.ts';
 import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/record-chain-table.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
-import { readVerdicts, type Verdicts } from '../../history/days/days.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { firstKeptMs } from '../../history/retention/retention.ts';
 import { termsFor } from './terms.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -50,6 +50,7 @@ import {
 import { maintenanceOfPeriod } from './maintenance.ts';
 import { logSigned, signing, type SigningDeps } from '../../core/signing/documents.ts';
 import type { Retention } from '../../platform/settings-and-defaults.ts';
+import { countRounds } from './rounds-table.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;
@@ -71,7 +72,7 @@ export async function makeReport(
   request: ReportRequest,
   deps: ReportingDeps,
 ): Promise<StoredReport> {
-  // This data is final, so read it before taking the log's lock, which blocks all decisions.
+  // Read before taking the log's lock, which blocks all decisions.
   const measured = await measure(request.monitor, request.period, deps);
   return signing(deps, (tx, ring) => writeReport(tx, ring, request, measured, deps));
 }
@@ -89,14 +90,18 @@ export async function draftReport(
 
 async function measure(monitor: string, period: Span, deps: DraftingDeps): Promise<Measured> {
   const { database, keyRings, clock, retention } = deps;
+  const { spans } = await readTimelines(database, [monitor], period, clock());
   return {
-    ...(await readVerdicts(database, monitor, period, firstKeptMs(clock(), retention.rawDays))),
+    spans: spans(monitor).filter((span): span is VerdictSpan => span.verdict !== 'paused'),
+    count: await countRounds(database, monitor, period, firstKeptMs(clock(), retention.rawDays)),
     ...(await historyOfPeriod(database, monitor, period, keyRings.current.ring)),
     terms: await termsFor(database, monitor, period),
   };
 }
 
-interface Measured extends Verdicts, PeriodHistory {
+interface Measured extends PeriodHistory {
+  readonly spans: readonly VerdictSpan[];
+  readonly count: number;
   readonly terms: SlaTerms | null;
 }
 
@@ -166,14 +171,14 @@ interface ReportedIncident {
 function accounted(
   period: Span,
   incidents: readonly ReportedIncident[],
-  { history, terms, ...verdicts }: Measured,
+  { history, terms, spans: timeline }: Measured,
   maintenance: UptimeMaintenance[],
 ) {
   const standings = incidents.map(({ steps }) => standingsOf(steps));
   const excluded = excludedIn({ maintenance });
   const proven = incidents.flatMap(({ steps }) => provenDown(steps, history));
-  const laidOut = verdicts.totals.flatMap((day) => layOut(day, proven, excluded));
-  const spans = withProvenDown([...verdicts.spans, ...laidOut], proven, period);
+  // The timeline has this downtime, unless a record came after it was read. Verifiers refuse a report with less.
+  const spans = withProvenDown(timeline, proven, period);
   const time = accountTime(period, standings, spans, excluded);
   const [from, to] = [formatTimestamp(period.fromMs), formatTimestamp(period.toMs)];
   const report = { from, to, figure: figureOf(time), maintenance, history };

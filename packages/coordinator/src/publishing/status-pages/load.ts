@@ -13,7 +13,8 @@ import { loadIncidents, publicWindow } from './view/load-view.ts';
 import { selectResponseTimes } from './tables/response-times-table.ts';
 import type { Site } from './render/site.ts';
 import { addressOf } from './definitions/address.ts';
-import { readVerdictDays } from './view/verdict-days.ts';
+import { selectImportedHistory } from '../../history/imported/imported-table.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { DAYS } from './view/day-view.ts';
 import { pageView, type PageView } from './view/view.ts';
 
@@ -65,7 +66,14 @@ export async function loadSite(
 async function loadView(database: Database, page: StatusPage, nowMs: number): Promise<PageView> {
   const from = new Date((Math.floor(nowMs / DAY_MS) - DAYS + 1) * DAY_MS);
   const { ids, ...shown } = await loadIncidents(database, page, from);
-  const days = await readVerdictDays(database, ids, { days: DAYS, nowMs });
+  const { measure } = await readTimelines(
+    database,
+    ids,
+    { fromMs: nowMs - DAYS * DAY_MS, toMs: nowMs },
+    nowMs,
+  );
+  const others = await selectImportedHistory(database, ids, from.toISOString().slice(0, 10));
+  const imported = new Map(others.map(({ monitor, days }) => [monitor, days]));
   const windows = (await selectAnnounced(database, nowMs)).map(publicWindow);
   const span = { fromMs: from.getTime(), toMs: nowMs };
   const past = (await selectPast(database, ids, span, MAX_PAST_WINDOWS)).map(publicWindow);
@@ -73,5 +81,5 @@ async function loadView(database: Database, page: StatusPage, nowMs: number): Pr
     page.responseTimes === true
       ? { responseTimes: await selectResponseTimes(database, ids, nowMs) }
       : {};
-  return pageView(page, { ...shown, ...times, days, windows, past }, nowMs);
+  return pageView(page, { ...shown, ...times, measure, imported, windows, past }, nowMs);
 }

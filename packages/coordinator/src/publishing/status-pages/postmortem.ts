@@ -7,7 +7,7 @@ import { requireStatusPage } from './definitions/directory.ts';
 import { wordsOf, type Words } from './languages/index.ts';
 import { loadIncidents } from './view/load-view.ts';
 import { selectPublicIncidents } from './tables/status-pages-table.ts';
-import { declaredStory, measuredStory, type Story } from './view/stories.ts';
+import { measureStory, declaredStory, measuredStory, type Story } from './view/stories.ts';
 import { inOrder, withPhase } from './view/timeline.ts';
 import { pageView } from './view/view.ts';
 import { fill, formatMinutes, formatTime } from './view/words.ts';
@@ -19,7 +19,7 @@ export async function draftPostmortem(db: Queryable, id: Uuid7, nowMs: number): 
   if (declared === null) return draftOfMeasured(db, id, nowMs);
   const { page } = await requireStatusPage(db, declared.page);
   const parts = await loadIncidents(db, page, new Date(declared.resolvedAtMs ?? nowMs));
-  const view = pageView(page, { ...parts, days: [], windows: [], past: [] }, nowMs);
+  const view = pageView(page, { ...parts, windows: [], past: [] }, nowMs);
   const source = found(view.declared.find((one) => one.id === id) ?? null, `incident ${id}`);
   const story = declaredStory(source, view.words);
   const steps = source.measured.flatMap((one) =>
@@ -52,13 +52,10 @@ async function draftOfMeasured(db: Queryable, id: Uuid7, nowMs: number): Promise
   );
 }
 
-function draftOf(
-  { title, timeline, openedAtMs, resolvedAtMs }: Story,
-  words: Words,
-  nowMs: number,
-): string {
+function draftOf(story: Story, words: Words, nowMs: number): string {
+  const { title, timeline, openedAtMs } = story;
   const { summary, timeline: heading, cause, changes } = words.postmortem;
-  const span = formatMinutes((resolvedAtMs ?? nowMs) - openedAtMs, words);
+  const span = formatMinutes(measureStory(story, nowMs), words);
   const when = fill(words.incident.lasted, { time: formatTime(openedAtMs), span });
   const lines = timeline
     .filter(({ phase }) => phase !== 'postmortem')

@@ -17,7 +17,7 @@ import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/results.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertTimedRounds } from '../../support/timeline.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
@@ -94,7 +94,7 @@ async function advanceTo(untilMs: number, verdicts: Record<string, Verdict> = {}
       const verdict = verdicts[monitor] ?? 'up';
       rounds.push(roundRow({ id: newId(at), monitor, verdict, votes: [], openedAtMs: at }));
     }
-    await insertRounds(database, rounds);
+    await insertTimedRounds(database, rounds);
     if (monitor !== 'cart') continue;
     await insertResults(
       database,
@@ -225,9 +225,8 @@ test('downtime in maintenance is excluded, unless the window counts it', async (
   const after = await Promise.all(monitors.map(spentOf));
   expect(after.map((spent, i) => spent.spentMs - before[i]!.spentMs)).toEqual([10 * MINUTE, 0]);
   expect(after.map((spent, i) => spent.besideMs - before[i]!.besideMs)).toEqual([10 * MINUTE, 0]);
-  // Figures end a minute ago: one minute of the twelve was before the maintenance.
   const knownMs = after.map((spent, i) => spent.knownMs - before[i]!.knownMs);
-  expect(knownMs).toEqual([12 * MINUTE, MINUTE]);
+  expect(knownMs).toEqual([12 * MINUTE, 0]);
   // The budgets burn, but neither the monitor's SLO nor the shared one notifies.
   expect(await notified()).toEqual([]);
   const held = await sql.rows(

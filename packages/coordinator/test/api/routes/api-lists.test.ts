@@ -10,6 +10,7 @@ import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { invite } from '../../support/people.ts';
+import { insertSpans } from '../../support/timeline.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -65,12 +66,11 @@ test('incidents are found by the monitor’s group, labels and text, sorted and 
 
 test('the overview shows state, uptime and last latency', async () => {
   const half = new Date(Math.floor(Date.now() / 3_600_000) * 3_600_000 - 7_200_000);
-  await sql.rows(
-    `insert into verdict_hour (monitor, at, up, degraded, partial, down, unknown,
-                               up_ms, degraded_ms, partial_ms, down_ms, unknown_ms)
-     values ('cart', $1, 90, 0, 0, 30, 0, 2700000, 0, 0, 900000, 0)`,
-    [half],
-  );
+  const atMs = half.getTime();
+  await insertSpans(sql, 'cart', [
+    ['up', atMs, atMs + 2_700_000],
+    ['down', atMs + 2_700_000, atMs + 3_600_000],
+  ]);
   const from = new Date(half.getTime()).toISOString();
   const to = new Date(half.getTime() + 3_600_000).toISOString();
   const { data, total } = await api.get<UptimeOverview>(`/v1/uptime?from=${from}&to=${to}`);
@@ -89,21 +89,14 @@ test('the overview shows state, uptime and last latency', async () => {
 });
 
 test.each([
-  ['hour', 'verdict_minute', 60_000, 3_600_000],
-  ['day', 'verdict_hour', 3_600_000, 86_400_000],
-])('the uptime of one %s omits an outage just before it', async (_name, table, rowMs, spanMs) => {
+  ['hour', 60_000, 3_600_000],
+  ['day', 3_600_000, 86_400_000],
+])('the uptime of one %s omits an outage just before it', async (_name, rowMs, spanMs) => {
   const fromMs = Math.floor(Date.now() / spanMs) * spanMs - 3 * spanMs + 5 * rowMs;
-  for (const [atMs, upMs] of [
-    [fromMs - rowMs, 0],
-    [fromMs, rowMs],
-  ] as const) {
-    await sql.rows(
-      `insert into ${table} (monitor, at, up, degraded, partial, down, unknown,
-                             up_ms, degraded_ms, partial_ms, down_ms, unknown_ms)
-       values ('search', $1, 1, 0, 0, 1, 0, $2, 0, 0, $3, 0)`,
-      [new Date(atMs), upMs, rowMs - upMs],
-    );
-  }
+  await insertSpans(sql, 'search', [
+    ['down', fromMs - rowMs, fromMs],
+    ['up', fromMs, fromMs + rowMs],
+  ]);
   const [from, to] = [fromMs, fromMs + spanMs].map((ms) => new Date(ms).toISOString());
   const overview = await api.get<UptimeOverview>(`/v1/uptime?from=${from}&to=${to}`);
   expect(overview).toMatchObject({ from, to });

@@ -8,6 +8,7 @@ import type {
 import { beforeEach, expect, test } from 'vitest';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
+import { insertSpans } from '../../support/timeline.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -95,6 +96,9 @@ test('DORA metrics use the deployments, and the incidents of labelled monitors',
     );
   await outage('shop-web', 5 * DAY - HOUR / 2, 10 * 60_000);
   await outage('shop-api', 3 * DAY - 2 * HOUR, 30 * 60_000);
+  // It took two minutes to confirm.
+  const openedMs = Date.parse(ago(3 * DAY - 2 * HOUR));
+  await insertSpans(sql, 'shop-api', [['down', openedMs - 120_000, openedMs + 1_800_000]]);
   await outage('stranger', 4 * DAY - 1, HOUR);
   for (const [days, version, more] of [
     [5, 'v1', { committedAt: ago(5 * DAY + 2 * HOUR) }],
@@ -118,7 +122,7 @@ test('DORA metrics use the deployments, and the incidents of labelled monitors',
     ['v1', 'succeeded'],
   ]);
   expect(dora.failedDeploymentRecovery).toMatchObject({ value: 600_000, n: 1 });
-  expect(dora.timeToRestore).toMatchObject({ value: 1_200_000, n: 2, reason: null });
+  expect(dora.timeToRestore).toMatchObject({ value: 1_260_000, n: 2, reason: null });
 
   // The first scrape starts the reading; on a slow database a later one has it.
   const scraped = async () =>
@@ -131,7 +135,7 @@ test('DORA metrics use the deployments, and the incidents of labelled monitors',
       'trustmonitor_dora_change_failure_ratio{service="shop"} 0.5',
       'trustmonitor_dora_judged_deployments{service="shop"} 4',
       'trustmonitor_dora_recovery_seconds{service="shop"} 600',
-      'trustmonitor_dora_time_to_restore_seconds{service="shop"} 1200',
+      'trustmonitor_dora_time_to_restore_seconds{service="shop"} 1260',
       'trustmonitor_dora_resolved_incidents{service="shop"} 2',
     ]);
 

@@ -9,11 +9,12 @@ import {
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { recoverIncidents } from '../../../src/history/evidence/gap/recover-incidents.ts';
-import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
+import { readTimelines } from '../../../src/history/timeline/timelines.ts';
 import { selectIncident } from '../../../src/platform/store/incidents.ts';
 import { testStore } from '../../support/database.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 import { insertMonitor, newId } from '../../support/rows.ts';
+import { insertSpans } from '../../support/timeline.ts';
 
 const { database } = await testStore();
 const MINUTE = 60_000;
@@ -50,22 +51,25 @@ function step(monitor: string, incident: string, openedAtMs: number, resolvedAtM
   return { envelope, witnessedUntilMs: MIDNIGHT + 200 * MINUTE };
 }
 
-async function downMinutes(level: string, monitor: string): Promise<number[]> {
-  const { rows } = await database.query<{ minutes: number }>(
-    `select down_ms / 60000::float8 as minutes from verdict_${level} where monitor = $1 order by at`,
+/** In minutes from midnight. */
+async function readSpans(monitor: string) {
+  const { spans } = await readTimelines(
+    database,
     [monitor],
+    { fromMs: 0, toMs: Date.now() },
+    Date.now(),
   );
-  return rows.map(({ minutes }) => minutes);
+  return spans(monitor).map(({ verdict, fromMs, toMs }) => [
+    verdict,
+    (fromMs - MIDNIGHT) / MINUTE,
+    (toMs - MIDNIGHT) / MINUTE,
+  ]);
 }
 
-test('an outage across midnight counts at every level, but not where a round has counted', async () => {
+test('an outage counts in full, also where the last verdict before the loss still stood', async () => {
   await insertMonitor(database, 'shop');
   const [from, to] = [MIDNIGHT - 2 * MINUTE, MIDNIGHT + 1.5 * MINUTE];
-  await database.query(
-    "insert into verdict_minute values ('shop', $1, 1, 0, 0, 0, 0, 45000, 0, 0, 0, 0)",
-    [new Date(from)],
-  );
-  await packRollups(database, MIDNIGHT + 600 * MINUTE);
+  await insertSpans(database, 'shop', [['up', from - MINUTE, from + MINUTE]]);
   const id = newId(from);
   const records = [
     step('shop', id, from, to),
@@ -80,9 +84,10 @@ test('an outage across midnight counts at every level, but not where a round has
     openedAtMs: from,
     resolvedAtMs: to,
   });
-  expect(await downMinutes('minute', 'shop')).toEqual([0.25, 1, 1, 0.5]);
-  expect(await downMinutes('hour', 'shop')).toEqual([1.25, 1.5]);
-  expect(await downMinutes('day', 'shop')).toEqual([1.25, 1.5]);
+  expect(await readSpans('shop')).toEqual([
+    ['up', -3, -2],
+    ['down', -2, 1.5],
+  ]);
 });
 
 test('one that was open when the server was lost ends when witnesses last saw the log', async () => {
@@ -92,5 +97,5 @@ test('one that was open when the server was lost ends when witnesses last saw th
   await recoverIncidents(database, [step('cart', id, from)]);
 
   expect((await selectIncident(database, id))?.resolvedAtMs).toBe(from + 100 * MINUTE);
-  expect(await downMinutes('hour', 'cart')).toEqual([20, 60, 20]);
+  expect(await readSpans('cart')).toEqual([['down', 100, 200]]);
 });

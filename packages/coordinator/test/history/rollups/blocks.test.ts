@@ -13,7 +13,8 @@ import {
 } from '../../../src/alerting/causes/findings-table.ts';
 import { bundleOf } from '../../../src/history/evidence/evidence.ts';
 import { appendToLog } from '../../../src/core/signing/log.ts';
-import { selectRoundsWithin, selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
+import { selectVerdictSpans } from '../../../src/history/timeline/legacy-rounds-table.ts';
+import { selectRoundsWithin } from '../../../src/publishing/reports/rounds-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
 import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/gate-table.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
@@ -172,15 +173,16 @@ test('every reader of round and result rows accounts for blocks', async () => {
     'alerting/self-monitoring/notices/unknown-table.ts',
     'alerting/self-monitoring/notices/unrecorded-table.ts',
     'fleet/second-opinions/borrowed-table.ts',
-    'history/days/spans-table.ts',
     'history/retention/retention-table.ts',
     'history/rollups/measurements-table.ts',
     'history/rollups/packing-table.ts',
     'history/rollups/rollups-table.ts',
+    'history/timeline/legacy-rounds-table.ts',
     'platform/store/last-good.ts',
     'platform/store/results.ts',
     'platform/store/rounds.ts',
     'publishing/deploy-gate/gate-table.ts',
+    'publishing/reports/rounds-table.ts',
   ]);
 });
 

@@ -9,7 +9,7 @@ import {
   type Uptime,
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { rowsStatement, type Level } from '../../../src/history/rollups/history-table.ts';
@@ -18,10 +18,9 @@ import {
   ensurePartitionsBetween,
 } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/results.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertTimedRounds } from '../../support/timeline.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { resultOf, roundRow } from '../../support/rows.ts';
 
 const network = await testNetwork();
@@ -65,7 +64,7 @@ beforeAll(async () => {
       results.push({ ...result, phases: { ...result.phases, totalUs } });
     }
   }
-  await insertRounds(database, rounds);
+  await insertTimedRounds(database, rounds);
   await insertResults(
     database,
     results.map((result) => ({ result, leaf: '{}', batch: 'ab', index: 0, counted: true })),
@@ -205,26 +204,30 @@ describe('history', () => {
 });
 
 test('uptime reports its measured time consistently across windows', async () => {
-  const [day, ...longer] = await until('windows that end in the same minute', async () => {
-    const all = await Promise.all([uptimeOf('24h'), ...['7d', '30d', '90d'].map(uptimeOf)]);
-    return all.every(({ to }) => to === all[0].to) ? all : undefined;
-  });
+  const day = await uptimeOf('24h');
+  const longer = await Promise.all(['7d', '30d', '90d'].map(uptimeOf));
   const { quorum } = day;
   expect(quorum?.uptime).toBeCloseTo(1 - (15 * MINUTE) / quorum!.measuredMs, 9);
   const span = Date.parse(day.to) - Date.parse(day.from);
   expect(quorum?.unknownShare).toBeCloseTo(1 - quorum!.measuredMs / span, 9);
   // All time since the start, except the gap.
   expect(Date.parse(day.to) - BASE - quorum!.measuredMs).toBe(HOUR - 30_000);
-  for (const { quorum: wider, regions } of longer) {
-    expect({ ...wider, unknownShare: 0 }).toEqual({ ...quorum, unknownShare: 0 });
+  for (const { quorum: wider, to } of longer) {
+    const up = quorum!.timeMs.up + Date.parse(to) - Date.parse(day.to);
+    expect(wider!.timeMs).toEqual({ ...quorum!.timeMs, up });
     expect(wider!.unknownShare).toBeGreaterThan(quorum!.unknownShare);
-    expect(regions).toEqual(day.regions);
   }
   const hour = await uptimeOf('1h');
-  expect(Date.parse(hour.to) - Date.parse(hour.from)).toBe(HOUR);
-  const { buckets } = await historyOf(Date.parse(hour.from), Date.parse(hour.to), '&step=1m');
-  const minutes = buckets.map((bucket) => bucket.quorum?.measuredMs ?? 0);
-  expect(hour.quorum?.measuredMs).toBe(minutes.reduce((sum, one) => sum + one, 0));
+  expect([Date.parse(hour.to) - Date.parse(hour.from), hour.quorum?.measuredMs]).toEqual([
+    HOUR,
+    HOUR,
+  ]);
+  // Counts move on with the minute.
+  await vi.waitFor(async () => {
+    const all = await Promise.all(['24h', '7d', '30d', '90d'].map(uptimeOf));
+    const counts = all.map(({ regions, quorum: one }) => [regions, one?.rounds, one?.latency]);
+    expect(counts).toEqual(all.map(() => counts[0]));
+  }, 30_000);
 });
 
 interface Plan {

@@ -5,10 +5,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { selectHourLatencies } from '../../../src/alerting/anomalies/baselines-table.ts';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
-import {
-  selectBlocksBetween,
-  unpackParts,
-} from '../../../src/history/rollups/rollup-blocks-table.ts';
+import { unpackParts } from '../../../src/history/rollups/rollup-blocks-table.ts';
 import { applyRetention } from '../../../src/history/retention/retention.ts';
 import { readRows } from '../../../src/history/rollups/read.ts';
 import {
@@ -17,7 +14,6 @@ import {
 } from '../../../src/publishing/metrics/remote-write/rollups-table.ts';
 import {
   selectAnswerSums,
-  selectBadSlices,
   selectLatencySums,
   selectVerdictSums,
 } from '../../../src/history/uptime/slo-sums-table.ts';
@@ -116,7 +112,6 @@ async function answers(): Promise<string[][]> {
   return [
     ...histories.flatMap(({ regions, verdicts }) => [regions, verdicts]),
     await selectVerdictSums(database, MONITORS, of),
-    await selectBadSlices(database, MONITORS, ['down'], of),
     await selectLatencySums(database, MONITORS, of),
     await selectAnswerSums(database, [{ monitor: 'shop', bucket: 220 }], of),
     await selectRegionMinutes(database, MONITORS, minute),
@@ -149,12 +144,7 @@ test('packing changes no answer, and unpacking gives back every row', async () =
   ).toEqual([{ monitor: 'shop', at: new Date(END - HOUR_MS) }]);
   expect(await answers()).toEqual(before);
 
-  for (const monitor of MONITORS) {
-    await unpackParts(
-      database,
-      await selectBlocksBetween(database, monitor, new Date(T0 + 1), new Date(END)),
-    );
-  }
+  await unpackParts(database, await sql.rows('select level, monitor, at from rollup_block'));
   expect(await sql.count('rollup_block')).toBe(0);
   expect(await stored()).toEqual(rows);
 });
@@ -182,8 +172,5 @@ test('every reader of minute and hour rollups accounts for blocks', () => {
     if (reads && !text.includes('blocks/rollup-block.ts')) readers.push(name.replaceAll('\\', '/'));
   }
   // Use `allRows`, unless the file reads only due buckets or times within `IN_ROWS_MS`, or unpacks first.
-  expect(readers.toSorted()).toEqual([
-    'history/evidence/log/gap-table.ts',
-    'publishing/status-pages/tables/response-times-table.ts',
-  ]);
+  expect(readers.toSorted()).toEqual(['publishing/status-pages/tables/response-times-table.ts']);
 });

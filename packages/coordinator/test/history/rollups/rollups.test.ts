@@ -16,7 +16,6 @@ import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.
 import { insertResults } from '../../../src/platform/store/results.ts';
 import { insertRounds, type StoredRound } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { monitorOf } from '../../support/scheduled.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const testing = await testStore();
@@ -40,9 +39,6 @@ const chance = () => {
   return seed / 2 ** 31;
 };
 const pick = <T>(from: readonly T[]): T => from[Math.floor(chance() * from.length)]!;
-
-/** A verdict is valid for two intervals at most. */
-const LONGEST = 2 * monitorOf('a').intervalMs;
 
 interface Raw {
   readonly rounds: StoredRound[];
@@ -279,15 +275,7 @@ function byVerdict(monitor: string, { rounds }: Raw, width: number, endMs: numbe
     rows.set(at, known);
     return known as Record<string, number>;
   };
-  for (const [i, { id, verdict }] of rounds.entries()) {
-    const t = uuid7Time(id);
-    rowOf(floorTo(t, width))[verdict]! += 1;
-    const next = rounds[i + 1];
-    const ends = next === undefined ? t : Math.min(uuid7Time(next.id), t + LONGEST);
-    for (let at = floorTo(t, width); at < ends; at += width) {
-      rowOf(at)[`${verdict}_ms`]! += Math.min(ends, at + width) - Math.max(t, at);
-    }
-  }
+  for (const { id, verdict } of rounds) rowOf(floorTo(uuid7Time(id), width))[verdict]! += 1;
   return [...rows.values()]
     .filter(({ at }) => (at as Date).getTime() < endMs)
     .toSorted((a, b) => (a['at'] as Date).getTime() - (b['at'] as Date).getTime());

@@ -12,7 +12,7 @@ import { inFull } from '../../../src/alerting/slo/status.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/results.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertTimedRounds } from '../../support/timeline.ts';
 import type { ExcludedTime } from '../../../src/history/maintenance/occurrences-table.ts';
 import { selectLevelledMonitors } from '../../../src/alerting/slo/slos-table.ts';
 import { testStore } from '../../support/database.ts';
@@ -106,8 +106,7 @@ test('rollups match the raw data at any time, with any maintenance', async () =>
           nowMs,
           withBudgets: true,
         });
-        for (const objective of [own!, both!])
-          compare(objective, measured, all, spans, { nowMs, looksMs });
+        for (const objective of [own!, both!]) compare(objective, measured, all, spans, nowMs);
       }
     }),
     // Shrinking would take many minutes.
@@ -116,7 +115,7 @@ test('rollups match the raw data at any time, with any maintenance', async () =>
   expect(Math.min(...Object.values(compared))).toBeGreaterThan(0);
 });
 
-/** Writes maintenance; returns the whole minutes that all of it covers. */
+/** Writes maintenance; returns the time that it excludes, without overlaps. */
 async function maintained(
   monitor: string,
   spans: readonly (readonly [number, number])[],
@@ -140,12 +139,11 @@ async function maintained(
     });
     for (let at = from; at < from + length; at += 1) seconds.add(at);
   }
-  const minutes = [...new Set([...seconds].map((second) => Math.floor(second / 60)))];
-  return minutes
-    .filter((minute) =>
-      Array.from({ length: 60 }, (_, i) => minute * 60 + i).every((s) => seconds.has(s)),
-    )
-    .map((minute) => ({ monitor, fromMs: T0 + minute * MINUTE, toMs: T0 + (minute + 1) * MINUTE }));
+  const sorted = [...seconds].toSorted((a, b) => a - b);
+  const ends = sorted.filter((at) => !seconds.has(at + 1));
+  return sorted
+    .filter((at) => !seconds.has(at - 1))
+    .map((at, i) => ({ monitor, fromMs: T0 + at * 1_000, toMs: T0 + (ends[i]! + 1) * 1_000 }));
 }
 
 const LEVEL = { target: 99, window: `${WINDOW_DAYS}d`, partial: 'bad' } as const;
@@ -196,7 +194,7 @@ async function store(monitor: string, seen: readonly Seen[]): Promise<void> {
   const rounds = seen.map(({ id, atMs, verdict, revision }) =>
     roundRow({ id, monitor, verdict, revision, votes: [], openedAtMs: atMs }),
   );
-  await insertRounds(database, rounds);
+  await insertTimedRounds(database, rounds, ({ revision }) => INTERVALS[revision - 1]!);
   const results = seen.flatMap(({ id, latenciesUs }) =>
     latenciesUs.map((totalUs, i): Result => {
       const by = { region: ['eu', 'us'][i]!, agent: `${['eu', 'us'][i]!}-1` };
@@ -215,14 +213,14 @@ function compare(
   measured: Measurement,
   all: ReadonlyMap<string, readonly Seen[]>,
   excluded: readonly ExcludedTime[],
-  { nowMs, looksMs }: Pick<Within, 'nowMs' | 'looksMs'>,
+  nowMs: number,
 ): void {
   const toMs = settledMs(nowMs);
   for (const span of [...BURN_WINDOWS_MS, WINDOW_DAYS * DAY]) {
     const fromMs = startOf(measured.grid, span);
     const parts = objective.members.map(({ id }) => {
       const spans = excluded.filter(({ monitor }) => monitor === id);
-      return bruteForce(all.get(id)!, objective, { fromMs, toMs, nowMs, looksMs, spans });
+      return bruteForce(all.get(id)!, objective, { fromMs, toMs, nowMs, span, spans });
     });
     const sum = (of: (part: (typeof parts)[0]) => number) =>
       parts.reduce((total, part) => total + of(part), 0);
@@ -235,7 +233,7 @@ function compare(
       span,
       good: sum(({ good }) => good),
       bad: sum(({ bad }) => bad),
-      badRounds: sum(({ badRounds }) => badRounds),
+      badRounds: span === WINDOW_DAYS * DAY ? 0 : sum(({ badRounds }) => badRounds),
     });
     expect([span, latency.good, latency.bad]).toEqual([
       span,
@@ -251,35 +249,33 @@ interface Within {
   readonly fromMs: number;
   readonly toMs: number;
   readonly nowMs: number;
-  /** When rollups were made. */
-  readonly looksMs: readonly number[];
+  /** The length of the window: its time ends now, and its counts at `toMs`. */
+  readonly span: number;
   readonly spans: readonly ExcludedTime[];
 }
 
 /** Round by round, and millisecond by millisecond where time is left out. */
 function bruteForce(seen: readonly Seen[], { level }: Objective, within: Within) {
-  const { fromMs, toMs, nowMs, looksMs, spans } = within;
-  const out = new Set(spans.map((span) => span.fromMs));
-  const isOut = (at: number) => out.has(Math.floor(at / MINUTE) * MINUTE);
+  const { fromMs, toMs, nowMs, span, spans } = within;
+  const isOut = (at: number) =>
+    spans.some(
+      (one) => one.fromMs <= at - (at % MINUTE) && one.toMs >= at - (at % MINUTE) + MINUTE,
+    );
   const isBad = (verdict: Verdict) =>
     verdict === 'down' || (verdict !== 'up' && verdict !== 'unknown' && level[verdict] === 'bad');
   const known = seen.filter(({ atMs }) => atMs < nowMs);
-  // The time after the last round is known only once the next round arrives.
-  const rolled = known.filter(({ atMs }) => atMs < Math.floor((nowMs - 15_000) / MINUTE) * MINUTE);
-  const last = Math.floor((rolled.at(-1)?.atMs ?? 0) / MINUTE) * MINUTE + MINUTE;
-  // That minute was rolled up once, with the rounds that were stored by then.
-  const rolledAtMs = looksMs.find((lookMs) => lookMs >= last) ?? nowMs;
   const sums = { good: 0, bad: 0, badRounds: 0, fast: 0, slow: 0, slowRounds: 0 };
   for (const [i, { id, verdict, revision, latenciesUs }] of known.entries()) {
     const at = uuid7Time(id);
     const next = known[i + 1];
     const longest = at + 2 * INTERVALS[revision - 1]!;
-    const ends =
-      next === undefined || next.atMs >= rolledAtMs
-        ? at
-        : Math.min(uuid7Time(next.id), longest, last, toMs);
-    const stood = minutesOf(Math.max(at, fromMs), ends).filter(([from]) => !isOut(from));
-    const stoodMs = stood.reduce((total, [from, to]) => total + to - from, 0);
+    const ends = Math.min(next?.atMs ?? nowMs, longest);
+    const between = (from: number, to: number) =>
+      Math.max(0, Math.min(to, ends) - Math.max(from, at, nowMs - span));
+    const stoodMs = spans.reduce(
+      (left, one) => left - between(one.fromMs, one.toMs),
+      between(at, ends),
+    );
     if (isBad(verdict)) sums.bad += stoodMs;
     else if (verdict !== 'unknown') sums.good += stoodMs;
     if (at < fromMs || at >= toMs || isOut(at)) continue;
@@ -290,15 +286,4 @@ function bruteForce(seen: readonly Seen[], { level }: Objective, within: Within)
     if (slow > 0) sums.slowRounds += 1;
   }
   return sums;
-}
-
-/** Splits a span at whole minutes. */
-function minutesOf(fromMs: number, toMs: number): [number, number][] {
-  const parts: [number, number][] = [];
-  for (let at = fromMs; at < toMs;) {
-    const end = Math.min(toMs, (Math.floor(at / MINUTE) + 1) * MINUTE);
-    parts.push([at, end]);
-    at = end;
-  }
-  return parts;
 }

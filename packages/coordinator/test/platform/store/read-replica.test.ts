@@ -102,7 +102,7 @@ test.skipIf(because(LONG_ONLY, !isLong))(
     const reads = {
       '/v1/monitors/shop/history': 'rollup_hour',
       '/v1/monitors/shop/uptime?window=24h': 'verdict_hour',
-      '/v1/uptime': 'verdict_minute',
+      '/v1/uptime': 'timeline',
       '/v1/traffic/shop': 'traffic_step',
     };
     for (const [path, table] of Object.entries(reads)) {

@@ -19,9 +19,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'history/rollups/rollups-table.ts rollUpByRegion': LEVEL,
   'history/rollups/rollups-table.ts rollUpByVerdict': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
-  'history/uptime/slo-sums-table.ts selectBadSlices': {
-    verdicts: "[['down', 'partial', 'degraded']]",
-  },
+  'history/timeline/legacy-table.ts selectTotals': LEVEL,
   'platform/store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
   'platform/store/records.ts insertRecord': RECORDS,
   'platform/store/records.ts selectRecords': RECORDS,

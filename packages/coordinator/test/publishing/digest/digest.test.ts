@@ -9,6 +9,7 @@ import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { upsertChannel } from '../../../src/platform/store/channels.ts';
 import { testStore } from '../../support/database.ts';
 import { accept, refuse, startSmtp } from '../../support/smtp.ts';
+import { insertSpans } from '../../support/timeline.ts';
 
 const { database } = await testStore();
 
@@ -34,10 +35,11 @@ test('each recipient gets each week once, with its figures; a refused one is ret
     ['08', 6],
     ['09', 24],
   ] as const) {
-    await database.query(
-      `insert into verdict_day values ('shop', $1, 0, 0, 0, 0, 0, $2, 0, 0, $3, 0)`,
-      [`2026-03-${day}T00:00Z`, (24 - downHours) * 3_600_000, downHours * 3_600_000],
-    );
+    const at = (hours: number) => Date.parse(`2026-03-${day}T00:00Z`) + hours * 3_600_000;
+    await insertSpans(database, 'shop', [
+      ['down', at(0), at(downHours)],
+      ['up', at(downHours), at(24)],
+    ]);
   }
   await database.transaction((tx) =>
     replaceRecipients(tx, { channel: 'mail', to: ['ada@example.com', 'bo@example.com'] }),

@@ -4,6 +4,7 @@ import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { promtoolCheck } from '../../support/promtool.ts';
 import { until } from '../../support/until.ts';
+import { insertSpans } from '../../support/timeline.ts';
 
 const CPU_BEFORE = process.cpuUsage();
 
@@ -172,14 +173,16 @@ test('Uptime Kuma’s windows have the uptime and mean latency of a day, a month
   ] as const;
   for (const [level, age, upMs, downMs, us] of history) {
     const at = `date_bin('1 ${level}', now() - interval '${age}', 'epoch')`;
-    await network.sql.rows(
-      `insert into verdict_${level} values ('aged', ${at}, 1, 0, 0, 1, 0, ${upMs}, 0, 0, ${downMs}, 0)`,
-    );
+    const atMs = Date.now() - Number.parseInt(age) * (level === 'day' ? 24 : 1) * 3_600_000;
+    await insertSpans(network.sql, 'aged', [
+      ['up', atMs - upMs, atMs],
+      ['down', atMs, atMs + downMs],
+    ]);
     await network.sql.rows(
       `insert into rollup_${level} values ('aged', 'eu', ${at}, 1, 1, 0, 0, null, ${us}, '{1}', '{1}')`,
     );
   }
-  // The windows are cached for a minute.
+  // The windows are cached.
   await network.restart();
   const { text } = await network.api.call('GET', '/kuma/metrics');
   const series = [...text.matchAll(/^(\w+)\{bare="bare",.*,window="(\w+)"\} (\S+)$/gm)];

@@ -21,7 +21,7 @@ import {
   selectLogTree,
   selectLoggedEnvelope,
 } from '../../../src/platform/store/log.ts';
-import { selectVerdictSpans } from '../../../src/history/days/spans-table.ts';
+import { selectVerdictSpans } from '../../../src/history/timeline/legacy-rounds-table.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { makeReport, type ReportingDeps } from '../../../src/publishing/reports/make-report.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';

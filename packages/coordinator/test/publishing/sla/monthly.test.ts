@@ -16,7 +16,7 @@ import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { findEvidenceNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertTimedRounds } from '../../support/timeline.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { accept, refuse, startSmtp } from '../../support/smtp.ts';
@@ -48,7 +48,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   // Down for 12 hours across the first midnight, and undecided for the last 72 of the month's 672.
   const verdictAt = (hour: number): Verdict =>
     hour >= 600 ? 'unknown' : hour >= 18 && hour < 30 ? 'down' : 'up';
-  await insertRounds(
+  await insertTimedRounds(
     database,
     Array.from({ length: 672 }, (_, hour) => {
       const openedAtMs = FEBRUARY + hour * HOUR_MS;
@@ -59,6 +59,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
         verdict: verdictAt(hour),
       });
     }),
+    () => HOUR_MS,
   );
 
   const { root, ring, envelopes } = network();

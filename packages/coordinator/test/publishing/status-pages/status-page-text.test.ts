@@ -5,7 +5,16 @@ import { LANGUAGES } from '../../../src/publishing/status-pages/languages/index.
 import { renderMarkdown } from '../../../src/publishing/status-pages/render/markdown.ts';
 import { siteOf } from '../../../src/publishing/status-pages/render/site.ts';
 import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
-import { INCIDENT, NOTHING, NOW, PAGE, SITE, dayOf, monitorOf } from '../../support/public-page.ts';
+import {
+  INCIDENT,
+  NOTHING,
+  NOW,
+  PAGE,
+  SITE,
+  dayOf,
+  measureBy,
+  monitorOf,
+} from '../../support/public-page.ts';
 
 test.each([
   ['**late** and `code`', '<p><strong>late</strong> and <code>code</code></p>'],
@@ -35,7 +44,10 @@ test.each(Object.entries(LANGUAGES).slice(1))(
   async (code, words) => {
     expect(placesIn(words)).toEqual(placesIn(EN));
     const page = { ...PAGE, evidence: true, language: code as keyof typeof LANGUAGES };
-    const parts = { monitors: [monitorOf('api', 'down')], days: [dayOf('api', 0, { down: 1 })] };
+    const parts = {
+      monitors: [monitorOf('api', 'down')],
+      measure: measureBy([dayOf('api', 0, { down: 1 })]),
+    };
     const site = siteOf(pageView(page, { ...NOTHING, ...parts, incidents: [INCIDENT] }, NOW), SITE);
     const paths = [
       'index.html',

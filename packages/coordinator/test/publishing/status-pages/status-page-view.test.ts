@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
-import { NOW, monitorOf, dayOf, PAGE, NOTHING } from '../../support/public-page.ts';
+import { NOW, monitorOf, dayOf, measureBy, PAGE, NOTHING } from '../../support/public-page.ts';
 
 describe('a view', () => {
   test('shows a monitor in the first group that selects it, under its public name', () => {
@@ -36,10 +36,13 @@ describe('a view', () => {
     const days = [
       dayOf('api', 2, { up: 0, unknown: DAY_MS }),
       dayOf('api', 1, { up: DAY_MS * 0.75, down: DAY_MS * 0.25 }),
-      dayOf('api', 0, { up: DAY_MS / 2 }),
+      dayOf('api', 0),
     ];
-    const [component] = pageView(PAGE, { ...NOTHING, monitors: [monitorOf('api')], days }, NOW)
-      .groups[0]!.components;
+    const [component] = pageView(
+      PAGE,
+      { ...NOTHING, monitors: [monitorOf('api')], measure: measureBy(days) },
+      NOW,
+    ).groups[0]!.components;
     expect(component!.days).toHaveLength(90);
     expect(component!.days.slice(-4).map(({ worst }) => worst)).toEqual([
       null,

@@ -12,6 +12,7 @@ import {
   HOSTILE,
   monitorOf,
   dayOf,
+  measureBy,
   INCIDENT,
   PAGE,
   NOTHING,
@@ -52,7 +53,7 @@ describe('the files', () => {
     PAGE,
     {
       monitors: [monitorOf('api', 'down'), monitorOf('web')],
-      days: [dayOf('api', 1), dayOf('api', 0, { down: 3_600_000 })],
+      measure: measureBy([dayOf('api', 1), dayOf('api', 0, { down: 3_600_000 })]),
       incidents: [INCIDENT],
       windows: [window],
       past: [over],
@@ -201,7 +202,6 @@ describe('the files', () => {
     };
     const parts = {
       monitors: [monitorOf('api')],
-      days: [],
       incidents: [{ ...INCIDENT, notes: [{ ...INCIDENT.notes[0]!, text: HOSTILE }] }],
       windows: [{ ...window, reason: HOSTILE }],
       past: [{ ...over, reason: HOSTILE }],
@@ -241,8 +241,8 @@ describe('the files', () => {
       fromMs: NOW - i * 36_000_000,
       monitors: ids.slice(0, 20),
     }));
-    const busy = { monitors, days, incidents, windows: [window], past };
-    for (const parts of [{ ...NOTHING, monitors, days }, busy]) {
+    const busy = { monitors, measure: measureBy(days), incidents, windows: [window], past };
+    for (const parts of [{ ...NOTHING, monitors, measure: measureBy(days) }, busy]) {
       const large = siteOf(pageView(PAGE, parts, NOW), SITE);
       expect(await large.get('index.html')!()).toContain('down on');
       for (const [path, make] of large) {

@@ -4,13 +4,12 @@ import { pino } from 'pino';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
-import { readVerdictDays } from '../../../src/publishing/status-pages/view/verdict-days.ts';
-import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startSmtp } from '../../support/smtp.ts';
 import { until } from '../../support/until.ts';
 import { expectVerifies } from '../../support/verify.ts';
+import { openDatabase } from '../../../src/platform/store/database.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -263,29 +262,4 @@ describe('a page definition', () => {
     const { status, body: problem } = await api.call('PUT', '/v1/status-pages/bad', { body });
     expect([status, problem.code]).toEqual([422, 'input.invalid']);
   });
-});
-
-test('days that are not rolled up yet are read from their hours and minutes', async () => {
-  const database = await openDatabase({ url: network.config.databaseUrl });
-  const hour = 3_600_000;
-  const today = Math.floor(Date.now() / (24 * hour)) * 24 * hour;
-  const at = (ms: number) => new Date(ms).toISOString();
-  const times = (up: number) => `0, 0, 0, 0, 0, ${up}, 0, 0, 1000, 0`;
-  const yesterday = today - 24 * hour;
-  await network.sql.rows(`insert into verdict_day values
-    ('days', '${at(yesterday - 24 * hour)}', ${times(1)}), ('days', '${at(yesterday)}', ${times(2)})`);
-  await network.sql.rows(`insert into verdict_hour values
-    ('days', '${at(yesterday)}', ${times(30)}), ('days', '${at(yesterday + hour)}', ${times(40)})`);
-  await network.sql.rows(`insert into verdict_minute values
-    ('days', '${at(yesterday + hour)}', ${times(500)}), ('days', '${at(today)}', ${times(600)})`);
-  await network.sql.rows(`insert into rollup_due (level, monitor, at) values
-    ('day', 'days', '${at(yesterday)}'), ('hour', 'days', '${at(yesterday + hour)}'),
-    ('day', 'days', '${at(today)}'), ('hour', 'days', '${at(today)}')`);
-  const days = await readVerdictDays(database, ['days'], { days: 3, nowMs: Date.now() });
-  expect(days.map(({ day, up, down }) => [day.getTime(), up, down])).toEqual([
-    [yesterday - 24 * hour, 1, 1000],
-    [yesterday, 530, 2000],
-    [today, 600, 1000],
-  ]);
-  await database.close();
 });

@@ -1,6 +1,7 @@
 /** One monitor's part of the transparency log, for a third party with access to only that one. */
 import {
   Count,
+  Envelope,
   evidenceScopeOf,
   MonitorLogResource,
   Slug,
@@ -9,6 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { provenRule } from '../../../history/evidence/evidence.ts';
+import { selectRecoveredRecords } from '../../../history/evidence/log/gap-table.ts';
 import { selectMarkedDocuments } from '../../../history/evidence/rules/markers-table.ts';
 import { selectFirstRule } from '../../../history/evidence/rules/rules-table.ts';
 import { requireScope } from '../../http/access/auth.ts';
@@ -41,6 +43,18 @@ export function monitorLogRoutes(app: Router, { database, keyRings }: ApiContext
         documents,
         next: documents.length < PAGE ? null : after + PAGE,
       };
+    },
+  });
+
+  endpoints(app, 'log').get('/log/monitors/:id/recovered', {
+    scope: 'token',
+    summary:
+      "List a monitor's records that witnesses gave back after a restore; needs the scope evidence:ID:read",
+    params: Strict({ id: Slug }),
+    response: { 200: Type.Array(Envelope) },
+    handler: (request) => {
+      requireScope(request, evidenceScopeOf(request.params.id));
+      return selectRecoveredRecords(database, request.params.id);
     },
   });
 }

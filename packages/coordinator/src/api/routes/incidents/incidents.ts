@@ -14,7 +14,6 @@ import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
 import { incidentDocument } from '../../../publishing/pdf/content.ts';
 import { bundleOf, foreignEvidenceOf } from '../../../history/evidence/evidence.ts';
-import { selectAcks } from '../../../platform/store/incident-notes-table.ts';
 import {
   countIncidents,
   selectIncident,
@@ -27,7 +26,7 @@ import { MonitorSelection, labelsOf } from '../../http/monitor-selection.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/page.ts';
 import { sendPdf, evidenceResponse, sendBundle, sendSigstore } from '../evidence/send-evidence.ts';
 import { noEvidence } from '../../../alerting/incidents/no-evidence.ts';
-import { showIncident, loadIncidentDetail } from './show.ts';
+import { loadIncidents, loadIncidentDetail } from './show.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { ofIncident, redactAlerts, redactTimeline, redactorFor } from './limits.ts';
@@ -83,9 +82,7 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       const page = await paginate(query, BY_UUID, async (after, limit) => {
         const place = { after, isOldestFirst: query.sort === 'openedAt' };
         const rows = await selectIncidentPage(database, filter, place, limit);
-        const ids = rows.map(({ id }) => id);
-        const acks = await selectAcks(database, ids);
-        return rows.map((row) => showIncident(redact(row), acks.get(row.id)));
+        return loadIncidents(database, rows.map(redact));
       });
       if (query.total !== true) return page;
       return { ...page, total: await countIncidents(database, filter) };

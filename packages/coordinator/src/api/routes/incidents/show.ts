@@ -15,6 +15,7 @@ import {
   type StoredDelivery,
 } from '../../../alerting/channels/deliveries-table.ts';
 import {
+  selectAcks,
   selectIncidentNotes,
   type IncidentNote,
 } from '../../../platform/store/incident-notes-table.ts';
@@ -30,12 +31,13 @@ import { roundsOf } from '../../../history/evidence/evidence.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
 import { usersSentence } from '../../../alerting/messages/insight.ts';
 import { usersFindings } from '../../../alerting/traffic/users.ts';
+import { addOutageTimes, type Lasted } from '../../../history/timeline/outages.ts';
 
 export function showIncident(
-  incident: StoredIncident,
+  incident: StoredIncident & Lasted,
   ack: IncidentNote | undefined,
 ): IncidentResource {
-  const { summary, resolvedAtMs } = incident;
+  const { summary, resolvedAtMs, outageMs } = incident;
   return {
     id: incident.id,
     monitor: incident.monitor,
@@ -46,6 +48,7 @@ export function showIncident(
     kind: incident.kind,
     openedAt: formatTimestamp(incident.openedAtMs),
     resolvedAt: resolvedAtMs === null ? null : formatTimestamp(resolvedAtMs),
+    ...(outageMs !== undefined && { outageMs }),
     regionsDown: [...summary.regionsDown],
     regions: [...summary.regions],
     reason: summary.reason,
@@ -54,6 +57,17 @@ export function showIncident(
     acknowledged:
       ack === undefined ? null : { by: ack.actor, at: ack.at.toISOString(), note: ack.note },
   };
+}
+
+export async function loadIncidents(
+  db: Queryable,
+  rows: readonly StoredIncident[],
+): Promise<IncidentResource[]> {
+  const acks = await selectAcks(
+    db,
+    rows.map(({ id }) => id),
+  );
+  return (await addOutageTimes(db, rows)).map((row) => showIncident(row, acks.get(row.id)));
 }
 
 /** More than any incident has, unless a channel fails for days. */
@@ -78,13 +92,14 @@ export async function loadIncidentDetail(
   const monitor = await selectMonitor(db, incident.monitor);
   const users =
     monitor && usersSentence(await usersFindings(db, monitor.definition, openedAtMs, resolvedAtMs));
+  const [timed = incident] = await addOutageTimes(db, [incident]);
   const timeline = [
     ...records.map(recordEntry),
     ...notes.map(noteEntry),
     ...deliveries.map(deliveryEntry),
   ];
   return {
-    ...showIncident(incident, ack),
+    ...showIncident(timed, ack),
     records: records.map((record) => showRecord(record, places.get(record.digest))),
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
     alerts: alert?.tracks.map(showTrack) ?? [],

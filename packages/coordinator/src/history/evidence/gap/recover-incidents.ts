@@ -1,8 +1,9 @@
 /**
  * Returns incidents to the history and to uptime, from the records that witnesses gave back. Their
- * votes are lost, so they get no evidence, and signed reports cannot count them. Nobody is notified.
+ * votes are lost, so they get no evidence, and signed reports count their downtime as unproven.
+ * Nobody is notified.
  */
-import { parseStatement, payloadOf } from '@trustmonitor/evidence';
+import { parseStatement, payloadOf, type VerdictSpan } from '@trustmonitor/evidence';
 import {
   PAYLOAD_TYPES,
   formatTimestamp,
@@ -15,14 +16,14 @@ import {
   insertIncidentNote,
   selectIncidentNotes,
 } from '../../../platform/store/incident-notes-table.ts';
-import { selectBlocksBetween, unpackParts } from '../../rollups/rollup-blocks-table.ts';
 import { grouped } from '../../rollups/summary.ts';
 import { lock } from '../../../platform/store/advisory-locks.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { selectIncident } from '../../../platform/store/incidents.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
-import { addOutages, insertEndedIncident, type Outage } from '../log/gap-table.ts';
+import { overwriteSpan } from '../../../platform/store/timeline.ts';
+import { insertEndedIncident } from '../log/gap-table.ts';
 
 const REASON = 'recovered from the witnesses after a restore; its checks are lost';
 
@@ -51,15 +52,10 @@ export async function recoverIncidents(database: Database, records: readonly Giv
       await lock(tx, 'history');
       const name = (await selectMonitor(tx, monitor))?.definition.name;
       if (name === undefined) return;
-      const outages: Outage[] = [];
       for (const own of grouped(steps, ({ statement }) => statement.predicate.incident).values()) {
-        outages.push(...(await recoverIncident(tx, name, own)));
+        for (const span of await recoverIncident(tx, name, own))
+          await overwriteSpan(tx, monitor, span);
       }
-      if (outages.length === 0) return;
-      const from = new Date(Math.min(...outages.map(({ fromMs }) => fromMs)));
-      const to = new Date(Math.max(...outages.map(({ toMs }) => toMs)));
-      await unpackParts(tx, await selectBlocksBetween(tx, monitor, from, to));
-      await addOutages(tx, monitor, outages);
     });
   }
 }
@@ -122,10 +118,10 @@ async function recoverIncident(tx: Queryable, monitorName: string, steps: readon
 
 const NOTED = 'The server was restored from a backup. Its witnesses had seen';
 
-/** Each record's verdict stands until the next one's. */
-function outagesOf(steps: readonly IncidentPredicate[], endMs: number): Outage[] {
-  const starts = steps.map(({ step, openedAt, resolvedAt, rounds, recordedAt }) =>
-    parseTimestamp(step === 'open' ? openedAt : (resolvedAt ?? rounds[0]?.openedAt ?? recordedAt)),
+/** Each record's verdict stands from its first round until the next one's. */
+function outagesOf(steps: readonly IncidentPredicate[], endMs: number): VerdictSpan[] {
+  const starts = steps.map(({ resolvedAt, rounds: [first], recordedAt }) =>
+    parseTimestamp(first?.openedAt ?? resolvedAt ?? recordedAt),
   );
   return steps.flatMap(({ verdict }, i) => {
     const [fromMs = endMs, toMs = endMs] = [starts[i], starts[i + 1]];

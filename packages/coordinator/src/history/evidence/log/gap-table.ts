@@ -61,6 +61,15 @@ export async function selectRecoveredRecord(
   return rows[0]?.envelope ?? null;
 }
 
+export async function selectRecoveredRecords(db: Queryable, monitor: string): Promise<Envelope[]> {
+  const { rows } = await db.query<{ envelope: Envelope }>(
+    `select envelope from recovered_record
+      where convert_from(decode(envelope ->> 'payload', 'base64'), 'utf8')::json #>> '{predicate,monitor}' = $1`,
+    [monitor],
+  );
+  return rows.map(({ envelope }) => envelope);
+}
+
 export async function insertRecoveredRing(
   tx: Queryable,
   ring: { readonly version: number; readonly proof: string | null; readonly recoveredAtMs: number },
@@ -99,52 +108,5 @@ export async function insertEndedIncident(
     `insert into incident (id, monitor, kind, verdict, summary, opened_at, resolved_at)
      values ($1, $2, $3, $4, $5, $6, $7)`,
     [id, monitor, kind, verdict, summary, new Date(times.openedAtMs), new Date(times.resolvedAtMs)],
-  );
-}
-
-export interface Outage {
-  readonly verdict: 'down' | 'partial';
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-const addTo = (level: string): string => `
-  insert into verdict_${level} as stored (monitor, at, up, degraded, partial, down, unknown,
-                                         up_ms, degraded_ms, unknown_ms, down_ms, partial_ms)
-  select $1, date_bin('1 ${level}', at, 'epoch'), 0, 0, 0, 0, 0, 0, 0, 0, sum(down_ms), sum(partial_ms)
-    from added where down_ms + partial_ms > 0 group by 2
-  on conflict (monitor, at) do update
-     set down_ms = stored.down_ms + excluded.down_ms, partial_ms = stored.partial_ms + excluded.partial_ms`;
-
-/**
- * Counts outages in the time that no round accounts for. Hours and days are added to, and not built
- * again: their other minutes may have expired.
- */
-export async function addOutages(tx: Queryable, monitor: string, outages: readonly Outage[]) {
-  await tx.query(
-    `with part as (
-       select m.at, o.verdict,
-              extract(epoch from least(ends, m.at + interval '1 minute') - greatest(starts, m.at)) * 1000 as ms
-         from unnest($2::text[], $3::timestamptz[], $4::timestamptz[]) as o (verdict, starts, ends),
-              generate_series(date_bin('1 minute', starts, 'epoch'), ends - interval '1 millisecond',
-                              interval '1 minute') as m (at)),
-     wanted as (
-       select at, coalesce(sum(ms) filter (where verdict = 'down'), 0) as down_ms,
-              coalesce(sum(ms) filter (where verdict = 'partial'), 0) as partial_ms,
-              coalesce((select greatest(0, 60000 - up_ms - degraded_ms - partial_ms - down_ms - unknown_ms)
-                          from verdict_minute v where monitor = $1 and v.at = part.at), 60000) as free_ms
-         from part group by at),
-     added as (
-       select at, least(down_ms, free_ms) as down_ms,
-              least(partial_ms, free_ms - least(down_ms, free_ms)) as partial_ms from wanted),
-     minutes as (${addTo('minute')}),
-     hours as (${addTo('hour')})
-     ${addTo('day')}`,
-    [
-      monitor,
-      outages.map(({ verdict }) => verdict),
-      outages.map(({ fromMs }) => new Date(fromMs)),
-      outages.map(({ toMs }) => new Date(toMs)),
-    ],
   );
 }

@@ -19,7 +19,7 @@ export const IN_ROWS_MS = { minute: 8 * HOUR_MS, hour: 8 * DAY_MS };
 export type RollupTable = 'rollup' | 'verdict';
 
 export const COUNT_COLUMNS = ['up', 'down', 'abstain', 'slow', 'total_us'];
-const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'];
+export const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'];
 export const VERDICT_COLUMNS = [...VERDICTS, ...VERDICTS.map((verdict) => `${verdict}_ms`)];
 
 /** After `monitor` and `at`. */

@@ -28,10 +28,9 @@ export function stateOf(
   return markup`<span class="s-${state}">${sign(state)} ${isImpact ? words.impacts[state] : words.states[state]}</span>`;
 }
 
-function uptimeOf({ uptime, measuredMs }: ComponentView, { words, atMs }: PageView): Markup {
-  // Today's bar ends now.
-  const spanMs = (DAYS - 1) * DAY_MS + (atMs % DAY_MS);
-  const isShort = measuredMs < 0.9 * DAYS * DAY_MS;
+function uptimeOf({ uptime, measuredMs }: ComponentView, { words }: PageView): Markup {
+  const spanMs = DAYS * DAY_MS;
+  const isShort = measuredMs < 0.9 * spanMs;
   const basis = isShort
     ? fill(words.component.ofData, { span: formatMinutes(measuredMs, words) })
     : fill(words.component.measured, { percent: coverage(measuredMs, spanMs, words) });

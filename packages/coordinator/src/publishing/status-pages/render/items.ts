@@ -2,7 +2,7 @@
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import { renderMarkdown } from './markdown.ts';
-import { isDeclared, titleSentence, type Story } from '../view/stories.ts';
+import { measureStory, isDeclared, titleSentence, type Story } from '../view/stories.ts';
 import type { TimelineItem } from '../view/timeline.ts';
 import type { DeclaredView, IncidentView, MaintenanceView, PageView, State } from '../view/view.ts';
 import { STATE_SIGNS, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
@@ -71,7 +71,7 @@ export function spanOf(story: Story, { atMs, words }: PageView): Markup {
   const { openedAtMs, resolvedAtMs, source, impact } = story;
   const time = timeOf(openedAtMs);
   if (impact === 'none') return time;
-  const span = formatMinutes((resolvedAtMs ?? atMs) - openedAtMs, words);
+  const span = formatMinutes(measureStory(story, atMs), words);
   const { lasted, since, downSince } = words.incident;
   const ongoing = isDeclared(source) ? since : downSince;
   return fillMarkup(resolvedAtMs === null ? ongoing : lasted, { time, span });

@@ -32,7 +32,7 @@ export async function loadNews(
     troubled.length === 0
       ? []
       : await selectPublicIncidents(db, troubled, { since, also }, MAX_REMEMBERED);
-  const view = pageView(page, { ...parts, incidents, days: [], windows: [], past: [] }, nowMs);
+  const view = pageView(page, { ...parts, incidents, windows: [], past: [] }, nowMs);
   const shown = view.groups
     .flatMap(({ components }) => components)
     .filter((one) => one.isMonitored);

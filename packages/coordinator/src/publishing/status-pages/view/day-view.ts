@@ -1,7 +1,6 @@
 /** A component's bar of days, and its uptime over them. Pure. */
-import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
-import { DAY_MS } from '@trustmonitor/protocol';
-import type { VerdictDay } from './verdict-days.ts';
+import type { Availability, Span } from '@trustmonitor/evidence';
+import { DAY_MS, type ImportedDay } from '@trustmonitor/protocol';
 
 export const DAYS = 90;
 
@@ -18,56 +17,34 @@ export interface DayView {
 export interface MeasuredDays {
   /** `DAYS` entries, ending today. */
   readonly days: readonly DayView[];
-  /** Share of the measured time in which it was not down; null when nothing was measured. */
+  /** Over exactly `DAYS` days up to now, as in the console; null when nothing was measured. */
   readonly uptime: number | null;
   readonly measuredMs: number;
 }
 
-export function daysByMonitor(rows: readonly VerdictDay[]): Map<string, VerdictDay[]> {
-  const byMonitor = new Map<string, VerdictDay[]>();
-  for (const row of rows) {
-    const known = byMonitor.get(row.monitor);
-    if (known === undefined) byMonitor.set(row.monitor, [row]);
-    else known.push(row);
-  }
-  return byMonitor;
-}
-
-export function daysOf(rows: readonly VerdictDay[], nowMs: number): MeasuredDays {
+export function measureDays(
+  measure: (period: Span) => Availability,
+  imported: readonly ImportedDay[],
+  nowMs: number,
+): MeasuredDays {
   const today = Math.floor(nowMs / DAY_MS) * DAY_MS;
-  const byDay = new Map(
-    rows.filter((row) => row.importedDown === undefined).map((row) => [row.day.getTime(), row]),
-  );
-  const imported = new Map(rows.map((row) => [row.day.getTime(), row.importedDown]));
-  const sum = (of: (row: VerdictDay) => number): number =>
-    rows.reduce((total, row) => total + of(row), 0);
-  const measured = measuredOf({
-    up: sum(({ up }) => up),
-    degraded: sum(({ degraded }) => degraded),
-    partial: sum(({ partial }) => partial),
-    down: sum(({ down }) => down),
+  const checks = new Map(imported.map((one) => [Date.parse(one.day), one]));
+  const { uptime, measuredMs } = measure({ fromMs: nowMs - DAYS * DAY_MS, toMs: nowMs });
+  const days = Array.from({ length: DAYS }, (_, i): DayView => {
+    const atMs = today - (DAYS - 1 - i) * DAY_MS;
+    const own = measure({ fromMs: atMs, toMs: atMs + DAY_MS });
+    const { up = 0, down = 0 } = checks.get(atMs) ?? {};
+    if (own.measuredMs > 0 || up + down === 0)
+      return { atMs, worst: findWorst(own), downMs: own.downMs };
+    const downMs = Math.round((down / (up + down)) * DAY_MS);
+    return { atMs, worst: down > 0 ? 'down' : 'operational', downMs, isImported: true };
   });
-  return {
-    days: Array.from({ length: DAYS }, (_, i): DayView => {
-      const atMs = today - (DAYS - 1 - i) * DAY_MS;
-      const row = byDay.get(atMs);
-      const [worst, share] = [row === undefined ? null : worstOfDay(row), imported.get(atMs)];
-      if (worst !== null || share === undefined) return { atMs, worst, downMs: row?.down ?? 0 };
-      return {
-        atMs,
-        worst: share > 0 ? 'down' : 'operational',
-        downMs: Math.round(share * DAY_MS),
-        isImported: true,
-      };
-    }),
-    uptime: uptimeOf(measured),
-    measuredMs: measured.measuredMs,
-  };
+  return { days, uptime, measuredMs };
 }
 
-function worstOfDay(row: VerdictDay): DayView['worst'] {
-  if (measuredOf(row).measuredMs === 0) return null;
-  if (row.down > 0) return 'down';
-  if (row.partial > 0) return 'partial';
-  return row.degraded > 0 ? 'degraded' : 'operational';
+function findWorst({ measuredMs, timeMs }: Availability): DayView['worst'] {
+  if (measuredMs === 0) return null;
+  if (timeMs.down > 0) return 'down';
+  if (timeMs.partial > 0) return 'partial';
+  return timeMs.degraded > 0 ? 'degraded' : 'operational';
 }

@@ -1,6 +1,7 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
 import { uuid7Time, confine, type StatusPage } from '@trustmonitor/protocol';
 import type { StoredOccurrence } from '../../../history/maintenance/occurrences-table.ts';
+import { addOutageTimes } from '../../../history/timeline/outages.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectPublicIncidents, selectPublicMonitors } from '../tables/status-pages-table.ts';
 import { selectPublicDeclared } from '../tables/declared-table.ts';
@@ -15,7 +16,7 @@ export async function loadIncidents(db: Queryable, page: StatusPage, since: Date
   const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
   const also = declared.flatMap(({ incidents }) => incidents);
   const incidents = await selectPublicIncidents(db, ids, { since, also }, MAX_INCIDENTS);
-  return { monitors, ids, declared, incidents };
+  return { monitors, ids, declared, incidents: await addOutageTimes(db, incidents) };
 }
 
 export function publicWindow(occurrence: StoredOccurrence): PublicWindow {

@@ -95,3 +95,8 @@ export function changedAt({ timeline, openedAtMs, source }: Story): string {
   const times = [...timeline, ...edits].map(({ at }) => Date.parse(at));
   return new Date(Math.max(openedAtMs, ...times)).toISOString();
 }
+
+/** A measured outage that has ended lasted as long as its timeline says. */
+export function measureStory({ source, openedAtMs, resolvedAtMs }: Story, nowMs: number): number {
+  return (isDeclared(source) ? undefined : source.outageMs) ?? (resolvedAtMs ?? nowMs) - openedAtMs;
+}

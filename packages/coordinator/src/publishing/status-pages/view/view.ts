@@ -2,11 +2,13 @@
  * The view model of a status page. Pure. It holds only names, verdicts and times, so nothing from a
  * check's definition can leak.
  */
+import { measureTimeline } from '@trustmonitor/evidence';
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import {
   isInGroup,
   isSelected,
   DAY_MS,
+  type ImportedDay,
   type StatusPage,
   type Verdict,
 } from '@trustmonitor/protocol';
@@ -14,8 +16,9 @@ import { wordsOf, type Words } from '../languages/index.ts';
 import type { ResponseTimes } from '../tables/response-times-table.ts';
 import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
 import type { PublicDeclared } from '../tables/declared-table.ts';
-import type { VerdictDay } from './verdict-days.ts';
-import { daysByMonitor, daysOf, type MeasuredDays } from './day-view.ts';
+import type { Lasted } from '../../../history/timeline/outages.ts';
+import type { Timelines } from '../../../history/timeline/timelines.ts';
+import { measureDays, type MeasuredDays } from './day-view.ts';
 
 /** Maintenance that begins later is not announced yet. */
 const AHEAD_MS = 30 * DAY_MS;
@@ -36,7 +39,8 @@ export interface ComponentView extends Named, MeasuredDays {
   readonly createdAtMs: number;
 }
 
-export interface IncidentView extends Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
+export interface IncidentView
+  extends Lasted, Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
   readonly component: Named;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
@@ -93,8 +97,10 @@ export interface PublicWindow extends PlannedWindow {
 
 export interface PageParts {
   readonly monitors: readonly PublicMonitor[];
-  readonly days: readonly VerdictDay[];
-  readonly incidents: readonly PublicIncident[];
+  /** Absent where no figures are shown. */
+  readonly measure?: Timelines['measure'];
+  readonly imported?: ReadonlyMap<string, readonly ImportedDay[]>;
+  readonly incidents: readonly (PublicIncident & Lasted)[];
   readonly declared?: readonly PublicDeclared[];
   readonly responseTimes?: ReadonlyMap<string, ResponseTimes>;
   /** Running and scheduled occurrences. */
@@ -153,7 +159,6 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   const incidents = parts.incidents.flatMap((incident) => incidentView(incident, names));
   const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
   const open = (parts.declared ?? []).filter(({ resolvedAtMs }) => resolvedAtMs === null);
-  const days = daysByMonitor(parts.days);
   const componentView = ({ id, name, monitor }: Component): ComponentView => ({
     id,
     name,
@@ -164,7 +169,11 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
       { state: measuredState(monitor, parts.windows, nowMs), isDeclared: false },
       ...open.filter(({ components }) => components.includes(id)).map(declaredState),
     ]),
-    ...daysOf(monitor === null ? [] : (days.get(id) ?? []), nowMs),
+    ...measureDays(
+      (period) => (monitor && parts.measure?.(id, period)) ?? measureTimeline([], [], period),
+      (monitor && parts.imported?.get(id)) ?? [],
+      nowMs,
+    ),
   });
   const groups = page.groups.map(({ name, folded = false }, i) => ({
     name,
@@ -240,7 +249,7 @@ export function isHiddenBlip(
 }
 
 function incidentView(
-  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident,
+  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident & Lasted,
   names: ReadonlyMap<string, string>,
 ): IncidentView[] {
   const name = names.get(monitor);

@@ -55,7 +55,7 @@ export interface AuditReport {
   readonly size: number | null;
   /** Omits checks that an earlier failure prevented. */
   readonly checks: readonly AuditFinding[];
-  /** The gaps that the root has declared, if any. An audit of one monitor cannot read their records. */
+  /** The gaps that the root has declared, if any. An audit of one monitor lists only its incidents. */
   readonly gaps?: readonly (LogGap & { readonly incidents: readonly LostIncident[] })[];
   /** After a successful `--monitor` audit: all incidents up to the witnessed checkpoint. */
   readonly monitor?: { readonly asOf: string; readonly incidents: readonly AuditedIncident[] };

@@ -24,7 +24,7 @@ import {
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile } from '@trustmonitor/protocol';
 import type { LogClient } from '../../../../platform/api/log-client.ts';
-import { lostIncidents } from '../../../../platform/log/lost.ts';
+import { findLostIncidents, lostIncidents } from '../../../../platform/log/lost.ts';
 import { logKeyOf, trustedRing } from '../../../../platform/log/trust.ts';
 import { Documents } from './documents.ts';
 import { parseLeaf, splitBundle } from './leaf.ts';
@@ -58,14 +58,24 @@ export async function auditLog(
   const gaps = await Promise.all(
     (ring.document.gaps ?? []).map(async (gap) => ({
       ...gap,
-      incidents: one === null ? await lostIncidents(client, gap.records) : [],
+      incidents:
+        monitor === undefined
+          ? await lostIncidents(client, gap.records)
+          : await findLostIncidents(client, monitor, gap.records),
     })),
   );
   const passed = checks.every(({ ok }) => ok);
   const report = { passed, origin, size, checks, ...(gaps.length > 0 && { gaps }) };
   if (one === null || !report.passed) return report;
   const asOf = new Date(witnessedByMs(formatNote(note), ring, ring, nodeVerifier) ?? 0);
-  return { ...report, monitor: { asOf: asOf.toISOString(), incidents: one.incidents } };
+  const recovered = gaps
+    .flatMap((gap) => gap.incidents.flatMap(({ incident }) => incident ?? []))
+    .filter(({ id }) => one.incidents.every(({ incident }) => incident !== id))
+    .map(({ id, openedAt, resolvedAt }) => ({ incident: id, openedAt, resolvedAt }));
+  const incidents = [...one.incidents, ...recovered].toSorted((a, b) =>
+    a.openedAt.localeCompare(b.openedAt),
+  );
+  return { ...report, monitor: { asOf: asOf.toISOString(), incidents } };
 }
 
 async function auditHead(

@@ -2,7 +2,7 @@
 import { DAY_MS } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
-import { selectKeptDays } from '../../../src/history/days/days-table.ts';
+import { selectKeptDays } from '../../../src/history/timeline/legacy-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { applyMigrations, migrate, migrationFiles } from '../../../src/platform/store/migrate.ts';
 import { insertMonitor } from '../../support/rows.ts';

@@ -1,0 +1,119 @@
+/**
+ * What a turn's rounds change in their monitors' timelines.
+ *
+ *     a round closes                       -> its verdict applies from its start
+ *     no round follows for two intervals   -> unwatched
+ *     an incident is down                  -> down, whatever the rounds say and whether there are any
+ *     rounds end that                      -> their verdicts apply after all, as the signed record proves
+ *     a second opinion refutes a failure   -> the rounds that led up to it were not down
+ */
+import { UPTIME_POLICY } from '@trustmonitor/evidence';
+import { uuid7Time, type Monitor } from '@trustmonitor/protocol';
+import { isHeldBack, type ClosedRound } from '@trustmonitor/quorum';
+import type { Queryable } from '../../platform/store/database.ts';
+import {
+  endOpenSpan,
+  insertChanges,
+  selectOpenSpans,
+  type Change,
+  type MonitorChange,
+  type OpenSpan,
+} from '../../platform/store/timeline.ts';
+import type { Decisions } from './decisions.ts';
+import type { IncidentEffect } from './effects.ts';
+import type { ScheduledMonitor } from './scheduler.ts';
+
+/** A monitor as the turn found it, and the rounds that it closed. */
+interface Closed {
+  readonly scheduled: ScheduledMonitor;
+  readonly rounds: ClosedRound[];
+}
+
+/** By the round that decided them. */
+type Steps = ReadonlyMap<string | undefined, IncidentEffect>;
+
+/** Call before the turn's states and incidents are stored. */
+export async function extendTimelines(tx: Queryable, decisions: Decisions): Promise<void> {
+  const byMonitor = new Map<string, Closed>();
+  let nowMs = 0;
+  for (const { scheduled, effect } of decisions.rounds) {
+    const earlier = byMonitor.get(scheduled.definition.id)?.rounds ?? [];
+    byMonitor.set(scheduled.definition.id, { scheduled, rounds: [...earlier, effect.round] });
+    nowMs = Math.max(nowMs, effect.round.closedAt);
+  }
+  const steps = new Map(
+    decisions.incidents.map(({ effect }) => [effect.rounds.at(-1)?.id, effect]),
+  );
+  const spans = await selectOpenSpans(tx, [...byMonitor.keys()], nowMs);
+  const changes = spans.flatMap((open) => {
+    const closed = byMonitor.get(open.monitor);
+    return closed === undefined ? [] : listChanges(open, closed, steps);
+  });
+  await insertChanges(tx, changes);
+}
+
+/** When a verdict from this time expires, unless a round follows. */
+export const expireAt = (atMs: number, { intervalMs }: Monitor): number =>
+  atMs + UPTIME_POLICY.holdIntervals * intervalMs;
+
+function listChanges(
+  found: OpenSpan,
+  { scheduled, rounds }: Closed,
+  steps: Steps,
+): MonitorChange[] {
+  // These rounds were under way when the monitor was paused.
+  if (found.state === 'paused' && found.revision !== scheduled.revision) return [];
+  const { definition, state: before } = scheduled;
+  const changes: Change[] = [];
+  let open = { ...found, isConfirmed: before.incident?.kind === 'down' };
+  for (const [i, round] of rounds.entries()) {
+    const step = steps.get(round.id);
+    const atMs = Math.max(uuid7Time(round.id), open.atMs);
+    const isConfirmed = step === undefined ? open.isConfirmed : step.verdict === 'down';
+    const state = isConfirmed ? 'down' : round.verdict;
+    const ended = endOpenSpan(open, atMs);
+    changes.push(...ended, ...endIfClockWentBack(open, round));
+    if (step !== undefined && open.isConfirmed && !isConfirmed) {
+      changes.push(...listRecovery(step.rounds, definition));
+    }
+    if (isRefuted(round)) {
+      changes.push(
+        ...listRefuted([...(before.streak?.rounds ?? []), ...rounds.slice(0, i)], round),
+      );
+    }
+    if (state !== (ended[0] ?? open).state) changes.push({ atMs, state });
+    const times = {
+      lastRoundAtMs: atMs,
+      tracedAtMs: atMs,
+      standsUntilMs: expireAt(atMs, definition),
+    };
+    open = { ...open, ...times, atMs, state, isConfirmed };
+  }
+  return changes.map((change) => ({ ...change, monitor: found.monitor }));
+}
+
+/** Nothing is deleted, because either date may be the wrong one. */
+function endIfClockWentBack({ tracedAtMs }: OpenSpan, { closedAt }: ClosedRound): Change[] {
+  return tracedAtMs !== null && tracedAtMs > closedAt
+    ? [{ atMs: tracedAtMs, state: 'unwatched' }]
+    : [];
+}
+
+/** A record lists the first round and the latest ones. Verifiers let each stand for this long (`provenDown`). */
+function listRecovery(rounds: readonly ClosedRound[], monitor: Monitor): Change[] {
+  return rounds.flatMap(({ id, verdict, closedAt }, i): Change[] => {
+    const change = { atMs: uuid7Time(id), state: verdict };
+    const untilMs = expireAt(closedAt, monitor) + monitor.policy.confirmAfterMs;
+    const isInterrupted = uuid7Time(rounds[i + 1]?.id ?? id) > untilMs;
+    return isInterrupted ? [change, { atMs: untilMs, state: 'down' }] : [change];
+  });
+}
+
+const isRefuted = (round: ClosedRound): boolean =>
+  isHeldBack(round) && round.second?.own === 'down' && round.second.outvotesFunctions !== true;
+
+function listRefuted(streak: readonly ClosedRound[], { verdict: state }: ClosedRound): Change[] {
+  return streak.flatMap(({ id, verdict }) =>
+    verdict === 'down' ? { atMs: uuid7Time(id), state } : [],
+  );
+}

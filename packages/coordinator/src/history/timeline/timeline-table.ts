@@ -1,0 +1,71 @@
+/** Reads stored timelines. */
+import type { Span } from '@trustmonitor/evidence';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import { textArray } from '../../platform/store/arrays.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
+import { OPEN_SPANS, type OpenSpan, type TimelineState } from '../../platform/store/timeline.ts';
+
+export interface StoredTimeline extends OpenSpan {
+  /** The changes in the period, and the last one before it, in order. */
+  readonly times: readonly number[] | null;
+  readonly states: readonly TimelineState[] | null;
+}
+
+/** One statement, so that the changes and the open span are of one moment. */
+export async function selectTimelines(
+  db: Queryable,
+  monitors: readonly string[],
+  { fromMs, toMs }: Span,
+  nowMs: number,
+): Promise<StoredTimeline[]> {
+  if (monitors.length === 0) return [];
+  const { rows } = await db.query<StoredTimeline>(
+    `select * from (${OPEN_SPANS}) as o, lateral (
+       select json_agg(at_ms) as times, json_agg(state) as states from (
+         select at_ms, state from timeline
+          where monitor = o.monitor and at_ms < $4 and at_ms >= coalesce(
+                  (select max(at_ms) from timeline where monitor = o.monitor and at_ms <= $3), 0)
+          order by at_ms) as ordered) as changes`,
+    [textArray(monitors), Math.floor(nowMs), Math.floor(fromMs), Math.ceil(toMs)],
+  );
+  return rows;
+}
+
+/** A span that waits for the backfill, locked until the transaction ends. */
+export async function lockLegacySpan(
+  tx: Queryable,
+  except: readonly string[],
+): Promise<(Span & { readonly monitor: string }) | null> {
+  const { rows } = await tx.query<Span & { monitor: string }>(
+    `select t.monitor, t.at_ms::float8 as "fromMs", next.at_ms::float8 as "toMs"
+       from timeline t, lateral (select at_ms from timeline where monitor = t.monitor and at_ms > t.at_ms
+                                  order by at_ms limit 1) as next
+      where t.state = 'legacy' and t.monitor <> all ($1::text[]) limit 1 for update of t skip locked`,
+    [except],
+  );
+  return rows[0] ?? null;
+}
+
+interface OutagePeriod extends Span {
+  readonly id: Uuid7;
+  readonly monitor: string;
+}
+
+/** Of those incidents that are resolved: from the start of the span in which each opened, or of its first failed round. */
+export async function selectOutagePeriods(
+  db: Queryable,
+  incidents: readonly Uuid7[],
+): Promise<OutagePeriod[]> {
+  if (incidents.length === 0) return [];
+  const { rows } = await db.query<OutagePeriod>(
+    `select id, monitor, ${epochMs('resolved_at')} as "toMs",
+            least(opened_ms, (summary #>> '{explanation,failedAtMs}')::float8,
+                  (select case when state = 'down' then at_ms end from timeline
+                    where monitor = i.monitor and at_ms <= opened_ms order by at_ms desc limit 1)) as "fromMs"
+       from incident i, lateral (select ${epochMs('opened_at')}::bigint as opened_ms) as opened
+      where id = any ($1::uuid[]) and resolved_at is not null`,
+    [incidents],
+  );
+  return rows;
+}

@@ -1,0 +1,132 @@
+/**
+ * Each monitor's timeline, stored as its changes. A span lasts until the next change, so a steady round writes nothing.
+ *
+ * Nobody can write that a server has crashed. So the open span ends when its last verdict expires (`endOpenSpan`):
+ * readers assume that change, and the next writer stores it.
+ */
+import type { Span } from '@trustmonitor/evidence';
+import type { Verdict } from '@trustmonitor/protocol';
+import { plainArray, textArray } from './arrays.ts';
+import type { Queryable } from './database.ts';
+import { epochMs } from './sql-time.ts';
+
+/** `legacy`: a release without timelines watched, and its history is not converted yet. */
+export type TimelineState = Verdict | 'paused' | 'unwatched' | 'legacy';
+
+export interface Change {
+  readonly atMs: number;
+  readonly state: TimelineState;
+}
+
+export interface MonitorChange extends Change {
+  readonly monitor: string;
+}
+
+/** A monitor's latest change, and what ends it. */
+export interface OpenSpan extends MonitorChange {
+  /** When the last round's verdict expires. */
+  readonly standsUntilMs: number | null;
+  /** When the last round closed, and the last one that the timeline has. */
+  readonly lastRoundAtMs: number | null;
+  readonly tracedAtMs: number | null;
+  /** It is down, and an open incident says so. */
+  readonly isConfirmed: boolean;
+  /** If it is paused: the monitor's revision, unless it is deleted. */
+  readonly revision: number | null;
+}
+
+/** SQL: the `OpenSpan` of each monitor of $1 at the time $2. Later changes are those of a clock that was wrong. */
+export const OPEN_SPANS = `
+  select m.monitor, coalesce(t.at_ms, 0)::float8 as "atMs", coalesce(t.state, 'unwatched') as state,
+         ${epochMs('s.stands_until')} as "standsUntilMs", ${epochMs('s.last_round_at')} as "lastRoundAtMs",
+         ${epochMs('s.traced_at')} as "tracedAtMs",
+         case when t.state = 'down' then (select verdict = 'down' from incident
+                where monitor = m.monitor and resolved_at is null) end is true as "isConfirmed",
+         case when t.state = 'paused' then (select revision from monitor
+                where id = m.monitor and deleted_at is null) end as revision
+    from unnest($1::text[]) as m (monitor)
+    left join lateral (select * from monitor_state where monitor = m.monitor offset 0) as s on true
+    left join lateral (select at_ms, state from timeline where monitor = m.monitor and at_ms <= $2::bigint
+                        order by at_ms desc limit 1) as t on true`;
+
+export async function selectOpenSpans(
+  db: Queryable,
+  monitors: readonly string[],
+  atMs: number,
+): Promise<OpenSpan[]> {
+  if (monitors.length === 0) return [];
+  return (await db.query<OpenSpan>(OPEN_SPANS, [textArray(monitors), Math.floor(atMs)])).rows;
+}
+
+/** The change that has ended the span before `byMs`, if any. */
+export function endOpenSpan(open: OpenSpan, byMs: number): MonitorChange[] {
+  const { monitor, atMs, state, standsUntilMs, lastRoundAtMs, tracedAtMs } = open;
+  const knownMs = Math.max(atMs, tracedAtMs ?? 0);
+  const isVerdict = state !== 'paused' && state !== 'unwatched' && state !== 'legacy';
+  // An earlier release has closed rounds since, or closed the incident.
+  if (lastRoundAtMs === null ? isVerdict : lastRoundAtMs > knownMs) {
+    return knownMs < byMs ? [{ monitor, atMs: knownMs, state: 'legacy' }] : [];
+  }
+  const hasExpired =
+    isVerdict && !open.isConfirmed && standsUntilMs !== null && standsUntilMs < byMs;
+  return hasExpired ? [{ monitor, atMs: Math.max(atMs, standsUntilMs), state: 'unwatched' }] : [];
+}
+
+/** Of two changes at one instant, the later in the list wins. */
+export async function insertChanges(tx: Queryable, all: readonly MonitorChange[]): Promise<void> {
+  if (all.length === 0) return;
+  await tx.query(
+    `insert into timeline (monitor, at_ms, state)
+     select distinct on (monitor, at_ms) monitor, at_ms, state
+       from unnest($1::text[], $2::bigint[], $3::text[]) with ordinality as c (monitor, at_ms, state, n)
+      order by monitor, at_ms, n desc
+     on conflict (monitor, at_ms) do update set state = excluded.state`,
+    [
+      textArray(all.map(({ monitor }) => monitor)),
+      plainArray(all.map(({ atMs }) => Math.floor(atMs))),
+      textArray(all.map(({ state }) => state)),
+    ],
+  );
+}
+
+/** Ends the open spans from outside the decision loop. Call before an incident is closed. */
+export async function interruptTimelines(
+  tx: Queryable,
+  monitors: readonly string[],
+  change: Change,
+): Promise<void> {
+  const spans = await selectOpenSpans(tx, monitors, change.atMs);
+  const changes = spans.flatMap((open) => {
+    const ended = endOpenSpan(open, change.atMs);
+    if ((ended[0] ?? open).state === change.state) return ended;
+    return [...ended, { monitor: open.monitor, ...change }];
+  });
+  await insertChanges(tx, changes);
+}
+
+/** From the time of the transaction, which is that of its revisions. */
+export async function pauseTimelines(tx: Queryable, monitors: readonly string[]): Promise<void> {
+  if (monitors.length === 0) return;
+  const { rows } = await tx.query<{ atMs: number }>(`select ${epochMs('now()')} as "atMs"`);
+  for (const { atMs } of rows) await interruptTimelines(tx, monitors, { atMs, state: 'paused' });
+}
+
+/** Corrects a part of the past, and leaves the rest as it is. */
+export async function overwriteSpan(
+  tx: Queryable,
+  monitor: string,
+  { verdict, fromMs, toMs }: Span & { readonly verdict: Verdict },
+): Promise<void> {
+  const [latest] = await selectOpenSpans(tx, [monitor], Number.MAX_SAFE_INTEGER);
+  await insertChanges(tx, latest === undefined ? [] : endOpenSpan(latest, toMs + 1));
+  const [after] = await selectOpenSpans(tx, [monitor], toMs);
+  await tx.query('delete from timeline where monitor = $1 and at_ms > $2 and at_ms < $3', [
+    monitor,
+    fromMs,
+    toMs,
+  ]);
+  await insertChanges(tx, [
+    { monitor, atMs: fromMs, state: verdict },
+    { monitor, atMs: toMs, state: after?.state ?? 'unwatched' },
+  ]);
+}

@@ -1,0 +1,275 @@
+/** Drawn histories go through the quorum engine, the commit and PostgreSQL, and are measured as the oracle does. */
+import type { Vote } from '@trustmonitor/protocol';
+import type { ClosedRound } from '@trustmonitor/quorum';
+import { isLongRun } from '@trustmonitor/testkit';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
+import { commitTurn } from '../../../src/core/loop/commit.ts';
+import { Decisions } from '../../../src/core/rounds/decisions.ts';
+import { buildEngineConfig, type ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
+import { backfillTimelines } from '../../../src/history/timeline/backfill.ts';
+import { readTimelines } from '../../../src/history/timeline/timelines.ts';
+import { SYSTEM } from '../../../src/platform/store/audit.ts';
+import { selectMonitor } from '../../../src/platform/store/monitors.ts';
+import { insertRevisions } from '../../../src/platform/store/revisions.ts';
+import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { interruptTimelines } from '../../../src/platform/store/timeline.ts';
+import { testStore } from '../../support/database.ts';
+import { incidentRow, insertMaintenance, newId, roundRow } from '../../support/rows.ts';
+import { MEMBERS, T0, scheduledMonitor } from '../../support/scheduled.ts';
+import { countTime, type Past } from './oracle.ts';
+
+const { database } = await testStore();
+const OWNER = newId();
+await database.query("insert into coordinator (id, name, expires_at) values ($1, 'test', now())", [
+  OWNER,
+]);
+const UNSIGNED = {
+  signer: null,
+  ring: { version: 1, digest: '' },
+  isLogged: false,
+  isDateDoubtful: false,
+};
+const announcer = {
+  prepare: () => Promise.resolve(() => Promise.resolve(incidentRow().summary)),
+  queueAlert: () => Promise.resolve(),
+};
+
+/** What the three regions vote. Borrowed places see `refuted` as up. */
+const VOTES = {
+  up: ['up', 'up', 'up'],
+  degraded: ['up', 'up', 'up'],
+  partial: ['up', 'up', 'down'],
+  down: ['down', 'down', 'down'],
+  refuted: ['down', 'down', 'down'],
+  unknown: ['abstain', 'abstain', 'abstain'],
+} as const satisfies Record<string, readonly Vote[]>;
+type Seen = keyof typeof VOTES;
+
+const RELAYED = ['a', 'b', 'c', 'd'].map((name) => ({
+  region: name,
+  group: name,
+  vote: 'up',
+  detail: '',
+}));
+
+let turn = 0;
+
+/** One monitor, and what the oracle is told of it. */
+class Life {
+  readonly id = `m${++turn}`;
+  readonly past: Past = { checks: [], stops: [], outages: [], windows: [] };
+  nowMs = T0;
+  #scheduled: ScheduledMonitor = { ...scheduledMonitor(this.id), revision: 0 };
+
+  async edit(seconds: number): Promise<this> {
+    const settings = {
+      interval: `${seconds}s`,
+      timeout: '5s',
+      mode: 'all',
+      confirm: { rounds: 2, after: '0s' },
+    };
+    const next = { ...scheduledMonitor(this.id, settings), revision: this.#scheduled.revision + 1 };
+    await insertRevisions(database, [{ ...next, sealedSecrets: {} }]);
+    const { shard, state } = (await selectMonitor(database, this.id))!;
+    const stored = { ...next, shard, state: state ?? next.state };
+    const decisions = new Decisions();
+    decisions.apply(stored, {
+      type: 'revised',
+      at: this.nowMs,
+      revision: next.revision,
+      config: buildEngineConfig(next.definition),
+    });
+    this.#scheduled = { ...stored, ...decisions.read(stored) };
+    return this;
+  }
+
+  /** Several rounds in one commit. Their results take `lateMs` to arrive. */
+  async check(all: readonly Seen[], lateMs = 10, gapMs = 1): Promise<void> {
+    const decisions = new Decisions();
+    for (const seen of all) {
+      this.#decide(decisions, seen, lateMs);
+      this.nowMs += gapMs;
+    }
+    const deps = {
+      ...UNSIGNED,
+      database,
+      owner: OWNER,
+      network: 'test',
+      announcer,
+      clock: () => this.nowMs,
+    };
+    await commitTurn({ turn: ++turn, decisions, epochs: new Map() }, deps);
+    this.#scheduled = { ...this.#scheduled, ...decisions.read(this.#scheduled) };
+  }
+
+  async stop(by: 'paused' | 'hand'): Promise<void> {
+    const { incident } = this.#scheduled.state;
+    if (incident !== null) {
+      await database.transaction(async (tx) => {
+        const closings = new Closings(tx, SYSTEM, {
+          ...UNSIGNED,
+          clock: () => this.nowMs,
+          apiUrl: 'https://tm.example',
+        });
+        await closings.add(incident.id, by === 'hand' ? { by, reason: 'a test' } : { by });
+        await closings.write();
+      });
+    } else if (by === 'hand') return;
+    else await interruptTimelines(database, [this.id], { atMs: this.nowMs, state: by });
+    this.past.stops.push(this.nowMs);
+    this.#endOutage([]);
+    await this.edit(this.#scheduled.definition.intervalMs / 1_000);
+  }
+
+  async measure(fromMs = T0) {
+    const period = { fromMs, toMs: this.nowMs };
+    const { timeMs, excludedMs, unmeasuredMs } = (
+      await readTimelines(database, [this.id], period, this.nowMs)
+    ).measure(this.id);
+    return { ...timeMs, excluded: excludedMs, unmeasured: unmeasuredMs - timeMs.unknown };
+  }
+
+  #decide(decisions: Decisions, seen: Seen, lateMs: number): void {
+    const scheduled = this.#scheduled;
+    const { streak, incident } = decisions.read(scheduled).state;
+    const [round, openedAt, at] = [newId(this.nowMs), this.nowMs, this.nowMs + lateMs];
+    const borrowed = seen === 'refuted' ? { members: [], relays: true, waitMs: 1_000 } : undefined;
+    const votes = MEMBERS.map(({ region }, i) => ({
+      region,
+      agent: region,
+      vote: VOTES[seen][i]!,
+      slow: seen === 'degraded',
+    }));
+    this.nowMs = at;
+    for (const effect of [
+      ...decisions.apply(scheduled, {
+        type: 'round.due',
+        at: openedAt,
+        round,
+        members: MEMBERS,
+        borrowed,
+      }),
+      ...decisions.apply(scheduled, { type: 'votes', at, round, votes }),
+      ...decisions.apply(scheduled, {
+        type: 'opinion',
+        at,
+        round,
+        relayed: RELAYED as never,
+        why: '',
+      }),
+    ]) {
+      if (effect.type === 'round.closed') {
+        const { verdict, second } = effect.round;
+        this.past.checks.push({
+          at: openedAt,
+          closedAt: at,
+          verdict,
+          intervalMs: scheduled.definition.intervalMs,
+        });
+        const refuted = second?.outcome === 'overruled' ? this.#find(streak?.rounds ?? []) : [];
+        for (const check of refuted) check.verdict = 'partial';
+      } else if (effect.type === 'incident' && effect.verdict !== 'down')
+        this.#endOutage(effect.rounds);
+      else if (effect.type === 'incident' && incident?.kind !== 'down') {
+        this.past.outages.push({ from: at, to: Infinity, recovery: [] });
+      }
+    }
+  }
+
+  #endOutage(rounds: readonly ClosedRound[]): void {
+    const open = this.past.outages.find(({ to }) => to === Infinity);
+    Object.assign(open ?? {}, { to: this.nowMs, recovery: this.#find(rounds) });
+  }
+
+  #find(rounds: readonly ClosedRound[]) {
+    return this.past.checks.filter(({ at }) => rounds.some(({ openedAt }) => openedAt === at));
+  }
+}
+
+const event = fc.record({
+  is: fc.constantFrom(
+    ...(Object.keys(VOTES) as Seen[]),
+    ...(['up', 'down', 'paused', 'hand', 'edit', 'restart'] as const),
+  ),
+  rounds: fc.integer({ min: 1, max: 3 }),
+  lateMs: fc.integer({ min: 1, max: 5_000 }),
+  gapMs: fc.integer({ min: 1, max: 40_000 }),
+  seconds: fc.constantFrom(10, 30, 60),
+});
+const history = fc.record({
+  events: fc.array(event, { minLength: 10, maxLength: 24, size: 'max' }),
+  windows: fc.array(fc.tuple(fc.nat(900_000), fc.integer({ min: 1, max: 90_000 })), {
+    maxLength: 3,
+  }),
+  lookBackMs: fc.integer({ min: 1, max: 600_000 }),
+});
+
+test('outages, pauses, windows, edits, restarts and late results are measured as the oracle does', async () => {
+  const met = new Set<string>();
+  const property = fc.asyncProperty(history, async ({ events, windows, lookBackMs }) => {
+    const life = await new Life().edit(30);
+    for (const [startMs, lengthMs] of windows) {
+      const [from, to] = [T0 + startMs, T0 + startMs + lengthMs];
+      await insertMaintenance(database, { monitors: [life.id], fromMs: from, toMs: to });
+      life.past.windows.push({ from, to });
+    }
+    for (const { is, rounds, lateMs, gapMs, seconds } of events) {
+      if (is === 'restart') life.nowMs += 5 * gapMs;
+      else if (is === 'edit') await life.edit(seconds);
+      else if (is === 'paused' || is === 'hand') await life.stop(is);
+      else
+        await life.check(
+          Array.from({ length: rounds }, () => is),
+          lateMs,
+          gapMs,
+        );
+      life.nowMs += lateMs;
+      const fromMs = life.nowMs - lookBackMs;
+      expect(await life.measure(fromMs)).toEqual(countTime(life.past, fromMs, life.nowMs));
+    }
+    const whole = await life.measure();
+    expect(whole).toEqual(countTime(life.past, T0, life.nowMs));
+    for (const [state, ms] of Object.entries(whole)) if (ms > 0) met.add(state);
+    if (life.past.outages.some(({ recovery }) => recovery.length > 0)) met.add('recovery');
+  });
+  await fc.assert(property, { numRuns: isLongRun ? 400 : 20 });
+  expect(met.size, [...met].join()).toBe(8);
+}, 600_000);
+
+test('steady rounds write nothing', async () => {
+  const life = await new Life().edit(30);
+  const read = async () =>
+    (await database.query('select xmin, * from timeline where monitor = $1', [life.id])).rows;
+  await life.check(['up']);
+  const first = await read();
+  for (let i = 0; i < 3; i += 1) await life.check(['up'], 10, 30_000);
+  expect([first.length, await read()]).toEqual([1, first]);
+});
+
+test('a failure that a second opinion refutes costs no uptime', async () => {
+  const life = await new Life().edit(30);
+  await life.check(['up', 'refuted'], 0, 5_000);
+  expect(await life.measure()).toMatchObject({ up: 5_000, down: 5_000 });
+  await life.check(['refuted'], 0, 5_000);
+  expect(await life.measure()).toMatchObject({ up: 5_000, down: 0, partial: 10_000 });
+});
+
+test('the rounds of an earlier release that held the monitor meanwhile are counted', async () => {
+  const life = await new Life().edit(30);
+  await life.check(['up'], 0, 30_000);
+  await insertRounds(database, [
+    roundRow({ id: newId(life.nowMs), monitor: life.id, verdict: 'down' }),
+  ]);
+  await database.query('update monitor_state set last_round_at = $2 where monitor = $1', [
+    life.id,
+    new Date(life.nowMs),
+  ]);
+  life.nowMs += 7_000;
+  expect(await life.measure()).toMatchObject({ up: 30_000, down: 7_000 });
+  await life.check(['up'], 0, 1_000);
+  expect(await backfillTimelines(database)).toEqual(new Map());
+  await database.query('delete from round where monitor = $1', [life.id]);
+  expect(await life.measure()).toMatchObject({ up: 31_000, down: 7_000, unmeasured: 0 });
+});
