@@ -48,7 +48,7 @@ const shared = {
   execArgv: process.version.startsWith('v20.') ? ['--ticks-before-optimization=60'] : [],
 };
 
-/** Runs with the unit tests, so that `npm run check` fails when something released is gone. */
+/** Runs with the unit tests, because it needs neither the bundled program nor a network. */
 const SURFACE = 'test/released/surface.test.ts';
 
 export default defineConfig({

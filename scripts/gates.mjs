@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks';
 import { lastLines, ROOT, runQuietly } from './steps.mjs';
 
 /** Independent of each other once everything is built. The slowest comes first. */
-export const GATES = ['lint', 'types', 'format:check', 'deps', 'unused'];
+const GATES = ['lint', 'types', 'format:check', 'deps', 'unused'];
 
 const AT_ONCE = 2;
 const FAILED_OUTPUT_LINES = 200;
@@ -12,22 +12,20 @@ const FAILED_OUTPUT_LINES = 200;
 /**
  * Runs gates two at a time and prints each one's duration. The output of failed gates is shown at
  * the end.
- * @param {readonly string[]} names
- * @param {(name: string) => Promise<{ ok: boolean, output: string, note?: string }>} run
  * @returns {Promise<{ passed: number, failed: number }>}
  */
-export async function runGates(names, run) {
+export async function runGates() {
   const tally = { passed: 0, failed: 0 };
   const outputs = [];
   const runOne = async (name) => {
     const started = performance.now();
-    const { ok, output, note = '' } = await run(name);
+    const { ok, output, note } = await runCached(name);
     const seconds = ((performance.now() - started) / 1000).toFixed(1);
     process.stdout.write(`${ok ? 'ok    ' : 'FAILED'} ${name.padEnd(14)} ${seconds} s${note}\n`);
     if (!ok) outputs.push(`\nFAILED ${name}\n${lastLines(output, FAILED_OUTPUT_LINES)}\n`);
     tally[ok ? 'passed' : 'failed'] += 1;
   };
-  const queue = [...names];
+  const queue = [...GATES];
   const worker = async () => {
     for (let name = queue.shift(); name !== undefined; name = queue.shift()) await runOne(name);
   };
@@ -36,18 +34,11 @@ export async function runGates(names, run) {
   return tally;
 }
 
-/** Runs a gate's script at a low priority; at the lowest it would never end on a busy machine. */
-export function runBesideTests(name) {
-  // With more threads, the compiler and the linter check the same types in each.
-  const env = { ...process.env, GOMAXPROCS: '1', FORCE_COLOR: '0' };
-  return runQuietly('nice', ['-n', '5', 'npm', 'run', '--silent', name], env);
-}
-
 /**
  * Runs a gate's script through turbo, which reuses an earlier success if the gate's inputs
  * (turbo.json) are unchanged. The cache is local, and telemetry is off.
  */
-export async function runCached(name) {
+async function runCached(name) {
   const turbo = join(ROOT, 'node_modules/turbo/bin/turbo');
   const result = await runQuietly(process.execPath, [turbo, 'run', name, '--only', '--ui=stream'], {
     ...process.env,

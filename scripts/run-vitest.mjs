@@ -22,14 +22,14 @@ export async function runVitest(args, observers = [], selection) {
 }
 
 /** Prints the slowest files, the reasons for skipped tests, the flaky and the failed files, and then the totals. Returns the exit code. */
-export function conclude(tests, gates = { passed: 0, failed: 0 }) {
-  const failed = gates.failed + tests.failed;
+export function conclude(tests, simulated = { passed: 0, failed: 0 }) {
+  const failed = simulated.failed + tests.failed;
   const skipped = tests.skipped === 0 ? '' : `, ${tests.skipped} skipped`;
   process.stdout.write(`\nThe slowest test files:\n${tests.slowest}`);
   if (tests.skipped > 0) process.stdout.write(`\nSkipped:\n${tests.skippedByReason}`);
   for (const file of tests.flaky)
     process.stdout.write(`\nFLAKY ${file}: it failed, and passed alone`);
   for (const file of tests.failedFiles) process.stdout.write(`\nFAILED ${file}`);
-  process.stdout.write(`\n${gates.passed + tests.passed} passed, ${failed} failed${skipped}\n`);
+  process.stdout.write(`\n${simulated.passed + tests.passed} passed, ${failed} failed${skipped}\n`);
   return failed === 0 ? 0 : 1;
 }
