@@ -22,6 +22,7 @@ import {
   indexMonitors,
   placeMonitor,
   touches,
+  addEnclosing,
   type Monitors,
 } from './rules.ts';
 import { selectTeams, selectUnsettled, settleTeams, type UnsettledTeam } from './teams-table.ts';
@@ -34,7 +35,7 @@ type Decide = (one: Claimed, teams: readonly Team[], monitors: Monitors) => Clai
 /** An owner that still contains it stays, however other teams have named their monitors. */
 export const reclaim: Decide = ({ claim, selectors }, teams, monitors) => {
   const owners = teams.filter(({ id }) => claim?.teams.includes(id));
-  const kept = claimAmong(owners, selectors, monitors);
+  const kept = claimAmong(addEnclosing(owners, teams), selectors, monitors);
   const found = claimUnambiguous(teams, selectors, monitors);
   if (kept.teams.length === 0) return found;
   if (found.teams.length === 0 || found.isJoint === true) return kept;
