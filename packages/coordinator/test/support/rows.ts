@@ -163,9 +163,9 @@ export async function insertMaintenance(
     uptime,
     schedule: { type: 'once', from, until },
   };
-  await upsertWindow(db, definition, null, toMs);
+  await upsertWindow(db, { definition, owner: null, claim: null }, toMs);
   const times = { startsAtMs: fromMs, endsAtMs: toMs };
-  await insertOccurrence(db, { id, window, definition, monitors, ...times });
+  await insertOccurrence(db, { id, window, definition, claim: null, monitors, ...times });
   const envelope = { payloadType: 'none', payload: '', signatures: [] } as unknown as Envelope;
   const digest = createHash('sha256').update(id).digest('hex');
   await insertStatement(db, { digest, occurrence: id, step: 'plan', envelope, recordedAtMs });

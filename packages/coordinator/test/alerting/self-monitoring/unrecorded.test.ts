@@ -36,7 +36,7 @@ function routerFor(tree: Routing, silences: RoutingConfig['silences'] = []) {
       reason: '',
     }));
     return router
-      .step(outages, config, T0 + seconds * 1_000)
+      .step(outages, config, T0 + seconds * 1_000, new Map())
       .map(({ channel, isOver, notices, awaited }) => {
         const state = isOver ? 'up' : awaited.length === 0 ? 'down, no recovery' : 'down';
         return `${channel}: ${notices.map(({ subject }) => subject).join()} ${state}`;

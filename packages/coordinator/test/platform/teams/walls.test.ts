@@ -6,7 +6,7 @@ import type { ApiClient, List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
 import { BLOG, RUNNING, SHOP, buildWalls, makeJob, makePage, send } from '../../support/walls.ts';
-import { isLongRun } from '@trustmonitor/testkit';
+import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { claimUnclaimed } from '../../../src/platform/teams/review.ts';
 
 const network = await testNetwork();
@@ -92,12 +92,16 @@ function drawEdit(): fc.Arbitrary<Edit> {
 }
 
 async function emptyBlog(): Promise<void> {
+  await send(blog, 'POST', '/v1/bulk', { action: 'delete', match: { monitors: ['*'] } });
+  // Only its file deletes an applied SLO.
+  for (const owner of ['blog', 'shop']) {
+    await send(blog, 'POST', '/v1/apply', { owner, prune: true, monitors: [], slos: [] });
+  }
   for (const kind of ['slos', 'maintenance', 'status-pages', 'silences']) {
     const query = kind === 'silences' ? '?state=open' : '';
     const { data } = await blog.get<List<{ id: string }>>(`/v1/${kind}${query}`);
     for (const { id } of data) await send(blog, 'DELETE', `/v1/${kind}/${id}`);
   }
-  await send(blog, 'POST', '/v1/bulk', { action: 'delete', match: { monitors: ['*'] } });
 }
 
 test(
@@ -259,6 +263,8 @@ test('what an earlier release stored gets the teams that it has there', async ()
   await send(api, 'PUT', '/v1/status-pages/sales', makePage('sales', SHOP));
   await send(api, 'PUT', '/v1/status-pages/joint', makePage('joint', SHOP, BLOG));
   await send(api, 'PUT', '/v1/status-pages/all', makePage('all', {}));
+  // Whatever name the random edits gave it would count here, even after its deletion.
+  await send(blog, 'PUT', '/v1/monitors/feed', makeJob('feed', BLOG));
   await network.stop();
   await sql.rows('update monitor set teams = null');
   for (const table of [
