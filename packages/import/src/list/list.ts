@@ -58,7 +58,13 @@ function transposed({ rows }: Sheet): Sheet['rows'] {
 }
 
 function noteComments({ name, rows }: Sheet, notes: Note[]): void {
-  for (const { line, comment = '' } of rows) {
+  for (const { line, cells, comment } of rows) {
+    if (comment === undefined) continue;
+    if (cells.length > 0) {
+      const what = 'begins with #, and is read as a row: to leave it out, begin it with "// "';
+      notes.push({ where: `${name}:${line}`, what });
+      continue;
+    }
     const words = comment.replace(/^\s*[#/]+/, '').split(/[\s,;|"]+/);
     const [target] = words.flatMap((word) => targetOf(word) ?? []);
     if (target === undefined) continue;

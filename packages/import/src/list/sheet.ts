@@ -10,7 +10,7 @@ export interface Row {
   readonly cells: readonly string[];
   /** The cells before they were tidied, for what is compared. */
   readonly written?: readonly string[];
-  /** The text of a line that begins with `#` or `//`. It has no cells. */
+  /** The text of a line that begins with `#` or `//`. It has cells only if it fits the table. */
   readonly comment?: string;
 }
 
@@ -26,7 +26,8 @@ export function textSheet(file: string, bytes: Uint8Array, note: AddNote): Sheet
   // Excel's own way to name the separator.
   const named = /^"?sep=(.)"?\n/i.exec(whole);
   const text = named === null ? whole : whole.slice(named[0].length - 1);
-  const separator = named?.[1] ?? separatorOf(text);
+  const separator =
+    named?.[1] ?? separatorOf(text.replace(new RegExp(COMMENT, 'g'), '')) ?? separatorOf(text);
   return {
     name: file,
     rows: separator === undefined ? wordRows(text) : csvRows(text, separator, named === null),
@@ -49,10 +50,10 @@ const SAMPLE_CHARS = 65_536;
 
 /** The one that sets a target apart in most rows. URLs may contain commas and semicolons too. */
 function separatorOf(text: string): string | undefined {
-  const sample = text.replace(new RegExp(COMMENT, 'g'), '').slice(0, SAMPLE_CHARS);
+  const sample = text.slice(0, SAMPLE_CHARS);
   const hasTarget = ({ cells }: Row) => cells.some((cell) => targetOf(cell) !== null);
   const scored = ['\t', ';', ',', '|'].map((separator) => {
-    const all = csvRows(sample, separator);
+    const all = csvRows(sample, separator, true);
     const isInQuery = ({ cells }: Row) => cells[0]?.includes('?') === true && isOneUrl(cells);
     const isSpaced = separator === '\t' || sample.includes(`${separator} `);
     if (!isSpaced && all.every((row) => row.cells.length < 2 || isInQuery(row)))
@@ -93,7 +94,22 @@ function csvRows(text: string, separator: string, hasComments = false): Row[] {
     if (end === '') break;
     row = { line, written: [] };
   }
-  return rows;
+  return restoreRows(rows, separator);
+}
+
+/** Spreadsheets do not quote a name such as `# of orders`, so a comment that fits the table is a row. */
+function restoreRows(rows: readonly Row[], separator: string): Row[] {
+  const widths = new Set(rows.map(({ cells }) => cells.length));
+  const isTarget = (text: string) => targetOf(text) !== null;
+  return rows.map((row) => {
+    // Prose has a space after its commas.
+    if (!row.comment?.startsWith('#') || row.comment.split(separator)[1]?.startsWith(' '))
+      return row;
+    const [read] = csvRows(row.comment, separator);
+    const [name = '', ...rest] = read?.cells ?? [];
+    const fits = widths.has(rest.length + 1) && rest.some(isTarget) && !isTarget(name.slice(2));
+    return fits ? { ...row, ...read, line: row.line } : row;
+  });
 }
 
 /** Lines such as `https://shop.example/`, `- Shop: shop.example` or `shop.example # the shop`. */

@@ -221,8 +221,22 @@ test.each(['Total:  5', 'Prix\u00A0: 5', "'tis ", 'a\n# b'])(
   },
 );
 
+test.each([',', ';', '\t'])('a name may begin with # in a table with %j', (separator) => {
+  const text = 'name,url\n# of orders,https://a.example/'.replaceAll(',', separator);
+  expect(read(text).monitors).toMatchObject([{ name: '# of orders', url: 'https://a.example/' }]);
+  expect(notesOf(text)).toEqual([expect.stringMatching(/^list:2: begins with #/)]);
+});
+
+test.each([
+  '# See the wiki, https://a.example/',
+  '# https://a.example/,a.example',
+  '# a,b,a.example',
+])('%s stays a comment', (line) => {
+  expect(read(`name,url\n${line}\nB,https://b.example/`).monitors).toMatchObject([{ name: 'B' }]);
+});
+
 test('a comment with an address is named', () => {
-  const text = 'name,url\n# ours\n# of orders,https://a.example/\n"# of carts",https://b.example/';
+  const text = 'name,url\n# ours\n// Orders,https://a.example/\n"# of carts",https://b.example/';
   expect(read(text).monitors).toMatchObject([{ name: '# of carts' }]);
   expect(notesOf(text)).toEqual([expect.stringMatching(/^list:3: is a comment, so a\.example/)]);
   expect(notesOf('#a.example\nb.example')).toEqual([
