@@ -45,7 +45,10 @@ export async function releaseRequest(db: Queryable, secret: string): Promise<voi
   );
 }
 
-/** One row for each page that refuses somebody: a client, or everybody (null). */
+/** A client in a private network may be a proxy, whose limit all visitors share. */
+const MAY_BE_PROXY = `client ~ '^((10|127|192[.]168|172[.](1[6-9]|2[0-9]|3[01]))[.]|f[cd]..:|0:0:0:0:)'`;
+
+/** One row for each page that refuses a possible proxy, or everybody (null). */
 export async function selectRefusingPages(
   db: Queryable,
 ): Promise<{ page: string; client: string | null }[]> {
@@ -54,7 +57,7 @@ export async function selectRefusingPages(
        from (select page, null as client from status_page_subscriber where ${IS_PENDING}
               group by page having count(*) >= ${MAX_UNCONFIRMED.page}
              union all
-             select page, client from subscription_request where ${IS_COUNTED}
+             select page, client from subscription_request where ${IS_COUNTED} and ${MAY_BE_PROXY}
               group by page, client having count(*) >= ${MAX_UNCONFIRMED.client}) reached
       order by page, client nulls first`,
   );

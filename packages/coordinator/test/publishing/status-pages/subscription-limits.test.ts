@@ -37,6 +37,8 @@ test('a visitor gets a link or a refusal, and the operator a notice', async () =
   await post(/confirm\/[\w-]+/.exec(smtp.mails[0]!.text.replaceAll('=\r\n', ''))![0]);
   expect((await subscribe('d')).status).toBe(200);
   await sql.rows(`update subscription_request set client = '192.0.2.1'`);
+  // A bot at its own limit keeps nobody else out.
+  expect(await readNotices()).toBe('');
   expect((await subscribe('e')).status).toBe(200);
 
   await sql.rows(
