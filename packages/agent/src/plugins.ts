@@ -12,13 +12,16 @@ import { decodeText, isTrustMonitorError, parseNamingSlips } from '@trustmonitor
 import type { Logger } from 'pino';
 import { parse } from 'yaml';
 import { messageOf } from './errors.ts';
+import { MAX_SETTINGS_BYTES, TOO_LARGE } from './settings-size.ts';
 
 const WRITABLE_BY_ALL = 0o002;
 
 /** Reads YAML or JSON. Throws an `Error` with the problem and its location. */
 export function readPluginsFile(path: string): Plugins {
   try {
-    if ((statSync(path).mode & WRITABLE_BY_ALL) !== 0) {
+    const { mode, size } = statSync(path);
+    if (size > MAX_SETTINGS_BYTES) throw new Error(TOO_LARGE);
+    if ((mode & WRITABLE_BY_ALL) !== 0) {
       throw new Error('it is world-writable: chmod o-w');
     }
     return readPlugins(parseNamingSlips(decodeText(readFileSync(path), path), parse));

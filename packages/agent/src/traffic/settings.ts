@@ -1,5 +1,5 @@
 /** The traffic file: YAML that lists each service's access logs and metrics endpoints. */
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import {
   GateStage,
@@ -17,6 +17,7 @@ import { parse } from 'yaml';
 import { BAN_HELPER_SOCKET } from '../ban-helper/protocol.ts';
 import { errnoOf, messageOf } from '../errors.ts';
 import { rangeOf } from '../ranges.ts';
+import { MAX_SETTINGS_BYTES, TOO_LARGE } from '../settings-size.ts';
 import { clientReader, type ClientOf } from './floods/client.ts';
 
 const Text = Type.String({ minLength: 1, maxLength: 4_096 });
@@ -123,14 +124,15 @@ const EXAMPLE = '- service: checkout\n  log: /var/log/nginx/access.log';
 /** Empty if the default file is missing. Throws `config.invalid` with the location in the file. */
 export async function readSources(file: string | null, dataDirectory: string): Promise<Sources> {
   const path = file ?? join(dataDirectory, FILE_NAME);
-  let bytes: Buffer;
+  let bytes: Buffer | null;
   try {
-    bytes = await readFile(path);
+    bytes = (await stat(path)).size > MAX_SETTINGS_BYTES ? null : await readFile(path);
   } catch (error) {
     const isMissing = errnoOf(error) === 'ENOENT';
     if (isMissing && file === null) return NONE;
     throw invalid(path, isMissing ? 'there is no such file' : 'it cannot be read', error);
   }
+  if (bytes === null) throw invalid(path, TOO_LARGE);
   return parseSources(decodeText(bytes, path), path);
 }
 

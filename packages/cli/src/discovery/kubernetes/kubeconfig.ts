@@ -1,13 +1,13 @@
 /** Finds the cluster and its credentials as `kubectl` does: KUBECONFIG, the pod's account, or ~/.kube/config. */
-import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { parseDocument } from 'yaml';
 import type { Environment } from '@trustmonitor/import/monitors-file';
+import { readTextFile } from '../../platform/read-within.ts';
 import { homeFolder } from '../../platform/settings.ts';
 import { Endpoint } from '../endpoint.ts';
 
@@ -120,12 +120,11 @@ async function readConfig(path: string): Promise<Entry> {
   return { folder: dirname(resolve(path)), fields: (document.toJS() ?? {}) as Entry['fields'] };
 }
 
-async function readText(path: string): Promise<string> {
-  const bytes = await readFile(path).catch((error: unknown) => {
+function readText(path: string): Promise<string> {
+  return readTextFile(path, (error: unknown) => {
     const { code } = error as NodeJS.ErrnoException;
     throw invalid(`${path} cannot be read: ${code}`, 'check the path and who may read it');
   });
-  return decodeText(bytes, path);
 }
 
 function textOf({ fields }: Entry, name: string): string | undefined {

@@ -14,11 +14,11 @@ import {
   type KeyRing,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { readFile } from 'node:fs/promises';
 import { localPaths, type ApiOptions } from '../../../platform/api/locate.ts';
 import type { Context } from '../../../platform/context.ts';
 import { withApi } from '../../../platform/input/options.ts';
 import { writeAtomically } from '../../../platform/data-folder/files.ts';
+import { readWithin } from '../../../platform/read-within.ts';
 import { ringOf } from '../../../supervisor/stack/key-ring-file.ts';
 import { describePublished, openChain } from './chain.ts';
 import { rootSigners } from './change.ts';
@@ -104,9 +104,14 @@ function requireCurrent(ring: KeyRing, newest: TrustedKeyRing, file: string): vo
 const unusable = (file: string, why: string, hint: string) =>
   new TrustMonitorError('keyring.invalid', `${file} ${why}`, { where: file, hint });
 
+/** Leaves room for the largest key ring, encoded and signed. */
+const MAX_DRAFT_BYTES = 64 * 1024 * 1024;
+
 async function readText(file: string): Promise<string> {
-  const bytes = await readFile(file).catch((cause: unknown) => {
+  const bytes = await readWithin(file, MAX_DRAFT_BYTES).catch((cause: unknown) => {
     throw new TrustMonitorError('config.invalid', `${file} cannot be read`, { where: file, cause });
   });
+  if (bytes === null)
+    throw unusable(file, 'is larger than 64 MiB', 'check that it is the right file');
   return decodeText(bytes, file);
 }
