@@ -86,7 +86,7 @@ describe.skipIf(cannotRun)('the image', { tags: 'long' }, () => {
     const unwanted = `-perm /6000 -o -name '*.key' -o -iname '*llvm*' -o -path '/opt/trustmonitor/*node_modules*'`;
     expect(
       await sh(
-        `docker run --rm -u 0 --entrypoint find ${IMAGE} / -xdev -type f '(' ${unwanted} ')'`,
+        `docker run --rm --no-healthcheck -u 0 --entrypoint find ${IMAGE} / -xdev -type f '(' ${unwanted} ')'`,
       ),
     ).toBe('');
   });
