@@ -16,6 +16,7 @@ export const WARNING_LABELS: Readonly<Record<WarningName, readonly [string, stri
   blocked: ['Blocked checks', 'lasting'],
   rateLimited: ['Rate limits', 'lasting'],
   secret: ['Exposed secrets', ''],
+  ping: ['Unclear pings', ''],
 };
 
 /** Writes `off` out for each kind, so that turning one on leaves the others off. */

@@ -109,6 +109,7 @@ export const HEARTBEAT = checkKind('heartbeat', {
   definition: HeartbeatCheck,
   subjects: [],
   uses: ['pingMethod'],
+  ownWarnings: ['ping'],
   complete: (input, { common }) => completeHeartbeat(input, input.heartbeat, common),
   written: ({ heartbeat }) => ({ heartbeat: writtenHeartbeat(heartbeat) }),
   describeTarget: ({ heartbeat }) =>

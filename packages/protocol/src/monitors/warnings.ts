@@ -24,6 +24,7 @@ export const WARNING_LIMITS_MS = {
   blocked: 0,
   rateLimited: 0,
   secret: null,
+  ping: null,
 } as const;
 const LONGEST_LIMIT_MS = 365 * DAY_MS;
 
@@ -137,7 +138,10 @@ export function writtenWarnings(settings: WarningSettings | undefined, type: str
     )
   )
     return 'off';
-  return mapValues(settings, (value) => (value === 'off' ? value : formatDuration(value)));
+  return mapValues(settings, (value, name) => {
+    if (value === 'off') return value;
+    return WARNING_LIMITS_MS[name as WarningName] === null ? 'on' : formatDuration(value);
+  });
 }
 
 /** The written assertions that make an outage of a service that users can still use. */

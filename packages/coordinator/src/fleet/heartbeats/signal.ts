@@ -1,10 +1,12 @@
 /** What a request to a ping URL says, in our own form and in those of other tools. Pure. */
-import { TrustMonitorError, type PingResource } from '@trustmonitor/protocol';
+import type { PingResource } from '@trustmonitor/protocol';
 import type { IncomingHttpHeaders } from 'node:http';
 import Type, { type Static } from 'typebox';
 
 /** Only `ok` counts as a success; `log` changes nothing. */
 export type PingKind = PingResource['kind'];
+
+const MAX_RID_CHARS = 128;
 
 const parameter = (description: string) => Type.Optional(Type.String({ description }));
 
@@ -14,32 +16,51 @@ export const PingQuery = Type.Object({
   msg: parameter('The reason for a failure, as in Uptime Kuma.'),
   success: parameter('`true` or `false`, as in Gatus.'),
   error: parameter('The reason for a failure, as in Gatus.'),
-  rid: Type.Optional(
-    Type.String({
-      maxLength: 128,
-      description: 'An id that pairs the start of a run with its end, as in Healthchecks.',
-    }),
-  ),
+  rid: parameter('An id that pairs the start of a run with its end, as in Healthchecks.'),
 });
 export type PingQuery = Static<typeof PingQuery>;
 
-const SUCCESS = /^(?:|up|ok|true|success)$/i;
-const FAILURE = /^(?:down|false|fail|failed|failure|error)$/i;
-
-/** A failure in the query outweighs the path. Throws `input.invalid` for a value that says neither. */
-export function pingKindOf(ofPath: PingKind, query: PingQuery): PingKind {
-  const { status = '', success = '' } = query;
-  if (FAILURE.test(status) || FAILURE.test(success)) return 'fail';
-  if (!SUCCESS.test(status)) throw unclear('status', 'up or down');
-  if (!SUCCESS.test(success)) throw unclear('success', 'true or false');
-  return ofPath;
+/** A ping is never refused for its query: the job would be reported as missed. Of a repeated parameter the last counts. */
+export function readQuery(query: Readonly<Record<string, string | string[]>>): PingQuery {
+  const read = (name: string): string =>
+    [query[name] ?? ''].flat().at(-1)?.replaceAll('\0', '') ?? '';
+  return {
+    status: read('status'),
+    msg: read('msg'),
+    success: read('success'),
+    error: read('error'),
+    rid: read('rid').slice(-MAX_RID_CHARS),
+  };
 }
 
-function unclear(name: string, values: string): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `/${name} must be ${values}`, {
-    where: `/${name}`,
-    hint: 'The ping was not recorded.',
-  });
+const SUCCESS =
+  /^(?:|up|ok|true|yes|success(?:ful)?|succeeded|finished|done|completed?|pass(?:ed)?|healthy)$/i;
+const FAILURE =
+  /^(?:down|false|no|fail(?:ed|ure)?|error|fatal|critical|unhealthy|time(?:d[ _-]?)?out)$/i;
+
+/** A `status` may be an exit code or an HTTP status, and `success` a truth value. `status=1` could mean either. */
+const NUMBERS = {
+  status: { ok: /^(?:0|2\d\d)$/, fail: /^[45]\d\d$/ },
+  success: { ok: /^1$/, fail: /^0$/ },
+};
+
+export interface Signal {
+  readonly kind: PingKind;
+  /** Of a success: the parameter that says neither success nor failure, as `status=maybe`. */
+  readonly unclear: string | null;
+}
+
+/** A failure in the query outweighs the path. */
+export function readSignal(ofPath: PingKind, query: PingQuery): Signal {
+  let unclear: string | null = null;
+  for (const name of ['status', 'success'] as const) {
+    const value = query[name]?.trim() ?? '';
+    if (FAILURE.test(value) || NUMBERS[name].fail.test(value))
+      return { kind: 'fail', unclear: null };
+    if (!SUCCESS.test(value) && !NUMBERS[name].ok.test(value))
+      unclear ??= `${name}=${value.slice(0, 64)}`;
+  }
+  return { kind: ofPath, unclear: ofPath === 'ok' ? unclear : null };
 }
 
 /** By name: jobs such as certbot, and monitors such as UptimeRobot, have "bot" in theirs too. */

@@ -21,7 +21,6 @@ describe('a job that was written for another tool', () => {
     const post = { method: 'POST', headers: { authorization: 'Bearer token-of-gatus' } };
     expect(await ping(`${path}?status=up&msg=OK&ping=`)).toBe(200);
     expect(await ping(`${path}?success=true&error=&duration=10s`, post)).toBe(200);
-    expect(await ping(`${path}?status=maybe`)).toBe(422);
     expect(await ping(`${path}?status=down&msg=disk+full`)).toBe(200);
     const incident = await network.api.incidentOf('moved', 'open');
     expect((await failureOf(incident)).detail).toContain('"disk full"');
@@ -32,6 +31,31 @@ describe('a job that was written for another tool', () => {
       { kind: 'ok' },
       { kind: 'ok' },
     ]);
+  });
+
+  test('is never refused for its query, and gets a warning while that is unclear', async () => {
+    const path = pathOf(await write('worded', DAILY));
+    const send = async (query: string) => (await network.api.call('GET', `${path}?${query}`)).body;
+    const warned = () => sql.count('warning_monitor', "monitor = 'worded' and is_seen");
+    expect(await send('status=1%00')).toEqual({
+      recorded: 'ok',
+      warning: expect.stringContaining('status=1'),
+    });
+    expect(await warned()).toBe(1);
+    for (const query of [
+      'status=0',
+      'status=200',
+      'status=Finished',
+      'success=yes',
+      'msg=a&msg=b',
+      `rid=${'x'.repeat(200)}`,
+    ]) {
+      expect(await send(query)).toEqual({ recorded: 'ok' });
+    }
+    expect(await warned()).toBe(0);
+    for (const query of ['status=503', 'success=0', 'status=maybe&success=no']) {
+      expect(await send(query)).toEqual({ recorded: 'fail' });
+    }
   });
 
   test('logs without changing its state', async () => {

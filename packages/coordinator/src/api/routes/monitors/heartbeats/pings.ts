@@ -8,12 +8,14 @@ import { recordPing } from '../../../../fleet/heartbeats/record-ping.ts';
 import {
   PingQuery,
   isPreview,
-  pingKindOf,
+  readQuery,
+  readSignal,
   type PingKind,
 } from '../../../../fleet/heartbeats/signal.ts';
 import type { ApiContext, Router } from '../../../http/context.ts';
 import { notFound } from '../../../../platform/runtime/input-errors.ts';
 import { endpoints } from '../../../http/endpoints.ts';
+import { explainUnclear, reportUnclearPing } from '../../../../alerting/warnings/unclear-ping.ts';
 
 /** Any text, so that an invalid id gets the same response as a wrong secret. */
 const Path = Strict({ monitor: Type.String(), secret: Type.String() });
@@ -25,7 +27,10 @@ const ExitPath = Strict({
     description: "The job's exit code: 0 is success, anything else is a failure.",
   }),
 });
-const Recorded = Strict({ recorded: PingResource.properties.kind });
+const Recorded = Strict({
+  recorded: PingResource.properties.kind,
+  warning: Type.Optional(Type.String()),
+});
 
 const SIGNALS = [
   { kind: 'ok', suffix: '', summary: 'Report that a job succeeded' },
@@ -47,6 +52,10 @@ export function pingRoutes(app: Router, context: ApiContext): void {
   // Check the URL's secret before reading the body.
   app.addHook<{ Params: Static<typeof Path> }>('onRequest', ({ params }, _reply, done) => {
     done(context.pings.isRight(params.monitor, params.secret) ? undefined : unknownAddress());
+  });
+  app.addHook('preValidation', (request, _reply, done) => {
+    request.query = readQuery(request.query as Record<string, string | string[]>);
+    done();
   });
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (_request: FastifyRequest, payload: IncomingMessage) =>
@@ -90,14 +99,14 @@ async function take(
   { params: { monitor }, query, body, method, headers }: PingRequest,
   ofPath: PingKind,
   exitCode: number | null,
-  { database, clock, cycle }: ApiContext,
+  { database, clock, cycle, settings }: ApiContext,
 ): Promise<Static<typeof Recorded>> {
   if (isPreview(method, headers)) {
     throw new TrustMonitorError('auth.forbidden', 'a link preview is not recorded as a ping', {
       hint: 'If this is your job, send the ping by POST.',
     });
   }
-  const kind = pingKindOf(ofPath, query);
+  const { kind, unclear } = readSignal(ofPath, query);
   const { first, last } = (body ?? { first: '', last: '' }) as Output;
   const said = [query.msg, query.error].join(' ').trim();
   // Except at `/fail`, the body is the job's output, which stays out of the signed result.
@@ -109,7 +118,8 @@ async function take(
   const stored = await recordPing(database, ping, method);
   if (stored === null) throw unknownAddress();
   if (stored.changes) cycle.hasten(monitor);
-  return { recorded: kind };
+  if (kind === 'ok') await reportUnclearPing(database, { ...ping, unclear }, settings.publicUrl);
+  return { recorded: kind, ...(unclear !== null && { warning: explainUnclear(unclear) }) };
 }
 
 /** The same error for a wrong secret, a missing monitor and a monitor of another type. */
