@@ -48,7 +48,7 @@ export class Outside {
   /** If so, only this agent is cut off from the broker, and the coordinator notifies of that. */
   async isServerWatching({ apiUrl }: LastResortOrder): Promise<boolean> {
     try {
-      const url = `${(this.#config.apiUrl ?? apiUrl).replace(/\/+$/, '')}/readyz`;
+      const url = `${(this.#config.apiUrl ?? apiUrl).replace(/\/+$/, '')}/readyz?scope=all`;
       const reply = await this.#server.request(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
       const health = JSON.parse(String(await reply.start(MAX_ANSWER_BYTES))) as {
         status?: unknown;

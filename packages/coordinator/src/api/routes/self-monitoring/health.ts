@@ -5,6 +5,7 @@ import { within } from '@trustmonitor/timeouts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
+import { keepsBehaviour } from '../../../platform/store/kept-behaviour.ts';
 
 export function healthRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'health');
@@ -24,9 +25,21 @@ export function healthRoutes(app: Router, context: ApiContext): void {
     response: { 200: HealthResource, 503: HealthResource },
     handler: async ({ query }, reply) => {
       const health = await healthOf(context, query.scope);
-      return reply.status(health.status === 'ok' ? 200 : 503).send(health);
+      const isReady =
+        health.status === 'ok' ||
+        (query.scope === undefined && (await sparesBalancer(health, context)));
+      return reply.status(isReady ? 200 : 503).send(health);
     },
   });
+}
+
+/** A load balancer that was set up for 0.2.0 asks without a scope, and must not drop the API when agents are lost. */
+async function sparesBalancer(
+  { checks }: HealthResource,
+  { database }: ApiContext,
+): Promise<boolean> {
+  if (checks.some(({ name, ok }) => !ok && name !== 'watching')) return false;
+  return keepsBehaviour(database, 'readyz_for_balancers').catch(() => false);
 }
 
 export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
