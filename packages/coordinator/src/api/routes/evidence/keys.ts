@@ -4,6 +4,7 @@ import Type from 'typebox';
 import { sigstoreOf } from '../../../history/evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
+import { requireAuditable } from '../../http/released/auditors.ts';
 
 export function keyRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'keys');
@@ -26,6 +27,9 @@ export function keyRoutes(app: Router, context: ApiContext): void {
     scope: 'public',
     summary: 'List all versions of the key ring, oldest first',
     response: { 200: Type.Array(Envelope) },
-    handler: () => [...keyRings.envelopes],
+    handler: (request) => {
+      requireAuditable(request, keyRings.envelopes);
+      return [...keyRings.envelopes];
+    },
   });
 }

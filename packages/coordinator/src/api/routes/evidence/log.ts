@@ -29,6 +29,7 @@ import { noLog } from '../../../history/evidence/evidence.ts';
 import { findGap } from '../../../history/evidence/gap/find-gap.ts';
 import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
+import { requireAuditable } from '../../http/released/auditors.ts';
 
 const HASH_BYTES = 32;
 const BY_SIZE = { key: 'size', pattern: /^\d{1,15}$/ } as const;
@@ -85,12 +86,14 @@ export function logRoutes(app: Router, context: ApiContext): void {
     summary: 'Get a logged document by the SHA-256 of its payload',
     params: Strict({ digest: Sha256Hex }),
     response: { 200: Envelope },
-    handler: async ({ params }) => {
+    handler: async (request) => {
+      const { params } = request;
       const envelope =
         (await selectLoggedEnvelope(database, params.digest)) ??
         (await selectRecoveredRecord(database, params.digest));
-      if (envelope !== null) return envelope;
-      throw await missing(database, params.digest);
+      if (envelope === null) throw await missing(database, params.digest);
+      requireAuditable(request, [envelope]);
+      return envelope;
     },
   });
 }

@@ -1,0 +1,63 @@
+/**
+ * The audits of 0.1.0 and 0.2.0 take a signed document that they cannot read for a forged or hidden one. So they get an
+ * error in its place, which ends the audit without a verdict.
+ */
+import {
+  IncidentStatement,
+  KeyRing,
+  PAYLOAD_TYPES,
+  RULE_PREDICATE_TYPE,
+  TrustMonitorError,
+  UptimeStatement,
+  hasFieldSince5,
+  type Envelope,
+} from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
+import { releaseOf } from './clients.ts';
+
+/** Throws `input.invalid`, a code that every release knows. */
+export function requireAuditable(request: FastifyRequest, envelopes: readonly Envelope[]): void {
+  const release = releaseOf(request);
+  if (release === null || envelopes.every((one) => findFirstReader(one) <= release)) return;
+  throw new TrustMonitorError(
+    'input.invalid',
+    `this log has documents of a newer format than trustmonitor ${release} reads: update it`,
+    { hint: 'This is no finding about the log. Run the command again with the newest release.' },
+  );
+}
+
+/** The fields of key rings and statements that came with 0.2.0. */
+interface Signed {
+  readonly succession?: unknown;
+  readonly setAside?: unknown;
+  readonly delegation?: { readonly voters?: unknown } | null;
+  readonly predicateType?: string;
+  readonly predicate?: {
+    readonly sla?: unknown;
+    readonly policy?: { readonly downtime?: string };
+    readonly facts?: { readonly traffic?: unknown };
+  };
+}
+
+function findFirstReader({ payloadType, payload }: Envelope): string {
+  if (payloadType === PAYLOAD_TYPES.batch) return '0.1.0';
+  if (payloadType === PAYLOAD_TYPES.marker) return '0.2.0';
+  const signed = JSON.parse(Buffer.from(payload, 'base64').toString()) as Signed;
+  if (
+    [KeyRing, IncidentStatement, UptimeStatement].some((schema) => hasFieldSince5(schema, signed))
+  )
+    return '0.3.0';
+  const { succession, setAside, delegation, predicateType, predicate } = signed;
+  const fields = [
+    succession,
+    setAside,
+    delegation?.voters,
+    predicate?.sla,
+    predicate?.facts?.traffic,
+  ];
+  const isLater =
+    fields.some((field) => field !== undefined) ||
+    predicateType === RULE_PREDICATE_TYPE ||
+    predicate?.policy?.downtime === 'measured-down';
+  return isLater ? '0.2.0' : '0.1.0';
+}
