@@ -16,6 +16,7 @@ import { placesOf, type Places } from '../../platform/data-folder/installed-serv
 import {
   addRelease,
   currentRelease,
+  isBefore030,
   keepReleases,
   switchTo,
   tolerateMigrations,
@@ -24,6 +25,8 @@ import { restartServer } from '../../supervisor/server/restart.ts';
 import { serviceOf } from '../../supervisor/server/service/choose.ts';
 import { ignoredSettings, readSettingsFile } from '../../supervisor/server/settings-file.ts';
 import { readIfExists, writeAtomically } from '../../platform/data-folder/files.ts';
+import { unitFileOf } from '../../supervisor/server/service/systemd.ts';
+import { upgradeSettings } from '../../supervisor/server/upgrade-settings.ts';
 
 export function command(context: Context): Command {
   return new Command('upgrade')
@@ -42,6 +45,8 @@ async function upgradeServer(
 ): Promise<void> {
   const { settings, terminal } = context;
   const before = await installedRelease(places);
+  // First: it may refuse, and the backup needs the settings.
+  await carrySettings(places, before, context);
   process.umask(0o022);
   const release = await addRelease(places, settings.version);
   if (release === before) {
@@ -82,6 +87,22 @@ async function upgradeServer(
     `Upgraded from ${before} to ${release}.${wasStopped ? ' The server stays stopped.' : ''}`,
   );
   if (goBack !== null) terminal.say(asInstalled(`To go back: \`${goBack}\``, settings));
+}
+
+async function carrySettings(
+  places: Places,
+  release: string,
+  { settings, terminal }: Context,
+): Promise<void> {
+  const names = await upgradeSettings(places, {
+    isBefore030: isBefore030(places, release),
+    hasSystemd: serviceOf(places, settings).file === unitFileOf(places),
+    environment: settings.environment,
+  });
+  if (names.length > 0)
+    terminal.say(
+      `Rewrote ${names.join(', ')} in ${places.settings}, so that the file keeps its meaning.`,
+    );
 }
 
 /** Returns the command that goes back. */

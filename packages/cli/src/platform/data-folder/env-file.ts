@@ -55,6 +55,12 @@ export function withValues(text: string, changes: Readonly<Record<string, string
   return added.length === 0 ? changed : `${[changed.trimEnd(), ...added.map(line)].join('\n')}\n`;
 }
 
+/** Turns `export NAME=value` into an assignment, and empties a line that only exports names. */
+export const withoutExport = (text: string): string =>
+  text.replaceAll(STATEMENT, (statement) =>
+    statement.replace(/^export[ \t]+(?:(?=\w+=)|[\w \t]+$)/, ''),
+  );
+
 /** Quotes one word for `sh`, or for systemd's `EnvironmentFile`. */
 export function quoted(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `"${text.replaceAll(/["$\\`]/g, '\\$&')}"`;

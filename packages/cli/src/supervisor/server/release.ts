@@ -110,6 +110,10 @@ export async function tolerateMigrations(
   await writeAtomically(file, before + later.map((name) => `${name}\n`).join(''), 0o644);
 }
 
+/** By the first migration of 0.3.0. */
+export const isBefore030 = ({ releases }: Places, release: string): boolean =>
+  !existsSync(join(releases, release, MIGRATIONS, '0059_warnings.sql'));
+
 export async function keepReleases({ releases }: Places, kept: readonly string[]): Promise<void> {
   for (const name of await readdir(releases)) {
     if (!kept.includes(name)) await rm(join(releases, name), { recursive: true });

@@ -86,7 +86,11 @@ export async function changeSettings(
   places: Places,
   changes: Readonly<Record<string, string | null>>,
 ): Promise<void> {
-  const text = withValues(await readSettingsText(places), changes);
+  await writeSettingsText(places, withValues(await readSettingsText(places), changes));
+}
+
+/** Keeps the file's owner and mode. */
+export async function writeSettingsText(places: Places, text: string): Promise<void> {
   if (text === (await readIfExists(places.settings))) return;
   const file = await realpath(places.settings);
   const { mode, uid, gid } = await stat(file);
