@@ -1,4 +1,4 @@
-/** An installed server whose agents never connect, follow a rename, and join again. */
+/** An installed server whose agents never connect, follow a rename and a restore, and join again. */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -115,6 +115,37 @@ test('the server is renamed, and agents move to its new name', async () => {
     });
   }
 });
+
+test('a backup from before the rename brings back running agents, and one that starts later', async () => {
+  expect(await trustmonitor('server', 'backup', at('before.age'), ...SERVER)).toMatchObject({
+    code: 0,
+  });
+  // Every certificate has localhost, and none has this address.
+  await trustmonitor('server', 'rename', `https://127.0.0.2:${tls}`, ...SERVER);
+  for (const region of REGIONS) {
+    await until(
+      `${region} to move`,
+      async () =>
+        /127\.0\.0\.2[^\n]*connected to the broker/.test(await agentFile(region, 'agent.log')) ||
+        null,
+    );
+  }
+  await agent('ap-south', 'stop');
+  const key = at('server/etc/trustmonitor/offline/backup.key');
+  expect(
+    await trustmonitor('server', 'restore', at('before.age'), '--key', key, '--replace', ...SERVER),
+  ).toEqual(ended(0, /server is ready/));
+  await agent('ap-south', 'restart');
+  for (const region of REGIONS) {
+    await until(`${region} at the earlier name`, async () => {
+      const log = await agentFile(region, 'agent.log');
+      return /at an earlier address"[^]*agent starts[^]*connected to the broker/.test(log) || null;
+    });
+    expect(JSON.parse(await agentFile(region, 'agent.json'))).toMatchObject({
+      natsUrl: `tls://localhost:${nats}`,
+    });
+  }
+}, 240_000);
 
 test('an agent joins again without a purge: with its keys, or with new ones once it is revoked', async () => {
   const key = await agentFile('us-east', 'keys/vote.pem');

@@ -10,6 +10,7 @@ import { LastResort } from './last-resort/last-resort.ts';
 import { connectLink } from './link.ts';
 import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
+import { findServerAgain, watchForReturn } from './membership/earlier-addresses.ts';
 import { followMoves } from './membership/move.ts';
 import type { CheckRunner } from './run/run.ts';
 import { Spool } from './spool/spool.ts';
@@ -54,13 +55,20 @@ export async function startAgent(
   const unlockFolder = await lockDataDirectory(dataDirectory);
   let unlock = unlockFolder;
   try {
-    const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
     const ca = await readAuthorities(dataDirectory);
     const ownClock = await OwnClock.open(dataDirectory);
     // First, because with a dead server the next steps never end.
     const lastResort = await LastResort.start({ config, ca, now: ownClock.now, log });
     unlock = () => lastResort.stop().then(unlockFolder);
-    const credential = await Credential.open({ ...config, ca, keys, now: ownClock.now, log });
+    const member = { ...config, ca, keys, now: ownClock.now, log };
+    const credential = await Credential.open(member);
+    const earlier = await findServerAgain({ ...member, credential });
+    if (earlier !== null) {
+      await unlock();
+      unlock = () => Promise.resolve();
+      return await startAgent({ ...config, ...earlier }, log, options);
+    }
+    const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
     const login = { client: agent, seed: keys.nkeySeed, credential: () => credential.text };
     const link = await connectLink({ ...login, url: config.natsUrl, ca }, log);
     const tracing = await openTracing({
@@ -91,9 +99,15 @@ export async function startAgent(
       keepaliveMs: KEEPALIVE_MS,
       ...options,
     });
+    const watching = new AbortController();
+    void watchForReturn({ ...member, credential }, link.bus, onMoved, watching.signal);
+    const stopAll = () => {
+      watching.abort();
+      return stop().finally(unlock);
+    };
     let stopped: Promise<void> | null = null;
     // Unlock only once: a second call could remove another agent's lock.
-    return { identity: keys.identity, stop: () => (stopped ??= stop().finally(unlock)) };
+    return { identity: keys.identity, stop: () => (stopped ??= stopAll()) };
   } catch (error) {
     await unlock();
     throw error;

@@ -23,7 +23,7 @@ export async function ensureFolder(folder: string): Promise<void> {
 }
 
 /** Null if the file is missing. Throws `data.unwritable`. */
-async function readDataFile(file: string): Promise<string | null> {
+export async function readDataFile(file: string): Promise<string | null> {
   try {
     return await readFile(file, 'utf8');
   } catch (error) {

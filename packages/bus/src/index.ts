@@ -21,6 +21,7 @@ export {
   createBrokerSeeds,
   credentialFile,
   holderOf,
+  isRenewal,
   issueCredential,
   readCredential,
   type BrokerSeeds,

@@ -154,6 +154,12 @@ export function holderOf(credential: string, account: string, nowMs: number): st
   }
 }
 
+/** Whether one account issued both to one client. Throws for a malformed or forged credential. */
+export function isRenewal(credential: string, earlier: string): boolean {
+  const [now, before] = [decode<User>(credential), decode<User>(earlier)];
+  return now.iss === before.iss && now.sub === before.sub;
+}
+
 function seedOf(pair: KeyPair): string {
   return new TextDecoder().decode(pair.getSeed());
 }

@@ -5,6 +5,7 @@ import {
   connectBus,
   createBrokerSeeds,
   createNkeySeed,
+  isRenewal,
   issueCredential,
   publicNkey,
   readCredential,
@@ -126,6 +127,16 @@ describe('credentials', () => {
       expect.objectContaining({ code: 'key.invalid' }),
     );
     await expect(issueCredential(seeds.operator, user)).rejects.toThrow(/form SA\.\.\./);
+  });
+
+  it('are renewed only by the same account, for the same client', async () => {
+    const [own, other] = [publicNkey(createNkeySeed()), publicNkey(createNkeySeed())];
+    const issue = (account: string, nkey: string) =>
+      issueCredential(account, { nkey, name: 'a', publish: [], subscribe: [], expiresAtMs: null });
+    const first = await issue(seeds.account, own);
+    expect(isRenewal(await issue(seeds.account, own), first)).toBe(true);
+    expect(isRenewal(await issue(seeds.account, other), first)).toBe(false);
+    expect(isRenewal(await issue(createBrokerSeeds().account, own), first)).toBe(false);
   });
 
   it('NKeys sign and verify', () => {

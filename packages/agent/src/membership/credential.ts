@@ -35,7 +35,7 @@ export async function writeCredential(dataDirectory: string, text: string): Prom
   await writeDataFile(fileIn(dataDirectory), text);
 }
 
-interface CredentialOptions extends Pick<
+export interface CredentialOptions extends Pick<
   AgentConfig,
   'dataDirectory' | 'network' | 'agent' | 'apiUrl'
 > {

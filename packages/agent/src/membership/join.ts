@@ -20,6 +20,7 @@ import { hasCredential, requestCredential, writeCredential } from './credential.
 import { hasJoined, readJoined, writeJoined, writeJoinedRoot, type Joined } from '../joined.ts';
 import { giveToOwner, replaceIdentity, stagingIn } from './rejoin.ts';
 import { claimsOf } from './token.ts';
+import { changeAddress } from './earlier-addresses.ts';
 
 const joinedParser = parserOf(JoinedResource, 'message.malformed');
 
@@ -104,7 +105,7 @@ export async function resumeMembership(options: JoinOptions): Promise<Joined | n
   };
   await writeAuthority(dataDirectory, authority);
   await writeCredential(dataDirectory, credential);
-  await writeJoined(dataDirectory, joined);
+  await changeAddress(dataDirectory, before, joined);
   await giveToOwner(dataDirectory);
   return joined;
 }

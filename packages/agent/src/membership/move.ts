@@ -7,7 +7,8 @@ import { gatewayUrlOf, hostsOf, isGatewayUrl, type ServerMove } from '@trustmoni
 import type { Logger } from 'pino';
 import type { AgentConfig } from '../config.ts';
 import { messageOf } from '../errors.ts';
-import { readJoined, writeJoined } from '../joined.ts';
+import { readJoined } from '../joined.ts';
+import { changeAddress } from './earlier-addresses.ts';
 
 const RETRY_MS = 60_000;
 
@@ -46,7 +47,7 @@ async function follow(move: ServerMove, { config, login, onMoved, log }: MoveOpt
   const apiUrl = isFormer(joined.apiUrl) ? move.apiUrl : joined.apiUrl;
   if (natsUrl === joined.natsUrl && apiUrl === joined.apiUrl) return;
   await (await connectBus({ ...login, url: broker }, 0)).close();
-  await writeJoined(config.dataDirectory, { ...joined, natsUrl, apiUrl });
+  await changeAddress(config.dataDirectory, joined, { natsUrl, apiUrl });
   log.info({ broker: natsUrl, api: apiUrl }, 'the server has a new address');
   onMoved();
 }

@@ -4,11 +4,13 @@ import { lchown, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from '../data-directory.ts';
 import { ROOT_FILE } from '../joined.ts';
+import { ADDRESSES_FILE } from './earlier-addresses.ts';
 
 /** What belongs to one set of keys. `agent.json` goes first, so that a crash leaves a folder that has not joined. */
 const IDENTITY = [
   'agent.json',
   ROOT_FILE,
+  ADDRESSES_FILE,
   'keys',
   'spool',
   'witness.json',
@@ -36,7 +38,7 @@ export async function giveToOwner(dataDirectory: string): Promise<void> {
   const { uid, gid } = await stat(dataDirectory);
   if (process.getuid?.() !== 0 || uid === 0) return;
   const keys = (await readdir(join(dataDirectory, 'keys'))).map((name) => join('keys', name));
-  for (const name of ['agent.json', ROOT_FILE, 'server-ca.pem', 'keys', ...keys]) {
+  for (const name of ['agent.json', ROOT_FILE, ADDRESSES_FILE, 'server-ca.pem', 'keys', ...keys]) {
     if (existsSync(join(dataDirectory, name))) await lchown(join(dataDirectory, name), uid, gid);
   }
 }

@@ -108,7 +108,11 @@ async function askWitnesses(api: ApiClient): Promise<LogGapResource> {
     }
     const steps = [
       ...(outdated.length === 0 ? [] : [`upgrade ${outdated.join(', ')}`]),
-      ...(silent.length === 0 ? [] : [`bring ${silent.join(', ')} online`]),
+      ...(silent.length === 0
+        ? []
+        : [
+            `bring ${silent.join(', ')} online (if they run, they may know the server by a later name than the backup's: repeat \`trustmonitor server rename\`)`,
+          ]),
     ];
     throw new TrustMonitorError(
       'evidence.pending',

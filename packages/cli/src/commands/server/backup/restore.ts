@@ -166,6 +166,9 @@ async function restoreServer(
   note(`The server is ready: ${environment['TM_PUBLIC_URL']}`);
   if (caveat !== null) note(caveat);
   note('Agents come back by themselves once that name leads to this machine.');
+  note(
+    'If the server was renamed after this backup, rename it again: some agents may know only the later name.',
+  );
   await continueAfterRestore(paths, options, context);
 }
 
