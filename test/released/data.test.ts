@@ -16,7 +16,7 @@ import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vites
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
-import { until } from '../support/until.ts';
+import { IN_VAIN_MS, until } from '../support/until.ts';
 import { confirmedDate, NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const run = promisify(execFile);
@@ -170,8 +170,29 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     },
   );
 
+  test.skipIf(because(NOT_IN_CLONE, released === null))(
+    'its auditor passes a new report, or is told to update',
+    async () => {
+      const [from, to] = [Date.now() - 60_000, Date.now()].map((ms) => new Date(ms).toISOString());
+      const report = async () =>
+        (await api.call('GET', `/v1/monitors/checkout/report?from=${from}&to=${to}`)).status ===
+          200 || null;
+      await until('a cosigned report', report, undefined, IN_VAIN_MS);
+      const audit = [released!.cli, 'log', 'audit', '--root', join(env.TM_DATA_DIR, 'root.json')];
+      for (const part of version === '0.1.0' ? [[]] : [[], ['--monitor', 'checkout']]) {
+        const { stdout, stderr } = await run(process.execPath, [...audit, ...part], { env }).catch(
+          (failed: unknown) => failed as { stdout: string; stderr: string },
+        );
+        expect(stdout + stderr).toContain(
+          version < '0.3.0' ? `trustmonitor ${version} reads: update it` : 'PASSED',
+        );
+        expect(stdout + stderr).not.toMatch(/FAIL/);
+      }
+    },
+  );
+
   // Last, because the released command line cannot read the root file afterwards.
-  test(
+  test.skipIf(because('its network is strict from the start', version >= '0.3.0'))(
     'goes over to the strict rules by one command, and its evidence goes on verifying',
     { tags: 'long' },
     async () => {

@@ -16,9 +16,15 @@ import { promisify } from 'node:util';
 import { build as bundle, transform } from 'esbuild';
 
 /** The released commits. Their data, agents and commands must keep working. */
-export const RELEASES = { '0.1.0': '9439c5b', '0.2.0': '3bddea0' } as const;
+export const RELEASES = { '0.1.0': '9439c5b', '0.2.0': '3bddea0', '0.3.0': 'c6b90ab6' } as const;
 export type Version = keyof typeof RELEASES;
 export const VERSIONS = Object.keys(RELEASES) as Version[];
+
+/** The recorded shapes of its API. The server ships those of the command lines that refuse unknown fields. */
+export const locateShapes = (version: Version): string =>
+  version < '0.3.0'
+    ? `packages/coordinator/pages/api-${version}.json`
+    : `test/released/surface/api-${version}.json`;
 
 export const NOT_IN_CLONE = 'the released commit is not in this clone (git fetch --unshallow)';
 

@@ -3,7 +3,7 @@
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
-import { releasedProgram, VERSIONS } from './program.ts';
+import { locateShapes, releasedProgram, VERSIONS } from './program.ts';
 import { apiShapesOf, namesIn, type OpenApi } from './surface.ts';
 
 describe.each(VERSIONS)('release %s', async (version) => {
@@ -21,7 +21,7 @@ describe.each(VERSIONS)('release %s', async (version) => {
     if (!network) return skip('runs in npm run test:long');
     const { body } = await network.api.call<OpenApi>('GET', '/openapi.json');
     await expect(`${JSON.stringify(apiShapesOf(body))}\n`).toMatchFileSnapshot(
-      `../../packages/coordinator/pages/api-${version}.json`,
+      `../../${locateShapes(version)}`,
     );
     const names = await namesIn(released.folder);
     await expect(`${names.join('\n')}\n`).toMatchFileSnapshot(`surface/${version}.txt`);

@@ -20,7 +20,12 @@ mkdirSync(out, { recursive: true });
 const folder = mkdtempSync(join(tmpdir(), 'tm-record-'));
 const data = join(folder, 'stack');
 const port = 18_443;
-const env = { ...process.env, TM_DATA_DIR: data, TM_HTTP_ADDR: `127.0.0.1:${port}` };
+const env = {
+  ...process.env,
+  TM_DATA_DIR: data,
+  TM_RDAP_BOOTSTRAP_URL: 'off',
+  TM_HTTP_ADDR: `127.0.0.1:${port}`,
+};
 
 const run = (...args) => execFileSync(process.execPath, [cli, ...args], { env, encoding: 'utf8' });
 
@@ -134,5 +139,13 @@ const sql = execFileSync(
   { maxBuffer: 2 ** 30 },
 );
 writeFileSync(join(out, 'database.sql.gz'), gzipSync(sql, { level: 9 }));
-execFileSync('tar', ['-czf', join(out, 'stack.tar.gz'), '--exclude=logs', '-C', folder, 'stack']);
+execFileSync('tar', [
+  '-czf',
+  join(out, 'stack.tar.gz'),
+  '--exclude=logs',
+  '--exclude=backups',
+  '-C',
+  folder,
+  'stack',
+]);
 rmSync(folder, { recursive: true });

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ApiShapes } from '../../packages/coordinator/src/api/http/released/shapes.ts';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
-import { VERSIONS } from './program.ts';
+import { locateShapes, VERSIONS } from './program.ts';
 import { apiShapesOf, missingFromApi, namesIn, type OpenApi } from './surface.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -20,9 +20,7 @@ const names = new Set(await namesIn(ROOT));
 
 describe.each(VERSIONS)('of release %s', (version) => {
   test('every route, field and value is still there', async () => {
-    const released = JSON.parse(
-      await read(`packages/coordinator/pages/api-${version}.json`),
-    ) as ApiShapes;
+    const released = JSON.parse(await read(locateShapes(version))) as ApiShapes;
     expect(Object.keys(released.routes).length).toBeGreaterThan(50);
     expect(missingFromApi(released, api)).toEqual([]);
   });

@@ -16,7 +16,7 @@ import { NOT_IN_CLONE, VERSIONS, releasedProgram } from './program.ts';
 const run = promisify(execFile);
 const released = await releasedProgram('0.2.0');
 
-test.each(VERSIONS)("an incident of %s verifies, as the operator's word", async (version) => {
+test.each(VERSIONS)('an incident of %s verifies, with its grade', async (version) => {
   const folder = join(import.meta.dirname, 'data', version);
   const archive = join(folder, 'stack.tar.gz');
   const names = (await run('tar', ['-tzf', archive])).stdout.split('\n');
@@ -25,7 +25,8 @@ test.each(VERSIONS)("an incident of %s verifies, as the operator's word", async 
   const bytes = await readFile(join(folder, 'incident.bundle.json'));
   const { checks, grade } = verifyAny(bytes, root, { nowMs: Date.now() });
   expect(checks.filter(({ ok }) => !ok)).toEqual([]);
-  expect(grade?.level).toBe(1);
+  // New networks are strict since 0.3.0.
+  expect(grade?.level).toBe(version < '0.3.0' ? 1 : 2);
 });
 
 test.skipIf(because(NOT_IN_CLONE, released === null)).each(['bundle', 'report'] as const)(

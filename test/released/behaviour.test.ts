@@ -1,0 +1,200 @@
+/** A release judges the corpus, is upgraded, and judges it again. Every difference is listed here, with its reason. */
+// @module-tag scenario
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { because, createTestDatabase } from '@trustmonitor/testkit';
+import { closedPort, startHttpTarget } from '@trustmonitor/testkit/targets';
+import { afterAll, describe, expect, test } from 'vitest';
+import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import type { ApiClient } from '../support/api-client.ts';
+import { showLogsOnFailure, startNetwork } from '../support/network.ts';
+import { AGENT, CLI, COORDINATOR } from '../support/program.ts';
+import { startReceiver } from '../support/receiver.ts';
+import { until } from '../support/until.ts';
+import { CHANNELS, PINGS, ROUTED, ROUTING, SETTINGS, listTargets, servePages } from './corpus.ts';
+import { NOT_IN_CLONE, releasedProgram, VERSIONS, type Version } from './program.ts';
+
+/** By the release that is upgraded, and then by the reason. */
+const DIFFERENCES: Partial<Record<Version, Record<string, string[]>>> = {
+  '0.2.0': {
+    'A job that said that it failed was plainly not up': [
+      'ping ?status=down: ok -> fail',
+      'ping ?status=500: ok -> fail',
+      'ping ?success=false: ok -> fail',
+    ],
+  },
+  '0.3.0': {
+    'It refused pings that 0.2.0 had accepted': [
+      'ping ?status=0: 422 -> ok',
+      'ping ?status=200: 422 -> ok',
+      'ping ?status=500: 422 -> fail',
+      'ping ?status=finished: 422 -> ok',
+      'ping ?status=maybe: 422 -> ok',
+      'ping ?success=yes: 422 -> ok',
+      'ping ?msg=a&msg=b: 422 -> ok',
+    ],
+  },
+};
+
+const folder = await mkdtemp(join(tmpdir(), 'tm-behaviour-'));
+const [site, elsewhere] = [await startHttpTarget(), await startHttpTarget()];
+site.handler = elsewhere.handler = servePages(elsewhere.url);
+const targets = listTargets(new URL(site.url), await closedPort());
+const channels = await Promise.all(
+  CHANNELS.map(async (id) => ({ id, receiver: await startReceiver() })),
+);
+afterAll(async () => {
+  await Promise.all(
+    [site, elsewhere, ...channels.map(({ receiver }) => receiver)].map((one) => one.close()),
+  );
+  await rm(folder, { recursive: true });
+});
+
+const FILE = join(folder, 'monitors.yaml');
+const HEARTBEAT = { type: 'heartbeat', heartbeat: { period: '1d' } };
+await writeFile(
+  FILE,
+  JSON.stringify({
+    apiVersion: 'trustmonitor/v1',
+    defaults: { interval: '4s', confirm: { rounds: 1, after: '0s' }, recover: { rounds: 1 } },
+    notifications: channels.map(({ id, receiver: { url } }) => ({
+      id,
+      type: 'webhook',
+      url,
+      secrets: [`whsec_${'C'.repeat(40)}`],
+    })),
+    routing: ROUTING,
+    monitors: [
+      ...Object.entries(targets).map(([name, fields]) => ({ name, ...fields })),
+      ...Object.entries({ ...ROUTED, pinged: {} }).map(([name, fields]) => ({
+        name,
+        ...HEARTBEAT,
+        ...fields,
+      })),
+    ],
+  }),
+);
+
+/** The verdict of a round that opens from now on. An agent that was merely late is asked again. */
+function judgeTarget(api: ApiClient, id: string): Promise<string> {
+  const since = new Date().toISOString();
+  const look = async () => {
+    const [round] = (await api.rounds(id)).data;
+    if (round === undefined || round.openedAt < since) return null;
+    if (round.verdict !== 'unknown') return round.verdict;
+    return /HTTP 429|bot challenge/.test(JSON.stringify(await api.round(round.id)))
+      ? 'unknown'
+      : null;
+  };
+  return until(`a verdict on ${id}`, look, undefined, 1_000);
+}
+
+async function ping(api: ApiClient, id: string, rest: string): Promise<string> {
+  const { pathname } = new URL((await api.monitor(id)).pingUrl!);
+  const { status, body } = await api.call<{ recorded?: string }>('GET', pathname + rest);
+  return body.recorded ?? String(status);
+}
+
+/** The channels that are notified of an outage, by the time that one is notified of its end. */
+async function route(api: ApiClient, monitor: string): Promise<string> {
+  await ping(api, monitor, '/fail');
+  const { id } = await until(`an outage of ${monitor}`, async () =>
+    (await api.incidents(monitor)).data.find(({ state }) => state === 'open'),
+  );
+  const listNotified = (step: string) =>
+    channels
+      .filter(({ receiver }) =>
+        receiver.notifications.some(({ type, incident }) => type === step && incident === id),
+      )
+      .map((channel) => channel.id);
+  await until(`the alert of ${monitor}`, () => listNotified('incident.opened')[0]);
+  await ping(api, monitor, '');
+  await until(`the recovery of ${monitor}`, () => listNotified('incident.resolved')[0]);
+  return listNotified('incident.opened').join();
+}
+
+async function judgeCorpus(api: ApiClient): Promise<Record<string, string>> {
+  const judgeEach = (kind: string, names: string[], judge: (name: string) => Promise<unknown>) =>
+    names.map(async (name) => [`${kind} ${name}`, String(await judge(name))] as const);
+  const entries = await Promise.all([
+    ...judgeEach('target', Object.keys(targets), (id) => judgeTarget(api, id)),
+    ...judgeEach('ping', PINGS, (rest) => ping(api, 'pinged', rest)),
+    ...judgeEach('route', Object.keys(ROUTED), (id) => route(api, id)),
+    ...judgeEach('setting', Object.keys(SETTINGS), (name) => SETTINGS[name]!.observe(api.url)),
+  ]);
+  return Object.fromEntries(entries);
+}
+
+describe.each(VERSIONS.slice(1))('an upgrade from %s', async (version) => {
+  const released = await releasedProgram(version);
+  const script = (part: string) => join(folder, `${part}-${version}.mjs`);
+  const install = (part: string, main = '') =>
+    writeFile(script(part), `import ${JSON.stringify(pathToFileURL(main))};`);
+  await Promise.all([
+    install('coordinator', released?.coordinator),
+    install('agent', released?.agent),
+  ]);
+  const settings = Object.fromEntries(
+    Object.entries(SETTINGS).map(([name, { value }]) => [name, value]),
+  );
+  const network =
+    released &&
+    (await startNetwork({
+      members: [{ region: 'eu', group: 'provider' }],
+      databaseUrl: (await createTestDatabase()).url,
+      coordinatorScript: script('coordinator'),
+      agentScript: script('agent'),
+      env: (name) => (name === 'coordinator' ? settings : {}),
+    }));
+  const isSkipped = because(NOT_IN_CLONE, network === null);
+  const command = async (cli: string, ...args: string[]) => {
+    const env = { TM_URL: network!.api.url, TM_TOKEN: network!.api.token };
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, [cli, ...args], { env });
+    return stdout + stderr;
+  };
+
+  test.skipIf(isSkipped)('changes only what is listed', { timeout: 480_000 }, async () => {
+    const { api } = network!;
+    showLogsOnFailure(network!, ['eu']);
+    expect(await command(released!.cli, 'apply', FILE)).toContain('created');
+    const before = await judgeCorpus(api);
+    expect(before).toMatchObject({
+      'target healthy': 'up',
+      'target broken': 'down',
+      'route both': 'pager,staging',
+      'setting TM_METRICS_PUBLIC': '200',
+      'setting TM_CORS_ORIGINS': SETTINGS['TM_CORS_ORIGINS']?.value,
+    });
+
+    await network!.coordinator.end('SIGTERM');
+    await install('coordinator', COORDINATOR);
+    await network!.startCoordinator();
+    // The agent of the release is still asked.
+    expect(await judgeTarget(api, 'plain-http2')).toBe(before['target plain-http2']);
+    await network!.agent('eu').end('SIGTERM');
+    await install('agent', AGENT);
+    network!.startAgent('eu');
+    const applied = await command(CLI, 'apply', FILE);
+    expect(applied).toContain('unchanged');
+    expect(applied).not.toMatch(/created|updated/);
+    expect(applied.includes('wholeBody: ')).toBe(version === '0.2.0');
+
+    const differences = Object.entries(await judgeCorpus(api)).flatMap(([name, now]) =>
+      now === before[name] ? [] : `${name}: ${before[name]} -> ${now}`,
+    );
+    expect(differences.toSorted()).toEqual(
+      Object.values(DIFFERENCES[version] ?? {})
+        .flat()
+        .toSorted(),
+    );
+    const sql = new Sql(network!.databaseUrl);
+    const kept = await sql
+      .count('kept_behaviour', "name = 'readyz_for_balancers'")
+      .finally(() => sql.close());
+    expect(kept).toBe(version === '0.2.0' ? 1 : 0);
+  });
+});
