@@ -4,12 +4,44 @@ import type { Uuid7 } from '@trustmonitor/protocol';
 import { textArray } from '../../platform/store/arrays.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
-import { OPEN_SPANS, type OpenSpan, type TimelineState } from '../../platform/store/timeline.ts';
+import {
+  OPEN_SPANS,
+  type Change,
+  type OpenSpan,
+  type TimelineState,
+} from '../../platform/store/timeline.ts';
+
+const STATES: readonly TimelineState[] = [
+  'up',
+  'down',
+  'degraded',
+  'partial',
+  'unknown',
+  'paused',
+  'unwatched',
+  'legacy',
+];
+
+/** A change in eight bytes, of which the last is its state. JSON costs more than finding the rows. */
+const PACKED = `int8send(at_ms * 256 +
+  case state ${STATES.map((state, i) => `when '${state}' then ${i}`).join(' ')} end)`;
 
 export interface StoredTimeline extends OpenSpan {
-  /** The changes in the period, and the last one before it, in order. */
-  readonly times: readonly number[] | null;
-  readonly states: readonly TimelineState[] | null;
+  /** The changes in the period and the last one before it, for `unpackChanges`. */
+  readonly packed: string | null;
+}
+
+/** In order of time. */
+export function unpackChanges({ packed }: StoredTimeline): Change[] {
+  const bytes = Buffer.from(packed ?? '', 'hex');
+  const changes: Change[] = [];
+  for (let at = 0; at < bytes.length; at += 8) {
+    changes.push({
+      atMs: bytes.readUIntBE(at + 1, 6),
+      state: STATES[bytes.readUInt8(at + 7)] ?? 'unwatched',
+    });
+  }
+  return changes;
 }
 
 /** One statement, so that the changes and the open span are of one moment. */
@@ -22,7 +54,7 @@ export async function selectTimelines(
   if (monitors.length === 0) return [];
   const { rows } = await db.query<StoredTimeline>(
     `select * from (${OPEN_SPANS}) as o, lateral (
-       select json_agg(at_ms) as times, json_agg(state) as states from (
+       select encode(string_agg(${PACKED}, ''), 'hex') as packed from (
          select at_ms, state from timeline
           where monitor = o.monitor and at_ms < $4 and at_ms >= coalesce(
                   (select max(at_ms) from timeline where monitor = o.monitor and at_ms <= $3), 0)

@@ -12,7 +12,7 @@ import { endOpenSpan } from '../../platform/store/timeline.ts';
 import { selectExcludedTimes, type ExcludedTime } from '../maintenance/occurrences-table.ts';
 import { grouped } from '../rollups/summary.ts';
 import { deriveSpans } from './legacy.ts';
-import { selectTimelines, type StoredTimeline } from './timeline-table.ts';
+import { selectTimelines, unpackChanges, type StoredTimeline } from './timeline-table.ts';
 
 /** One read works out the legacy spans of so many monitors. Those of others are not measured until the backfill. */
 const MOST_DERIVED = 25;
@@ -58,14 +58,13 @@ function listSpans(
   stored: StoredTimeline,
   period: Span,
 ): { known: TimelineSpan[]; legacy: Span[] } {
-  const ended = endOpenSpan(stored, period.toMs);
-  const times = [...(stored.times ?? []), ...ended.map(({ atMs }) => atMs)];
-  const states = [...(stored.states ?? []), ...ended.map(({ state }) => state)];
+  const changes = unpackChanges(stored);
+  changes.push(...endOpenSpan(stored, period.toMs));
   const known: TimelineSpan[] = [];
   const legacy: Span[] = [];
-  states.forEach((verdict, i) => {
-    const fromMs = Math.max(times[i] ?? 0, period.fromMs);
-    const toMs = Math.min(times[i + 1] ?? Infinity, period.toMs);
+  changes.forEach(({ atMs, state: verdict }, i) => {
+    const fromMs = Math.max(atMs, period.fromMs);
+    const toMs = Math.min(changes[i + 1]?.atMs ?? Infinity, period.toMs);
     if (fromMs >= toMs || verdict === 'unwatched') return;
     if (verdict === 'legacy') legacy.push({ fromMs, toMs });
     else known.push({ verdict, fromMs, toMs });

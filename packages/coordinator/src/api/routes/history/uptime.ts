@@ -62,8 +62,10 @@ function show(
   { fromMs, toMs }: Span,
 ): UptimeOverview['data'][number] {
   const { id, name, group, labels, state, latencyUs, lastRoundAt, flappingSince, owner } = row;
-  const { measuredMs, downMs, uptime } = measure(id);
-  const lived = measure(id, { fromMs: Math.max(fromMs, row.createdAt.getTime()), toMs });
+  const whole = measure(id);
+  const { measuredMs, downMs, uptime } = whole;
+  const bornMs = row.createdAt.getTime();
+  const lived = bornMs <= fromMs ? whole : measure(id, { fromMs: bornMs, toMs });
   return {
     monitor: id,
     name,
