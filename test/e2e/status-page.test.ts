@@ -18,6 +18,7 @@ import { testNetwork } from '../../packages/coordinator/test/support/network.ts'
 import { SITE } from '../../packages/coordinator/test/support/public-page.ts';
 import { violationsIn } from '../support/axe.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
+import { dayOf, measureBy } from '../../packages/coordinator/test/support/public-page.ts';
 
 const executablePath = findChromium();
 const NOW = Date.UTC(2026, 10, 21, 12);
@@ -34,15 +35,9 @@ function viewOf(verdict: 'up' | 'down') {
     createdAt: new Date(TODAY - 60 * DAY_MS),
   }));
   const days = monitors.flatMap(({ id: monitor }, i) =>
-    Array.from({ length: 60 - 10 * i }, (_, ago) => ({
-      monitor,
-      day: new Date(TODAY - ago * DAY_MS),
-      degraded: 0,
-      partial: 0,
-      unknown: 0,
-      up: DAY_MS,
-      down: (ago + i) % 17 === 3 ? 900_000 : 0,
-    })),
+    Array.from({ length: 60 - 10 * i }, (_, ago) =>
+      dayOf(monitor, ago, { down: (ago + i) % 17 === 3 ? 900_000 : 0 }),
+    ),
   );
   const incident = {
     id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
@@ -74,7 +69,7 @@ function viewOf(verdict: 'up' | 'down') {
   const page = { id: 'shop', title: 'The shop', groups: [{ name: 'Services', select: {} }] };
   return pageView(
     page,
-    { monitors, days, incidents: [incident], windows: [window], past: [] },
+    { monitors, measure: measureBy(days), incidents: [incident], windows: [window], past: [] },
     NOW,
   );
 }

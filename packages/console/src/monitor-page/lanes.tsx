@@ -1,5 +1,5 @@
 /** One lane per region and one for the quorum, on a shared time axis. */
-import type { UptimeWindow } from '@trustmonitor/protocol';
+import type { Uptime, UptimeWindow } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useUptime, type ShownBars } from '../api/history.ts';
 import { readingOf, type Bars, type Cell, type Reading } from '../model/bars.ts';
@@ -42,11 +42,7 @@ export function MonitorLanes({ id, createdAt, shown: { grid, bars } }: LanesProp
           </span>
         ))}
       </p>
-      <dl className="figures">
-        {WINDOWS.map((window) => (
-          <UptimeFigure key={window} id={id} createdAt={createdAt} window={window} />
-        ))}
-      </dl>
+      <UptimeFigures id={id} createdAt={createdAt} />
       <BarLegend />
     </>
   );
@@ -102,12 +98,36 @@ function Lane({ name, cells, isQuorum = false, chosen, onPick }: LaneProps) {
 
 const WINDOWS = ['24h', '7d', '30d', '90d'] as const;
 
-interface FigureProps extends Pick<LanesProps, 'id' | 'createdAt'> {
-  readonly window: UptimeWindow;
+function UptimeFigures({ id, createdAt }: Pick<LanesProps, 'id' | 'createdAt'>) {
+  const all = [
+    useUptime(id, '24h'),
+    useUptime(id, '7d'),
+    useUptime(id, '30d'),
+    useUptime(id, '90d'),
+  ];
+  // Windows that hold a young monitor's whole life would differ by the moments between their requests.
+  const whole = all.filter((one) => one !== null && Date.parse(one.from) <= Date.parse(createdAt));
+  const shown = all.map((one) => (whole.includes(one) ? whole.at(-1) : one));
+  return (
+    <dl className="figures">
+      {WINDOWS.map((window, i) => (
+        <UptimeFigure
+          key={window}
+          uptime={shown[i] ?? null}
+          createdAt={createdAt}
+          window={window}
+        />
+      ))}
+    </dl>
+  );
 }
 
-function UptimeFigure({ id, createdAt, window }: FigureProps) {
-  const uptime = useUptime(id, window);
+interface FigureProps extends Pick<LanesProps, 'createdAt'> {
+  readonly window: UptimeWindow;
+  readonly uptime: Uptime | null;
+}
+
+function UptimeFigure({ uptime, createdAt, window }: FigureProps) {
   if (uptime === null || uptime.quorum === null) {
     return (
       <div>

@@ -74,7 +74,7 @@ function rowsRead(atMs: number): Promise<number[]> {
       },
     };
     await rollMinutesByRegion(explaining, minutes);
-    await rollMinutesByVerdict(explaining, minutes, new Date(T0));
+    await rollMinutesByVerdict(explaining, minutes);
     return read;
   });
 }

@@ -1,7 +1,6 @@
 /** Drawn histories go through the quorum engine, the commit and PostgreSQL, and are measured as the oracle does. */
 import type { Vote } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
-import { isLongRun } from '@trustmonitor/testkit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
@@ -19,6 +18,7 @@ import { testStore } from '../../support/database.ts';
 import { incidentRow, insertMaintenance, newId, roundRow } from '../../support/rows.ts';
 import { MEMBERS, T0, scheduledMonitor } from '../../support/scheduled.ts';
 import { countTime, type Past } from './oracle.ts';
+import { isLongRun } from '../../../../../test/support/long-run.ts';
 
 const { database } = await testStore();
 const OWNER = newId();
