@@ -266,8 +266,9 @@ describe('every output treats it as plain text', () => {
       shown.find((one) => one.title.includes('xfdp')),
     );
     await api.call('DELETE', '/v1/channels/push');
-    expect(withoutIsolates(title)).toContain(KEPT);
-    expect(title).toContain('\u2068עגלה سلة');
+    // The name is too long for a title, so the body has all of it.
+    expect(withoutIsolates(body)).toContain(KEPT);
+    expect(body).toContain('\u2068עגלה سلة');
     expect(title + body).not.toMatch(CONTROL_CHARACTERS);
   });
 
