@@ -3,8 +3,9 @@
  * while its monitor has an incident, and until that has left the window that the symptom looks at.
  * Whether the incident was notified does not matter. A symptom that outlasts the window is news.
  */
+import { CALM_AFTER_MS } from './flapping.ts';
 import type { HoldContext } from './holds.ts';
-import type { AlertState, Hold } from './types.ts';
+import type { AlertFacts, AlertState, Hold } from './types.ts';
 
 export function findExplanation(alert: AlertState, around: HoldContext): Hold | null {
   const { key, monitor, about = [], covers = [] } = alert.facts;
@@ -18,6 +19,14 @@ export function findExplanation(alert: AlertState, around: HoldContext): Hold | 
   if (untilMs <= around.atMs) return null;
   const why = `an incident of ${by} explains it`;
   return { kind: 'explained', why, by, untilMs: untilMs === Infinity ? null : untilMs };
+}
+
+/** A warning that comes and goes with a flapping monitor stays open for as long as that takes to calm down. */
+export function allowForFlapping(facts: AlertFacts, { memoryOf }: HoldContext): AlertFacts {
+  const { kind, monitor, lookbackMs } = facts;
+  if (kind !== 'warning' || monitor === null || lookbackMs === undefined) return facts;
+  const isFlapping = (memoryOf(monitor.id)?.flappingSinceMs ?? null) !== null;
+  return isFlapping ? { ...facts, lookbackMs: lookbackMs + CALM_AFTER_MS } : facts;
 }
 
 /** Infinity while one is open; -Infinity if there was none lately. */

@@ -21,7 +21,7 @@ import type { AlertFacts, MonitorMemory } from './types.ts';
 
 const TURNS = 5;
 const VERDICT_CHANGES = 4;
-const CALM_AFTER_MS = 1_800_000;
+export const CALM_AFTER_MS = 1_800_000;
 export const LASTS_AFTER_MS = 300_000;
 /** With grouping and delivery, within two minutes. */
 export const STANDS_AFTER_MS = 90_000;

@@ -39,7 +39,7 @@ import {
 } from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
-import { findExplanation } from './explained.ts';
+import { allowForFlapping, findExplanation } from './explained.ts';
 import { holdOfAlert, quietHold, type HoldContext } from './holds.ts';
 import { factsNow, settingsOf, upToDate } from './settings.ts';
 import { reminderAt, decide } from './decide.ts';
@@ -116,7 +116,8 @@ class Turn {
   }
 
   apply({ facts, ...happened }: AlertChange): void {
-    const news = { ...happened, facts: factsNow(facts, this.#around.config) };
+    const current = factsNow(facts, this.#around.config);
+    const news = { ...happened, facts: allowForFlapping(current, this.#around) };
     const known = this.#alerts.get(news.facts.key);
     const alert = known === undefined ? this.#begin(news) : this.#continue(known, news);
     if (alert === null) return;

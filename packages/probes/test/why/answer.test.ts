@@ -60,6 +60,16 @@ test.each<[name: string, answer: Answer, fields: readonly string[] | undefined]>
     { body: { error: 'no postgres://app:s3cr3t@db/x, password=hunter22' } },
     ['error: no postgres://[secret]@db/x, password=[secret]'],
   ],
+  [
+    'with tokens',
+    {
+      body: {
+        error:
+          'DB_PASSWORD="a b", Bearer abc123456789, eyJhbGc.eyJzdWIi.c2ln; Basic authentication',
+      },
+    },
+    ['error: DB_PASSWORD=[secret], Bearer [secret], [secret]; Basic authentication'],
+  ],
   ['without problems', { body: { db: 'ok', message: '' } }, undefined],
   [
     'with body capture off',

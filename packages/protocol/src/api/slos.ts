@@ -5,6 +5,7 @@ import { Selector } from '../selectors/selector.ts';
 import { ServiceLevel } from '../resources/service-level.ts';
 import { Slo, SloInput } from '../resources/slo.ts';
 import { OwnerName } from './owner.ts';
+import { HOLD_KINDS } from '../resources/routing.ts';
 
 /** An SLO's id; `monitor:ID` for one defined on a monitor. */
 export const SloId = Type.String({
@@ -100,6 +101,16 @@ export type SloIncident = Static<typeof SloIncident>;
 /** An SLO with the incidents that used its availability budget. */
 export const SloDetail = Strict({
   ...SloResource.properties,
+  /** Why its open burn rate alerts are not sent, to some channels or all. Absent if none is held. */
+  held: Type.Optional(
+    Type.Array(
+      Strict({
+        sli: SliStatus.properties.sli,
+        kind: Type.Enum([...HOLD_KINDS]),
+        until: Nullable(Timestamp),
+      }),
+    ),
+  ),
   spending: Strict({
     /** Newest first, at most 200. Omits incidents that used no budget. */
     incidents: Type.Array(SloIncident),
