@@ -1,5 +1,6 @@
 import { noteKeyOf, verifyKeyRings, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { identityOf } from '@trustmonitor/locks';
 import type { Envelope } from '@trustmonitor/protocol';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { chmod, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
@@ -274,6 +275,7 @@ describe('stack.json', () => {
         { url: second, pid: 3 },
       ],
       pids: { stack: 1, coordinator: 2, 'coordinator-2': 3 },
+      birth: (await identityOf(process.pid))?.birth,
     });
     await published.withdraw();
     expect(await readdir(paths.root)).toEqual([]);

@@ -147,9 +147,14 @@ describe.concurrent('silence', () => {
     await afterUp('silent');
     network.vote('silent', { eu: 'down' });
     await api.verdict('silent', 'unknown');
+    // The round that was under way may still have an up vote.
+    const alone = await until('a round with only the down vote', async () =>
+      (await roundsOf('silent')).find(
+        ({ votes }) => votes.length === 1 && votes[0]?.vote === 'down',
+      ),
+    );
+    expect(alone).toMatchObject({ verdict: 'unknown', votes: [{ region: 'eu' }] });
     expect((await api.incidents('silent')).data).toEqual([]);
-    const unknown = (await roundsOf('silent')).find(({ verdict }) => verdict === 'unknown');
-    expect(unknown?.votes).toMatchObject([{ region: 'eu', vote: 'down' }]);
     network.voteAll('silent', 'up');
     await api.verdict('silent', 'up');
   });
