@@ -1,26 +1,21 @@
-/** The documentation as a site: the same files, with search. Its navigation is the table in the README. */
+/** The documentation as a site: the same files, with search. Its navigation is the list in docs/README.md. */
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { defineConfig, type DefaultTheme } from 'vitepress';
 import { renameReadme, rewriteLinks, ROOT, slugify } from './links.ts';
 
-/** `| run it in production | [operations](docs/operations.md), ... |` */
-const ROW = /^\| ([^|]+?) +\| (\[[^|]+?) +\|$/gm;
 const LINK = /\[([^\]]+)\]\(([^)]+\.md)\)/g;
 
 function sidebar(): DefaultTheme.SidebarItem[] {
-  const readme = readFileSync(resolve(ROOT, 'README.md'), 'utf8');
-  const table = readme.slice(readme.indexOf('## Documentation'));
-  return [...table.matchAll(ROW)].map(([, title = '', links = '']) => ({
-    text: capitalised(title),
-    items: [...links.matchAll(LINK)].map(([, text = '', path = '']) => ({
-      text: capitalised(text),
-      link: renameReadme(`/${path}`),
+  const sections = readFileSync(resolve(ROOT, 'docs/README.md'), 'utf8').split(/^## /m).slice(1);
+  return sections.map((section) => ({
+    text: section.slice(0, section.indexOf('\n')),
+    items: [...section.matchAll(LINK)].map(([, text = '', path = '']) => ({
+      text,
+      link: renameReadme(posix.join('/docs', path)),
     })),
   }));
 }
-
-const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export default defineConfig({
   title: 'TrustMonitor',

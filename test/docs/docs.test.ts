@@ -58,6 +58,14 @@ describe.each(DOCUMENTS)('%s', (document) => {
   });
 });
 
+test('docs/README.md lists every guide and reference page', () => {
+  const index = read('docs/README.md');
+  const pages = DOCUMENTS.flatMap(
+    (path) => /^docs\/((?:tutorials\/)?[^/]+)$/.exec(path)?.[1] ?? [],
+  );
+  expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual(['README.md']);
+});
+
 test('ARCHITECTURE.md has a row for every package', () => {
   const packages = filesIn('packages', false);
   expect(packages.length).toBeGreaterThan(5);
