@@ -16,6 +16,21 @@ export function nextRun(schedule: CronSchedule, afterMs: number): number | null 
   return cronOf(schedule).nextRun(new Date(afterMs))?.getTime() ?? null;
 }
 
+/** Both day fields are restricted, and one starts with a star: Debian's cron then needs both, and others either. */
+export function isReadDifferently(cron: string): boolean {
+  const [, , day = '*', , weekday = '*'] = cron.trim().split(/\s+/);
+  const days = [day, weekday];
+  return (
+    days.every((field) => !/^[*?]$/.test(field)) && days.some((field) => field.startsWith('*'))
+  );
+}
+
+/** As Debian's cron runs it, which is never before `nextRun`. A job that it would never run has another scheduler. */
+export function nextJobRun(schedule: CronSchedule, afterMs: number): number | null {
+  const run = cronOf(schedule, isReadDifferently(schedule.cron)).nextRun(new Date(afterMs));
+  return run?.getTime() ?? nextRun(schedule, afterMs);
+}
+
 /**
  * The next runs of a schedule, at least one. Throws `input.invalid` if it is malformed or never
  * fires; `pointer` locates the object that holds its fields.
@@ -60,6 +75,6 @@ function isTimezone(timezone: string): boolean {
   }
 }
 
-function cronOf({ cron, timezone }: CronSchedule): Cron {
-  return new Cron(cron, { timezone, mode: '5-part', paused: true });
+function cronOf({ cron, timezone }: CronSchedule, domAndDow = false): Cron {
+  return new Cron(cron, { timezone, mode: '5-part', paused: true, domAndDow });
 }

@@ -28,7 +28,7 @@ export {
   type InMaintenance,
   type PlannedWindow,
 } from './maintenance/maintenance-of.ts';
-export { nextRun, requireRuns, type CronSchedule } from './cron.ts';
+export { isReadDifferently, nextJobRun, nextRun, requireRuns, type CronSchedule } from './cron.ts';
 export {
   nextOccurrence,
   occurrencesFrom,

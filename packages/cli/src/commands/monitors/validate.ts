@@ -1,4 +1,5 @@
 /** `trustmonitor validate PATH` */
+import { isReadDifferently } from '@trustmonitor/alerting';
 import { allowAnyStatus, betterAsWarnings, completeMonitor } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
@@ -55,15 +56,27 @@ function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
       `Hint: under assertions, "${text}" opens an incident and costs uptime. ` +
       'To be warned instead, move it to warn (docs/warnings.md).',
   );
-  const neverUp = monitors
-    .map((input) => completeMonitor(input, defaults))
+  const completed = monitors.map((input) => completeMonitor(input, defaults));
+  const ambiguous = completed
+    .filter(
+      ({ check }) =>
+        'heartbeat' in check &&
+        'cron' in check.heartbeat &&
+        isReadDifferently(check.heartbeat.cron),
+    )
+    .map(
+      ({ id }) =>
+        `Hint: ${id} is expected only on days that match both day fields, as in Debian's cron. ` +
+        'If your scheduler takes either, write a range for the star, such as 1-31/2.',
+    );
+  const neverUp = completed
     .filter(({ check }) => !allowAnyStatus(check.assertions))
     .map(
       ({ id }) =>
         `Hint: ${id} can never be up, because no status passes all of its assertions. ` +
         'To accept several, write one such as "status in 200, 204".',
     );
-  return [...neverUp, ...costly];
+  return [...neverUp, ...ambiguous, ...costly];
 }
 
 function describe({ name, kind, monitors: [first = '', ...others] }: Revealed): string {

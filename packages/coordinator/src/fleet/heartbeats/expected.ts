@@ -1,5 +1,5 @@
 /** When a job's next ping is due, by its period or schedule. */
-import { nextRun, requireRuns } from '@trustmonitor/alerting';
+import { nextJobRun, requireRuns } from '@trustmonitor/alerting';
 import type { HeartbeatCheck, CheckDefinition } from '@trustmonitor/protocol';
 
 export type Expected = HeartbeatCheck['heartbeat'];
@@ -10,7 +10,7 @@ const AHEAD_MS = 5_000;
 /** The deadline, including grace. `afterMs`: the last ping, or the start of monitoring. */
 export function dueAfter(expected: Expected, afterMs: number): number {
   if (!('cron' in expected)) return afterMs + expected.periodMs + expected.graceMs;
-  const next = nextRun(expected, afterMs + AHEAD_MS);
+  const next = nextJobRun(expected, afterMs + AHEAD_MS);
   return (next ?? FAR_AHEAD_MS) + expected.graceMs;
 }
 
