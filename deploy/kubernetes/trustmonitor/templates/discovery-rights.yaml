@@ -30,6 +30,7 @@ rules:
   - { apiGroups: [''], resources: [services], verbs: [list, watch] }
   - { apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [list, watch] }
   - { apiGroups: [gateway.networking.k8s.io], resources: [gateways, httproutes], verbs: [list, watch] }
+  - { apiGroups: [traefik.io], resources: [ingressroutes], verbs: [list, watch] }
   - { apiGroups: [discovery.trustmonitor], resources: [monitors], verbs: [list, watch] }
   - { apiGroups: [discovery.trustmonitor], resources: [monitors/status], verbs: [patch] }
   - { apiGroups: [''], resources: [events], verbs: [create] }

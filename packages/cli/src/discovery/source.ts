@@ -30,6 +30,8 @@ export interface Deployed {
   readonly spec?: Readonly<Record<string, unknown>>;
   /** Without our labels, a stopped object keeps its monitors and gets no new ones. */
   readonly isStopped?: boolean;
+  /** It stands for objects that cannot be read, and `skipped` says why. */
+  readonly isUnread?: boolean;
 }
 
 export interface Snapshot {

@@ -57,7 +57,8 @@ const GUESSED_PATH = ['status in 200..403, 405'];
 export function findMonitors(objects: readonly Deployed[], choice: Choice): Findings {
   const found: Findings = { wanted: [], problems: [], notes: [] };
   for (const object of objects.toSorted((a, b) => (originOf(a) < originOf(b) ? -1 : 1))) {
-    if (object.spec === undefined) addLabelled(object, choice, found);
+    if (object.isUnread) found.notes.push(...object.skipped.map((text) => ({ object, text })));
+    else if (object.spec === undefined) addLabelled(object, choice, found);
     else {
       const fields = { ...namesFrom(object.name, object.spec), ...object.spec };
       add({ object, prefix: 'spec.', isAsked: true }, fields, found);
@@ -191,21 +192,32 @@ function faultsIn(fields: Fields): string[] {
   return faults.map(({ field, what }) => `${field.replace(/^monitors\[0\]\.?/, '')}: ${what}`);
 }
 
-/** A labelled object comes before one that `--all` takes, and then the one that has the monitor. */
-function withDistinctIds({ wanted, problems }: Findings, { stored }: Choice): Wanted[] {
-  const rank = ({ id, object, isAsked }: Wanted) =>
-    2 * Number(isAsked) + Number(stored.get(id)?.labels[ORIGIN] === originOf(object));
+/** A labelled object comes before one that `--all` takes, then HTTPS, and then the one that has the monitor. */
+function withDistinctIds({ wanted, problems, notes }: Findings, { stored }: Choice): Wanted[] {
+  const secured = new Set(wanted.map(({ input }) => secureUrl(input)));
+  const hasPlainTwin = ({ url = '' }: MonitorInput): boolean => secured.has(url);
+  const rank = ({ id, object, isAsked, input }: Wanted) =>
+    4 * Number(isAsked) +
+    2 * Number(hasPlainTwin(input)) +
+    Number(stored.get(id)?.labels[ORIGIN] === originOf(object));
   const byId = new Map<string, Wanted>();
   for (const one of wanted.toSorted((a, b) => rank(b) - rank(a))) {
     const first = byId.get(one.id);
     if (first === undefined) byId.set(one.id, one);
-    else if (!isCovered(one, first)) {
+    else if (one.object.spec === undefined && secureUrl(one.input) === first.input.url) {
+      const text = `${one.input.url} is not checked: ${originOf(first.object)} serves it over HTTPS`;
+      notes.push({ object: one.object, text });
+    } else if (!isCovered(one, first)) {
       const text = `${originOf(first.object)} has the monitor ${one.id}; set ${one.prefix}id`;
       problems.push({ object: one.object, text });
     }
   }
   return wanted.filter((one) => byId.get(one.id) === one);
 }
+
+/** Null unless it is plain HTTP. */
+const secureUrl = ({ url }: MonitorInput): string | null =>
+  url?.startsWith('http:') ? url.replace('http:', 'https:') : null;
 
 const hostOf = ({ url = '', host }: MonitorInput) =>
   URL.canParse(url) ? new URL(url).hostname : host;

@@ -106,6 +106,16 @@ test.each<[string, Written, string[]]>([
     },
     ['https://a.example.com/a', 'matches that need a method, a header or a query are not checked'],
   ],
+  [
+    'IngressRoute',
+    {
+      spec: {
+        tls: {},
+        routes: [{ match: 'Host(`a.example.com`) && Path(`/a`)' }, { match: 'Path(`/b`)' }],
+      },
+    },
+    ['https://a.example.com/a', 'route 2 is not checked: it names no single host'],
+  ],
   ['Service', { spec: { ports } }, []],
   [
     'Service',
@@ -155,4 +165,21 @@ test('a kubeconfig that cannot be used is refused with the reason, and without i
   );
   expect(await run(null, '--context=b')).toMatch(/^2 .*has no context "b"/);
   expect(await run(null, '--namespace=../x')).toMatch(/^2 .*must be the name of a namespace/);
+});
+
+test('of two objects for one address, the one with HTTPS is checked', () => {
+  const objects = (['http', 'https'] as const).map((scheme) => ({
+    kind: 'IngressRoute',
+    name: scheme,
+    labels: {},
+    skipped: [],
+    routes: [{ scheme, host: 'a.example.com', path: '/' }],
+  }));
+  const { wanted, notes } = findMonitors(objects, {
+    prefix: 'trustmonitor/',
+    all: true,
+    stored: new Map(),
+  });
+  expect(wanted.map(({ input }) => input.url)).toEqual(['https://a.example.com/']);
+  expect(notes.map(({ object }) => object.name)).toEqual(['http']);
 });

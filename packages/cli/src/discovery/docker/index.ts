@@ -5,7 +5,7 @@ import { hasStatus, type Endpoint } from '../endpoint.ts';
 import type { Deployed, Snapshot, Source, Watcher } from '../source.ts';
 import { caddyRoutes } from './caddy.ts';
 import { dockerEndpoint } from './connection.ts';
-import { traefikRoutes } from './traefik.ts';
+import { traefikRoutes } from '../traefik.ts';
 
 interface Container {
   readonly Id: string;

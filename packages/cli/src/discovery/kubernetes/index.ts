@@ -58,9 +58,18 @@ class Kubernetes implements Source {
   }
 
   async read(isFresh: boolean): Promise<Snapshot> {
+    const forbidden = new Set<Kind>();
+    const list = (kind: Kind, collection: Collection) =>
+      collection.read(isFresh).catch(async (error: unknown) => {
+        if (kind.mayBeForbidden !== true || !hasStatus(error, 403)) throw error;
+        // A cluster also forbids what it does not have.
+        if (await this.#cluster.json(`/apis/${kind.apiVersion}`).catch(() => null))
+          forbidden.add(kind);
+        return null;
+      });
     // All must end, or the next reading would list a collection twice at once.
     const results = await Promise.allSettled(
-      this.#collections.map(async ([kind, one]) => ({ kind, objects: await one.read(isFresh) })),
+      this.#collections.map(async ([kind, one]) => ({ kind, objects: await list(kind, one) })),
     );
     const lists = results.map((result) => {
       if (result.status === 'rejected') throw result.reason as Error;
@@ -90,7 +99,7 @@ class Kubernetes implements Source {
       this.#origins.set(deployed, { kind, object });
       return [deployed];
     });
-    return { objects, unserved };
+    return { objects: [...objects, ...[...forbidden].map(describeForbidden)], unserved };
   }
 
   report(outcomes: readonly Outcome[]): Promise<string[]> {
@@ -101,3 +110,12 @@ class Kubernetes implements Source {
     return this.#reporter.report(placed);
   }
 }
+
+const describeForbidden = ({ name, plural }: Kind): Deployed => ({
+  kind: name,
+  name: '*',
+  labels: {},
+  routes: [],
+  skipped: [`is not read: allow this user to list and watch ${plural}`],
+  isUnread: true,
+});

@@ -1,6 +1,7 @@
 /** The kinds of objects that are read, and the routes of each. */
 import { isHost, literalPath } from '../routes.ts';
 import type { Deployed, Route } from '../source.ts';
+import { readRule, soundsSecure } from '../traefik.ts';
 
 export const PREFIX = 'trustmonitor/';
 
@@ -26,6 +27,8 @@ export interface Kind {
   readonly name: string;
   readonly apiVersion: string;
   readonly plural: string;
+  /** Roles written for earlier releases may not list it. */
+  readonly mayBeForbidden?: boolean;
   /** Absent for a kind that gives no monitors. */
   describe?(object: KubeObject, gateways: Gateways): Described;
 }
@@ -52,6 +55,13 @@ export const KINDS: readonly Kind[] = [
     apiVersion: GATEWAY.apiVersion,
     plural: 'httproutes',
     describe: ofHttpRoute,
+  },
+  {
+    name: 'IngressRoute',
+    apiVersion: 'traefik.io/v1alpha1',
+    plural: 'ingressroutes',
+    mayBeForbidden: true,
+    describe: describeIngressRoute,
   },
   { name: 'Service', apiVersion: 'v1', plural: 'services', describe: ofService },
   GATEWAY,
@@ -106,6 +116,23 @@ function ofIngress(ingress: KubeObject<IngressSpec>): Described {
     const paths = (http?.paths ?? [{}]).map(({ path = '/' }) => path);
     return combine(ingress, [{ scheme: isTls || endsTls ? 'https' : 'http', host }], paths);
   });
+  return {
+    routes: parts.flatMap(({ routes }) => routes),
+    skipped: parts.flatMap(({ skipped }) => skipped),
+  };
+}
+
+interface IngressRouteSpec {
+  readonly entryPoints?: readonly string[];
+  readonly routes?: readonly { readonly match?: string }[];
+  readonly tls?: object;
+}
+
+function describeIngressRoute({ spec = {} }: KubeObject<IngressRouteSpec>): Described {
+  const scheme = spec.tls || spec.entryPoints?.some(soundsSecure) ? 'https' : 'http';
+  const parts = (spec.routes ?? []).map(({ match = '' }, i) =>
+    readRule(`route ${i + 1}`, match, scheme),
+  );
   return {
     routes: parts.flatMap(({ routes }) => routes),
     skipped: parts.flatMap(({ skipped }) => skipped),

@@ -1,6 +1,6 @@
-/** The routes in Traefik's labels, with the rule syntax of its versions 2 and 3. */
-import { isHost } from '../routes.ts';
-import type { Deployed, Route } from '../source.ts';
+/** The routes in Traefik's labels and IngressRoutes, with the rule syntax of its versions 2 and 3. */
+import { isHost } from './routes.ts';
+import type { Deployed, Route } from './source.ts';
 
 /** One way to satisfy a rule. */
 interface Way {
@@ -22,24 +22,46 @@ export function traefikRoutes(written: Deployed['labels']): Pick<Deployed, 'rout
   for (const [label, rule] of labels) {
     const [, router, protocol] = /^(traefik\.(\w+)\.routers\.[^.]+)\.rule$/.exec(label) ?? [];
     if (router === undefined) continue;
-    const skip = (why: string) => found.skipped.push(`${label} is not checked: ${why}`);
-    const ways = protocol === 'http' ? parseRule(rule) : [{ needs: 'a protocol other than HTTP' }];
-    if (ways === null) skip('the rule cannot be read');
-    for (const { host, path = '/', needs } of ways ?? []) {
-      if (needs !== undefined) skip(`it needs ${needs}`);
-      else if (host === undefined || !isHost(host)) skip('it names no single host');
-      else if (!/^\/[^{\s]*$/.test(path)) skip('its path is a pattern');
-      else found.routes.push({ scheme: schemeOf(router, labels), host: host.toLowerCase(), path });
-    }
+    const { routes, skipped } =
+      protocol === 'http'
+        ? readRule(label, rule, schemeOf(router, labels))
+        : { routes: [], skipped: [`${label} is not checked: it needs a protocol other than HTTP`] };
+    found.routes.push(...routes);
+    found.skipped.push(...skipped);
+  }
+  if (labels.has('traefik.enable') && found.routes.length + found.skipped.length === 0)
+    found.skipped.push(
+      'traefik.enable is not checked: only Traefik knows its default rule; set trustmonitor.url',
+    );
+  return found;
+}
+
+export function readRule(
+  name: string,
+  rule: string,
+  scheme: Route['scheme'],
+): Pick<Deployed, 'routes' | 'skipped'> {
+  const found = { routes: [] as Route[], skipped: [] as string[] };
+  const skip = (why: string) => found.skipped.push(`${name} is not checked: ${why}`);
+  const ways = parseRule(rule);
+  if (ways === null) skip('the rule cannot be read');
+  for (const { host, path = '/', needs } of ways ?? []) {
+    if (needs !== undefined) skip(`it needs ${needs}`);
+    else if (host === undefined || !isHost(host)) skip('it names no single host');
+    else if (!/^\/[^{\s]*$/.test(path)) skip('its path is a pattern');
+    else found.routes.push({ scheme, host: host.toLowerCase(), path });
   }
   return found;
 }
+
+export const soundsSecure = (entryPoints: string): boolean =>
+  /(?<!in)secure|https|443/i.test(entryPoints);
 
 /** TLS may also be set on the entry point, of which labels show only the name. */
 function schemeOf(router: string, labels: ReadonlyMap<string, string>): 'http' | 'https' {
   const tls = labels.get(`${router}.tls`)?.toLowerCase();
   const hasOptions = [...labels.keys()].some((label) => label.startsWith(`${router}.tls.`));
-  const isSecure = /(?<!in)secure|https|443/i.test(labels.get(`${router}.entrypoints`) ?? '');
+  const isSecure = soundsSecure(labels.get(`${router}.entrypoints`) ?? '');
   return tls !== 'false' && (tls !== undefined || hasOptions || isSecure) ? 'https' : 'http';
 }
 
