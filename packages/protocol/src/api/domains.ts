@@ -8,7 +8,7 @@ export const DomainResource = Strict({
   state: Type.Enum(['pending', 'registered', 'not_found', 'no_rdap']),
   /** Null if the registry does not publish it. */
   expiresAt: Nullable(Timestamp),
-  /** Statuses that take it out of the DNS, such as `client hold`. */
+  /** Statuses that take it out of the DNS, such as `client hold`, and an unconfirmed `auto renew period`. */
   holds: Type.Array(Type.String()),
   checkedAt: Nullable(Timestamp),
   /** Why the latest lookup failed; null if it succeeded. */

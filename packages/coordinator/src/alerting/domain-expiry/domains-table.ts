@@ -33,7 +33,7 @@ export async function keepDomains(db: Queryable, domains: readonly string[]): Pr
   );
 }
 
-/** A domain that is gone keeps its last dates, so that its warning stays open. */
+/** A domain that is gone keeps its last dates. */
 export async function updateRegistration(
   db: Queryable,
   domain: string,

@@ -2,7 +2,7 @@
 import type { OutboundClient } from '@trustmonitor/outbound';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import Type from 'typebox';
+import Type, { type Static } from 'typebox';
 import { Value } from 'typebox/value';
 import { valueOf } from '../../platform/runtime/environment.ts';
 import { outside } from '../../platform/runtime/outside.ts';
@@ -14,6 +14,7 @@ const Bootstrap = Type.Object({ services: Type.Array(Type.Array(Type.Array(Type.
 const Domain = Type.Object({
   objectClassName: Type.Literal('domain'),
   status: Type.Optional(Type.Array(Type.String())),
+  links: Type.Optional(Type.Unknown()),
   events: Type.Optional(
     Type.Array(
       Type.Object({
@@ -23,6 +24,15 @@ const Domain = Type.Object({
     ),
   ),
 });
+
+type Domain = Static<typeof Domain>;
+const RegistrarLink = Type.Object({
+  rel: Type.Literal('related'),
+  href: Type.String({ pattern: '^https?://.*/domain/' }),
+});
+
+/** Past its end, a registry may renew a domain in advance, whether or not its owner has paid. */
+export const AUTO_RENEWED = 'auto renew period';
 
 /** The statuses of RFC 8056 with which a domain is not published in the DNS. */
 const HOLDS = ['client hold', 'server hold', 'redemption period', 'pending delete'];
@@ -63,21 +73,41 @@ export class RdapClient {
     const url = `${base.replace(/\/$/, '')}/domain/${encodeURIComponent(domain)}`;
     // The operator's own list may name registries in their network.
     const isOwnList = this.#bootstrapUrl !== valueOf({}, 'TM_RDAP_BOOTSTRAP_URL');
-    const answer = await getJson(isOwnList ? outside.setting : outside.registry, url, signal);
+    const client = isOwnList ? outside.setting : outside.registry;
+    const answer = await getJson(client, url, signal);
     if (answer === null) return { state: 'not_found' };
     if (!Value.Check(Domain, answer)) throw new Error(`${url} does not describe a domain`);
-    // Past its end, a registry may renew a domain in advance while the registrar's date stands.
-    const ends = (answer.events ?? [])
-      .filter(({ eventAction = '' }) => /^(?:registrar )?expiration$/i.test(eventAction))
-      .map(({ eventDate = '' }) => Date.parse(eventDate))
-      .filter((ms) => ms > 0);
-    const statuses = new Set(answer.status?.map((one) => one.toLowerCase()));
-    return {
-      state: 'registered',
-      expiresAt: ends.length === 0 ? null : new Date(Math.min(...ends)),
-      holds: HOLDS.filter((hold) => statuses.has(hold)),
-    };
+    const links: unknown[] = Array.isArray(answer.links) ? answer.links : [];
+    const link = links.find((one) => Value.Check(RegistrarLink, one));
+    // Without the registrar's answer, the registry's status still warns.
+    const second = link && (await getJson(client, link.href, signal).catch(() => null));
+    signal.throwIfAborted();
+    return readRegistration(answer, Value.Check(Domain, second) ? second : null);
   }
+}
+
+const listEnds = (domain: Domain | null, action = /^(?:registrar )?expiration$/i): number[] =>
+  (domain?.events ?? [])
+    .filter(({ eventAction = '' }) => action.test(eventAction))
+    .map(({ eventDate = '' }) => Date.parse(eventDate))
+    .filter((ms) => ms > 0);
+
+/** Some servers write EPP's `clientHold` for `client hold`. */
+const squeeze = (status: string): string => status.toLowerCase().replace(/[ _-]/g, '');
+
+function readRegistration(registry: Domain, registrar: Domain | null): Registration {
+  const both = [registry, registrar];
+  const ends = both.flatMap((one) => listEnds(one));
+  const statuses = new Set(registry.status?.map(squeeze));
+  // The registrar's own date tells whether the renewal was paid.
+  const isSettled = both.some((one) => listEnds(one, /^registrar expiration$/i).length > 0);
+  return {
+    state: 'registered',
+    expiresAt: ends.length === 0 ? null : new Date(Math.min(...ends)),
+    holds: [...HOLDS, ...(isSettled ? [] : [AUTO_RENEWED])].filter((one) =>
+      statuses.has(squeeze(one)),
+    ),
+  };
 }
 
 /** Null for status 404. Throws for any other answer that is not JSON with status 200. */

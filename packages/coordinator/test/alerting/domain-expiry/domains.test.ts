@@ -3,8 +3,10 @@ import { checkDigest } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { selectDomains } from '../../../src/alerting/domain-expiry/domains-table.ts';
+import { findProblem } from '../../../src/alerting/domain-expiry/problem.ts';
+import { RdapClient } from '../../../src/alerting/domain-expiry/rdap.ts';
 import { DomainWatch } from '../../../src/alerting/domain-expiry/watch.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { testStore } from '../../support/database.ts';
@@ -87,7 +89,10 @@ test('warns once for a domain, again as its end nears, and resolves when it is r
     'held.com registered',
     'shop.de no_rdap',
   ]);
-  expect(await notified()).toEqual(['warning.opened: The domain held.com is on hold']);
+  expect((await notified()).toSorted()).toEqual([
+    'warning.opened: The domain gone.com is not registered',
+    'warning.opened: The domain held.com is on hold',
+  ]);
 
   await runAfter(3 * DAY_MS);
   await runAfter(DAY_MS);
@@ -102,4 +107,38 @@ test('warns once for a domain, again as its end nears, and resolves when it is r
   registry.set('acme.co.uk', { ends: '2027-03-25T12:00:00Z', status: ['active'] });
   await runAfter(3 * HOUR_MS);
   expect(await notified()).toEqual([expect.stringMatching(/^warning.resolved: .*acme.co.uk/)]);
+});
+
+test.each([
+  ['auto renew period', '2026-02-24', 'The domain a.com expired on 2026-02-24'],
+  ['auto renew period', '2027-02-24', undefined],
+  ['auto renew period', null, 'The domain a.com may have lapsed'],
+  ['clientHold', null, 'The domain a.com is on hold'],
+])('%s, with the registrar’s end %s: %s', async (status, paidUntil, summary) => {
+  const end = (eventAction: string, eventDate: string) => ({
+    objectClassName: 'domain',
+    events: [{ eventAction, eventDate }],
+  });
+  const mock = await startHttpTarget(({ url = '', headers: { host = '' } }, response) => {
+    const links = [{ rel: 'related', href: `http://${host}/registrar/domain/a.com` }];
+    const answers: Record<string, unknown> = {
+      '/': { services: [[['com'], [`http://${host}`]]] },
+      '/domain/a.com': { ...end('expiration', '2027-02-24'), status: [status], links },
+      '/registrar/domain/a.com': paidUntil && end('registrar expiration', paidUntil),
+    };
+    response.end(JSON.stringify(answers[url]));
+  });
+  onTestFinished(() => mock.close());
+  const [rdap, { signal }] = [new RdapClient(mock.url), new AbortController()];
+  await rdap.prepare(now, signal);
+  const blank = {
+    domain: 'a.com',
+    expiresAt: null,
+    holds: [],
+    error: null,
+    checkedAt: null,
+    dueAt: null,
+  };
+  const stored = { ...blank, ...(await rdap.lookUp('a.com', signal)) };
+  expect(findProblem(stored, 21 * DAY_MS, now)?.summary).toBe(summary);
 });
