@@ -29,6 +29,11 @@ const GIVEN: Readonly<Record<string, Given>> = {
   },
   'platform/store/partitions.ts deleteFromDefault': TABLE,
   'platform/store/partitions.ts isInDefault': TABLE,
+  'platform/teams/claims-table.ts selectClaimed': {
+    kind: 'Object.keys(TABLES)',
+    id: "[undefined, '']",
+  },
+  'platform/teams/claims-table.ts updateClaim': { kind: 'Object.keys(TABLES)' },
   'alerting/traffic/traffic-table.ts selectTraffic': { stepMs: '[60000, HOUR_MS]' },
 };
 
