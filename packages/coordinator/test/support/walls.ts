@@ -1,6 +1,6 @@
 /** The teams `shop` and `blog`, and everything that shop sees, may edit and is notified of. */
 import { NO_ALERTS, route } from '@trustmonitor/alerting';
-import type { MonitorResource } from '@trustmonitor/protocol';
+import type { MonitorResource, Routing } from '@trustmonitor/protocol';
 import { afterAll, expect } from 'vitest';
 import { incidentFacts } from '../../src/alerting/messages/facts.ts';
 import { readRoutingConfig } from '../../src/alerting/routing/config.ts';
@@ -80,8 +80,8 @@ export async function buildWalls(network: TestNetwork) {
     makeJob('news', { group: 'shop', name: 'post', ...BLOG }),
   );
 
-  /** The monitors of which a channel is notified within a minute, if all but `db` go down. */
-  async function listPaged(channel: string): Promise<string[]> {
+  /** The monitors of which a channel or a person is notified within a minute, if all but `db` go down. */
+  async function listPaged(channel: string, unsaved?: Routing): Promise<string[]> {
     const { data } = await api.get<List<MonitorResource>>('/v1/monitors');
     const atMs = Date.now();
     const down = new Map(
@@ -96,11 +96,12 @@ export async function buildWalls(network: TestNetwork) {
       database,
       atMs,
       data.map(({ id }) => id),
+      unsaved,
     );
     const first = route(NO_ALERTS, { atMs, news }, config);
     const later = route(first.state, { atMs: atMs + 60_000, news: [] }, config);
     return [...first.sends, ...later.sends]
-      .filter((one) => one.channel === channel)
+      .filter((one) => one.channel === channel || one.channel.startsWith(`person-${channel}-`))
       .flatMap(({ items }) => items.map(({ alert }) => down.get(alert)?.id ?? alert))
       .toSorted();
   }

@@ -46,6 +46,16 @@ export function calleeAt(name: string, { people, rotations }: Staff, atMs: numbe
   };
 }
 
+/** The teams in which that person, or a member of that rotation, has a role. None for a channel. */
+export function listCalleeTeams(name: string, { people, rotations }: Staff): string[] {
+  const { kind, id } = parseRecipient(name);
+  if (kind === 'channel') return [];
+  const rotation = rotations.find(({ definition }) => definition.id === id);
+  const named =
+    kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
+  return (named ?? []).flatMap((one) => one?.token.teamRoles ?? []).map(({ team }) => team.id);
+}
+
 export function whoIsOn(
   rotation: StoredRotation,
   isNext: boolean,

@@ -3,11 +3,10 @@ import { TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
 import { requireNoFaults } from '../../platform/resources/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Reach } from '../../platform/teams/index.ts';
-import { calleesOf, type NamedCallee, type OwnAlerts } from './callees.ts';
-import { findPerson, loadPeople, type Person } from './people.ts';
+import { calleesOf, listCalleeTeams, type NamedCallee, type OwnAlerts } from './callees.ts';
+import { loadPeople } from './people.ts';
 import { selectRotations } from './rotations-table.ts';
 import { unknownCallees } from './rotations.ts';
-import { membersOf } from './schedule.ts';
 
 /** Names that it has already may stay, so that a colleague's removal blocks no edit. */
 export async function requireCallees(
@@ -32,15 +31,10 @@ export async function requireColleagues(
 ) {
   const added = addedTo(before, alerts);
   if (!reach.isLimited || added.length === 0) return;
-  const [people, rotations] = [await loadPeople(db), await selectRotations(db)];
-  const isColleague = (person: Person | null): boolean =>
-    person?.token.teamRoles.some(({ team }) => reach.teams?.some(({ id }) => id === team.id)) ===
-    true;
-  for (const { kind, id, name, pointer } of added) {
-    const rotation = rotations.find(({ definition }) => definition.id === id);
-    const named =
-      kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
-    if (named?.some(isColleague) === true) continue;
+  const staff = { people: await loadPeople(db), rotations: await selectRotations(db) };
+  for (const { name, pointer } of added) {
+    const teams = listCalleeTeams(name, staff);
+    if (reach.teams?.some(({ id }) => teams.includes(id)) === true) continue;
     throw new TrustMonitorError('auth.forbidden', `your teams have no ${name}`, {
       where: pointer,
       hint: 'Name somebody with a role in the team, or a rotation that they are in.',

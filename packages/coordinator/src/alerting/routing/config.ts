@@ -29,6 +29,7 @@ import {
   calleeAt,
   calleesIn,
   calleesOf,
+  listCalleeTeams,
   responderOf,
   type OwnAlerts,
   type Staff,
@@ -82,7 +83,8 @@ export async function readRouting(
   keys: readonly string[] = [],
   unsaved?: Routing,
 ): Promise<ReadRouting> {
-  const rules = await readRules(db, readAtMs, keys, unsaved);
+  const written = unsaved ?? (await selectRouting(db)) ?? {};
+  const rules = await readRules(db, readAtMs, keys);
   const stored = await selectSealedChannels(db);
   const people = await loadPeople(db, stored);
   const personal = storedChannelsOf(people);
@@ -94,14 +96,15 @@ export async function readRouting(
     teams: stored.length === 0 ? [] : await selectTeams(db),
     failing: personal.length === 0 ? [] : await selectFailingChannels(db),
   };
+  const tree = await confineRoutes(db, written, (name) => listCalleeTeams(name, known));
   const own = [...rules.subjects.values()].map(({ alerts }) => alerts);
   return {
     channels: [...stored, ...personal],
     configAt(atMs, { alerts = [], failing = [] } = {}) {
-      const named = [...calleesIn(rules.tree), ...[...own, ...alerts].flatMap(calleesOf)];
+      const named = [...calleesIn(tree), ...[...own, ...alerts].flatMap(calleesOf)];
       const names = [...new Set(named.map(({ name }) => name))].toSorted();
       const now = { ...known, failing: [...known.failing, ...failing] };
-      return { ...rules, ...recipientsAt(rules.tree, names, now, atMs) };
+      return { ...rules, tree, ...recipientsAt(tree, names, now, atMs) };
     },
   };
 }
@@ -110,14 +113,11 @@ async function readRules(
   db: Queryable,
   atMs: number,
   keys: readonly string[],
-  unsaved: Routing | undefined,
-): Promise<Omit<RoutingConfig, 'version' | 'channels'>> {
-  const tree = await confineRoutes(db, unsaved ?? (await selectRouting(db)) ?? {});
+): Promise<Omit<RoutingConfig, 'version' | 'channels' | 'tree'>> {
   const windows = await runningWindows(db, atMs);
   const quarantined = quarantinedIn(await selectQuarantine(db));
   const { region: drained } = await selectDrains(db);
   return {
-    tree,
     subjects: await selectSubjects(db, keys),
     silences: (await selectOpenSilences(db, new Date(atMs))).map(
       ({ id, match, claim, startsAt, endsAt, reason }) => ({

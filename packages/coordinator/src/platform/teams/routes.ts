@@ -1,4 +1,4 @@
-/** A routing rule that selects a team's monitors and notifies only its channels matches no other monitor. */
+/** A routing rule that selects a team's monitors and notifies that team matches no other monitor. */
 import { channelsOf, confine, type Routing } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { selectEverSelectable } from './members-table.ts';
@@ -10,16 +10,24 @@ const listNamed = ({ match, routes = [] }: Routing): string[] => [
   ...routes.flatMap(listNamed),
 ];
 
-export async function confineRoutes(db: Queryable, tree: Routing): Promise<Routing> {
+/** `listTeams`: the teams of a person or a rotation that a rule names. */
+export async function confineRoutes(
+  db: Queryable,
+  tree: Routing,
+  listTeams: (name: string) => readonly string[],
+): Promise<Routing> {
   const all = tree.routes === undefined ? [] : await selectTeams(db);
   if (all.length === 0) return tree;
   const monitors = indexMonitors(await selectEverSelectable(db, listNamed(tree)));
   const visit = (route: Routing): Routing => {
-    const { match, notify = [], routes } = route;
+    const { match, routes } = route;
     const visited = { ...route, ...(routes && { routes: routes.map(visit) }) };
-    if (match === undefined || notify.length === 0) return visited;
+    if (match === undefined) return visited;
     const named = channelsOf(route).map(({ channel }) => channel);
-    const teams = all.filter(({ channels }) => named.every((id) => channels.includes(id)));
+    const called = new Set(named.flatMap(listTeams));
+    const teams = all.filter(
+      ({ id, channels }) => called.has(id) || named.some((one) => channels.includes(one)),
+    );
     if (!contains(teams, match, monitors)) return visited;
     return {
       ...visited,

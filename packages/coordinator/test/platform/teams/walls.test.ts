@@ -1,4 +1,4 @@
-import type { PageComponent, TeamResource } from '@trustmonitor/protocol';
+import type { PageComponent, Routing, TeamResource } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { reportProblems } from '../../../src/alerting/warnings/report.ts';
@@ -150,6 +150,29 @@ test('each team has its own warning about a shared subject', async () => {
     );
   });
   expect(warnings.rows).toEqual([{ ids: ['checkout', 'db'] }, { ids: ['post'] }]);
+});
+
+test("a rule that pages a team's people skips another team's monitor in its group", async () => {
+  const person = 'cy@example.com';
+  await joined(api, person, { role: 'viewer' }, { role: 'responder', team: 'shop' });
+  const channel = { id: 'phone', type: 'ntfy', topic: 'cy', url: api.url };
+  await send(api, 'POST', '/v1/apply', {
+    monitors: [],
+    rotations: [{ id: 'duty', timezone: 'UTC', people: [person], start: '2026-01-05T09:00' }],
+    personalChannels: [{ id: 'cy', person, by: 'channel', channel }],
+  });
+  await send(blog, 'POST', '/v1/monitors', makeJob('stray', { ...BLOG, group: 'shop' }));
+  const rules: Routing[] = [
+    { notify: ['rotation:duty'] },
+    { notify: ['shop', `person:${person}`] },
+    { routes: [{ severity: ['critical'], notify: ['rotation:duty'] }] },
+  ];
+  for (const rule of rules) {
+    const tree = { routes: [{ match: SHOP, ...rule }] };
+    expect(await listPaged('cy', tree)).toEqual(untouched.paged);
+    expect(await listPaged('blog', tree)).toContain('stray');
+  }
+  await send(blog, 'DELETE', '/v1/monitors/stray');
 });
 
 describe('a move', async () => {
