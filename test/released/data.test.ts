@@ -32,6 +32,15 @@ const LIVE = new Set([
   'verdict',
 ]);
 
+/** Messages that still waited in their group when the release stopped. The upgraded server must send them. */
+const OWED: Readonly<Record<string, string>> = {
+  '/v1/incidents/01a2bda3-2e83-7a0f-9125-eb89463250a0': 'incident.resolved',
+};
+
+interface Incident {
+  readonly timeline: readonly object[];
+}
+
 interface Monitors {
   readonly data: readonly { readonly id: string }[];
 }
@@ -103,12 +112,29 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     );
   }
 
-  test.each(Object.entries(answers))(
+  test.each(Object.entries(answers).filter(([path]) => !(path in OWED)))(
     'GET %s matches the recorded response',
     async (path, before) => {
       const { status, body } = await api.call<object>('GET', path);
       expect(status).toBe(200);
       expect(path === '/v1/monitors' ? withoutNew(body, before) : body).toMatchObject(before);
+    },
+  );
+
+  test.each(Object.entries(OWED).filter(([path]) => path in answers))(
+    'GET %s matches the recorded response, and gains the %s that was owed',
+    async (path, message) => {
+      const before = answers[path] as Incident;
+      const now = await until('the owed message', async () => {
+        const { body } = await api.call<Incident>('GET', path);
+        return body.timeline.length === before.timeline.length ? null : body;
+      });
+      const { timeline, ...rest } = before;
+      expect(now).toMatchObject(rest);
+      expect(now.timeline).toHaveLength(timeline.length + 1);
+      for (const entry of [...timeline, { type: 'notified', channel: 'ops', message }]) {
+        expect(now.timeline).toContainEqual(expect.objectContaining(entry));
+      }
     },
   );
 
