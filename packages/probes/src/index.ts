@@ -1,5 +1,10 @@
 export type { Attempt, Probe, ProbeContext, ResolverSettings } from './probe.ts';
-export { findBrowser, type BrowserSettings } from './browser/find.ts';
+export {
+  findBrowser,
+  findBrowserPrograms,
+  findProgram,
+  type BrowserSettings,
+} from './browser/find.ts';
 export { Browsers } from './browser/pool.ts';
 export { createGuard, type Guard } from './guard.ts';
 export { whyNoPing } from './net/ping.ts';

@@ -134,7 +134,11 @@ async function whyFails([file = '', ...args]: readonly string[]): Promise<string
   }
 }
 
-function findProgram(names: readonly string[], searchPath: string): string | undefined {
+/** The paths of the browser and of bubblewrap. */
+export const findBrowserPrograms = (searchPath: string): (string | undefined)[] =>
+  [PROGRAMS, ['bwrap']].map((names) => findProgram(names, searchPath));
+
+export function findProgram(names: readonly string[], searchPath: string): string | undefined {
   const folders = searchPath.split(delimiter).filter((folder) => isAbsolute(folder));
   const found = names
     .flatMap((name) => (isAbsolute(name) ? [name] : folders.map((folder) => join(folder, name))))

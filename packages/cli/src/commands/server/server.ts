@@ -44,6 +44,9 @@ export function command(context: Context): Command {
     terminal.say('The server is ready.');
   });
   add('stop', 'stop the server', (places) => serviceOf(places, settings).stop());
+  add('add-browser', 'let its own agent run browser checks, and restart it', async (places) =>
+    (await import('./add-browser.ts')).addBrowser(places, context),
+  );
   add('database-url', 'print the URL of its database, with the password', async (places) => {
     terminal.print(await databaseUrlOf(places));
   });

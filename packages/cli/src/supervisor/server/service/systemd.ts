@@ -5,6 +5,7 @@ import { homedir, userInfo } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import type { Places } from '../../../platform/data-folder/installed-server.ts';
 import { readSettingsFile } from '../settings-file.ts';
+import { removeBrowserUnits } from './browser-units.ts';
 import { runTool, writeWithFolder, type Service } from './service.ts';
 import { unitOf } from './unit.ts';
 
@@ -57,6 +58,7 @@ export function systemdService(places: Places): Service {
     },
     async remove() {
       if (existsSync(file)) await systemctl('disable', '--quiet', NAME);
+      await removeBrowserUnits(file);
       await rm(file, { force: true });
       await rm(dropIn, { force: true });
       await rmdir(dirname(dropIn)).catch(() => undefined);
