@@ -9,11 +9,13 @@
  * The runner has no other network. It imports only types from here.
  */
 import { Count, Millis, Nullable, PageLog, Strict, parserOf } from '@trustmonitor/protocol';
-import type { BrowserStep, Locator } from '@trustmonitor/protocol';
+import type { BrowserStep, Locator, StepRules } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 
 /** With its secrets filled in. */
-export interface RunnerStep extends Omit<BrowserStep, 'fill' | 'timeoutMs'> {
+export interface RunnerStep extends Omit<BrowserStep, 'fill' | 'timeoutMs'>, StepRules {
+  /** How long an optional step waits for its element. */
+  readonly skipAfterMs?: number;
   readonly timeoutMs: number;
   readonly element: Locator | undefined;
   readonly fill?: string;
@@ -31,6 +33,12 @@ export interface BrowserJob {
   readonly memoryBytes: number;
   readonly viewport: { readonly width: number; readonly height: number };
   readonly auth: { username: string; password: string; origin: string } | null;
+  readonly isPhone: boolean;
+  readonly block: readonly string[];
+  /** The judgements that are on. `status`: no assertion judges it instead. */
+  readonly judges: Readonly<
+    Record<'status' | 'shownPage' | 'visibleContent' | 'lateScripts', boolean>
+  >;
   readonly verifyTls: boolean;
   /** Follows the browser's own name. */
   readonly userAgent: string;

@@ -12,6 +12,7 @@ import {
 import { judge } from '../assertions/evaluate-all.ts';
 import { attempt } from '../attempt.ts';
 import { captureOf, withCleanErrors } from './browser/capture.ts';
+import { noteCertificates } from './browser/certificates.ts';
 import { jobOf, reserveMs } from './browser/job.ts';
 import type { BrowserReport } from '../browser/messages.ts';
 import { Tunnels } from './browser/tunnels.ts';
@@ -45,6 +46,7 @@ export const probeBrowser: Probe<BrowserCheck> = async (check, context) => {
     visit = { report, run, tunnels };
     // A click may have ordered something.
     if (report.steps.length > 1) context.forbidRetry?.();
+    if (report.failure === null) await noteCertificates(check, report.log.url, run);
     record(visit);
     const delayMs = Math.max(lateMs, check.timeoutMs - reserveMs(check) - stepsMs(report));
     const failure = judgeReport(report, tunnels, delayMs);

@@ -9,6 +9,8 @@ import { SecretQuery, SecretQueryInput } from './query.ts';
 import { DurationInput } from '../parsing/bad-field.ts';
 
 export const MAX_BROWSER_STEPS = 50;
+export const MAX_MASKS = 16;
+export const MAX_WORDS = 500;
 
 /** The roles of WAI-ARIA 1.2 that an element can have. */
 export const ARIA_ROLES =
@@ -20,7 +22,7 @@ export const ARIA_ROLES =
   separator slider spinbutton status strong subscript superscript switch tab table tablist tabpanel
   term textbox time timer toolbar tooltip tree treegrid treeitem`.split(/\s+/);
 
-const Words = Type.String({ minLength: 1, maxLength: 500 });
+const Words = Type.String({ minLength: 1, maxLength: MAX_WORDS });
 const optionalWords = (description: string) =>
   Type.Optional(writtenText(Type.String({ minLength: 1, maxLength: 500, description })));
 
@@ -109,6 +111,11 @@ export type BrowserStep = Static<typeof BrowserStep>;
 export const BrowserStepInput = Strict({
   name: Type.Optional(writtenText(StepName)),
   timeout: Type.Optional(DurationInput),
+  wait: Type.Optional(DurationInput),
+  optional: Type.Optional(
+    Type.Boolean({ description: 'Skip the step if its element does not appear.' }),
+  ),
+  popup: Type.Optional(Type.Boolean({ description: 'Take the step in the newest pop-up or tab.' })),
   ...ACTIONS,
   query: Type.Optional(SecretQueryInput),
   fill: Type.Optional(Strict({ ...LOCATOR, with: TextInput })),
@@ -131,7 +138,7 @@ const Screenshots = Type.Enum(['private', 'public', 'off'], {
 });
 
 const Masks = Type.Array(Words, {
-  maxItems: 16,
+  maxItems: MAX_MASKS,
   description: 'CSS selectors of further elements to cover in screenshots.',
 });
 
@@ -168,5 +175,17 @@ export const BrowserInput = Strict({
   verifyTls: Type.Optional(Type.Boolean()),
   screenshot: Type.Optional(Screenshots),
   mask: Type.Optional(Masks),
+  device: Type.Optional(Type.Enum(['desktop', 'phone'])),
+  block: Type.Optional(
+    Type.Array(
+      Type.String({
+        pattern: '^[a-z0-9*._-]+(/[^\\s?#]*)?$',
+        patternErrorMessage:
+          'must be a host with an optional path, such as ads.example or cdn.example/tags/*',
+        maxLength: 200,
+      }),
+      { maxItems: 50, description: 'Third parties that the page must do without.' },
+    ),
+  ),
 });
 export type BrowserInput = Static<typeof BrowserInput>;

@@ -11,6 +11,7 @@ import {
   type BrowserStepInput,
   type Locator,
 } from './browser-schema.ts';
+import type { StepRules } from './browser-rules.ts';
 import type { SecretCollector } from './input.ts';
 import { concealQuery, type SecretQuery, type SecretQueryInput } from './query.ts';
 import { badField, missing } from '../parsing/bad-field.ts';
@@ -55,10 +56,10 @@ function describeLocator({ role, name, label, placeholder, text, testId, css, xp
 }
 
 export function completeBrowserStep(
-  { timeout, query, fill, ...rest }: BrowserStepInput,
+  { timeout, query, fill, wait, optional, popup, ...rest }: BrowserStepInput,
   index: number,
   secrets: SecretCollector,
-): BrowserStep {
+): { step: BrowserStep; rules: StepRules } {
   const at = `/steps/${index}`;
   const own = secrets.within(`steps.${index}.`);
   if (query !== undefined && rest.open === undefined) {
@@ -72,8 +73,13 @@ export function completeBrowserStep(
     ...(page && Object.keys(page.query).length > 0 && { query: page.query }),
     ...(fill && { fill: { ...fill, with: own.publishField(fieldOf(fill), fill.with, 'fill') } }),
   };
+  if (wait !== undefined && actionOf(step) === undefined)
+    throw badField(`${at}/wait`, 'is no step by itself: write it beside the action that must wait');
   requireOneAction(step, at);
-  return step;
+  if (optional === true && locatorOf(step) === undefined)
+    throw badField(`${at}/optional`, 'is used only in a step that names an element');
+  const waitMs = wait === undefined ? 0 : stepMillis(wait, `${at}/wait`);
+  return { step, rules: { optional: optional === true, popup: popup === true, waitMs } };
 }
 
 /** What a filled field is called, which tells whether its value is a secret. */

@@ -17,6 +17,7 @@ import {
   locatorOf,
   stepMillis,
 } from './browser-steps.ts';
+import { isRule, readBrowserRules, writeBrowserRules } from './browser-rules.ts';
 import type { TargetInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
@@ -24,6 +25,11 @@ import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 /** Starting the browser and taking a screenshot are part of the timeout. */
 const MIN_TIMEOUT_MS = 5_000;
+
+/** For at-rules, nested frames, `*` in an expected URL, and assertions on the status. */
+export const BROWSER_RULES_ABILITY = 'browser-rules';
+
+const VIEWPORTS = { desktop: { width: 1_280, height: 720 }, phone: { width: 390, height: 844 } };
 
 interface Input extends TargetInput {
   readonly browser?: BrowserInput | undefined;
@@ -43,35 +49,50 @@ function complete(input: Input, { common, secrets, ipFamily }: Completion): Brow
     throw badField('/timeout', 'must be at least 5s for a browser, and so must the interval');
   }
   const page = url === undefined ? null : completePage(url, browser.query, '/url', secrets);
-  const { auth } = browser;
+  const { auth, mask = [], block = [], device = 'desktop' } = browser;
+  const completed = steps.map((step, i) => completeBrowserStep(step, i, secrets));
+  const rules = completed.map((one) => one.rules);
+  if (rules.reduce((sum, { waitMs = 0 }) => sum + waitMs, 0) > common.timeoutMs / 2)
+    throw badField('/timeout', 'must be at least twice as long as the steps `wait` in all');
   return {
     type: 'browser',
     ...common,
     browser: {
       url: page?.url ?? null,
       query: page?.query ?? {},
-      steps: steps.map((step, i) => completeBrowserStep(step, i, secrets)),
+      steps: completed.map(({ step }) => step),
       stepTimeoutMs: stepMillis(browser.stepTimeout ?? '10s', '/browser/stepTimeout'),
-      viewport: browser.viewport ?? { width: 1_280, height: 720 },
+      viewport: browser.viewport ?? { ...VIEWPORTS[device] },
       auth: auth ? { ...auth, password: secrets.conceal(auth.password, 'browser.auth') } : null,
       verifyTls: browser.verifyTls ?? true,
       screenshot: browser.screenshot ?? 'private',
-      mask: browser.mask ?? [],
+      mask: writeBrowserRules({ mask, block, isPhone: device === 'phone', steps: rules }),
       ipFamily,
     },
   };
 }
 
-function written({ browser }: BrowserCheck) {
-  const { url, query, steps, stepTimeoutMs, ipFamily, ...settings } = browser;
-  const writtenStep = ({ timeoutMs, ...step }: BrowserStep) =>
-    timeoutMs === undefined ? step : { ...step, timeout: formatDuration(timeoutMs) };
+function written(check: BrowserCheck) {
+  const { url, query, steps, stepTimeoutMs, ipFamily, ...settings } = check.browser;
+  const { mask, block, isPhone, steps: rules } = readBrowserRules(check);
+  const writtenStep = ({ timeoutMs, ...step }: BrowserStep, i: number) => {
+    const { waitMs, ...flags } = rules[i] ?? {};
+    return {
+      ...step,
+      ...flags,
+      ...(waitMs !== undefined && { wait: formatDuration(waitMs) }),
+      ...(timeoutMs !== undefined && { timeout: formatDuration(timeoutMs) }),
+    };
+  };
   return {
     url,
     ipFamily,
     steps: steps.length === 0 ? null : steps.map(writtenStep),
     browser: given({
       ...settings,
+      mask,
+      block: block.length === 0 ? null : block,
+      device: isPhone ? 'phone' : null,
       query: Object.keys(query).length === 0 ? null : query,
       stepTimeout: formatDuration(stepTimeoutMs),
     }),
@@ -88,15 +109,24 @@ function embeddedIn({ browser: { url, steps, mask } }: BrowserCheck): Embedded[]
     return [
       ...(step.open === undefined ? [] : [{ pointer: at, url: step.open }]),
       ...(css === undefined ? [] : [{ pointer: `${at}/css`, selector: css }]),
-      ...(frame === undefined ? [] : [{ pointer: `${at}/frame`, selector: frame }]),
+      ...(frame?.split(' >> ') ?? []).map((selector) => ({ pointer: `${at}/frame`, selector })),
     ];
   });
   return [
     ...(url === null ? [] : [{ pointer: '/browser/url', url }]),
     ...inSteps,
-    ...mask.map((selector, i) => ({ pointer: `/browser/mask/${i}`, selector })),
+    ...mask
+      .filter((entry) => !isRule(entry))
+      .map((selector, i) => ({ pointer: `/browser/mask/${i}`, selector })),
   ];
 }
+
+const needsRules = ({ assertions, browser: { mask, steps } }: BrowserCheck): boolean =>
+  mask.some(isRule) ||
+  assertions.some(({ subject }) => subject === 'status') ||
+  steps.some(
+    (step) => locatorOf(step)?.frame?.includes(' >> ') || step.expect?.url?.includes('/*'),
+  );
 
 export const BROWSER = checkKind('browser', {
   label: 'Browser',
@@ -107,7 +137,8 @@ export const BROWSER = checkKind('browser', {
   schemes: [],
   input: { browser: BrowserInput, steps: BrowserStepsInput },
   definition: BrowserCheck,
-  subjects: [...PROBE_SUBJECTS, 'page'],
+  subjects: [...PROBE_SUBJECTS, 'page', 'status'],
+  uninherited: ['status'],
   uses: ['ipFamily'],
   defaultTimeout: '30s',
   agreesByStep: true,
@@ -126,7 +157,8 @@ export const BROWSER = checkKind('browser', {
     const count = browserStepsOf(check).length;
     return `${firstPageOf(check)} (browser${count === 1 ? '' : `, ${count} steps`})`;
   },
-  urlsOf: (check) => [firstPageOf(check)],
+  urlsOf: (check) => browserStepsOf(check).flatMap(({ open }) => open ?? []),
+  abilitiesOf: (check) => (needsRules(check) ? [BROWSER_RULES_ABILITY] : []),
   stepsOf: (check) =>
     browserStepsOf(check).map((step, i) => ({ name: browserStepName(step, i), assertions: [] })),
   embeddedIn,

@@ -64,6 +64,8 @@ export interface CheckFacts {
   readonly schemes: readonly string[];
   /** The subjects that its assertions may have. */
   readonly subjects: readonly Subject[];
+  /** Those of them that it never takes from `defaults`, which were written for other types. */
+  readonly uninherited?: readonly Subject[];
   /** Those of the shared fields marked `only: 'listed'` that it supports. */
   readonly uses: readonly string[];
   /** In its written form, where the shared default is too short. */
@@ -155,6 +157,12 @@ export interface CheckKind<T extends string = string>
   readonly type: T;
   readonly input: TProperties;
 }
+
+export const takesSubject = (
+  { subjects, uninherited = [] }: CheckFacts,
+  subject: Subject,
+  isInherited: boolean,
+): boolean => subjects.includes(subject) && !(isInherited && uninherited.includes(subject));
 
 export function checkKind<const T extends string, F extends TProperties, D extends TSchema>(
   type: T,

@@ -7,7 +7,7 @@ import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts
 import type { CheckCommon, Secrets } from '../check-definitions/common.ts';
 import { CHECK_KINDS } from '../check-definitions/index.ts';
 import { durationAt, SecretCollector } from '../check-definitions/input.ts';
-import type { CheckFacts, CheckKind } from '../check-definitions/kind.ts';
+import { takesSubject, type CheckFacts, type CheckKind } from '../check-definitions/kind.ts';
 import { allowsStatus } from '../assertions/comparison.ts';
 import { DAY_MS, parseDuration } from '../values/duration.ts';
 import { RETRIED_BY_DEFAULT } from '../votes/failure.ts';
@@ -277,7 +277,8 @@ function placeAssertions(input: MonitorInput, settings: MonitorDefaults): Placed
     if (typeof text !== 'string') return [{ assertion: text, pointer }];
     return isTrafficAssertion(text) ? [] : [{ assertion: parseAssertion(text, pointer), pointer }];
   });
-  const isAsked = ({ assertion }: PlacedAssertion) => kind.subjects.includes(assertion.subject);
+  const isAsked = ({ assertion }: PlacedAssertion) =>
+    takesSubject(kind, assertion.subject, input.assertions === undefined);
   // The monitor's own `expected_status` overrides what it inherits.
   const isOverridden = ({ assertion }: PlacedAssertion) =>
     input.assertions === undefined &&

@@ -63,6 +63,25 @@ export const JUDGEMENTS = {
     off: 'The assertions judge it like any response.',
     concerns: speaksHttp,
   },
+  shownPage: {
+    since: '0.4.0',
+    on: 'A browser step that ends on a page with a status from 400 is down.',
+    off: 'Only the status that `open` is answered with counts.',
+    concerns: ({ check }) => 'browser' in check,
+  },
+  visibleContent: {
+    since: '0.4.0',
+    on: 'A white page is down, and `expect` does not see what is transparent or clipped away.',
+    off: 'A white page is up, and such elements are visible.',
+    concerns: ({ check }) => 'browser' in check,
+  },
+  lateScripts: {
+    since: '0.4.0',
+    on: 'A browser waits for loading scripts before it acts, which counts as latency.',
+    off: 'It acts at once, and a click may be lost.',
+    concerns: ({ check }) =>
+      'browser' in check && check.browser.steps.some(({ open, expect }) => !open && !expect),
+  },
 } as const satisfies Readonly<Record<string, Judgement>>;
 
 export type JudgementName = keyof typeof JUDGEMENTS;

@@ -1,6 +1,7 @@
 /** A monitor's `warn`: assertions that raise a warning instead of failing the check. */
 import { parseAssertion } from '../assertions/assertion-grammar.ts';
 import { checkKindOf } from '../check-definitions/check.ts';
+import { takesSubject } from '../check-definitions/kind.ts';
 import type { MonitorDefaults, MonitorInput } from './monitor-input.ts';
 import type { Monitor } from './monitor.ts';
 import { isTrafficAssertion } from '../assertions/traffic-assertion.ts';
@@ -11,17 +12,18 @@ export function completeWarn(
   input: MonitorInput,
   settings: MonitorDefaults,
 ): Pick<Monitor, 'warn'> {
-  const { type, subjects } = checkKindOf(input);
+  const kind = checkKindOf(input);
   const warn = (settings.warn ?? []).flatMap((written, i) => {
     const pointer = `/warn/${i}`;
     if (isTrafficAssertion(written)) {
       throw badField(pointer, 'is about traffic, and warns already: write it under assertions');
     }
     const line = typeof written === 'string' ? parseAssertion(written, pointer) : written;
-    if (input.expect !== 'down' && subjects.includes(line.subject)) return [line];
+    if (input.expect !== 'down' && takesSubject(kind, line.subject, input.warn === undefined))
+      return [line];
     if (input.warn === undefined) return [];
     const whom =
-      input.expect === 'down' ? 'a target that is expected down' : `a monitor of type ${type}`;
+      input.expect === 'down' ? 'a target that is expected down' : `a monitor of type ${kind.type}`;
     throw badField(pointer, `cannot be asked of ${whom}`);
   });
   return warn.length === 0 ? {} : { warn };

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import {
+  abilitiesFor,
   Bundle,
   completeMonitor,
   completeMonitorWithSecrets,
@@ -67,4 +68,41 @@ test.each([
   ],
 ])('%j is refused', (fields, message) => {
   expect(() => complete(fields)).toThrow(message);
+});
+
+test('later settings are signed in the fields of format 5, written back, and kept from older agents', () => {
+  const click = { text: 'Accept' };
+  const input = {
+    url,
+    steps: [{ click, optional: true, popup: true, wait: '2s' }],
+    browser: { device: 'phone', block: ['ads.example'], mask: ['.card'] },
+  };
+  const { monitor } = complete(input);
+  const plain = complete({
+    url,
+    steps: [{ click }],
+    browser: { viewport: { width: 390, height: 844 } },
+  }).monitor.check;
+  const mask = [
+    '.card',
+    '@block ads.example',
+    '@device phone',
+    '@optional 0',
+    '@popup 0',
+    '@wait 0=2000',
+  ];
+  expect(monitor.check).toEqual({
+    ...plain,
+    browser: 'browser' in plain && { ...plain.browser, mask },
+  });
+  expect(writtenMonitor(monitor)).toMatchObject(input);
+  expect(abilitiesFor(monitor.check)).toEqual([...abilitiesFor(plain), 'browser-rules']);
+});
+
+test('a status among the defaults is not for browsers', () => {
+  const { check } = completeMonitor(
+    { name: 'A', type: 'browser', url },
+    { assertions: ['status == 200'] },
+  );
+  expect(check.assertions).toEqual([]);
 });

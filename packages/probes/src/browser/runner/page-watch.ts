@@ -1,6 +1,7 @@
 /** Logs and counts a page's errors and requests, within limits: a page can make any number of them. */
 import type { Page, Request } from 'playwright-core';
 import type { BrowserJob, BrowserReport } from '../messages.ts';
+import { isNavigating } from './loading.ts';
 
 type Log = BrowserReport['log'];
 type Logged = Log['requests'][number];
@@ -31,7 +32,7 @@ export class PageWatch {
     this.#limits = limits;
   }
 
-  follow(page: Page): void {
+  follow(page: Page, withPopups: boolean): void {
     [this.#page, this.#startedAt] = [page, performance.now()];
     page.on('crash', () => (this.hasCrashed = true));
     page.on('pageerror', ({ name, message, stack = '' }) => {
@@ -52,6 +53,14 @@ export class PageWatch {
       socket.once('socketerror', (error) => this.#end(logged, error));
     });
     this.#followRequests(page);
+    if (!withPopups) return;
+    // A pop-up that the guard refuses is no fault of the page.
+    page.context().on('requestfailed', (request) => {
+      if (this.#requests.has(request) || request.failure()?.errorText === 'net::ERR_ABORTED')
+        return;
+      const logged = this.#addRequest(request.method(), request.url(), request.resourceType());
+      this.#end(logged, request.failure()?.errorText ?? 'failed');
+    });
   }
 
   /** What happens after the steps is no part of the check. */
@@ -70,7 +79,7 @@ export class PageWatch {
       const logged = this.#requests.get(request);
       if (logged !== undefined) logged.status = status;
       if (logged !== undefined && status >= 400) this.#noteFailed(logged);
-      if (!request.isNavigationRequest() || request.frame() !== page.mainFrame()) return;
+      if (!isNavigating(page, request)) return;
       const headers = Object.entries(response.headers())
         .slice(0, MAX_HEADERS)
         .map(([name, value]) => [name.slice(0, 100), value.slice(0, 200)] as const);
@@ -79,6 +88,9 @@ export class PageWatch {
     page.on('requestfinished', (request) => this.#end(this.#requests.get(request), null));
     page.on('requestfailed', (request) => {
       const error = request.failure()?.errorText ?? 'failed';
+      const isUnanswered =
+        error !== 'net::ERR_ABORTED' && this.#requests.get(request)?.status === null;
+      if (isUnanswered && isNavigating(page, request)) this.document = null;
       // Leaving a page cancels its requests.
       this.#end(this.#requests.get(request), error === 'net::ERR_ABORTED' ? null : error);
     });

@@ -1,19 +1,33 @@
 /** Each action as a call of Playwright, which waits until its element is there and can take it. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { errors, type Locator, type Page } from 'playwright-core';
-import type { RunnerStep } from '../messages.ts';
-import { within } from './within.ts';
+import type { FrameLocator, Locator, Page } from 'playwright-core';
+import type { BrowserJob, RunnerStep } from '../messages.ts';
+import type { Loading } from './loading.ts';
+import { countSeen } from './sight.ts';
+import { pollUntil, within } from './within.ts';
 
 type Element = NonNullable<RunnerStep['element']>;
 
-/** A page is usable before its last image has come, so `load` is waited for only this long. */
-const LOAD_MS = 3_000;
-const POLL_MS = 100;
-
-export async function takeStep(page: Page, step: RunnerStep, leftMs: () => number): Promise<void> {
-  if (step.open !== undefined) return open(page, step.open, leftMs);
+export async function takeStep(
+  shown: Loading,
+  step: RunnerStep,
+  judges: BrowserJob['judges'],
+  leftMs: () => number,
+): Promise<void> {
+  const { page } = shown;
+  if (step.open !== undefined) return shown.open(step.open, leftMs);
   if (step.element === undefined) return takeOnPage(page, step, leftMs);
-  const element = find(page, step.element);
+  if (step.expect && judges.visibleContent) return expectSeen(page, step.expect, leftMs);
+  if (!step.expect && judges.lateScripts) {
+    await awaitElement(page, step.element, leftMs());
+    await shown.awaitScripts(leftMs);
+  }
+  return act(find(page, step.element), step, leftMs);
+}
+
+export const awaitElement = (page: Page, element: Element, timeout: number): Promise<void> =>
+  find(page, element).waitFor({ timeout });
+
+async function act(element: Locator, step: RunnerStep, leftMs: () => number): Promise<void> {
   const limit = { timeout: leftMs() };
   if (step.click) await element.click(limit);
   else if (step.doubleClick) await element.dblclick(limit);
@@ -30,18 +44,17 @@ export async function takeStep(page: Page, step: RunnerStep, leftMs: () => numbe
     });
 }
 
-async function open(page: Page, url: string, leftMs: () => number): Promise<void> {
-  const response = await page
-    .goto(url, { waitUntil: 'domcontentloaded', timeout: leftMs() })
-    .catch(async (error: unknown) => {
-      // The page's script has led on to another, as to a login.
-      if (!/interrupted by another navigation to "http/.test(String(error))) throw error;
-      await page.waitForLoadState('domcontentloaded', { timeout: leftMs() });
-      return null;
-    });
-  if (response !== null && response.status() >= 400) throw new Error('the page is an error');
-  const timeout = Math.max(1, Math.min(LOAD_MS, leftMs() / 2));
-  await page.waitForLoadState('load', { timeout }).catch(() => undefined);
+async function expectSeen(
+  page: Page,
+  expected: NonNullable<RunnerStep['expect']>,
+  leftMs: () => number,
+): Promise<void> {
+  const { visible = true, nth = 1 } = expected;
+  if (visible) await awaitElement(page, expected, leftMs());
+  await pollUntil(leftMs, async () => {
+    const count = await countSeen(findAll(page, expected), visible);
+    return count !== null && (visible ? count >= nth : count < nth);
+  });
 }
 
 /** Recorders write the choice in a `<select>` as a change of its value. */
@@ -58,33 +71,32 @@ async function takeOnPage(page: Page, { press, expect }: RunnerStep, leftMs: () 
   if (press) return within(leftMs(), page.keyboard.press(press.key));
   const { url = '', title = '' } = expect ?? {};
   // Reading the title fails while the page navigates.
-  const readTitle = (): Promise<string> =>
-    within(
-      leftMs(),
-      page.title().catch(() => ''),
-    );
-  while (!isAt(page.url(), url) || (title !== '' && !(await readTitle()).includes(title))) {
-    await sleep(Math.min(POLL_MS, leftMs()));
-    if (leftMs() <= POLL_MS) throw new errors.TimeoutError('');
-  }
+  const hasTitle = async () => title === '' || (await page.title().catch(() => '')).includes(title);
+  await pollUntil(leftMs, async () => isAt(page.url(), url) && (await hasTitle()));
 }
 
 /** A path is not looked for in the query: `/login?next=/account` is where a failed sign-in stays. */
 function isAt(url: string, expected: string): boolean {
   const isPath = /^(?:\/|https?:)[^?]*$/.test(expected);
-  return (isPath ? url.replace(/\?[^#]*/, '') : url).includes(expected);
+  const pattern = expected.split('/*').map(escapeText).join('/[^/?#]+');
+  return new RegExp(pattern).test(isPath ? url.replace(/\?[^#]*/, '') : url);
 }
 
 /** Of several matches, the first that is visible: one more link of the same name is no outage. */
-function find(page: Page, element: Element): Locator {
-  const { frame, text, exact = false, nth = 1 } = element;
-  const root = frame === undefined ? page : page.locator(`css=${frame}`).first().contentFrame();
+const find = (page: Page, element: Element): Locator =>
+  findAll(page, element).nth((element.nth ?? 1) - 1);
+
+function findAll(page: Page, element: Element): Locator {
+  const { frame, text, exact = false } = element;
+  let root: Page | FrameLocator = page;
+  for (const css of frame?.split(' >> ') ?? [])
+    root = root.locator(`css=${css}`).first().contentFrame();
   const found = findBy(root, element);
   const matches =
     found === null
       ? root.getByText(text ?? '', { exact })
       : found.filter(text === undefined ? {} : { hasText: exact ? whole(text) : text });
-  return matches.filter({ visible: true }).nth(nth - 1);
+  return matches.filter({ visible: true });
 }
 
 function findBy(
@@ -102,8 +114,9 @@ function findBy(
   return xpath === undefined ? null : root.locator(`xpath=${xpath}`);
 }
 
-const whole = (text: string): RegExp =>
-  new RegExp(`^\\s*${text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')}\\s*$`);
+export const escapeText = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+
+const whole = (text: string): RegExp => new RegExp(`^\\s*${escapeText(text)}\\s*$`);
 
 /** What Playwright's call log says last, as the start of a sentence that ends with "within 10 s". */
 const OBSTACLES = [

@@ -1,12 +1,13 @@
 /** One job: starts a browser, takes the steps, reports, and ends the browser. */
 import { chromium, errors, type Browser, type Page } from 'playwright-core';
-import type { BrowserJob, BrowserReport } from '../messages.ts';
+import type { BrowserJob, BrowserReport, RunnerStep } from '../messages.ts';
 import { MachineWatch } from './machine.ts';
 import { PageWatch } from './page-watch.ts';
 import { takeScreenshot } from './screenshot.ts';
-import { explainTimeout, takeStep } from './steps.ts';
+import { escapeText, explainTimeout } from './steps.ts';
 import { measureVitals } from './vitals.ts';
-import { Overdue, within } from './within.ts';
+import { Windows } from './windows.ts';
+import { Overdue, Unmet, within } from './within.ts';
 
 export interface Place {
   readonly executable: string;
@@ -94,7 +95,10 @@ class Visit {
     const job = this.#job;
     const page = await this.#openPage(browser);
     await this.machine.look();
-    this.#watch.follow(page);
+    this.#watch.follow(
+      page,
+      job.steps.some(({ popup }) => popup),
+    );
     const failure = await this.#takeSteps(page);
     this.#watch.freeze();
     // The agent judges the assertions, and may need the picture although all steps passed.
@@ -126,11 +130,16 @@ class Visit {
   }
 
   async #openPage(browser: Browser): Promise<Page> {
-    const { viewport, auth, verifyTls, userAgent } = this.#job;
-    const engine = `AppleWebKit/537.36 (KHTML, like Gecko) Chrome/${browser.version()} Safari/537.36`;
+    const { viewport, auth, verifyTls, userAgent, isPhone, block } = this.#job;
+    const [system, safari] = isPhone
+      ? ['Linux; Android 10; K', 'Mobile Safari']
+      : ['X11; Linux x86_64', 'Safari'];
+    const engine = `AppleWebKit/537.36 (KHTML, like Gecko) Chrome/${browser.version()} ${safari}/537.36`;
     const context = await browser.newContext({
       viewport,
-      userAgent: `Mozilla/5.0 (X11; Linux x86_64) ${engine} ${userAgent}`,
+      userAgent: `Mozilla/5.0 (${system}) ${engine} ${userAgent}`,
+      isMobile: isPhone,
+      hasTouch: isPhone,
       ignoreHTTPSErrors: !verifyTls,
       acceptDownloads: false,
       // The same in all regions, so that they find the same texts.
@@ -140,13 +149,15 @@ class Visit {
     });
     const page = await context.newPage();
     const ignore = (): void => undefined;
-    context.on('page', (popup) => void popup.close().catch(ignore));
+    if (block.length > 0)
+      await context.route(matchBlocked(block), (route) => route.abort('aborted').catch(ignore));
     context.on('dialog', (dialog) => void dialog.accept().catch(ignore));
     return page;
   }
 
   async #takeSteps(page: Page): Promise<Failure | null> {
     const { steps } = this.#job;
+    const windows = new Windows(page, this.#job);
     const lostBefore = this.machine.lostMs();
     for (const step of steps) {
       const [startedAt, lostAtStart, before] = [
@@ -158,7 +169,7 @@ class Visit {
       const leftMs = (): number => Math.max(1, startedAt + timeoutMs - performance.now());
       let error: unknown = null;
       try {
-        await takeStep(page, step, leftMs);
+        await windows.take(step, leftMs);
         const isMeasured = step.open !== undefined || step === steps.at(-1);
         if (isMeasured) await within(leftMs(), measureVitals(page, this.#vitals));
       } catch (thrown) {
@@ -174,16 +185,31 @@ class Visit {
       if (error === null) continue;
       if (this.#watch.hasCrashed || page.isClosed())
         return { kind: 'browser', detail: 'the page crashed' };
-      if (!(error instanceof errors.TimeoutError || error instanceof Overdue))
-        return stepFailure(error);
-      const what =
-        error instanceof Overdue ? 'the page did not respond' : explainTimeout(step, error.message);
+      const what = explainLateness(step, error);
+      if (what === null) return stepFailure(error);
       const kind = timeoutMs < step.timeoutMs ? 'checkTime' : 'stepTime';
       const limit = kind === 'checkTime' ? ', the rest of the check’s timeout' : '';
       return { kind, detail: `${what} within ${(timeoutMs / 1_000).toFixed(1)} s${limit}` };
     }
     return null;
   }
+}
+
+/** A host stands for its subdomains too, and a path for all that begin with it. */
+function matchBlocked(patterns: readonly string[]): RegExp {
+  const sources = patterns.map((pattern) => {
+    const [host = '', ...path] = pattern.split('/');
+    const widen = (text: string, any: string) => text.split(/\*+/).map(escapeText).join(any);
+    return `${widen(host, '[^/]*')}(?::\\d+)?/${widen(path.join('/'), '.*')}`;
+  });
+  return new RegExp(`^https?://(?:[^/]*\\.)?(?:${sources.join('|')})`);
+}
+
+/** Null unless time ran out. */
+function explainLateness(step: RunnerStep, error: unknown): string | null {
+  if (error instanceof Overdue) return 'the page did not respond';
+  if (error instanceof Unmet) return error.message || explainTimeout(step, '');
+  return error instanceof errors.TimeoutError ? explainTimeout(step, error.message) : null;
 }
 
 /** Without the name of Playwright's method, its call log, and queries. */

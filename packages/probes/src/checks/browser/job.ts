@@ -5,24 +5,42 @@ import {
   MAX_SCREENSHOT_BYTES,
   browserStepsOf,
   firstPageOf,
+  isStrictAbout,
   locatorOf,
+  readBrowserRules,
   type BrowserCheck,
   type BrowserStep,
   type Secrets,
+  type StepRules,
 } from '@trustmonitor/protocol';
 import type { Run } from '../../run.ts';
 import type { BrowserJob, RunnerStep } from '../../browser/messages.ts';
 import { reveal } from '../../reveal.ts';
 
+/** How long an optional step waits for its element, unless it has a timeout. */
+const OPTIONAL_MS = 3_000;
+
 /** The end of the timeout is kept for the screenshot and the report. */
 export const reserveMs = ({ timeoutMs }: BrowserCheck): number => Math.min(4_000, timeoutMs / 4);
 
 export function jobOf(check: BrowserCheck, run: Run, memoryBytes: number): BrowserJob {
-  const { stepTimeoutMs, viewport, auth, verifyTls, screenshot, mask } = check.browser;
+  const { stepTimeoutMs, viewport, auth, verifyTls, screenshot, url } = check.browser;
+  const { mask, block, isPhone, steps } = readBrowserRules(check);
+  const rules = url === null ? steps : [{}, ...steps];
   const { secrets } = run;
   const { origin } = new URL(firstPageOf(check));
   return {
-    steps: browserStepsOf(check).map((step) => revealStep(step, stepTimeoutMs, secrets)),
+    steps: browserStepsOf(check).map((step, i) =>
+      revealStep({ ...step, ...rules[i] }, stepTimeoutMs, secrets),
+    ),
+    block,
+    isPhone,
+    judges: {
+      status: !check.assertions.some(({ subject }) => subject === 'status'),
+      shownPage: isStrictAbout(run.context, 'shownPage'),
+      visibleContent: isStrictAbout(run.context, 'visibleContent'),
+      lateScripts: isStrictAbout(run.context, 'lateScripts'),
+    },
     withinMs: run.remainingMs() - reserveMs(check),
     screenshotMs: screenshot === 'off' ? 0 : reserveMs(check) * 0.8,
     hasAssertions: check.assertions.length > 0,
@@ -38,16 +56,18 @@ export function jobOf(check: BrowserCheck, run: Run, memoryBytes: number): Brows
   };
 }
 
-function revealStep(step: BrowserStep, usualMs: number, secrets: Secrets): RunnerStep {
+function revealStep(step: BrowserStep & StepRules, usualMs: number, secrets: Secrets): RunnerStep {
   const { fill, query = {}, timeoutMs = usualMs, ...rest } = step;
   const url = step.open === undefined ? null : new URL(step.open);
   for (const [name, value] of Object.entries(query)) {
     const pair = `${encodeURIComponent(name)}=${encodeURIComponent(reveal(value, secrets))}`;
     if (url !== null) url.search += url.search === '' ? pair : `&${pair}`;
   }
+  const skipAfterMs = step.timeoutMs ?? OPTIONAL_MS;
   return {
     ...rest,
-    timeoutMs,
+    timeoutMs: (step.waitMs ?? 0) + (step.optional ? skipAfterMs + usualMs : timeoutMs),
+    ...(step.optional && { skipAfterMs }),
     element: locatorOf(step),
     ...(url && { open: url.href }),
     ...(fill && { fill: reveal(fill.with, secrets) }),
