@@ -4,10 +4,10 @@
  */
 import type { Probed } from '../draft.ts';
 import type { AddNote } from '../notes.ts';
-import { given, type Fields } from '../values.ts';
+import { given, textOf, type Fields } from '../values.ts';
 import { browserProbe, FROM_ELSEWHERE } from './drafts.ts';
+import { listStatements, STRING } from './statements.ts';
 
-const STRING = String.raw`'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|\x60[^\x60\\$]*\x60`;
 const VARIABLE = String.raw`process\.env\.\w+!?`;
 const ARGUMENTS = String.raw`(?:${STRING}|[^()'"\x60])*`;
 const MAX_SCRIPT_CHARS = 100_000;
@@ -16,23 +16,33 @@ const MAX_SCRIPT_CHARS = 100_000;
 const NEEDLESS =
   /^(?:import .*|const .*= require\(.*|test(?:\.describe)?\(.*\{|test\.(?:setTimeout|use)\(\{?[^{}]*\}?\)|\}\)?|(?:await )?page\.(?:screenshot|waitForLoadState|waitForTimeout|close)\(.*|console\.log\(.*|expect\(\w+\??\.status\(\).*toBeLessThan\(400\)|)$/;
 
-export function scriptProbe(script: string, note: AddNote): Probed {
+export function scriptProbe(script: string, note: AddNote, baseUrl = ''): Probed {
   if (script.length > MAX_SCRIPT_CHARS) return { why: 'its script is too long' };
   const steps: Fields[] = [];
-  const lines = script
-    .replace(/^\s*\/\*[^]*?\*\//gm, (comment) => comment.replace(/[^\n]/g, ''))
-    .split('\n');
-  for (const [i, line] of lines.entries()) {
-    const statement = line.trim().replace(/^\/\/.*|;$/, '');
+  const [origin = ''] = /^https?:\/\/[^/?#]+/.exec(baseUrl) ?? [];
+  let waitMs = 0;
+  for (const { text: statement, line } of listStatements(script, note)) {
+    waitMs += Number(/^await page\.waitForTimeout\((\d+)\)$/.exec(statement)?.[1] ?? 0);
+    if (statement.startsWith('test.use('))
+      note(`the settings in line ${line} of its script were left out`);
     if (NEEDLESS.test(statement)) continue;
     const call = statement.replace(/^(?:const \w+ = )?await /, '');
     const step = stepOf(call);
-    if (step !== null) steps.push(step);
-    else if (/^expect\(.*\)$/.test(call))
-      note(`the assertion in line ${i + 1} of its script was left out`, 'assertion');
+    const open = textOf(step?.['open'])?.replace(/^\/(?!\/)/, () => `${origin}/`);
+    if (open?.startsWith('/'))
+      return {
+        why: `line ${line} of its script opens a path, and it has no baseURL: write the whole URL`,
+      };
+    if (step !== null) {
+      // `expect` waits by itself.
+      const wait = waitMs === 0 || 'expect' in step ? null : `${Math.max(500, waitMs)}ms`;
+      steps.push(given({ ...step, wait, open: open ?? null }));
+      waitMs = 0;
+    } else if (/^expect\(.*\)$/.test(call))
+      note(`the assertion in line ${line} of its script was left out`, 'assertion');
     else
       return {
-        why: `line ${i + 1} of its script is no plain step: write it as a monitor of type browser`,
+        why: `line ${line} of its script is no plain step: write it as a monitor of type browser`,
       };
   }
   return browserProbe(steps);
@@ -41,7 +51,7 @@ export function scriptProbe(script: string, note: AddNote): Probed {
 interface Call {
   readonly method: string;
   readonly texts: readonly string[];
-  /** `name` and `exact`; null if it has options that change what is found. */
+  /** `name`, `text` and `exact`; null if it has options that change what is found. */
   readonly options: Fields | null;
   readonly hasVariable: boolean;
 }
@@ -68,11 +78,15 @@ const unquoted = (text: string): string => text.slice(1, -1).replace(/\\(.)/g, '
 
 function optionsOf(text: string): Fields | null {
   const name = new RegExp(String.raw`\bname:\s*(${STRING})`).exec(text);
+  const inner = new RegExp(String.raw`\bhasText:\s*(${STRING})`).exec(text);
   const rest = text
+    .replace(inner?.[0] ?? '', '')
     .replace(name?.[0] ?? '', '')
     .replace(/\b(?:exact|timeout|waitUntil):\s*[\w']+|[\s,]/g, '');
   const exact = /\bexact:\s*true/.test(text) || null;
-  return rest === '' ? given({ name: name?.[1] && unquoted(name[1]), exact }) : null;
+  return rest === ''
+    ? given({ name: name?.[1] && unquoted(name[1]), text: inner?.[1] && unquoted(inner[1]), exact })
+    : null;
 }
 
 const WAYS: ReadonlyMap<string, string> = new Map([
@@ -83,16 +97,32 @@ const WAYS: ReadonlyMap<string, string> = new Map([
   ['getByTestId', 'testId'],
 ]);
 
-function elementOf([call, ...rest]: readonly Call[]): Fields | null {
+function elementOf(calls: readonly Call[]): Fields | null {
+  const depth = calls.findIndex(
+    ({ method, texts }) => method !== 'frameLocator' || texts.length !== 1,
+  );
+  const frame =
+    calls
+      .slice(0, depth)
+      .flatMap(({ texts }) => texts)
+      .join(' >> ') || null;
+  const [call, ...rest] = calls.slice(depth);
+  const found = readWay(call);
+  const narrowed =
+    rest[0]?.method === 'filter' && found?.['text'] === undefined ? rest.shift()?.options : {};
+  if (found === null || !narrowed || rest.some(({ method }) => method !== 'first')) return null;
+  return given({ frame, ...found, ...narrowed });
+}
+
+function readWay(call: Call | undefined): Fields | null {
   const [text] = call?.texts ?? [];
-  if (!call?.options || text === undefined || rest.some(({ method }) => method !== 'first'))
-    return null;
+  if (!call?.options || text === undefined) return null;
   const way = WAYS.get(call.method);
   if (way !== undefined) return { [way]: text, ...call.options };
   if (call.method !== 'locator' || /:(?:has-text|text|visible)|>>/.test(text)) return null;
   const [, engine = text.startsWith('//') ? 'xpath' : 'css', selector = text] =
     /^(css|xpath|text)=(.*)/.exec(text) ?? [];
-  return { [engine]: selector };
+  return { ...call.options, [engine]: selector };
 }
 
 function stepOf(statement: string): Fields | null {
@@ -131,7 +161,9 @@ function actionOf(
 
 function expectationOf(subject: string, matcher: string): Fields | null {
   const isNegated = matcher.startsWith('.not');
-  const [call] = callsIn(matcher.replace(/^\.not/, '')) ?? [];
+  // A pattern of plain words is a part of the text.
+  const [call] =
+    callsIn(matcher.replace(/^\.not/, '').replace(/\(\/([\w -]+)\/\)$/, "('$1')")) ?? [];
   if (!call?.options) return null;
   const {
     method,

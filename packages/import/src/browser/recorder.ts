@@ -20,10 +20,8 @@ export function importRecorder(files: readonly SourceText[]): Imported {
       const where = `${file} step ${recorded.indexOf(step) + 1}`;
       return stepsOf(step, recorded, notesAt(notes, where));
     });
-    const { width, height } = recorded.find(({ type }) => type === 'setViewport') ?? {};
-    const viewport = { width: within(width, 2_560), height: within(height, 1_600) };
     const probe = browserProbe(steps, {
-      viewport: width === undefined ? null : viewport,
+      ...readScreen(recorded, note),
       stepTimeout: millis(flow['timeout']),
     });
     if ('why' in probe) return skip(probe.why, note);
@@ -36,6 +34,21 @@ export function importRecorder(files: readonly SourceText[]): Imported {
     return [{ where: file, input: { name, interval: '5m', ...probe.input } }];
   });
   return settle(drafts, notes);
+}
+
+function readScreen(recorded: readonly Fields[], note: AddNote): Fields {
+  const [first, ...later] = recorded.filter(({ type }) => type === 'setViewport');
+  if (first === undefined) return {};
+  const { width, height, isMobile, hasTouch, isLandscape, deviceScaleFactor = 1 } = first;
+  const viewport = { width: within(width, 2_560), height: within(height, 1_600) };
+  const dropped = Object.entries({
+    hasTouch: hasTouch === true && isMobile !== true,
+    isLandscape: isLandscape === true,
+    deviceScaleFactor: deviceScaleFactor !== 1,
+    'a later setViewport': later.length > 0,
+  });
+  for (const [name, isDropped] of dropped) if (isDropped) note(`${name} was left out`);
+  return { viewport, device: isMobile === true ? 'phone' : null };
 }
 
 const within = (value: unknown, max: number): number =>
@@ -67,21 +80,41 @@ const NEEDLESS: ReadonlySet<unknown> = new Set(['setViewport', 'scroll', 'close'
 function stepsOf(step: Fields, all: readonly Fields[], note: AddNote): Fields[] {
   const { type, target = 'main' } = step;
   if (NEEDLESS.has(type)) return [];
-  const isElsewhere = target !== 'main' || listOf(step['frame']).length > 0;
-  const action = isElsewhere ? 'it is in a frame or another tab' : actionOf(step, all);
+  const action =
+    listOf(step['frame']).length > 0
+      ? 'it is in a frame: add it with `frame`'
+      : actionOf(step, all);
   if (typeof action === 'string') {
     note(`${textOf(type) ?? 'it'} was left out: ${action}`, 'step');
     return [];
   }
-  const [arrival] = type === 'navigate' ? [] : rowsOf(step['assertedEvents']);
-  // Queries, and parts of a path with digits, differ from run to run.
-  const url = /^https?:\/\/[^/?#]+(?:\/[^/?#\d]*(?=[/?#]|$))*/.exec(
-    textOf(arrival?.['url']) ?? '',
-  )?.[0];
+  const popup = target === 'main' ? null : true;
+  // A sign-in window may close when it arrives.
+  const url = type === 'navigate' || popup ? null : readArrival(step);
+  const before = all.slice(0, all.indexOf(step)).map(readArrival).findLast(Boolean);
+  if (url !== null && before?.startsWith(url))
+    note(`the page before it matches ${url} too: add a step such as \`expect: { text: Welcome }\``);
   return [
-    given({ ...action, timeout: millis(step['timeout']) }),
-    ...(url ? [{ expect: { url } }] : []),
+    given({ ...action, popup, timeout: millis(step['timeout']) }),
+    ...(url === null ? [] : [{ expect: { url } }]),
   ];
+}
+
+/** A word with a digit, such as `v2` or `2fa`, is no id. */
+const FIXED_PART = /^(?:\D*|[a-z_-]+\d(?:\.\w+)?|\d[a-z_-]+)$/;
+
+/** Where a step leads, without what differs from run to run: the query and ids. */
+function readArrival(step: Fields): string | null {
+  const text = textOf(rowsOf(step['assertedEvents'])[0]?.['url'] ?? step['url']) ?? '';
+  const [, origin, pathname = '', route = ''] =
+    /^(https?:\/\/[^/?#]+)([^?#]*)[^#]*(#!?\/[^?]*)?/.exec(text) ?? [];
+  if (origin === undefined) return null;
+  return (
+    origin +
+    (pathname + route).replace(/(?<=\/)[^/#]+/g, (part) =>
+      FIXED_PART.test(part.replace(/%../g, '')) ? part : '*',
+    )
+  );
 }
 
 /** The step, or why there is none. */

@@ -134,7 +134,7 @@ function probed(one: Fields, note: AddNote): Probed {
     domain: expiryLimit(one['domain_expiration']),
   });
   const own = given({ ipFamily: textOf(one['ip_version']), warnings: orNull(warnings) });
-  return { ...probe, input: { ...timingOf(one), ...own, ...probe.input } };
+  return { ...probe, input: { ...timingOf(one, note), ...own, ...probe.input } };
 }
 
 /** -1 turns the alert off. */
@@ -144,21 +144,28 @@ function expiryLimit(value: unknown): string | null {
   return days > 0 ? `${days}d` : 'off';
 }
 
-function timingOf(monitor: Fields): Fields {
+function timingOf(monitor: Fields, note: AddNote): Fields {
   const interval = numberOf(monitor['check_frequency']) ?? 180;
   const recovery = numberOf(monitor['recovery_period']) ?? 0;
   return {
     interval,
-    timeout: Math.min(timeoutOf(monitor), interval),
+    timeout: Math.min(readTimeout(monitor, note), interval),
     confirm: { after: numberOf(monitor['confirmation_period']) ?? 0 },
     recover: { rounds: Math.min(20, 1 + Math.ceil(recovery / interval)) },
   };
 }
 
-/** In seconds for HTTP, in milliseconds for other types. */
-function timeoutOf(monitor: Fields): number {
-  const timeout = numberOf(monitor['request_timeout']) ?? 30;
-  return timeout >= 500 ? timeout / 1_000 : timeout;
+const IN_MILLISECONDS = /^(?:ping|tcp|udp|smtp|pop|imap|dns)$/;
+const MAX_TIMEOUT_S = 300;
+
+function readTimeout(monitor: Fields, note: AddNote): number {
+  const written = numberOf(monitor['request_timeout']) ?? 30;
+  // No choice in milliseconds is below 500.
+  const isMillis = IN_MILLISECONDS.test(textOf(monitor['monitor_type']) ?? '') && written >= 500;
+  const seconds = isMillis ? written / 1_000 : written;
+  if (seconds > MAX_TIMEOUT_S)
+    note(`its timeout of ${seconds}s was cut to the limit of ${MAX_TIMEOUT_S}s`);
+  return Math.min(seconds, MAX_TIMEOUT_S);
 }
 
 function probeOf(monitor: Fields, note: AddNote): Probed {

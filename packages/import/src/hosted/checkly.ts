@@ -155,7 +155,11 @@ function probeOf(check: Fields, group: Group, note: AddNote): Probed {
       return http(request, inherited, shouldFail ? 'status >= 400' : 'status < 400', note);
     }
     case 'BROWSER':
-      return scriptProbe(textOf(check['script']) ?? '', note);
+      return scriptProbe(
+        textOf(check['script']) ?? '',
+        note,
+        textOf(fieldsOf(fieldsOf(check['playwrightConfig'])['use'])['baseURL']) ?? undefined,
+      );
     case 'TCP': {
       const { hostname, port, data } = request;
       const script = [{ send: data }, { expect: '(?s).' }];

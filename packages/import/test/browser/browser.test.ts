@@ -56,13 +56,13 @@ test('a recording becomes steps, without its typing and its password', () => {
         { fill: { css: '#password', with: { secretRef: 'steps.1.fill' } } },
         { press: { key: 'Tab' } },
         { click: { text: 'Sign in', exact: true } },
-        { expect: { url: 'https://shop.example/account' } },
+        { expect: { url: 'https://shop.example/account/*' } },
         { expect: { css: 'my-cart .item', nth: 2 }, timeout: '3000ms' },
       ],
     },
   ]);
   expect(notesOf(imported)).toEqual([
-    'a.json step 9: click was left out: it is in a frame or another tab',
+    'a.json step 9: click was left out: it is in a frame: add it with `frame`',
     'a.json step 10: waitForExpression was left out: there is no such step for a browser check',
   ]);
   expect(JSON.stringify(imported)).not.toContain('hunter');
@@ -82,7 +82,7 @@ test('sign in', async ({ page }) => {
   await page.getByRole('button', { name: 'Sign in (it\\'s free)', exact: true }).first().click();
   await expect(page.getByText('Loading')).not.toBeVisible();
   await expect(page.locator('h1')).toContainText('Welcome');
-  await expect(page).toHaveTitle(/Shop/);
+  await expect(page).toHaveTitle(/Shop|Store/);
   await page.screenshot({ path: 'a.png' });
 });`;
 
@@ -132,5 +132,64 @@ test('a real-browser monitor of Uptime Kuma opens its page', () => {
       browser: { stepTimeout: '48s' },
       steps: [{ open: 'https://shop.example/' }],
     },
+  ]);
+});
+
+test.each([
+  ['/v2/thanks', '/v2/thanks'],
+  ['/2fa?a=1', '/2fa'],
+  ['/#/orders/12', '/#/orders/*'],
+  ['/shop/4711/thanks', '/shop/*/thanks'],
+])('a recording on a phone that arrives at %s expects %s', (path, kept) => {
+  const site = 'https://shop.example';
+  const imported = importRecorder(
+    of({
+      steps: [
+        { type: 'setViewport', width: 400, height: 800, isMobile: true, deviceScaleFactor: 3 },
+        { type: 'navigate', url: `${site}/shop` },
+        { type: 'click', selectors: ['#send'], assertedEvents: [{ url: site + path }] },
+      ],
+    }),
+  );
+  expect(imported.monitors).toMatchObject([
+    { browser: { device: 'phone' }, steps: [{}, {}, { expect: { url: site + kept } }] },
+  ]);
+  expect(notesOf(imported)).toEqual(['a.json: deviceScaleFactor was left out']);
+});
+
+test('the timeout of a script at Better Stack is in seconds', () => {
+  const attributes = {
+    pronounceable_name: 'A',
+    monitor_type: 'playwright',
+    playwright_script: SCRIPT,
+    check_frequency: 1_800,
+    request_timeout: 600,
+  };
+  const imported = importBetterStack(of({ data: [{ id: '1', type: 'monitor', attributes }] }));
+  expect(imported.monitors).toHaveLength(1);
+  expect(notesOf(imported).join()).toContain('600s was cut to the limit of 300s');
+});
+
+test('a script may have constants, a hook, frames, pauses and a base URL', () => {
+  const script = `const who: string = 'Ann'
+    test.beforeEach(async ({ page }) => {
+      await page.goto('/cart')
+    })
+    test('pays', async ({ page }) => {
+      const holder = page.frameLocator('#pay').frameLocator('#card').getByLabel('who')
+      await holder.fill(who)
+      await page.waitForTimeout(1000)
+      await page.locator('a').filter({ hasText: 'Pay' }).click()
+      await expect(page).toHaveTitle(/Thank you/)
+    })`;
+  const playwrightConfig = { use: { baseURL: 'https://shop.example' } };
+  const { monitors } = importCheckly(
+    of([{ id: 'a', name: 'A', checkType: 'BROWSER', script, playwrightConfig }]),
+  );
+  expect(monitors[0]?.steps).toEqual([
+    { open: 'https://shop.example/cart' },
+    { fill: { frame: '#pay >> #card', label: 'who', with: 'Ann' } },
+    { click: { css: 'a', text: 'Pay' }, wait: '1000ms' },
+    { expect: { title: 'Thank you' } },
   ]);
 });
