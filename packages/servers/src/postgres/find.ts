@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 import { runCommand } from '../run-command.ts';
 import { binariesIn, embeddedBinaries, type PostgresBinaries } from './binaries.ts';
 
@@ -28,12 +28,18 @@ export async function findPostgres(
   choice: string | undefined,
   dataMajor: string | undefined,
   packaged = PACKAGED,
+  findBundled = embeddedBinaries,
 ): Promise<PostgresBinaries> {
-  if (choice === 'bundled') return embeddedBinaries();
+  if (choice === 'bundled') return findBundled();
   if (choice !== undefined && choice !== '') return chosen(choice);
   const installed = await installedIn(packaged);
   const fitting = installed.find(({ major }) => dataMajor === undefined || major === dataMajor);
-  return fitting ?? embeddedBinaries();
+  if (fitting !== undefined) return fitting;
+  return findBundled().catch((error: unknown) => {
+    // An image bundles none. With an installed one, the start is refused for its real cause: the data's version.
+    if (installed[0] === undefined || !isTrustMonitorError(error)) throw error;
+    return installed[0];
+  });
 }
 
 async function chosen(program: string): Promise<PostgresBinaries> {

@@ -86,7 +86,8 @@ function otherMajor(data: string, found: string, needed: string): TrustMonitorEr
       where: data,
       hint:
         `install that version (apt install postgresql-${found}), ` +
-        `or serve it with a PostgreSQL ${found} of yours and set DATABASE_URL`,
+        `or serve it with a PostgreSQL ${found} of yours and set DATABASE_URL. ` +
+        'In a container, make a backup with the earlier image, and restore it with this one',
     },
   );
 }

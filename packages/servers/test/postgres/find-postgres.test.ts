@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { findPostgres } from '../../src/postgres/find.ts';
 import { scratchFolder } from '../scratch.ts';
@@ -26,6 +27,16 @@ test.each([
 ])('%s', async (_name, versions, dataMajor, ending) => {
   const { root } = await findPostgres(undefined, dataMajor, [[await installed(versions), /^\d+$/]]);
   expect(root.slice(-ending.length)).toBe(ending);
+});
+
+test('without a bundled one, data of another version is not blamed on a missing package', async () => {
+  const missing = new TrustMonitorError('postgres.start_failed', 'the npm package is missing');
+  const find = async (versions: string[]) =>
+    findPostgres(undefined, '15', [[await installed(versions), /^\d+$/]], () =>
+      Promise.reject(missing),
+    );
+  expect((await find(['17.2'])).major).toBe('17');
+  await expect(find([])).rejects.toBe(missing);
 });
 
 test('TM_POSTGRES_SERVER decides, and a wrong one is an error', async () => {
