@@ -160,7 +160,6 @@ describe.skipIf(cannotRun)('the image', { tags: 'long' }, () => {
         'server restore /restore/backup.tar.age --key /restore/backup.key --replace',
     );
     await start("--sysctl net.ipv4.ping_group_range='10001 10001'");
-    await tm('console');
     await tm('log continue');
     expect(await tm('incidents')).toContain('shop');
     await apply(`${MONITORS}  - { name: ping, type: icmp, host: ${SHOP}, interval: 5s }`);

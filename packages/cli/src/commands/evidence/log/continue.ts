@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
 import { locateApi } from '../../../platform/api/locate.ts';
 import { transportTo } from '../../../platform/api/transport.ts';
+import { waitForStart } from '../../../platform/api/wait-for-start.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT } from '../../../platform/exit.ts';
 import { LogClient } from '../../../platform/api/log-client.ts';
@@ -25,7 +26,10 @@ export function continueCommand(context: Context): Command {
   return withRoot(new Command('continue'))
     .description('continue the log after a restore, with a signed record of what was lost')
     .addHelpText('after', NOTES)
-    .action((options: ChangeOptions) => continueLog(options, context));
+    .action(async (options: ChangeOptions) => {
+      await waitForStart(options, context);
+      await continueLog(options, context);
+    });
 }
 
 const NOTES = `
