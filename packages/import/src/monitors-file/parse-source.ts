@@ -157,7 +157,7 @@ function findCauses(file: string, text: string, faulty: Iterable<number>): Fault
     else known.others += 1;
   }
   return [...causes].map(([what, { line, others }]) => {
-    const more = others === 0 ? '' : `; also in ${others} more lines`;
+    const more = others === 0 ? '' : `; also in at least ${others} more lines`;
     return { file, line, column: 1, field: '', what: what + more };
   });
 }

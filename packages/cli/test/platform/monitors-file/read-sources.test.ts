@@ -18,7 +18,10 @@ test.each([
   ['stdin is valid: 1 monitor', `${HEAD}  - url: https://shop.example/`],
   ['stdin:1:1 is empty', ''],
   ['stdin is larger than 4 MiB', ' '.repeat(5_000_000)],
-  ['Tabs are not allowed', HEAD + '\t-\tname: a\n\t\turl: b\n'.repeat(3_000)],
+  [
+    'Tabs are not allowed as indentation; also in at least',
+    HEAD + '\t-\tname: a\n\t\turl: b\n'.repeat(3_000),
+  ],
   ['monitors[2999].url: is given twice', HEAD + '  - url: a\n    url: b\n'.repeat(3_000)],
   ['nested more than 256 levels', `${HEAD}  ${'['.repeat(50_000)}`],
 ])('%s', async (words, text) => {
