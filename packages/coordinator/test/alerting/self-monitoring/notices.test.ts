@@ -12,7 +12,10 @@ import type { BrokerState } from '../../../src/platform/leases/broker-link.ts';
 import { upsertAgentStatuses } from '../../../src/platform/store/agents.ts';
 import { deleteHeldFleets, upsertHeldFleet } from '../../../src/fleet/brake/brake-table.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
-import { selectNoticePage } from '../../../src/alerting/self-monitoring/notices/notices-table.ts';
+import {
+  selectFailing,
+  selectNoticePage,
+} from '../../../src/alerting/self-monitoring/notices/notices-table.ts';
 import { testStore } from '../../support/database.ts';
 import { hasBlindingNotice, insertUnknownMonitor, takeMessages } from '../../support/notices.ts';
 import { startReceiver } from '../../support/receiver.ts';
@@ -32,14 +35,14 @@ const bus = { connected: true };
 let voters: Voter[] = [];
 const expiries = { known: [] as Ending[] };
 const log = pino({ level: 'silent' });
-const watch = (): NoticeWatch =>
+const watch = (members = MEMBERS): NoticeWatch =>
   new NoticeWatch({
     direct: new DirectNotices({ database, log }),
     database,
     bus,
     clock: () => now,
     apiUrl: 'https://tm.example',
-    keyRings: { members: MEMBERS, voters },
+    keyRings: { members, voters },
     expiries,
     name: 'here:8080',
     secretBox: new SecretBox(Buffer.alloc(32, 7)),
@@ -80,6 +83,15 @@ test('lost regions send one notification, which another coordinator does not rep
   expect(await runChecks(second, 60, 'us')).toEqual([]);
   expect(await runChecks(second, 5, 'us', 'eu')).toEqual(['monitoring.recovered region.lost eu']);
   expect(await runChecks(second, 60, ...ALL)).toEqual(['monitoring.recovered region.lost ap']);
+});
+
+test('a network of one region speaks of its agent', async () => {
+  const alone = watch(MEMBERS.filter(({ region }) => region === 'eu'));
+  expect(await runChecks(alone, 120, 'ap', 'us')).toEqual(['monitoring.failing region.lost eu']);
+  expect(await selectFailing(database)).toMatchObject([
+    { detail: 'No agent is connected, so outages go unnoticed' },
+  ]);
+  expect(await runChecks(alone, 120, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
 });
 
 test('a region that joined but never connected is lost, unless it sends results', async () => {

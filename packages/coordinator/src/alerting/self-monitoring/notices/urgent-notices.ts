@@ -147,7 +147,10 @@ function lostRegions(
   const lost = silent.filter((region) => regions.has(region));
   const blinds = [...regions].every((region) => lost.includes(region) || drained.has(region));
   return lost.map((subject) => {
-    const detail = `No agent in ${subject} is connected, so the region has no vote`;
+    const detail =
+      regions.size === 1
+        ? 'No agent is connected, so outages go unnoticed'
+        : `No agent in ${subject} is connected, so the region has no vote`;
     return { topic: 'region.lost', subject, detail, blinds };
   });
 }

@@ -141,7 +141,10 @@ export class Stages {
     for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.chooseAgent(job));
     const isConfirmed = await finishesWithin(this.#limitMs, confirmed);
     this.#onResult = null;
-    const detail = `too few regions vote to confirm an outage; no vote from ${listSome(outage.missing)}`;
+    const isAlone = keyRings.members.filter((member) => !isPush(member)).length === 1;
+    const detail = isAlone
+      ? 'no checks get through the agent'
+      : `too few regions vote to confirm an outage; no vote from ${listSome(outage.missing)}`;
     return isConfirmed ? null : { stage: 'quorum', detail };
   }
 
