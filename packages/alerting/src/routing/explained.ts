@@ -7,6 +7,9 @@ import { CALM_AFTER_MS } from './flapping.ts';
 import type { HoldContext } from './holds.ts';
 import type { AlertFacts, AlertState, Hold } from './types.ts';
 
+/** A failure that is never confirmed must not hide its symptoms. */
+const MAX_CONFIRMATION_MS = 300_000;
+
 export function findExplanation(alert: AlertState, around: HoldContext): Hold | null {
   const { key, monitor, about = [], covers = [] } = alert.facts;
   const lookbackMs = around.config.lookbacksMs?.get(key) ?? alert.facts.lookbackMs;
@@ -16,9 +19,20 @@ export function findExplanation(alert: AlertState, around: HoldContext): Hold | 
   const suspects = [monitor.id, ...about, ...covers.filter((id) => endAt(id) >= alert.openedAtMs)];
   const by = suspects.reduce((latest, id) => (endAt(id) > endAt(latest) ? id : latest));
   const untilMs = endAt(by) + lookbackMs;
-  if (untilMs <= around.atMs) return null;
+  if (untilMs <= around.atMs) return awaitConfirmation(alert, suspects, around);
   const why = `an incident of ${by} explains it`;
   return { kind: 'explained', why, by, untilMs: untilMs === Infinity ? null : untilMs };
+}
+
+function awaitConfirmation(
+  { openedAtMs }: AlertState,
+  suspects: readonly string[],
+  { config, atMs }: HoldContext,
+): Hold | null {
+  const by = suspects.find((id) => config.failing?.has(id));
+  const untilMs = openedAtMs + MAX_CONFIRMATION_MS;
+  if (by === undefined || untilMs <= atMs) return null;
+  return { kind: 'explained', why: `an outage of ${by} is being confirmed`, by, untilMs };
 }
 
 /** A warning that comes and goes with a flapping monitor stays open for as long as that takes to calm down. */

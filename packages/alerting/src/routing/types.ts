@@ -292,6 +292,8 @@ export interface RoutingConfig {
   readonly subjects: ReadonlyMap<string, Subject>;
   /** By alert key: replaces `lookbackMs`, since a burn moves to slower windows without an event. */
   readonly lookbacksMs?: ReadonlyMap<string, number>;
+  /** Monitors whose last round was down, confirmed or not. */
+  readonly failing?: ReadonlySet<string>;
   readonly silences: readonly Silence[];
   /** Regions that cannot judge now, and why. */
   readonly regionsOut: ReadonlyMap<string, string>;

@@ -18,6 +18,20 @@ test('a symptom is held during the incident and its window, and is news if it la
   expect(bench.takeSent()).toEqual(['ops opened burn']);
 });
 
+test.each([
+  ['is confirmed', (bench: Bench) => bench.open('m'), HOUR, 'm'],
+  ['passes', (bench: Bench) => bench.set({ failing: new Set() }), 0, 'burn'],
+  ['is never confirmed', () => {}, 4 * MINUTE, 'burn'],
+])('a symptom waits for a failure that %s', (_, act, waitMs, sent) => {
+  const bench = new Bench({ tree, failing: new Set(['m']) });
+  bench.open('burn', BURN);
+  bench.wait(MINUTE);
+  expect(bench.takeSent()).toEqual([]);
+  act(bench);
+  bench.wait(waitMs);
+  expect(bench.takeSent()).toEqual([`ops opened ${sent}`]);
+});
+
 test('an outage inside a silence sends nothing, also afterwards', () => {
   const silence = { id: 's', match: { monitors: ['m'] }, fromMs: T0, untilMs: T0 + MINUTE };
   const bench = new Bench({ tree, silences: [{ ...silence, reason: 'x' }] });

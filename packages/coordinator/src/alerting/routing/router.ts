@@ -28,6 +28,7 @@ import {
 } from '../messages/alerts-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
+import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { readRoutingConfig } from './config.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
@@ -124,11 +125,14 @@ export class AlertRouter implements LeaderTask {
     const news = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
     const atMs = this.#deps.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
-    const isBurning = [...before.alerts.values(), ...news].some(
-      ({ facts }) => facts.kind === 'slo',
+    const alerts = [...before.alerts.values(), ...news].map(({ facts }) => facts);
+    const suspects = alerts.flatMap(({ lookbackMs, monitor, about = [] }) =>
+      lookbackMs === undefined || monitor === null ? [] : [monitor.id, ...about],
     );
+    const failing = await selectFailingMonitors(tx, suspects);
+    const isBurning = alerts.some(({ kind }) => kind === 'slo');
     const burns = isBurning && { lookbacksMs: await readLookbacksMs(tx) };
-    const routed = route(before, { atMs, news }, { ...config, ...burns });
+    const routed = route(before, { atMs, news }, { ...config, ...burns, failing });
     const messages = await writeMessages(tx, routed, { ...this.#deps, before, config, atMs });
     const isChanged = await writeChanges(tx, before, routed);
     await markRouted(tx, news);

@@ -46,3 +46,17 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
 export async function deleteState(tx: Queryable, monitor: string): Promise<void> {
   await tx.query('delete from monitor_state where monitor = $1', [monitor]);
 }
+
+/** Those that are down, or whose outage is being confirmed. */
+export async function selectFailingMonitors(
+  db: Queryable,
+  among: readonly string[],
+): Promise<Set<string>> {
+  if (among.length === 0) return new Set();
+  const { rows } = await db.query<{ monitor: string }>(
+    `select monitor from monitor_state
+      where monitor = any($1::text[]) and 'down' in (verdict, state -> 'streak' ->> 'towards')`,
+    [among],
+  );
+  return new Set(rows.map(({ monitor }) => monitor));
+}
