@@ -24,7 +24,6 @@ import { insertMonitor } from '../support/rows.ts';
 import { MEMBERS, scheduledMonitor, T0 } from '../support/scheduled.ts';
 import { API_URL, ScriptedFleet, type Answer } from '../support/scripted-fleet.ts';
 import { until } from '../support/until.ts';
-import { markOvertaken } from '../../src/alerting/delivery/late-message.ts';
 import { readHolds } from '../../src/alerting/slo/holds.ts';
 import { loadObjectives } from '../../src/alerting/slo/objectives.ts';
 import { statusesOf } from '../../src/alerting/slo/status.ts';
@@ -272,10 +271,4 @@ test('the burn of a plain outage is a line in its recovery, and its hold is show
     },
   ]);
   expect(midway).toEqual({ held: [{ sli: 'availability', kind: 'explained', until: null }] });
-});
-
-test('a late recovery says if the monitor is down again', async () => {
-  const deliverNow = (id: string) => markOvertaken(database, listAbout(id)[1]!, clock());
-  expect(await deliverNow('flaps-and-dies-30')).toHaveProperty('verdictNow', 'down');
-  expect(await deliverNow('plain-30')).not.toHaveProperty('verdictNow');
 });

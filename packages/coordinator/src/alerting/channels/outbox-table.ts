@@ -142,6 +142,26 @@ export async function selectOutboxRow(db: Queryable, id: string): Promise<Outbox
   return rows[0] ?? null;
 }
 
+/** What a channel's last 1,000 deliveries said about these monitors: ungrouped, oldest event first. */
+export async function selectLastDelivered(
+  db: Queryable,
+  channel: string,
+  monitors: readonly string[],
+): Promise<unknown[]> {
+  const { rows } = await db.query<{ message: unknown }>(
+    `select one.message
+       from (select number, payload from outbox where channel = $1 and delivered_at is not null
+              order by number desc limit 1000) o,
+            jsonb_array_elements(case when o.payload ->> 'type' = 'alerts.grouped'
+                                      then o.payload -> 'alerts' else jsonb_build_array(o.payload) end)
+              with ordinality as one (message, place)
+      where one.message -> 'monitor' ->> 'id' = any($2::text[])
+      order by one.message ->> 'at', o.number, one.place`,
+    [channel, monitors],
+  );
+  return rows.map(({ message }) => message);
+}
+
 /**
  * The personal channels whose messages do not arrive: two attempts have failed, or one has and the
  * receiver puts off the next, or a message was given up within the hour. A later delivery ends that.

@@ -178,7 +178,7 @@ export class OutboxSender {
     const { id, createdAt, recipients } = row;
     const queued = {
       id,
-      payload: await markOvertaken(this.#database, row.payload as Payload, this.#clock()),
+      payload: await markOvertaken(this.#database, row, this.#clock()),
     };
     const parts = { database: this.#database, secretBox: this.#secretBox, apiUrl: this.#apiUrl };
     const payload = personal

@@ -274,18 +274,6 @@ export async function selectIncidentPage(
   return rows.map(toStored);
 }
 
-/** The verdicts of those monitors that have an open incident. */
-export async function selectOpenVerdicts(
-  db: Queryable,
-  monitors: readonly string[],
-): Promise<Map<string, Verdict>> {
-  const { rows } = await db.query<{ monitor: string; verdict: Verdict }>(
-    'select monitor, verdict from incident where monitor = any($1::text[]) and resolved_at is null',
-    [monitors],
-  );
-  return new Map(rows.map(({ monitor, verdict }) => [monitor, verdict]));
-}
-
 export async function countOpenIncidents(
   db: Queryable,
   among: readonly string[] | null,

@@ -15,6 +15,8 @@ export interface FlappingMessage {
   readonly monitor: NamedMonitor;
   /** The current verdict: `down` or `partial` while an incident is open. */
   readonly verdict: Verdict;
+  /** That of a newer message, if one has overtaken this. */
+  readonly verdictNow?: Verdict;
   readonly summary: string;
   /** That of the open or most recent incident. */
   readonly reason?: string;
@@ -62,7 +64,7 @@ type Stored = Omit<FlappingMessage, 'verdict' | 'runbook'> & Partial<FlappingMes
 export const FLAPPING: MessageKind<FlappingMessage> = {
   types: { 'monitor.flapping': 'flapping', 'monitor.settled': 'no longer flapping' },
   describe(message: Stored, time) {
-    const { monitor, verdict = 'up', runbook = null, links } = message;
+    const { monitor, verdict = 'up', verdictNow = verdict, runbook = null, links } = message;
     const isOver = message.type === 'monitor.settled';
     const { title, facts } = writeTitle({ ...message, verdict, runbook }, time);
     const next = isOver ? '' : ' Only changes that last are notified.';
@@ -70,11 +72,11 @@ export const FLAPPING: MessageKind<FlappingMessage> = {
       title,
       lead: `Flapping began at ${time.show(message.since)}.${next}`,
       facts: [...facts, ...runbookFacts(runbook)],
-      fields: [...monitorFacts(monitor), fact('Verdict', verdict), ...timeFacts(message, false)],
+      fields: [...monitorFacts(monitor), fact('Verdict', verdictNow), ...timeFacts(message, false)],
       links: linksTo({ Open: links.incident, Runbook: runbookOf({ runbook, links }) }),
-      severity: severityOf(verdict),
-      alert: isOver || verdict === 'up' ? 'close' : 'open',
-      isStillFailing: verdict !== 'up',
+      severity: severityOf(verdictNow),
+      alert: isOver || verdict === 'up' || verdictNow === 'up' ? 'close' : 'open',
+      isStillFailing: verdictNow !== 'up',
       keys: [`flapping/${monitor.id}`],
       subject: monitor.id,
     };
@@ -82,10 +84,12 @@ export const FLAPPING: MessageKind<FlappingMessage> = {
 };
 
 function writeTitle(
-  { type, monitor: { name }, verdict, summary, reason = '' }: FlappingMessage,
+  { type, monitor: { name }, verdict, verdictNow, summary, reason = '' }: FlappingMessage,
   time: LocalTime,
 ): Pick<Story, 'title' | 'facts'> {
   const isOver = type === 'monitor.settled';
+  if (verdictNow !== undefined)
+    return writeHeadline(name, `is ${describeVerdict(verdictNow)} again, after flapping`);
   if (verdict === 'up')
     return isOver
       ? { title: summary, facts: [] }
