@@ -4,12 +4,18 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
+  DAY_MS,
+  formatSpan,
   formatTimestamp,
+  PPM,
   type CreatedToken,
   type DoraMetrics,
+  type GateDecision,
   type History,
   type RootFile,
   type SloDetail,
@@ -21,6 +27,7 @@ import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
+import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
 import { IN_VAIN_MS, until } from '../support/until.ts';
 
@@ -30,6 +37,17 @@ const network = await startNetwork({
 const { api } = network;
 const target = await startTarget();
 afterAll(() => target.close());
+const receiver = await startReceiver();
+afterAll(() => receiver.close());
+const assistant = new Client({ name: 'test', version: '1' });
+afterAll(() => assistant.close());
+await assistant.connect(
+  new StdioClientTransport({
+    command: process.execPath,
+    args: [CLI, 'mcp'],
+    env: { TM_URL: api.url, TM_TOKEN: api.token },
+  }),
+);
 const DATABASE = new URL(network.databaseUrl).pathname.slice(1);
 const ROOT_KEY = join(dirname(network.rootFile), 'root.pem');
 const FROM = formatTimestamp(Date.now());
@@ -96,6 +114,15 @@ const DATED: Record<string, () => Promise<{ to: string; downMs: number }>> = {
     const { to, buckets } = await call<History>(`/v1/monitors/shop/history?from=${FROM}`);
     return { to, downMs: buckets.reduce((sum, { quorum }) => sum + (quorum?.timeMs.down ?? 0), 0) };
   },
+  mcp: async () => {
+    const { content } = await assistant.callTool({
+      name: 'get_history',
+      arguments: { id: 'shop' },
+    });
+    const text = content.map((part) => (part.type === 'text' ? part.text : '')).join();
+    const { to, quorum } = JSON.parse(/^\{.*\}$/m.exec(text)![0]) as Uptime;
+    return { to, downMs: quorum!.timeMs.down };
+  },
   slo: async () => readSlo(await call(SLO)),
   'command line': async () =>
     readSlo(JSON.parse(await tm(['slos', 'show', 'monitor:shop', '--json'])) as SloDetail),
@@ -107,6 +134,17 @@ const CACHED = [
   ['/kuma/metrics', /^monitor_uptime_ratio\{.*window="1d"\} (\S+)$/m, 1],
   ['/status/shop/', /([\d.]+) % uptime/, 100],
 ] as const;
+
+/** The gate gives what is left of the budget, rounded down to a millionth, which is 26 ms. */
+async function expectGateFigure(): Promise<void> {
+  const budgetMs = 0.01 * 30 * DAY_MS;
+  const before = await readOverview();
+  const { facts } = await call<GateDecision>('/v1/gate', { service: 'shop' });
+  const after = await readOverview();
+  const downMs = Math.round((1 - facts.objectives[0]!.budgetLeftPpm! / PPM) * budgetMs);
+  expect(downMs).toBeGreaterThanOrEqual(before.downMs);
+  expect(downMs).toBeLessThanOrEqual(after.downMs + Math.ceil(budgetMs / PPM));
+}
 
 /** Returns the downtime. */
 async function expectOneFigure(): Promise<number> {
@@ -127,7 +165,7 @@ async function expectOneFigure(): Promise<number> {
       );
     }),
   );
-  await Promise.all([...dated, ...cached]);
+  await Promise.all([...dated, ...cached, expectGateFigure()]);
   return (await readOverview()).downMs;
 }
 
@@ -156,6 +194,7 @@ test('during an outage, across a crash, and just after it', async () => {
     timeout: '2s',
     confirm: { rounds: 2, after: '1s' },
   };
+  await call('/v1/channels', { id: 'ops', type: 'webhook', url: receiver.url });
   await call('/v1/monitors', { ...monitor, labels: { service: 'shop' }, slo: { target: 99 } });
   await call(
     '/v1/status-pages/shop',
@@ -170,13 +209,23 @@ test('during an outage, across a crash, and just after it', async () => {
   const openMs = Date.now() - Date.parse(openedAt);
   expect(await expectOneFigure()).toBeGreaterThan(openMs);
 
-  const { outageMs } = await turn('resolved');
+  const { id, outageMs } = await turn('resolved');
   const downMs = await expectOneFigure();
   const { quorum } = await call<Uptime>('/v1/monitors/shop/uptime?window=1h');
   // The target may change while a round asks its regions.
   expect(outageMs).toBeGreaterThanOrEqual(downMs);
   expect(outageMs).toBeLessThanOrEqual(downMs + quorum!.timeMs.partial);
   expect((await call<DoraMetrics>('/v1/dora?service=shop')).timeToRestore.value).toBe(outageMs);
+  expect(await tm(['incidents', 'show', id])).toContain(`an outage of ${formatSpan(outageMs!)}`);
+  const recovery = await until(
+    'the recovery message',
+    () =>
+      receiver.notifications.find(
+        (one) => one.incident === id && one.type === 'incident.resolved',
+      ) ?? null,
+    LIMIT_MS,
+  );
+  expect(recovery).toMatchObject({ outageMs });
 }, 240_000);
 
 test('around a window of a few seconds', async () => {

@@ -110,7 +110,7 @@ function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
   const endMs = incident.resolvedAt === null ? toMs : Date.parse(incident.resolvedAt);
   const ticks = ticksOf(span, Math.max(2, Math.floor((width - LEFT) / TICK_SPACING)));
   const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;
-  const long = duration(endMs - openedMs);
+  const long = duration(incident.outageMs ?? endMs - openedMs);
   return (
     <svg
       width={width}

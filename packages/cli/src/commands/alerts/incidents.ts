@@ -1,6 +1,7 @@
 /** `trustmonitor incidents [show|ack|note|share|resolve]` */
 import { route } from '@trustmonitor/client';
 import {
+  formatSpan,
   IncidentNoteResource,
   IncidentResource,
   ProofLinkResource,
@@ -170,7 +171,7 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
     { title: 'OPENED', cell: ({ openedAt }) => instant(openedAt) },
     {
       title: 'LASTED',
-      cell: ({ openedAt, resolvedAt }) => lasted(openedAt, resolvedAt, nowMs),
+      cell: (incident) => formatLength(incident, nowMs),
       align: 'right',
     },
     {
@@ -181,11 +182,15 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
   ]);
 }
 
+function formatLength({ outageMs, openedAt, resolvedAt }: IncidentResource, nowMs: number): string {
+  return outageMs === undefined ? lasted(openedAt, resolvedAt, nowMs) : formatSpan(outageMs);
+}
+
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
   const { id, kind, regionsDown, openedAt, resolvedAt } = incident;
   const isOpen = incident.state === 'open';
-  const span = lasted(openedAt, resolvedAt, Date.now());
+  const span = formatLength(incident, Date.now());
   const facts: Fact[] = [
     { name: 'Incident', text: id },
     { name: 'Monitor', text: `${incident.monitorName} (${incident.monitor})` },
@@ -202,7 +207,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     { name: 'Opened', text: instant(openedAt) },
     {
       name: 'Resolved',
-      text: isOpen ? `not yet, for ${span}` : `${instant(resolvedAt)}, ${span} later`,
+      text: isOpen ? `not yet, for ${span}` : `${instant(resolvedAt)}, after an outage of ${span}`,
     },
   ];
   terminal.facts(facts);

@@ -32,6 +32,12 @@ describe('incidents', () => {
     );
   });
 
+  test('lasted as long as their outage', async () => {
+    const over = { state: 'resolved', resolvedAt: '2026-01-31T12:02:10.000Z', outageMs: 115_000 };
+    const { stdout } = await tmWith(['incidents'], () => page({ ...INCIDENT, ...over }));
+    expect(stdout).toContain(' 1 min 55 s ');
+  });
+
   test('are printed as JSON without colours', async () => {
     const { stdout } = await tmWith(['incidents', '--json'], () => page(INCIDENT), {
       stdoutIsTerminal: true,

@@ -19,11 +19,11 @@ export function formatUtc(at: Timestamp): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
 }
 
-type Span = Pick<Story, 'since' | 'at'>;
+type Span = Pick<Story, 'since' | 'at'> & { readonly outageMs?: number };
 
 /** `1 h 5 min` */
-export const formatLength = ({ since, at }: Span): string =>
-  formatSpan(Date.parse(at) - Date.parse(since));
+export const formatLength = ({ since, at, outageMs }: Span): string =>
+  formatSpan(outageMs ?? Date.parse(at) - Date.parse(since));
 
 /** `Since 03:12 CET.` or `Began at 03:12 CET, and lasted 5 min.` */
 export function describeSpan(span: Span, isOver: boolean, time: LocalTime): string {

@@ -1,6 +1,7 @@
 /** Adds to the messages of incidents what has become known since they were written. */
 import type { RoutingState } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
+import { addOutageTimes } from '../../history/timeline/outages.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectExplanations } from '../causes/around-table.ts';
 import { selectAlertMessages } from '../messages/alerts-table.ts';
@@ -23,6 +24,7 @@ export async function loadCompletions(
   const ids = messages.map(({ incident }) => incident);
   const explanations = await selectExplanations(db, ids);
   const costs = await readCosts(db, messages, turn);
+  const outages = await readOutages(db, messages, turn);
   const symptoms = await describeSymptoms(
     db,
     state,
@@ -32,6 +34,7 @@ export async function loadCompletions(
     const { cause = null, findings = [] } = explanations.get(message.incident) ?? {};
     const serverSays = quoteServer(findings, message);
     const cost = costs.get(message.monitor.id);
+    const outageMs = isResolved(message) ? outages.get(message.incident) : undefined;
     const own = symptoms.filter(
       ({ by, words }) => by === message.monitor.id && (cost === undefined || words !== BURNS),
     );
@@ -40,29 +43,52 @@ export async function loadCompletions(
       ...message,
       ...(cause !== null && { cause }),
       ...(serverSays !== undefined && { serverSays }),
+      ...(outageMs !== undefined && { outageMs }),
       ...(effects.length > 0 && { effects }),
     };
   };
 }
 
-/** A first alert does not wait for this figure, and no message fails with it. */
-async function readCosts(
+/** A first alert does not wait for this figure. */
+function readCosts(
   tx: Queryable,
   messages: readonly IncidentMessage[],
-  { atMs, log }: Turn,
+  turn: Turn,
 ): Promise<Map<string, string>> {
-  const later = messages.filter(({ type }) => type !== 'incident.opened');
-  if (later.length === 0) return new Map();
-  await tx.query('savepoint budgets');
+  const monitors = messages.flatMap(({ type, monitor }) =>
+    type === 'incident.opened' ? [] : monitor.id,
+  );
+  return tryMeasure(tx, monitors, turn, () => readBudgetUses(tx, monitors, turn.atMs));
+}
+
+function readOutages(
+  tx: Queryable,
+  messages: readonly IncidentMessage[],
+  turn: Turn,
+): Promise<Map<string, number | undefined>> {
+  const resolved = messages.filter(isResolved).map(({ incident }) => ({ id: incident }));
+  return tryMeasure(tx, resolved, turn, async () => {
+    const timed = await addOutageTimes(tx, resolved);
+    return new Map(timed.map(({ id, outageMs }) => [id, outageMs]));
+  });
+}
+
+const isResolved = ({ type }: IncidentMessage): boolean => type === 'incident.resolved';
+
+/** No message fails with its figures. */
+async function tryMeasure<T>(
+  tx: Queryable,
+  subjects: readonly unknown[],
+  { log }: Turn,
+  read: () => Promise<Map<string, T>>,
+): Promise<Map<string, T>> {
+  if (subjects.length === 0) return new Map();
+  await tx.query('savepoint figures');
   try {
-    return await readBudgetUses(
-      tx,
-      later.map(({ monitor }) => monitor.id),
-      atMs,
-    );
+    return await read();
   } catch (err) {
-    await tx.query('rollback to savepoint budgets');
-    log.warn({ err }, 'cannot measure error budgets for messages');
+    await tx.query('rollback to savepoint figures');
+    log.warn({ err }, 'cannot measure the figures of messages');
     return new Map();
   }
 }

@@ -60,6 +60,7 @@ test('a recovery says how long it lasted, and is not green once the next outage 
     at: '2026-01-31T02:29:00.000Z',
   } as const;
   expect(read(over).title).toBe('Checkout is up again after 17 min');
+  expect(read({ ...over, outageMs: 75_000 }).title).toBe('Checkout is up again after 1 min 15 s');
   const late = read({ ...over, verdictNow: 'down' });
   expect(late.title).toBe('Checkout is down again; an earlier outage ended after 17 min');
   expect(markOf(late)).not.toBe(markOf(read(over)));

@@ -47,6 +47,8 @@ export interface IncidentMessage {
   readonly acknowledged?: { readonly by: string; readonly note: string | null };
   /** For a recovery that is delivered late, while the next incident is open: that one's verdict. */
   readonly verdictNow?: Verdict;
+  /** Once it is resolved: how long the outage lasted, as the API says. */
+  readonly outageMs?: number;
   readonly since: Timestamp;
   readonly regionsDown: readonly string[];
   readonly regions: readonly string[];
