@@ -21,7 +21,7 @@ import {
   type LatencyLimit,
   type VerdictSums,
 } from '../../history/uptime/slo-sums-table.ts';
-import { readTimelines, type Timelines } from '../../history/timeline/timelines.ts';
+import { readTimelines, type Effort, type Timelines } from '../../history/timeline/timelines.ts';
 import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
@@ -41,7 +41,7 @@ export function slisOf({ latency }: ServiceLevel): Sli[] {
   return latency === null ? ['availability'] : ['availability', 'latency'];
 }
 
-export interface MeasureOptions {
+export interface MeasureOptions extends Effort {
   readonly nowMs: number;
   /** Whether to read the SLOs' full windows as well as the burn rate windows. */
   readonly withBudgets: boolean;
@@ -72,6 +72,11 @@ export class Measurement {
     this.#timelines = timelines;
     this.#verdicts = grouped(verdicts, ({ monitor }) => monitor);
     this.#answers = grouped(answers, ({ monitor, bucket }) => `${bucket} ${monitor}`);
+  }
+
+  /** False if the read left out the past of a member. */
+  isComplete({ members }: Objective): boolean {
+    return !members.some(({ id }) => this.#timelines.incomplete.has(id));
   }
 
   /** The window of this length. That of a timeline ends now, and that of counts is aligned to the rollups. */
@@ -168,7 +173,7 @@ export interface Measurable {
 export async function measure(
   db: Queryable,
   all: readonly Measurable[],
-  { nowMs, withBudgets, spansMs = [] }: MeasureOptions,
+  { nowMs, withBudgets, spansMs = [], ...effort }: MeasureOptions,
 ): Promise<Measurement> {
   const objectives = all.map(({ objective }) => objective);
   const limits = all.flatMap((one) =>
@@ -179,7 +184,7 @@ export async function measure(
   // Latency SLOs need timelines too, to know how much of a window was measured.
   const monitors = [...new Set(objectives.flatMap(({ members }) => members.map(({ id }) => id)))];
   const period = { fromMs: grid.startsMs[0] ?? grid.toMs, toMs: nowMs };
-  const timelines = await readTimelines(db, monitors, period, nowMs);
+  const timelines = await readTimelines(db, monitors, period, nowMs, effort);
   const { excluded } = timelines;
   // One bad round starts no alert, so the rounds behind bad time are counted.
   const burning = { fromMs: nowMs - Math.max(...BURN_WINDOWS_MS), toMs: nowMs };

@@ -18,6 +18,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectBurns, type StoredBurn } from './slo-alerts-table.ts';
+import type { Effort } from '../../history/timeline/timelines.ts';
 import { measure, slisOf, type Measurable, type Measurement, type Sli } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, unitsOf } from './requests.ts';
@@ -27,9 +28,14 @@ export async function statusesOf(
   db: Queryable,
   objectives: readonly Objective[],
   nowMs: number,
+  effort: Effort = {},
 ): Promise<SloResource[]> {
   if (objectives.length === 0) return [];
-  const measurement = await measure(db, objectives.map(inFull), { nowMs, withBudgets: true });
+  const measurement = await measure(db, objectives.map(inFull), {
+    nowMs,
+    withBudgets: true,
+    ...effort,
+  });
   const burns = new Map((await selectBurns(db)).map((burn) => [`${burn.sli} ${burn.slo}`, burn]));
   return objectives.map((objective) => {
     const { id, name, monitor, selector, level, alerts, owner, members } = objective;

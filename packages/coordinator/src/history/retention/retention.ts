@@ -42,6 +42,9 @@ const TILES_AT_ONCE = 100;
 /** Five minutes of a busy log (140 leaves a second), which takes a second to scan. */
 const HEADS_AT_ONCE = 300;
 
+/** How long rounds wait for a conversion that fails. Without a limit, one monitor could fill the disk. */
+const GRACE_DAYS = 7;
+
 const KEEP = {
   result: keepResults,
   round: keepRounds,
@@ -80,10 +83,11 @@ export async function applyRetention(
     Math.min(firstKeptDay(nowMs, days), firstKeptDay(pending[table] ?? Infinity, 1));
   // Only the rounds of an earlier release say exactly when each verdict applied.
   const expiring = await selectExpired(database, 'round', cutoffDay('round', rawDays));
-  if (expiring.length > 0) await backfillTimelines(database);
+  const hasFailed = expiring.length > 0 && (await backfillTimelines(database)).size > 0;
   let dropped = 0;
   for (const { table, days } of expiries) {
-    dropped += await expire(database, table, cutoffDay(table, days));
+    const isNeeded = hasFailed && (table === 'round' || table === 'round_block');
+    dropped += await expire(database, table, cutoffDay(table, days + (isNeeded ? GRACE_DAYS : 0)));
   }
   // A late result rebuilds its day from the hours, so those stay as long as the minutes.
   const minutesMs = cutoffDay('rollup_minute', minuteDays) * DAY_MS;

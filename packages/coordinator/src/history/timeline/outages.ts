@@ -3,7 +3,7 @@ import { measureTimeline } from '@trustmonitor/evidence';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectOutagePeriods } from './timeline-table.ts';
-import { readTimelines } from './timelines.ts';
+import { QUICK, readTimelines } from './timelines.ts';
 
 export interface Lasted {
   /** Its down and partial time, also in maintenance. Absent while it is open, or its past awaits the backfill. */
@@ -22,9 +22,17 @@ export async function addOutageTimes<T extends { readonly id: Uuid7 }>(
   const fromMs = Math.min(...periods.map((one) => one.fromMs));
   const toMs = Math.max(...periods.map((one) => one.toMs));
   const monitors = [...new Set(periods.map(({ monitor }) => monitor))];
-  const { spans } = await readTimelines(db, monitors, { fromMs, toMs }, Number.MAX_SAFE_INTEGER);
+  const { spans, incomplete } = await readTimelines(
+    db,
+    monitors,
+    { fromMs, toMs },
+    Number.MAX_SAFE_INTEGER,
+    QUICK,
+  );
   const times = new Map(
-    periods.map((one) => [one.id, measureTimeline(spans(one.monitor), [], one).timeMs]),
+    periods
+      .filter(({ monitor }) => !incomplete.has(monitor))
+      .map((one) => [one.id, measureTimeline(spans(one.monitor), [], one).timeMs]),
   );
   return incidents.map((incident) => {
     const { down = 0, partial = 0 } = times.get(incident.id) ?? {};

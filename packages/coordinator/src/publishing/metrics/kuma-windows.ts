@@ -1,7 +1,7 @@
 /** Each monitor's uptime and mean latency over the windows that Uptime Kuma reports. */
 import { gridOf, startOf } from '@trustmonitor/alerting';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import { readTimelines } from '../../history/timeline/timelines.ts';
+import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
 import { selectLatencySums } from '../../history/uptime/slo-sums-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
@@ -26,7 +26,7 @@ export async function kumaWindows(
   const spansMs = WINDOW_DAYS.map((days) => days * DAY_MS);
   const grid = gridOf(toMs, spansMs);
   const period = { fromMs: grid.startsMs[0] ?? toMs, toMs: nowMs };
-  const { excluded, measure } = await readTimelines(db, ids, period, nowMs);
+  const { excluded, measure } = await readTimelines(db, ids, period, nowMs, QUICK);
   const latencies = await selectLatencySums(db, ids, { grid, excluded });
   return WINDOW_DAYS.flatMap((days) => {
     const first = grid.startsMs.indexOf(startOf(grid, days * DAY_MS));

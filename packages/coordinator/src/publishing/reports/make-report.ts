@@ -34,7 +34,7 @@ import {
 import { predicateOf } from '../../history/evidence/evidence.ts';
 import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/record-chain-table.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
-import { readTimelines } from '../../history/timeline/timelines.ts';
+import { readStableTimeline } from '../../history/timeline/timelines.ts';
 import { firstKeptMs } from '../../history/retention/retention.ts';
 import { termsFor } from './terms.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -90,9 +90,9 @@ export async function draftReport(
 
 async function measure(monitor: string, period: Span, deps: DraftingDeps): Promise<Measured> {
   const { database, keyRings, clock, retention } = deps;
-  const { spans } = await readTimelines(database, [monitor], period, clock());
+  const spans = await readStableTimeline(database, monitor, period, clock());
   return {
-    spans: spans(monitor).filter((span): span is VerdictSpan => span.verdict !== 'paused'),
+    spans: spans.filter((span): span is VerdictSpan => span.verdict !== 'paused'),
     count: await countRounds(database, monitor, period, firstKeptMs(clock(), retention.rawDays)),
     ...(await historyOfPeriod(database, monitor, period, keyRings.current.ring)),
     terms: await termsFor(database, monitor, period),

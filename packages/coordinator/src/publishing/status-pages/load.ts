@@ -14,7 +14,7 @@ import { selectResponseTimes } from './tables/response-times-table.ts';
 import type { Site } from './render/site.ts';
 import { addressOf } from './definitions/address.ts';
 import { selectImportedHistory } from '../../history/imported/imported-table.ts';
-import { readTimelines } from '../../history/timeline/timelines.ts';
+import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
 import { DAYS } from './view/day-view.ts';
 import { pageView, type PageView } from './view/view.ts';
 
@@ -71,6 +71,7 @@ async function loadView(database: Database, page: StatusPage, nowMs: number): Pr
     ids,
     { fromMs: nowMs - DAYS * DAY_MS, toMs: nowMs },
     nowMs,
+    QUICK,
   );
   const others = await selectImportedHistory(database, ids, from.toISOString().slice(0, 10));
   const imported = new Map(others.map(({ monitor, days }) => [monitor, days]));

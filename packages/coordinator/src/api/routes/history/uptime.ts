@@ -8,7 +8,7 @@ import {
   formatTimestamp,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
+import { QUICK, readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
 import { selectMonitorRows, type MonitorRow } from '../../../platform/store/monitor-lists.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -45,7 +45,7 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
       );
       const ids = rows.map(({ id }) => id);
       const span = { fromMs, toMs };
-      const timelines = await readTimelines(reader, ids, span, nowMs);
+      const timelines = await readTimelines(reader, ids, span, nowMs, QUICK);
       return {
         from: formatTimestamp(span.fromMs),
         to: formatTimestamp(span.toMs),
