@@ -117,7 +117,8 @@ describe('a PUT of a GET response changes nothing', () => {
       const { status, text } = await api.call('PUT', path, { body });
       expect([status, text]).toEqual([200, text]);
     }
-    expect(await read(path)).toEqual(before);
+    // An SLO's indicators end now.
+    expect({ ...(await read(path)), indicators: null }).toEqual({ ...before, indicators: null });
     expect(await changes()).toBe(written);
   });
 

@@ -10,6 +10,7 @@ const MINUTE = 60_000;
 test('gauges outlast a database failure by a few minutes, and retries back off', async () => {
   let nowMs = Date.UTC(2026, 0, 31);
   let isAway = false;
+  let readMs = 0;
   const reads: number[] = [];
   const { id, name, group, labels, intervalMs, enabled, alerts } = monitorOf('shop');
   const level = { target: 99, windowMs: 30 * 1_440 * MINUTE, degraded: 'good', partial: 'good' };
@@ -27,7 +28,7 @@ test('gauges outlast a database failure by a few minutes, and retries back off',
   };
   const database = {
     query: (text: string) => {
-      if (text.includes('from monitor m')) reads.push(nowMs);
+      if (text.includes('from monitor m')) reads.push((nowMs += readMs));
       if (isAway) return Promise.reject(new Error('away'));
       return Promise.resolve({ rows: text.includes('from monitor m') ? [monitor] : [] });
     },
@@ -41,7 +42,7 @@ test('gauges outlast a database failure by a few minutes, and retries back off',
     return reads.length;
   };
   expect(gauges.known).toEqual([]);
-  expect(await scrape(10)).toBe(10);
+  expect(await scrape(10)).toBe(40);
   expect(gauges.known.map((slo) => slo.id)).toEqual(['monitor:shop']);
 
   isAway = true;
@@ -53,5 +54,9 @@ test('gauges outlast a database failure by a few minutes, and retries back off',
   isAway = false;
   await scrape(11);
   expect(gauges.known).toHaveLength(1);
+  expect(await scrape(10)).toBe(40);
+
+  // Gauges that are slow to read are kept for a minute.
+  readMs = 3_000;
   expect(await scrape(10)).toBe(10);
 });
