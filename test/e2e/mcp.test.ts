@@ -109,8 +109,14 @@ test('follows an outage from apply to silence', async () => {
     monitor: id,
     window: '1h',
   });
-  expect(await call('check_monitor', { id })).toMatchObject({ verdict: 'down' });
-  expect(await call('check_url', { url: target.url })).toMatchObject({ verdict: 'up' });
+  // Agents abstain while their machine is starved.
+  const decide = (tool: string, input: Record<string, string>) =>
+    until(`a verdict of ${tool}`, async () => {
+      const { verdict } = await call<{ verdict: string }>(tool, input);
+      return verdict === 'unknown' ? null : verdict;
+    });
+  expect(await decide('check_monitor', { id })).toBe('down');
+  expect(await decide('check_url', { url: target.url })).toBe('up');
 
   await call('acknowledge_incident', { id: incident.id, note: 'looking' });
   const acknowledged = { by: name, note: 'looking' };

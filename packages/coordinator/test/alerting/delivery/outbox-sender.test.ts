@@ -15,8 +15,8 @@ await network.start();
 const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-/** A new channel, and an incident of a monitor that notifies it. */
-async function incidentFor(channel: string): Promise<string> {
+/** A new channel, and a monitor that notifies it. */
+async function addMonitor(channel: string): Promise<void> {
   const url = new URL(`/${channel}`, receiver.url).href;
   await network.api.call('PUT', `/v1/channels/${channel}`, {
     body: { id: channel, type: 'webhook', url },
@@ -24,6 +24,10 @@ async function incidentFor(channel: string): Promise<string> {
   network.voteAll(channel, 'up');
   await network.api.create(channel, { alerts: [{ notify: channel }] });
   await network.api.verdict(channel, 'up');
+}
+
+async function incidentFor(channel: string): Promise<string> {
+  await addMonitor(channel);
   network.voteAll(channel, 'down');
   return (await network.api.incidentOf(channel, 'open')).id;
 }
@@ -127,9 +131,11 @@ describe.concurrent('a receiver that', () => {
 
   test('hangs does not delay other channels', async () => {
     receiver.always('/hanging', hang);
+    // Beforehand, because a hanging attempt is given up after ten seconds.
+    await addMonitor('beside');
     await incidentFor('hanging');
     await attempts('hanging', 1);
-    await incidentFor('beside');
+    network.voteAll('beside', 'down');
     await delivered('beside');
     expect(receiver.of('/hanging')).toHaveLength(1);
     expect(await rowOf('hanging')).toMatchObject({ delivered: false, attempts: 1 });

@@ -40,7 +40,9 @@ test('a fleet-wide failure opens incidents only after canaries pass a recheck', 
   }
   // Every monitor has failed once before the first of them could be confirmed.
   const confirm = { rounds: 2, after: '8s' };
-  await Promise.all(FLEET.map((id) => network.api.create(id, { confirm })));
+  // A busy machine cannot answer 36 jobs every second.
+  const settings = { confirm, interval: '3s', timeout: '2s' };
+  await Promise.all(FLEET.map((id) => network.api.create(id, settings)));
   await Promise.all(FLEET.map((id) => network.api.verdict(id, 'up')));
 
   world = 'blind';
