@@ -145,6 +145,8 @@ test('every coordinator and agent setting is either set or configurable', () => 
   never.push('TM_ROOT_KEY_FILE');
   // Only the supervisor of `up` reads it.
   never.push('TM_CHANNELS_FILE');
+  // The image sets it.
+  never.push('TM_CONTAINER_IMAGE');
   // The ingress ends TLS.
   never.push('TM_TLS_ADDR', 'TM_TLS_CERT_FILE', 'TM_TLS_KEY_FILE', 'TM_TLS_FALLBACK_FILE');
   never.push('TM_TLS_DOMAINS_DIR');

@@ -246,14 +246,17 @@ test(
 
 test('an unstorable keepalive does not block the others', async () => {
   await us.beat({ startedAt: '2026-99-99T99:99:99.999Z', version: 'a\u0000b' });
-  await ap.beat({ skewMs: 1e300 });
+  await ap.beat({ skewMs: 1e300, version: '6.6.6' });
   await eu.beat({ version: '1.2.3' });
   await network.agent('ghost-1').beat();
   await network.restart();
   const rows = await sql.rows<{ agent: string; version: string }>(
     'select agent, version from agent_status order by agent',
   );
-  expect(rows).toEqual([{ agent: 'eu-1', version: '1.2.3' }]);
+  expect(rows).toEqual([
+    { agent: 'ap-1', version: '0.0.0-test' },
+    { agent: 'eu-1', version: '1.2.3' },
+  ]);
 });
 
 /** Random bytes, and real messages with bytes changed, cut, doubled or swapped. */

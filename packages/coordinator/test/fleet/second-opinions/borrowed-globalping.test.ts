@@ -210,7 +210,9 @@ test('secrets, bodies and private targets are never sent', async () => {
   for (const [id, , , why] of cases)
     expect((await paged(id))['summary']).toMatch(new RegExp(`unconfirmed \\(.*${why}`));
   await fails('pinned', { regions: ['home'] });
-  expect((await paged('pinned'))['summary']).toContain('only home checks it');
+  expect((await paged('pinned'))['summary']).toBe(
+    'pinned is down: HTTP 5xx (expected 200, got 503)',
+  );
   expect(globalping.measured).toEqual([]);
 });
 
