@@ -87,6 +87,13 @@ test.each([
     true,
   ],
   ['Entra ID with xms_edov as text', { ...ENTRA, xms_edov: '1' }, { email }, true, true],
+  [
+    'a broker that calls such a domain verified',
+    { ...ENTRA, xms_edov: false, email_verified: true },
+    { email },
+    false,
+    false,
+  ],
   ['Entra ID, an unverified domain', { ...ENTRA, xms_edov: false }, { email }, false, false],
   [
     'Entra ID, another address',

@@ -57,7 +57,7 @@ export function trustedEmail(
   { email, email_verified, xms_edov }: Claims,
   { trustsEmail }: Pick<Reading, 'trustsEmail'>,
 ): string | null {
-  const isTrusted = isYes(email_verified) || isYes(xms_edov ?? trustsEmail);
+  const isTrusted = isYes(xms_edov ?? (trustsEmail || email_verified));
   return typeof email === 'string' && email !== '' && isTrusted ? email.toLowerCase() : null;
 }
 
