@@ -2,7 +2,7 @@
 import { markOf } from '@trustmonitor/channels';
 import { expect, test } from 'vitest';
 import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
-import { recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
 import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
 import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
 import { buildStory } from '../../../src/alerting/messages/story.ts';
@@ -84,4 +84,18 @@ test('the recovery of a notice leaves out the thresholds that were passed', () =
   expect(recoveredMessages(ended, 1, '')[0]?.summary).toBe(
     'Certificates and keys were renewed: enrolment key, key ring',
   );
+});
+
+test('a notice that visitors can cause is a quiet warning', () => {
+  const news = { subject: 'shop', detail: 'It fails', sinceMs: 0 };
+  const topics = ['subscribers.failing', 'backup.failing'] as const;
+  const stories = failingMessages(
+    topics.map((topic) => ({ ...news, topic })),
+    0,
+    'https://tm.example',
+  ).map((message) => buildStory(message, new LocalTime(0, 'UTC')));
+  expect(stories.map(({ severity, isQuiet = false }) => [severity, isQuiet])).toEqual([
+    ['warning', true],
+    ['error', false],
+  ]);
 });

@@ -100,11 +100,14 @@ export const NOTICE: MessageKind<NoticeMessage> = {
   describe(message, time) {
     const { topic, subjects, links } = message;
     const isOver = message.type === 'monitoring.recovered';
+    // Visitors can cause it, and must not be able to wake the team.
+    const isQuiet = topic === 'subscribers.failing';
     return {
       lead: describeSpan(message, isOver, time),
       fields: [fact('Topic', topic), ...listFact('About', subjects), ...timeFacts(message, false)],
       links: linksTo({ Open: links.notices, Runbook: links.runbook }),
-      severity: topic === 'oncall.gap' ? 'warning' : 'error',
+      severity: isQuiet || topic === 'oncall.gap' ? 'warning' : 'error',
+      ...(isQuiet && { isQuiet }),
       alert: isOver ? 'close' : 'open',
       // Notified together, but resolved individually.
       keys: subjects.length === 0 ? [topic] : subjects.map((subject) => `${topic}/${subject}`),
