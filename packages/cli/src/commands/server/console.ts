@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
-import { waitForStart } from '../../platform/api/wait-for-start.ts';
+import { waitForStart } from '../../platform/wait-for-start.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApi } from '../../platform/input/options.ts';
 

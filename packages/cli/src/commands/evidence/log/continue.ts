@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
 import { locateApi } from '../../../platform/api/locate.ts';
 import { transportTo } from '../../../platform/api/transport.ts';
-import { waitForStart } from '../../../platform/api/wait-for-start.ts';
+import { waitForStart } from '../../../platform/wait-for-start.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT } from '../../../platform/exit.ts';
 import { LogClient } from '../../../platform/api/log-client.ts';

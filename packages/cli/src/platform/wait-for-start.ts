@@ -1,8 +1,8 @@
 /** For the commands that follow `docker run -d`, which returns before the stack is ready. */
-import type { Context } from '../context.ts';
-import { isStackStarting } from '../data-folder/starting.ts';
-import { until } from '../until.ts';
-import { localPaths, type ApiOptions } from './locate.ts';
+import type { Context } from './context.ts';
+import { isStackStarting } from './data-folder/starting.ts';
+import { until } from './until.ts';
+import { localPaths, type ApiOptions } from './api/locate.ts';
 
 /** A first start creates a database, which takes minutes on a slow disk. */
 const START_LIMIT_MS = 300_000;
