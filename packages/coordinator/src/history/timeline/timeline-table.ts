@@ -92,9 +92,14 @@ export async function selectOutagePeriods(
   if (incidents.length === 0) return [];
   const { rows } = await db.query<OutagePeriod>(
     `select id, monitor, ${epochMs('resolved_at')} as "toMs",
-            least(opened_ms, (summary #>> '{explanation,failedAtMs}')::float8,
-                  (select case when state = 'down' then at_ms end from timeline
-                    where monitor = i.monitor and at_ms <= opened_ms order by at_ms desc limit 1)) as "fromMs"
+            greatest(
+              least(opened_ms, (summary #>> '{explanation,failedAtMs}')::float8,
+                    (select case when state = 'down' then at_ms end from timeline
+                      where monitor = i.monitor and at_ms <= opened_ms order by at_ms desc limit 1)),
+              -- An incident that was resolved by hand has counted the outage until then.
+              (select ${epochMs('resolved_at')} from incident
+                where monitor = i.monitor and id < i.id and resolved_at <= i.opened_at
+                order by id desc limit 1)) as "fromMs"
        from incident i, lateral (select ${epochMs('opened_at')}::bigint as opened_ms) as opened
       where id = any ($1::uuid[]) and resolved_at is not null`,
     [incidents],
