@@ -101,7 +101,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   );
   expect(await preview.innerText()).toMatch(/Preview[^]*Incidents\s+1/);
   expect((await downloaded(page, 'button', 'Download PDF')).toString('latin1')).toMatch(/^%PDF/);
-  await preview.getByText(/^Signed /).waitFor();
+  await preview.getByText(/^Signed \d/).waitFor();
   await page.getByRole('button', { name: 'Share link' }).click();
   const revealed = page.getByRole('region', { name: 'What the link reveals' });
   await revealed.getByText('What the agents saw').click();
