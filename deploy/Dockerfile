@@ -8,10 +8,10 @@
 # Debian's release decides PostgreSQL's major version, which existing volumes depend on.
 ARG NODE=26-trixie-slim
 
-FROM docker.io/library/nats:2.14.5-alpine3.22 AS broker
+FROM nats:2.14.5-alpine3.22 AS broker
 
 # The bundle is the same for every architecture, so it is never built under emulation.
-FROM --platform=$BUILDPLATFORM docker.io/library/node:${NODE} AS build
+FROM --platform=$BUILDPLATFORM node:${NODE} AS build
 WORKDIR /src
 COPY . .
 RUN npm ci --ignore-scripts && node scripts/compile.mjs && node scripts/build-program.mjs \
@@ -22,7 +22,7 @@ RUN npm ci --ignore-scripts && node scripts/compile.mjs && node scripts/build-pr
 FROM scratch AS sbom
 COPY --from=build /opt/trustmonitor/trustmonitor.cdx.json /
 
-FROM docker.io/library/node:${NODE} AS system
+FROM node:${NODE} AS system
 # Copying ping removes its file capability, so it uses datagram sockets and works when all capabilities
 # are dropped. mtr gets the one capability that traceroutes need, and no program stays setuid.
 RUN apt-get update \

@@ -7,6 +7,9 @@ on:
 
 concurrency: release
 
+env:
+  IMAGE_REGISTRY: ${{ vars.IMAGE_REGISTRY }}
+
 permissions:
   contents: read
 
@@ -21,11 +24,13 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
+      - id: npm
+        run: echo "registry=$(npm config get registry)" >> "$GITHUB_OUTPUT"
       - uses: actions/setup-node@v5
         with:
           node-version: 26
           package-manager-cache: false
-          registry-url: https://registry.npmjs.org
+          registry-url: ${{ steps.npm.outputs.registry }}
       # Apart, so that install scripts never see a token.
       - run: npm ci
       - run: node scripts/release.mjs npm --publish
@@ -64,7 +69,7 @@ jobs:
       # Helm falls back to Docker's credentials.
       - uses: docker/login-action@v3
         with:
-          registry: ghcr.io
+          registry: ${{ vars.IMAGE_REGISTRY }}
           username: ${{ github.actor }}
           password: ${{ github.token }}
       - run: node scripts/release.mjs images --publish

@@ -10,11 +10,14 @@ import { ROOT, StepFailed } from '../steps.mjs';
  * @param {{ isPublishing: boolean }} options
  */
 export async function readRelease(
-  { GITHUB_REPOSITORY: repository = '', GITHUB_REF: ref },
+  { GITHUB_REPOSITORY: repository = '', GITHUB_REF: ref, IMAGE_REGISTRY: registry = '' },
   { isPublishing },
 ) {
   if (!/^[\w-]+\/[\w.-]+$/.test(repository)) {
     throw new StepFailed('Set GITHUB_REPOSITORY to the repository, such as acme/trustmonitor.');
+  }
+  if (registry === '') {
+    throw new StepFailed('Set IMAGE_REGISTRY to the host that takes the images and the chart.');
   }
   /** @type {{ version: string }} */
   const { version } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
@@ -33,6 +36,6 @@ export async function readRelease(
     tag,
     isPreview: version.includes('-'),
     npmName: `@${name}`,
-    image: `ghcr.io/${name}`,
+    image: `${registry}/${name}`,
   };
 }

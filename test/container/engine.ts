@@ -39,12 +39,12 @@ export async function openEngine() {
   await sh(`ip netns add ${namespace}; ip -n ${namespace} link set lo up`);
   await removeAll();
   const dockerfile = await readFile(join(ROOT, 'deploy/Dockerfile'), 'utf8');
-  const node = `docker.io/library/node:${/^ARG NODE=(.*)/m.exec(dockerfile)?.[1]}`;
+  const node = `node:${/^ARG NODE=(.*)/m.exec(dockerfile)?.[1]}`;
   await sh(
-    `'${import.meta.dirname}/stand-in-images.sh' ${node} ${/\S+\/nats:\S+/.exec(dockerfile)?.[0]}`,
+    `'${import.meta.dirname}/stand-in-images.sh' ${node} ${/\bnats:\S+/.exec(dockerfile)?.[0]}`,
   );
   // The base of 0.3.0.
-  await sh(`podman tag ${node} docker.io/library/node:26-slim`);
+  await sh(`podman tag ${node} node:26-slim`);
 
   return {
     folder,

@@ -12,7 +12,12 @@ const ROOT = resolve(import.meta.dirname, '../..');
 const { version } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as {
   version: string;
 };
-const env = { ...process.env, GITHUB_REPOSITORY: 'Acme/Monitor', GITHUB_REF: 'refs/tags/v0.0.0' };
+const env = {
+  ...process.env,
+  GITHUB_REPOSITORY: 'Acme/Monitor',
+  GITHUB_REF: 'refs/tags/v0.0.0',
+  IMAGE_REGISTRY: 'registry.example',
+};
 
 async function run(program: string, ...args: string[]): Promise<string> {
   return (await promisify(execFile)(program, args, { cwd: ROOT, env })).stdout;
@@ -38,8 +43,8 @@ test('the chart runs an image that the release pushes', async ({ skip }) => {
   const helm = findHelm();
   if ('missing' in helm) skip(helm.missing);
   const [, chart = ''] =
-    /helm push (\S+) oci:\/\/ghcr.io\/acme\/monitor\//.exec(await release('chart')) ?? [];
-  const image = `ghcr.io/acme/monitor:${version}`;
+    /helm push (\S+) oci:\/\/registry.example\/acme\/monitor\//.exec(await release('chart')) ?? [];
+  const image = `registry.example/acme/monitor:${version}`;
   expect(await run('helm', 'template', chart)).toContain(`image: "${image}"`);
   const builds = await release('images');
   expect(builds).toContain(`--tag=${image} `);
