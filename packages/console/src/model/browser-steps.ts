@@ -63,7 +63,13 @@ export function withAction(step: Fields, action: BrowserAction): Fields {
   );
   const element = { role, name, label, placeholder, testId, css, xpath, text, exact, nth, frame };
   const value = action === 'open' ? 'https://' : withFields(element, REQUIRED[action] ?? {});
-  return withFields(step, { [before]: undefined, query: undefined, [action]: value });
+  // The form does not show `optional`, with which an expectation could never fail.
+  return withFields(step, {
+    [before]: undefined,
+    query: undefined,
+    optional: undefined,
+    [action]: value,
+  });
 }
 
 /** The action's fields with another way to find the element. */
