@@ -217,7 +217,7 @@ describe('the console', async () => {
   });
 
   test('sets title and focus on navigation, and supports keyboard and touch on the bars', async () => {
-    expect(await page.title()).toBe('Overview · TrustMonitor');
+    expect(await page.title()).toBe('Monitors · TrustMonitor');
     await page.getByRole('link', { name: 'M10', exact: true }).click();
     await heading('M10 up');
     expect(await page.title()).toBe('Monitor m10 · TrustMonitor');
@@ -274,7 +274,7 @@ describe('the console', async () => {
   });
 
   test('stays signed in if the server is unavailable, and clears data when the session ends', async () => {
-    await page.getByRole('link', { name: 'Overview' }).first().click();
+    await page.getByRole('link', { name: 'Monitors', exact: true }).first().click();
     await heading('All monitors up');
     await page.getByRole('button', { name: 'Sign out' }).click();
     await page.getByText('The database is unavailable.').waitFor();

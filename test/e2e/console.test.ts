@@ -178,7 +178,7 @@ describe('the console', async () => {
       confirm: { rounds: 2, after: '1s' },
     });
     expect(status).toBe(200);
-    await page.getByRole('link', { name: 'Overview' }).first().click();
+    await page.getByRole('link', { name: 'Monitors', exact: true }).first().click();
     await page.getByRole('heading', { name: 'All monitors up' }).waitFor();
     figures['url-to-verdict'] = performance.now() - clickedMs;
     await page.getByRole('button', { name: 'Map' }).click();
@@ -268,7 +268,7 @@ describe('the console', async () => {
     await page.getByText('Recovered', { exact: true }).waitFor();
     await page.getByText('resolved', { exact: true }).waitFor();
     // The outage is too recent to be rolled up.
-    await page.getByRole('link', { name: 'Overview' }).first().click();
+    await page.getByRole('link', { name: 'Monitors', exact: true }).first().click();
     await page.getByRole('heading', { name: 'All monitors up' }).waitFor();
     await page.getByRole('img', { name: /^Shop, history: .*down in/ }).waitFor();
     expect(faults).toEqual([]);

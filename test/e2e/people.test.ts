@@ -101,7 +101,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await shows(ada, '1 monitor: group Payments');
     await ada.goto('/');
     const toInvite = await meter.measure('invite a colleague', async () => {
-      await ada.getByRole('link', { name: 'People' }).click();
+      await ada.getByRole('link', { name: 'Settings', exact: true }).click();
       await ada.getByLabel('Email').waitFor();
       await ada.keyboard.type('ben@example.com');
       await press(ada, 'Invite');

@@ -2,7 +2,7 @@
 
 /** `:id` matches any segment. The first match wins, so `new` comes before it. */
 const PAGES = {
-  overview: { path: '/', title: 'Overview' },
+  overview: { path: '/', title: 'Monitors' },
   'new-monitor': { path: '/monitors/new', title: 'Add monitor' },
   monitor: { path: '/monitors/:id', title: 'Monitor' },
   editor: { path: '/monitors/:id/edit', title: 'Edit' },
@@ -19,7 +19,7 @@ const PAGES = {
   slo: { path: '/slos/:id', title: 'SLO' },
   reports: { path: '/reports', title: 'Reports' },
   deployments: { path: '/deployments', title: 'Deployments' },
-  notifications: { path: '/notifications', title: 'Notifications' },
+  notifications: { path: '/notifications', title: 'Channels' },
   maintenance: { path: '/maintenance', title: 'Maintenance' },
   transparency: { path: '/transparency', title: 'Transparency log' },
   'on-call': { path: '/on-call', title: 'On call' },

@@ -30,7 +30,7 @@ export function NotificationsPage() {
   const channels = useAll('/v1/channels', 500);
   return (
     <>
-      <PageHead title="Notifications" lead="Failed deliveries are retried automatically." />
+      <PageHead title="Channels and routing" lead="Failed deliveries are retried automatically." />
       <LoadState of={channels} />
       {channels.data?.length === 0 && (
         <Empty>No notification channels yet. Add one to get alerts.</Empty>

@@ -67,7 +67,7 @@ export function EditorPage({ id }: { readonly id: string | null }) {
       <PageHead
         over={
           id === null ? (
-            <Link to={paths.overview}>Overview</Link>
+            <Link to={paths.overview}>Monitors</Link>
           ) : (
             <Link to={paths.monitor(id)}>{id}</Link>
           )

@@ -37,7 +37,7 @@ export function MonitorHead({ monitor }: HeadProps) {
     <PageHead
       over={
         <>
-          <Link to={paths.overview}>Overview</Link>
+          <Link to={paths.overview}>Monitors</Link>
           {group !== null && (
             <>
               {' '}

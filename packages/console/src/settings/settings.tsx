@@ -4,7 +4,7 @@ import { DigestSection } from '../alerts/digest.tsx';
 import { useAll, useResource } from '../api/resource.ts';
 import { served } from '../base.ts';
 import { BorrowedPlaces } from '../fleet/borrowed.tsx';
-import { Link, navigate, useQuery } from '../navigation.tsx';
+import { navigate, useQuery } from '../navigation.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { ThemeChoice } from '../parts/theme.tsx';
 import { paths } from '../routes.ts';
@@ -15,30 +15,22 @@ export function SettingsPage() {
   const { name, scopes } = useSession();
   const mayWriteTokens = useMay('tokens:write');
   const maySeeTokens = useMay('tokens:read');
-  const maySeeAudit = useMay('audit:read');
   const maySeeChannels = useMay('channels:read');
   const maySeeAgents = useMay('agents:read');
   useAuditRedirect();
   return (
     <>
       <PageHead
-        title="Settings"
+        title="Server and tokens"
         lead={
           <p>
             Signed in as <bdi>{name}</bdi> ({scopes.join(', ')})
           </p>
         }
         actions={
-          <>
-            {maySeeAudit && (
-              <Link to={paths.audit} className="button">
-                Audit log
-              </Link>
-            )}
-            <a href={served('/docs')} className="button">
-              API reference
-            </a>
-          </>
+          <a href={served('/docs')} className="button">
+            API reference
+          </a>
         }
       />
       <div className="columns">

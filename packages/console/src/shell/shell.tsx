@@ -3,49 +3,16 @@ import { useEffect, useRef, useState, type ReactNode, type RefObject } from 'rea
 import type { LiveState } from '../api/feed.ts';
 import { useLiveState } from '../api/live.ts';
 import { Link } from '../navigation.tsx';
-import { TEAM_PAGES, paths, routeOf, titleOf, type Route } from '../routes.ts';
-import { useIsLimited, useSession } from '../session.tsx';
+import { paths, titleOf, type Route } from '../routes.ts';
+import { useSession } from '../session.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Brand } from '../parts/brand.tsx';
-import { Icon, type IconName } from '../parts/icon.tsx';
+import { Icon } from '../parts/icon.tsx';
 import { Notices } from '../parts/notice.tsx';
 import { OwnProblems } from '../parts/own-problems.tsx';
 import { PaletteKeys } from './palette-keys.tsx';
 import { ThemeChoice } from '../parts/theme.tsx';
-
-type Entry = readonly [to: string, words: string, icon: IconName, pages: readonly Route['page'][]];
-
-const MONITORING: readonly Entry[] = [
-  [
-    paths.overview,
-    'Overview',
-    'overview',
-    ['overview', 'monitor', 'new-monitor', 'editor', 'import'],
-  ],
-  [
-    paths.incidents,
-    'Incidents',
-    'incident',
-    ['incidents', 'incident', 'evidence', 'declare', 'declared'],
-  ],
-  [paths.warnings, 'Warnings', 'warning', ['warnings', 'warning']],
-  [paths.onCall, 'On call', 'phone', ['on-call']],
-  [paths.statusPages, 'Status pages', 'screen', ['status-pages', 'new-status-page', 'status-page']],
-  [paths.slos, 'SLOs', 'slo', ['slos', 'slo']],
-  [paths.reports, 'Reports', 'report', ['reports']],
-  [paths.deployments, 'Deployments', 'play', ['deployments']],
-  [paths.check, 'Run a check', 'check', ['check']],
-];
-
-const ADMINISTRATION: readonly Entry[] = [
-  [paths.regions, 'Regions', 'regions', ['regions']],
-  [paths.notifications, 'Notifications', 'bell', ['notifications']],
-  [paths.maintenance, 'Maintenance', 'maintenance', ['maintenance']],
-  [paths.transparency, 'Transparency log', 'log', ['transparency']],
-  [paths.people, 'People', 'people', ['people']],
-  [paths.settings, 'Settings', 'settings', ['settings', 'audit']],
-  [paths.diagnostics, 'Diagnostics', 'pulse', ['diagnostics']],
-];
+import { SectionLinks, SectionTabs } from './sections.tsx';
 
 interface ShellProps {
   readonly route: Route;
@@ -82,9 +49,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
         <div id="rail-body" className="rail-body">
           <nav aria-label="Pages">
             <PaletteKeys />
-            <Entries entries={MONITORING} page={route.page} />
-            <hr />
-            <Entries entries={ADMINISTRATION} page={route.page} />
+            <SectionLinks page={route.page} />
           </nav>
           <footer className="rail-foot">
             <p>
@@ -105,6 +70,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
         </div>
       </div>
       <main id="main" tabIndex={-1} key={route.page} ref={main}>
+        <SectionTabs page={route.page} />
         <OwnProblems />
         {needsAccount === true && route.page === 'overview' && (
           <p className="invitation">
@@ -142,27 +108,6 @@ function useRouteFocus(route: Route): RefObject<HTMLElement | null> {
     [],
   );
   return main;
-}
-
-interface EntriesProps {
-  readonly entries: readonly Entry[];
-  readonly page: Route['page'];
-}
-
-function Entries({ entries, page }: EntriesProps) {
-  const isLimited = useIsLimited();
-  const shown = entries.filter(([to]) => !isLimited || TEAM_PAGES.includes(routeOf(to).page));
-  return (
-    <ul>
-      {shown.map(([to, words, icon, pages]) => (
-        <li key={to}>
-          <Link to={to} aria-current={pages.includes(page) ? 'page' : undefined}>
-            <Icon name={icon} /> {words}
-          </Link>
-        </li>
-      ))}
-    </ul>
-  );
 }
 
 const LIVE_WORDS: Readonly<Record<LiveState, string>> = {
