@@ -29,14 +29,18 @@ export function describeGroup(stories: readonly Story[]): Draft {
   };
 }
 
-/** The worst news leads. */
+/** The worst news leads, but never an acknowledgement over an alert that still needs one. */
 function writeTitle(stories: readonly Story[]): { title?: string } {
   const open = stories.filter(({ alert }) => alert !== 'close');
-  const worst = open.find((one) => !open.some(({ severity }) => isWorse(severity, one.severity)));
-  const first = worst ?? stories.at(-1);
+  const unanswered = open.filter(({ alert }) => alert !== 'acknowledge');
+  const first = findWorst(unanswered) ?? findWorst(open) ?? stories.at(-1);
   if (first === undefined) return {};
   const more = stories.length === 1 ? '' : ` (+${stories.length - 1} more)`;
   return { title: cut(first.title, MAX_TITLE - more.length) + more };
+}
+
+function findWorst(stories: readonly Story[]): Story | undefined {
+  return stories.find((one) => !stories.some(({ severity }) => isWorse(severity, one.severity)));
 }
 
 function writeLine(story: Story): Fact {

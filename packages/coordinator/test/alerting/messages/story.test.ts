@@ -53,6 +53,19 @@ test('a group leads with its worst news', () => {
   );
 });
 
+test('a new outage is not hidden behind the acknowledgement of another', () => {
+  const monitor = { id: 'search', name: 'Search', target: '' };
+  const alerts = [
+    incidentMessage({ type: 'incident.acknowledged' }),
+    incidentMessage({ incident: 'another', monitor, reason }),
+  ];
+  for (const order of [alerts, alerts.toReversed()]) {
+    expect(buildStory({ ...GROUP, alerts: order }).title).toBe(
+      `Search is down: ${reason} (+1 more)`,
+    );
+  }
+});
+
 test('a recovery says how long it lasted, and is not green once the next outage has begun', () => {
   const over = {
     type: 'incident.resolved',
