@@ -28,8 +28,11 @@ export function conclude(tests, simulated = { passed: 0, failed: 0 }) {
   process.stdout.write(`\nThe slowest test files:\n${tests.slowest}`);
   if (tests.skipped > 0) process.stdout.write(`\nSkipped:\n${tests.skippedByReason}`);
   for (const file of tests.flaky)
-    process.stdout.write(`\nFLAKY ${file}: it failed, and passed alone`);
-  for (const file of tests.failedFiles) process.stdout.write(`\nFAILED ${file}`);
+    process.stdout.write(
+      `\nFLAKY ${file}: it failed, and passed alone\n  ${tests.explainFailure(file)}`,
+    );
+  for (const file of tests.failedFiles)
+    process.stdout.write(`\nFAILED ${file}\n  ${tests.explainFailure(file)}`);
   process.stdout.write(`\n${simulated.passed + tests.passed} passed, ${failed} failed${skipped}\n`);
   return failed === 0 ? 0 : 1;
 }

@@ -8,6 +8,7 @@ const SLOWEST = 10;
  * @property {number} failed
  * @property {string[]} skipped the reason for each skipped test
  * @property {number} ms
+ * @property {string} failure the first failed test and its error, or nothing
  */
 
 /** A vitest reporter whose fields are read after the run. */
@@ -16,6 +17,8 @@ export class TestSummary {
   flaky = [];
   /** @type {Map<string, FileResult>} */
   #files = new Map();
+  /** @type {Map<string, string>} */
+  #earlierFailures = new Map();
   /** Failures that belong to no file. */
   #otherFailures = 0;
   #isSelected;
@@ -43,6 +46,7 @@ export class TestSummary {
     const failedBefore = this.failedFiles;
     for (const [file, result] of later.#files) {
       if (failedBefore.includes(file) && later.failed === 0) this.flaky.push(file);
+      this.#earlierFailures.set(file, this.explainFailure(file));
       this.#files.set(file, result);
     }
     this.#otherFailures += later.#otherFailures;
@@ -62,6 +66,11 @@ export class TestSummary {
 
   get failedFiles() {
     return [...this.#files].filter(([, { failed }]) => failed > 0).map(([file]) => file);
+  }
+
+  /** Why a file failed, in its last run or else in an earlier one. */
+  explainFailure(file) {
+    return this.#files.get(file)?.failure || (this.#earlierFailures.get(file) ?? '');
   }
 
   /** How many tests were skipped for each reason, a line each. */
@@ -95,9 +104,19 @@ export class TestSummary {
       passed: inState('passed').length,
       failed: Math.max(inState('failed').length, module.state() === 'failed' ? 1 : 0),
       skipped: inState('skipped', 'pending').map((test) => explainSkip(test, module)),
+      failure: describeFailure(inState('failed')[0], module),
       ms: collectDuration + setupDuration + duration,
     };
   }
+}
+
+/** One line, because CI may keep only the end of the output. */
+function describeFailure(test, module) {
+  const suites = [module, ...module.children.allSuites()];
+  const [error] = test?.result().errors ?? suites.flatMap((suite) => suite.errors());
+  if (error === undefined) return '';
+  const message = String(error.message).replaceAll(/\s+/g, ' ').slice(0, 300);
+  return `${test?.name ?? 'outside its tests'}: ${message}`;
 }
 
 /** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
