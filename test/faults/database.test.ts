@@ -1,7 +1,7 @@
 /** PostgreSQL crashes, stalls, runs out of connections, or stays down while agents keep probing. */
 // @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
@@ -174,8 +174,6 @@ const GONE = { full: 120, fast: 8, unit: 'seconds without a database' };
 const JOBS_PER_SECOND = 100;
 /** Most of these results are separate batches, and each batch needs a log entry. */
 const DRAINED_PER_SECOND = 50;
-/** The regular monitor keeps running, so some results are always in flight. */
-const EMPTY_ENOUGH_BYTES = 50_000;
 test(
   'a database outage grows the agents’ spools, not the coordinator’s memory',
   async () => {
@@ -201,8 +199,8 @@ test(
         `${((spooled - spooledThen) / 1e6).toFixed(1)} MB, the coordinator from ` +
         `${Math.round(rssThen)} to ${Math.round(rssMb)} MB`,
     );
-    // A spooled result takes at least about 1 kB, and most results must be spooled.
-    expect(spooled - spooledThen).toBeGreaterThan(probed * 500);
+    // Compressed, a result takes at least about 100 bytes, and most results must be spooled.
+    expect(spooled - spooledThen).toBeGreaterThan(probed * 50);
     expect(rssMb - rssThen).toBeLessThan(64);
 
     await flood.stop();
@@ -212,7 +210,8 @@ test(
     await until(
       'the spools to be as empty as before',
       async () => {
-        expect(await spooledBytes()).toBeLessThan(spooledThen + EMPTY_ENOUGH_BYTES);
+        // Each agent's newest file stays.
+        expect(await listSpoolFiles()).toHaveLength(REGIONS.length);
         return true;
       },
       PATIENCE_MS + (flood.jobs / DRAINED_PER_SECOND) * 1_000,
@@ -223,18 +222,19 @@ test(
   limitFor(GONE, 8_000),
 );
 
-/** Bytes of the results that all agents keep on disk. */
-async function spooledBytes(): Promise<number> {
+async function listSpoolFiles(): Promise<string[]> {
   const folders = REGIONS.map((region) => join(network.dataDirectory(region), 'spool'));
   const names = await Promise.all(
     folders.map(async (folder) => (await readdir(folder)).map((name) => join(folder, name))),
   );
-  // A batch may be receipted and its file deleted during this scan.
-  const sizes = names.flat().map((name) =>
-    stat(name).then(
-      ({ size }) => size,
-      () => 0,
-    ),
+  return names.flat().filter((name) => name.endsWith('.spool'));
+}
+
+/** Bytes of the results that all agents keep on disk, without the room behind them. */
+async function spooledBytes(): Promise<number> {
+  // A file may be renamed or deleted during the scan.
+  const files = await until('a whole scan', async () =>
+    Promise.all((await listSpoolFiles()).map((name) => readFile(name))),
   );
-  return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
+  return files.reduce((sum, bytes) => sum + bytes.findLastIndex((byte) => byte !== 0), 0);
 }

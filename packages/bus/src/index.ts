@@ -1,4 +1,4 @@
-export { compress } from './compression.ts';
+export { compress, decompress } from './compression.ts';
 export {
   connectBus,
   reachBroker,

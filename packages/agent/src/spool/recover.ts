@@ -1,30 +1,84 @@
-/**
- * A spool file before it has its name. It is made durable as a draft, so that its rename needs no sync:
- * a file system's journal then commits once for each file, not twice.
- */
+/** What a start finds in the spool's folder, perhaps after a crash or a power cut. */
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Logger } from 'pino';
 import { syncFolder } from '../disk.ts';
-import { decodeFile, fileName } from './file.ts';
+import type { Aside } from './aside.ts';
+import { decodeFile, nameFile, parseName, type ChainHead, type SpoolEntry } from './file.ts';
 
-const NAME = /^\d+\.tmp$/;
+interface FoundFile {
+  readonly name: string;
+  readonly entries: readonly SpoolEntry[];
+}
 
-/** Another attempt at the same numbers replaces the draft of the one before. */
-export const draftName = (firstSeq: number): string => `${firstSeq}.tmp`;
+const DRAFT = /^\d+\.tmp$/;
+
+/** A new file until its first record is durable. Another attempt at the same numbers replaces it. */
+export const nameDraft = (firstSeq: number): string => `${firstSeq}.tmp`;
+
+/** The files, oldest first, and the end of the chain. */
+export async function recoverFiles(
+  folder: string,
+  damaged: Aside,
+  log: Logger,
+): Promise<{ files: FoundFile[]; head: ChainHead | null }> {
+  await recoverDrafts(folder);
+  await recoverLastRecords(folder, damaged);
+  const names = (await readdir(folder)).toSorted();
+  const files: FoundFile[] = [];
+  for (const name of names) {
+    const entries = await readEntries(folder, name, damaged, log);
+    if (entries.length > 0) files.push({ name, entries });
+  }
+  // A damaged file's numbers were used, so the chain continues after them.
+  return { files, head: parseName(findNewest([...names, ...damaged.names])) };
+}
 
 /** A whole draft may have been published, so it gets its name. Other temporary files are removed. */
-export async function recoverDrafts(folder: string): Promise<void> {
+async function recoverDrafts(folder: string): Promise<void> {
   for (const name of (await readdir(folder)).filter((one) => one.endsWith('.tmp'))) {
-    const path = join(folder, name);
-    const content = NAME.test(name) ? decodeFile(await readFile(path)) : null;
-    if (content === null) {
-      await rm(path, { force: true });
-      continue;
-    }
-    // Its writer may have been killed before the sync.
-    const file = await open(path, 'r+');
-    await file.datasync().finally(() => file.close());
-    await rename(path, join(folder, fileName(content.entries)));
-    await syncFolder(folder);
+    const entries = DRAFT.test(name) ? decodeFile(await readFile(join(folder, name))) : [];
+    if (entries.length === 0) await rm(join(folder, name), { force: true });
+    else await renameDurably(folder, name, nameFile(entries));
   }
+}
+
+/** So may the whole records that the newest file's name does not cover yet. */
+async function recoverLastRecords(folder: string, damaged: Aside): Promise<void> {
+  const names = await readdir(folder);
+  const name = findNewest([...names, ...damaged.names]);
+  const named = parseName(name);
+  if (named === null || !names.includes(name)) return;
+  const later = decodeFile(await readFile(join(folder, name))).filter(({ seq }) => seq > named.seq);
+  if (later.length > 0) await renameDurably(folder, name, nameFile(later, named.firstSeq));
+}
+
+/** Records beyond the name are failed attempts, whose numbers were used again in the next file. */
+async function readEntries(
+  folder: string,
+  name: string,
+  damaged: Aside,
+  log: Logger,
+): Promise<SpoolEntry[]> {
+  const named = parseName(name);
+  if (named === null) return [];
+  const bytes = await readFile(join(folder, name));
+  const entries = decodeFile(bytes).filter(({ seq }) => seq <= named.seq);
+  const lostBatches = named.seq - named.firstSeq + 1 - entries.length;
+  if (lostBatches > 0) log.error({ file: name, lostBatches }, 'spool file is damaged');
+  if (entries.length === 0) await damaged.take(join(folder, name), name);
+  return entries;
+}
+
+/** Names sort by number. Empty if none is a spool file's. */
+function findNewest(names: readonly string[]): string {
+  return names.toSorted().findLast((name) => parseName(name) !== null) ?? '';
+}
+
+async function renameDurably(folder: string, from: string, to: string): Promise<void> {
+  // Its writer may have been killed before the sync.
+  const file = await open(join(folder, from), 'r+');
+  await file.datasync().finally(() => file.close());
+  await rename(join(folder, from), join(folder, to));
+  await syncFolder(folder);
 }

@@ -4,92 +4,87 @@
  * The states of a batch:
  *
  *     sealed    in memory only; its number is not taken yet
- *       | draft written and synced, folder synced, draft renamed
+ *       | record appended and synced, file renamed
  *     kept      survives kill -9 and a power cut; only now may it be published
  *       | receipt `committed`        | receipt `refused`
  *     settled   may be removed     set aside   copied to refused/, then settled
  *
  * What the next start finds after a crash:
  *
- *     during the write      part of a draft, which is removed. Its batches were never sent, so
+ *     during the write      part of a record, which is ignored. Its batches were never sent, so
  *                           their numbers are reused.
- *     after it              the whole draft or file. It is published, perhaps for a second time:
+ *     after it              the whole record. It is published, perhaps for a second time:
  *                           receivers know a batch by its digest.
  *     between receipt and   the same: published and receipted again.
- *     removal
+ *     the next seal
  *
  * So no number is skipped or used for two different batches. The newest file stays even when fully
  * settled, because its name is the only record of the chain head. If this folder is deleted, the
  * keys must be deleted too, or the agent starts a second chain under the same key.
  *
- * One file holds all batches of a seal, because the cost is per file: on ext4 (2 cores, Node 20) a
- * durable file of up to 60 kB takes 2 to 3 ms and 1.1 ms of CPU. With a file per batch, 2,000
- * results a second (640 batches, 16 shards) would take over half a core; with one per seal they
- * take 5 %. An unsynced file takes 0.1 ms, but after a power cut published numbers could be reused,
- * which looks like rewritten history.
- *
- * Removals are not synced: a file that comes back is sent, and receipted, again.
+ * A record must be synced: after a power cut, published numbers could otherwise be reused, which
+ * looks like rewritten history. A file is created at its full size, so that this sync writes the
+ * record's pages and leaves the file system's journal alone. Renames and removals are not synced:
+ * a start repeats them.
  */
-import { readdir, readFile, rename, rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureFolder, unwritable } from '../data-directory.ts';
+import { readSlice, syncFolder, writeSliceSynced, writeSynced } from '../disk.ts';
 import { openAside, type Aside } from './aside.ts';
-import { readSlice, syncFolder, writeSynced } from '../disk.ts';
-import { draftName, recoverDrafts } from './draft.ts';
 import {
-  decodeFile,
-  encodeFile,
-  fileName,
-  headOfName,
-  sha256Hex,
+  decodeMessage,
+  encodeRecord,
+  findEnd,
+  nameFile,
+  parseName,
   type ChainHead,
   type NewBatch,
   type SpoolEntry,
-  type SpoolFileContent,
+  type SpoolRecord,
 } from './file.ts';
+import { nameDraft, recoverFiles } from './recover.ts';
 
 /** A batch that is safely on disk. */
 export type KeptBatch = Pick<SpoolEntry, 'seq' | 'shard' | 'digest'>;
 
 interface SpoolFile {
-  readonly name: string;
-  readonly bytes: number;
+  name: string;
+  /** Without the zeros. */
+  bytes: number;
   unsettled: number;
 }
 
 interface Place {
   readonly file: SpoolFile;
-  readonly offset: number;
   readonly entry: SpoolEntry;
 }
 
 /** Size limit of refused/ and of damaged/, as a share of the spool's. */
 const ASIDE_SHARE = 0.125;
+/** A file is removed as a whole, so it is also at most a small share of the spool. */
+const FILE_BYTES = 256 << 10;
+const FILE_SHARE = 1 / 16;
 
 export class Spool {
   readonly #folder: string;
   readonly #maxBytes: number;
   readonly #refused: Aside;
-  readonly #damaged: Aside;
   readonly #log: Logger;
   readonly #places = new Map<number, Place>();
   #headFile: SpoolFile | null = null;
   #head: ChainHead | null = null;
   #bytes = 0;
+  /** The zeros left in the head file. None after a start or a failed write, which may have left part of a record. */
+  #room = 0;
+  #writing: Promise<unknown> = Promise.resolve();
 
-  private constructor(
-    folder: string,
-    maxBytes: number,
-    refused: Aside,
-    damaged: Aside,
-    log: Logger,
-  ) {
+  private constructor(folder: string, maxBytes: number, refused: Aside, log: Logger) {
     this.#folder = folder;
     this.#maxBytes = maxBytes;
     this.#refused = refused;
-    this.#damaged = damaged;
     this.#log = log;
   }
 
@@ -99,8 +94,8 @@ export class Spool {
     try {
       const refused = await openAside(join(folder, 'refused'), maxBytes * ASIDE_SHARE);
       const damaged = await openAside(join(folder, 'damaged'), maxBytes * ASIDE_SHARE);
-      const spool = new Spool(folder, maxBytes, refused, damaged, log);
-      await spool.#recover();
+      const spool = new Spool(folder, maxBytes, refused, log);
+      await spool.#recover(damaged);
       return spool;
     } catch (cause) {
       if (cause instanceof TrustMonitorError) throw cause;
@@ -110,10 +105,10 @@ export class Spool {
 
   /** The newest batch of the chain; null before the agent's first. */
   get head(): ChainHead | null {
-    return this.#head;
+    return this.#head && { seq: this.#head.seq, digest: this.#head.digest };
   }
 
-  /** Size of all files. */
+  /** Size of the records in all files. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -129,40 +124,41 @@ export class Spool {
   /**
    * Writes the batches of one seal. Resolves when they may be published.
    *
-   * If it throws (`data.unwritable`), nothing was written and the chain is unchanged.
+   * If it throws (`data.unwritable`), the chain is unchanged.
    */
   async keep(batches: readonly NewBatch[]): Promise<readonly KeptBatch[]> {
-    const { bytes, content } = encodeFile(batches);
-    if (this.#bytes + bytes.length > this.#maxBytes) throw this.#full();
-    const name = fileName(batches);
-    const draft = join(this.#folder, draftName((this.#head?.seq ?? 0) + 1));
+    const [settledBelow = this.#nextSeq] = this.#places.keys();
+    const record = encodeRecord(batches, settledBelow);
+    if (this.#bytes + record.bytes.length > this.#maxBytes) throw this.#full();
+    const file = record.bytes.length <= this.#room ? this.#headFile : null;
+    const writing = file === null ? this.#create(record) : this.#append(file, record);
+    this.#writing = writing.catch(() => undefined);
     try {
-      await writeSynced(draft, bytes);
-      await syncFolder(this.#folder);
-      await rename(draft, join(this.#folder, name));
+      return await writing;
     } catch (cause) {
-      await rm(draft, { force: true }).catch(() => undefined);
-      throw new TrustMonitorError('data.unwritable', `${name} cannot be written`, {
+      this.#room = 0;
+      throw new TrustMonitorError('data.unwritable', `${nameFile(batches)} cannot be written`, {
         where: this.#folder,
         hint: 'Is the disk full, or read-only?',
         cause,
       });
     }
-    const formerHead = this.#headFile;
-    this.#register(name, bytes.length, content);
-    if (formerHead?.unsettled === 0) this.#remove(formerHead);
-    return content.entries;
   }
 
   /** The message of a batch; null if it is damaged, which also settles it. */
   async read({ seq }: KeptBatch): Promise<Uint8Array | null> {
     const place = this.#places.get(seq);
     if (place === undefined) return null;
-    const { file, offset, entry } = place;
-    const path = join(this.#folder, file.name);
-    const message = await readSlice(path, offset, entry.bytes).catch(() => null);
-    if (message !== null && sha256Hex(message) === entry.sha256) return message;
-    this.#log.error({ file: file.name, batch: seq }, 'spooled batch is damaged and cannot be sent');
+    const { file, entry } = place;
+    const { name } = file;
+    const path = join(this.#folder, name);
+    const stored = await readSlice(path, entry.offset, entry.bytes).catch(() => null);
+    const message = stored && decodeMessage(entry, stored);
+    if (message !== null) return message;
+    // An append may just have renamed the file.
+    await this.#writing;
+    if (file.name !== name) return this.read(entry);
+    this.#log.error({ file: name, batch: seq }, 'spooled batch is damaged and cannot be sent');
     this.settle(place.entry);
     return null;
   }
@@ -187,42 +183,61 @@ export class Spool {
     this.settle(batch);
   }
 
-  async #recover(): Promise<void> {
-    await recoverDrafts(this.#folder);
-    const names = (await readdir(this.#folder)).toSorted();
-    for (const name of names.filter((candidate) => headOfName(candidate) !== null)) {
-      const path = join(this.#folder, name);
-      const bytes = await readFile(path);
-      const content = decodeFile(bytes);
-      if (content === null) {
-        this.#log.error({ file: name }, 'spool file is damaged and was put aside');
-        await this.#damaged.take(path, name);
-      } else {
-        this.#register(name, bytes.length, content);
-      }
-    }
-    this.#adoptDamagedHead();
+  get #nextSeq(): number {
+    return (this.#head?.seq ?? 0) + 1;
   }
 
-  /** A damaged file's numbers were used, so the chain continues after them. */
-  #adoptDamagedHead(): void {
-    for (const name of this.#damaged.names) {
-      const head = headOfName(name);
-      if (head !== null && head.seq > (this.#head?.seq ?? 0)) this.#head = head;
-    }
+  async #append(file: SpoolFile, record: SpoolRecord): Promise<SpoolEntry[]> {
+    const entries = record.placeAt(file.bytes);
+    const name = nameFile(entries, parseName(file.name)?.firstSeq);
+    await writeSliceSynced(join(this.#folder, file.name), file.bytes, record.bytes);
+    await rename(join(this.#folder, file.name), join(this.#folder, name));
+    file.name = name;
+    this.#room -= record.bytes.length;
+    this.#register(file, entries);
+    return entries;
   }
 
-  /** Names sort by number, so the last file registered is the head. */
-  #register(name: string, bytes: number, { entries, bodyStart }: SpoolFileContent): void {
-    const file: SpoolFile = { name, bytes, unsettled: entries.length };
-    let offset = bodyStart;
-    for (const entry of entries) {
-      this.#places.set(entry.seq, { file, offset, entry });
-      offset += entry.bytes;
+  async #create(record: SpoolRecord): Promise<SpoolEntry[]> {
+    const entries = record.placeAt(0);
+    const name = nameFile(entries);
+    const draft = join(this.#folder, nameDraft(this.#nextSeq));
+    const size = Math.min(FILE_BYTES, Math.floor(this.#maxBytes * FILE_SHARE));
+    const room = Math.max(0, size - record.bytes.length);
+    try {
+      // Only the newest file's name may lag behind its records.
+      await syncFolder(this.#folder);
+      await writeSynced(draft, record.bytes, room);
+      await syncFolder(this.#folder);
+      await rename(draft, join(this.#folder, name));
+    } catch (error) {
+      await rm(draft, { force: true }).catch(() => undefined);
+      throw error;
     }
-    this.#bytes += bytes;
+    this.#room = room;
+    this.#register({ name, bytes: 0, unsettled: 0 }, entries);
+    return entries;
+  }
+
+  async #recover(damaged: Aside): Promise<void> {
+    const { files, head } = await recoverFiles(this.#folder, damaged, this.#log);
+    for (const { name, entries } of files)
+      this.#register({ name, bytes: 0, unsettled: 0 }, entries);
+    this.#head = head;
+    const entries = files.flatMap((file) => file.entries);
+    const settledBelow = entries.reduce((most, one) => Math.max(most, one.settledBelow ?? 0), 0);
+    for (const entry of entries) if (entry.seq < settledBelow) this.settle(entry);
+  }
+
+  /** Adds the chain's newest batches. */
+  #register(file: SpoolFile, entries: readonly SpoolEntry[]): void {
+    for (const entry of entries) this.#places.set(entry.seq, { file, entry });
+    file.unsettled += entries.length;
+    this.#bytes += findEnd(entries) - file.bytes;
+    file.bytes = findEnd(entries);
+    if (this.#headFile?.unsettled === 0) this.#remove(this.#headFile);
     this.#headFile = file;
-    this.#head = headOfName(name);
+    this.#head = parseName(file.name);
   }
 
   #remove(file: SpoolFile): void {

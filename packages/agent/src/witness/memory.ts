@@ -6,7 +6,7 @@ import { decodeHex, encodeHex, type KnownTree } from '@trustmonitor/evidence';
 import { Count, Sha256Hex, Strict, parserOf } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { parseDataFile } from '../data-directory.ts';
-import { writeDurably } from '../disk.ts';
+import { rewriteJson } from '../disk.ts';
 
 /** In an agent's data folder. */
 export const MEMORY_FILE = 'witness.json';
@@ -45,5 +45,5 @@ export async function readMemory(file: string): Promise<WitnessMemory> {
 /** Durable when it resolves. */
 export async function writeMemory(file: string, { tree, owed }: WitnessMemory): Promise<void> {
   const stored = { size: tree.size, root: encodeHex(tree.root), owed };
-  await writeDurably(file, JSON.stringify(stored));
+  await rewriteJson(file, stored);
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Count, Strict, TAIL_PAGE, parserOf, type SealedRecord } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
 import { parseDataFile, ensureFolder } from '../data-directory.ts';
-import { writeDurably, writeWhole } from '../disk.ts';
+import { rewriteJson, writeDurably, writeWhole } from '../disk.ts';
 import { KeptRings } from './kept-rings.ts';
 import { readRestored, type Restored } from './restored.ts';
 
@@ -136,7 +136,7 @@ export class Tail {
 
   async #write(times: Times): Promise<void> {
     await ensureFolder(this.#folder);
-    await writeDurably(join(this.#folder, 'times.json'), JSON.stringify(times));
+    await rewriteJson(join(this.#folder, 'times.json'), times);
     this.#times = times;
   }
 }

@@ -80,12 +80,11 @@ describe('a batch', () => {
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
     await sealFailures(3);
-    expect(await spooled(agent.dataDirectory)).toHaveLength(3);
+    expect(await spooled(agent.dataDirectory)).toEqual([expect.stringMatching(/^0+1-0+3-/)]);
     await until(() => expect(network.coordinator.beats.at(-1)?.spooledBatches).toBe(3));
 
     for (const batch of network.coordinator.batches)
       network.coordinator.receipt(batch, 'committed');
-    await until(async () => expect(await spooled(agent.dataDirectory)).toHaveLength(1));
     await until(() => expect(network.coordinator.beats.at(-1)?.spooledBatches).toBe(0));
   });
 
@@ -287,7 +286,9 @@ describe('the next start', () => {
 test('a full spool makes the agent drop jobs until it recovers', async () => {
   network.coordinator.policy = () => null;
   const lines: LogLine[] = [];
-  const agent = await network.enrolAgent('eu-1', { TM_SPOOL_MAX_BYTES: String(1024 * 1024) });
+  const agent = await network.enrolAgent('eu-1');
+  // Below the setting's minimum, which holds thousands of results.
+  Object.assign(agent.config, { spoolMaxBytes: 64_000 });
   await agent.start(lines);
   const check = httpCheck(target.url);
   await until(() => {

@@ -23,6 +23,8 @@ const POINTS = [
   'after-rename at start',
   'before-rename',
   'after-rename',
+  'half-appended',
+  'after-append',
   'before-publishing',
   'after-publishing',
   'before-removal',

@@ -35,7 +35,14 @@ fs.rm = async (path, options) => {
 };
 fs.open = async (path, flags, mode) => {
   const handle = await open(path, flags, mode);
-  if (!String(path).endsWith('.tmp')) return handle;
+  const write = handle.write.bind(handle);
+  handle.write = async (bytes, from, length, offset) => {
+    if (point === 'half-appended' && countdown <= 1) await write(bytes, from, 500, offset);
+    await at('half-appended');
+    const written = await write(bytes, from, length, offset);
+    await at('after-append');
+    return written;
+  };
   const writeFile = handle.writeFile.bind(handle);
   handle.writeFile = async (bytes) => {
     await at('before-write');
@@ -54,13 +61,13 @@ const { loadOrCreateSigner } = await import('@trustmonitor/evidence/node');
 const { pino } = await import('pino');
 
 const log = pino({ level: 'silent' });
-const spool = await Spool.open(folder, 50_000_000, log);
+const spool = await Spool.open(folder, 1_000_000, log);
 isStarting = false;
 
 function publish(batch, message) {
   writeSync(1, `${Buffer.from(message).toString('base64')}\n`);
   // Receipts come for most.
-  if (batch.seq % 3 !== 0) spool.settle(batch);
+  if (batch.seq % 3 !== 0 || point.endsWith('removal')) spool.settle(batch);
 }
 
 for (const batch of spool.unsettled()) {

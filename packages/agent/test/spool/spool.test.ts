@@ -1,4 +1,6 @@
+import { createHash } from 'node:crypto';
 import {
+  mkdir,
   mkdtemp,
   readFile,
   readdir,
@@ -12,12 +14,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { draftName } from '../../src/spool/draft.ts';
-import { encodeFile, type NewBatch } from '../../src/spool/file.ts';
+import { nameDraft } from '../../src/spool/recover.ts';
+import { encodeRecord, nameFile, type NewBatch } from '../../src/spool/file.ts';
 import { Spool } from '../../src/spool/spool.ts';
 import { logTo, type LogLine } from '../kit/network.ts';
 
-const MAX_BYTES = 100_000;
+/** So small that each seal fills a file. */
+const MAX_BYTES = 4_000;
+const ROOMY = 10_000_000;
 
 let folder: string;
 let lines: LogLine[];
@@ -88,6 +92,93 @@ describe('a spooled batch', () => {
   });
 });
 
+describe('a file with room', () => {
+  async function threeSeals(): Promise<{ spool: Spool; path: string }> {
+    const spool = await openSpool(ROOMY);
+    for (const seal of [[1], [2, 3], [4]]) await spool.keep(seal.map((seq) => batch(seq)));
+    expect(await files()).toEqual([nameFile([batch(1), batch(4)])]);
+    return { spool, path: join(folder, (await files())[0]!) };
+  }
+
+  async function spoil(path: string, seq: number): Promise<void> {
+    const bytes = await readFile(path);
+    bytes[bytes.indexOf(batch(seq).message)] = 0;
+    await writeFile(path, bytes);
+  }
+
+  test('keeps its size, and gives large messages back byte for byte', async () => {
+    const { spool, path } = await threeSeals();
+    const { size, ino } = await stat(path);
+    const [kept] = await spool.keep([batch(5, 900_000)]);
+    expect(await stat(join(folder, nameFile([batch(5)], 1)))).toMatchObject({ size, ino });
+    const read = await (await openSpool(ROOMY)).read(kept!);
+    expect(Buffer.compare(read!, batch(5, 900_000).message)).toBe(0);
+  });
+
+  test('does not send again what was settled before the last seal', async () => {
+    const { spool } = await threeSeals();
+    for (const seq of [1, 2]) spool.settle(batch(seq));
+    await spool.keep([batch(5)]);
+    expect(numbers(await openSpool(ROOMY))).toEqual([3, 4, 5]);
+  });
+
+  test('can be read while it is appended to', async () => {
+    const { spool } = await threeSeals();
+    const writing = { isDone: false };
+    const readers = [1, 2, 3, 4].map(async (seq) => {
+      while (!writing.isDone) expect(await spool.read(batch(seq))).toHaveLength(100);
+    });
+    for (let seq = 5; seq < 60; seq += 1) await spool.keep([batch(seq)]);
+    writing.isDone = true;
+    await Promise.all(readers);
+  });
+
+  test('after a power cut keeps whole records, and frees the numbers of a torn one', async () => {
+    const { path } = await threeSeals();
+    await spoil(path, 4);
+    await rename(path, join(folder, nameFile([batch(1)])));
+    const spool = await openSpool(ROOMY);
+    expect([spool.head?.seq, numbers(spool), lines]).toEqual([3, [1, 2, 3], []]);
+    await spool.keep([batch(4)]);
+    expect(numbers(await openSpool(ROOMY))).toEqual([1, 2, 3, 4]);
+  });
+
+  test.each([
+    [2, [1, 4]],
+    [4, [1, 2, 3]],
+  ])('loses only the seal of the damaged batch %i, and frees no number', async (seq, left) => {
+    await spoil((await threeSeals()).path, seq);
+    const spool = await openSpool(ROOMY);
+    expect([spool.head?.seq, numbers(spool)]).toEqual([4, left]);
+    expect(lines).toMatchObject([{ lostBatches: 4 - left.length }]);
+  });
+
+  test('revives no failed append whose numbers were used again', async () => {
+    const { spool } = await threeSeals();
+    const obstacle = join(folder, nameFile([batch(6)], 1));
+    await mkdir(obstacle);
+    await expect(spool.keep([batch(5), batch(6)])).rejects.toMatchObject({
+      code: 'data.unwritable',
+    });
+    await rm(obstacle, { recursive: true });
+    await spool.keep([batch(5, 7)]);
+    const again = await openSpool(ROOMY);
+    expect(numbers(again)).toEqual([1, 2, 3, 4, 5]);
+    expect(await again.read(batch(5))).toHaveLength(7);
+  });
+});
+
+test('a file of 0.4.0 is read', async () => {
+  const hash = (text: string) => createHash('sha256').update(text).digest('hex');
+  const index = `[{"seq":7,"shard":7,"digest":"${digestOf(7)}","bytes":2,"sha256":"${hash('{}')}"}]`;
+  const name = `0000000000000007-0000000000000007-${digestOf(7)}.spool`;
+  await writeFile(join(folder, name), `trustmonitor-spool-1 ${hash(index)}\n${index}\n{}`);
+  const spool = await openSpool(ROOMY);
+  await spool.keep([batch(8)]);
+  expect(numbers(await openSpool(ROOMY))).toEqual([7, 8]);
+  expect(await spool.read(batch(7))).toEqual(Buffer.from('{}'));
+});
+
 describe('a write', () => {
   test('is refused as a whole when the spool is full, until there is room', async () => {
     const spool = await openSpool(2_000);
@@ -121,9 +212,9 @@ describe('a power cut that undoes renames', () => {
     for (const seal of [[1], [2, 3], [4]]) await spool.keep(seal.map((seq) => batch(seq)));
     const [first, second, third] = (await files()).map((name) => join(folder, name));
     await rm(first!);
-    await rename(second!, join(folder, draftName(2)));
-    await rename(third!, join(folder, draftName(4)));
-    return join(folder, draftName(4));
+    await rename(second!, join(folder, nameDraft(2)));
+    await rename(third!, join(folder, nameDraft(4)));
+    return join(folder, nameDraft(4));
   }
 
   test('loses no batch, and frees no number', async () => {
@@ -144,7 +235,7 @@ describe('a power cut that undoes renames', () => {
 
   test('revives no failed attempt whose numbers were used again', async () => {
     const spool = await openSpool();
-    await writeFile(join(folder, draftName(1)), encodeFile([batch(1), batch(2)]).bytes);
+    await writeFile(join(folder, nameDraft(1)), encodeRecord([batch(1), batch(2)], 1).bytes);
     await spool.keep([batch(1)]);
     expect(numbers(await openSpool())).toEqual([1]);
   });
