@@ -32,6 +32,6 @@ export async function attempt(
   const { expiring: findings } = run.answer;
   if (report.outcome === 'up' && findings.length > 0) return { ...report, findings };
   if (context.investigate !== true || report.outcome !== 'down') return report;
-  const clues = cluesIn(run, check);
+  const clues = await cluesIn(run, check);
   return clues.length === 0 ? report : { ...report, clues };
 }

@@ -5,7 +5,6 @@ import { excerpt } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
 import { complaintsIn } from './complaints.ts';
-import { textOfPage } from './page.ts';
 
 const MAX_CHARS = 160;
 const MAX_LINES = 4;
@@ -16,7 +15,7 @@ const MAX_READ_BYTES = 262_144;
 const MAX_READ_CHARS = 65_536;
 
 /** Empty if the check captures no body. */
-export function cluesIn(run: Run, check: CheckDefinition): Finding[] {
+export async function cluesIn(run: Run, check: CheckDefinition): Promise<Finding[]> {
   const { status, content } = run.answer;
   if (check.type !== 'http' || check.http.captureBody === 'none') return [];
   if (status === null || content === null) return [];
@@ -41,7 +40,10 @@ export function cluesIn(run: Run, check: CheckDefinition): Finding[] {
   }
   // A successful page that fails an assertion holds no explanation.
   if (status < 400) return [];
-  const { title, lines } = textOfPage(run.document.text.slice(0, MAX_READ_CHARS));
+  // Loaded on demand, with its table of entities. An agent that cannot load it must still vote.
+  const reader = await import('./page.ts').catch(() => null);
+  if (reader === null) return [];
+  const { title, lines } = reader.textOfPage(run.document.text.slice(0, MAX_READ_CHARS));
   const text = {
     ...(title === null ? {} : { title: [clean(title)] }),
     lines: lines.slice(0, MAX_LINES).map(clean),

@@ -1,20 +1,10 @@
 /** The title and the visible text of an error page, line by line. */
+import { decodeHTML } from 'entities/decode';
 
 const INVISIBLE = /<(script|style|head|svg|template|noscript)\b[^]*?(?:<\/\1\s*>|$)/gi;
 /** Tags that break a line. `[^<>]` keeps matching linear. */
 const BLOCK =
   /<\/?(?:address|article|br|center|dd|div|dt|footer|h[1-6]|header|hr|li|main|ol|p|pre|section|table|tr|ul)\b[^<>]*>/gi;
-const ENTITIES: Readonly<Record<string, string>> = {
-  amp: '&',
-  lt: '<',
-  gt: '>',
-  quot: '"',
-  apos: "'",
-  nbsp: ' ',
-  mdash: '—',
-  ndash: '–',
-  rsquo: '’',
-};
 
 export interface PageText {
   readonly title: string | null;
@@ -26,13 +16,13 @@ export interface PageText {
 export function textOfPage(text: string): PageText {
   const isMarkup = /<(?:!doctype|html|head|body|title|h1|p|div|center)\b/i.test(text);
   if (!isMarkup) return { title: null, lines: linesOf(text) };
-  const title = linesOf(decoded(/<title\b[^<>]*>([^<]*)/i.exec(text)?.[1] ?? '')).join(' ');
+  const title = linesOf(decodeHTML(/<title\b[^<>]*>([^<]*)/i.exec(text)?.[1] ?? '')).join(' ');
   const visible = text
     .replaceAll(/<!--[^]*?(?:-->|$)/g, '')
     .replaceAll(INVISIBLE, '')
     .replaceAll(BLOCK, '\n')
     .replaceAll(/<[^<>]*>/g, '');
-  const lines = linesOf(decoded(visible)).filter((line) => line !== title);
+  const lines = linesOf(decodeHTML(visible)).filter((line) => line !== title);
   return { title: title === '' ? null : title, lines };
 }
 
@@ -41,11 +31,3 @@ const linesOf = (text: string): string[] =>
     .split('\n')
     .map((line) => line.replaceAll(/\s+/g, ' ').trim())
     .filter((line) => line !== '');
-
-function decoded(text: string): string {
-  return text.replaceAll(/&(?:#(\d{1,6})|([a-z]{2,6}));/gi, (whole, code?: string, name?: string) =>
-    code === undefined
-      ? (ENTITIES[(name ?? '').toLowerCase()] ?? whole)
-      : String.fromCodePoint(Math.min(Number(code), 0x10_ff_ff)),
-  );
-}

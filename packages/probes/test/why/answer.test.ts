@@ -93,3 +93,11 @@ test('an error page yields its title and first lines as text', async () => {
   const missing = { assertions: ['body contains "welcome"'] };
   expect(await cluesOf({ status: 200, body, monitored: missing })).toBeUndefined();
 });
+
+test('every kind of entity is decoded, once, and before secrets are masked', async () => {
+  const body =
+    '<title>Nicht verf&uuml;gbar</title><p>&Uuml;berlast &#x2013; &#128; &amp;lt; &nope;<p>token&equals;abc';
+  expect(await cluesOf({ body })).toEqual([
+    ['http_page', ['Nicht verfügbar'], ['Überlast – € &lt; &nope;', 'token=[secret]']],
+  ]);
+});
