@@ -7,7 +7,7 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import { upsertCoordinatorState, type CoordinatorState } from './coordinator-state-table.ts';
-import { DirectNotifier, type DirectDeps } from './notices/direct.ts';
+import { DatabaseAwayNotice, type DirectDeps } from './notices/database-away.ts';
 
 /** A slower write counts as failed. */
 const WRITE_MS = 5_000;
@@ -24,7 +24,7 @@ export interface StateReporterDeps extends TaskDeps, DirectDeps {
 export class StateReporter extends PeriodicTask<StateReporterDeps> {
   protected readonly schedule: { everyMs: number };
   protected readonly failure = 'cannot report the state of this coordinator';
-  readonly #direct: DirectNotifier;
+  readonly #direct: DatabaseAwayNotice;
   #stored = '';
   #writing: Promise<void> | null = null;
   #awaySinceMs: number | null = null;
@@ -32,7 +32,7 @@ export class StateReporter extends PeriodicTask<StateReporterDeps> {
   constructor(deps: StateReporterDeps, everyMs: number) {
     super(deps);
     this.schedule = { everyMs };
-    this.#direct = new DirectNotifier(deps);
+    this.#direct = new DatabaseAwayNotice(deps);
   }
 
   async run(): Promise<void> {

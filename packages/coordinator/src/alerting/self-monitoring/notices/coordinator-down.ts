@@ -8,7 +8,7 @@ import { pino } from 'pino';
 import { openSecretBox } from '../../../platform/runtime/secret-box.ts';
 import { channelIdOf } from '../../../platform/store/channels.ts';
 import { readChannelsFile } from './channels-file.ts';
-import { sendDirectly } from './direct.ts';
+import { sendDirectly } from '../../delivery/direct-sender.ts';
 import { failingMessages } from '../../messages/kinds/notice.ts';
 import type { FiringNotice } from './notices.ts';
 import { readStateFile, writeStateFile } from './state-file.ts';

@@ -13,7 +13,7 @@ import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { mostlyEmpty } from '../../../platform/store/has-rows.ts';
-import { DirectNotifier, type DirectDeps } from './direct.ts';
+import { DatabaseAwayNotice, type DirectDeps } from './database-away.ts';
 import { messagesOf, recoveriesFor } from './message.ts';
 import {
   endNotices,
@@ -56,7 +56,7 @@ export interface NoticeWatchDeps extends NoticeDeps, SlowNoticeDeps, DirectDeps 
 
 export class NoticeWatch implements LeaderTask {
   readonly #deps: NoticeWatchDeps;
-  readonly #direct: DirectNotifier;
+  readonly #direct: DatabaseAwayNotice;
   readonly #repeater = new Repeater(async () => {
     if (await this.#isCheckDue()) await this.look({ isRoutine: true });
     return POLL_EVERY_MS;
@@ -71,7 +71,7 @@ export class NoticeWatch implements LeaderTask {
 
   constructor(deps: NoticeWatchDeps) {
     this.#deps = deps;
-    this.#direct = new DirectNotifier(deps);
+    this.#direct = new DatabaseAwayNotice(deps);
   }
 
   /** Forgets pending problems: another coordinator may have had the duty in between. */

@@ -14,7 +14,7 @@ import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
-import type { DirectDeps } from '../notices/direct.ts';
+import type { DirectDeps } from '../notices/database-away.ts';
 import {
   failingMessages,
   recoveredMessages,
@@ -23,7 +23,7 @@ import {
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
 import { FallbackRounds, type SpareRoundDeps } from './fallback-rounds.ts';
 import { FallbackRouter, type SpareMessage } from './fallback-router.ts';
-import { FallbackSender } from './fallback-sender.ts';
+import { DirectSender } from '../../delivery/direct-sender.ts';
 import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../messages/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
@@ -33,6 +33,8 @@ const ROUNDS_EVERY_MS = 500;
 /** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */
 const READ_EVERY_TICKS = 6;
 const MAX_DESCRIBED = 5;
+/** About an hour. */
+const MAX_ATTEMPTS = 85;
 
 export interface UnrecordedDeps extends SpareRoundDeps, DirectDeps, TaskDeps {
   readonly roster: SpareRoundDeps['roster'] & Pick<AgentRoster, 'onUnrecordedVotes'>;
@@ -45,13 +47,14 @@ export interface UnrecordedDeps extends SpareRoundDeps, DirectDeps, TaskDeps {
 export class UnrecordedOutages {
   readonly #deps: UnrecordedDeps;
   readonly #tickMs: number;
-  readonly #sender: FallbackSender;
+  readonly #sender: DirectSender;
   readonly #repeater = new Repeater(() => {
     try {
       this.#step();
     } catch (error) {
       this.#deps.log.warn({ err: error }, 'cannot watch for outages without the database');
     }
+    void this.#sender.sendDue();
     const checkingMs = Math.min(this.#tickMs, ROUNDS_EVERY_MS);
     return Promise.resolve(this.#awaySince === null ? this.#tickMs : checkingMs);
   });
@@ -68,7 +71,7 @@ export class UnrecordedOutages {
   constructor(deps: UnrecordedDeps, tickMs: number) {
     this.#deps = deps;
     this.#tickMs = tickMs;
-    this.#sender = new FallbackSender(deps);
+    this.#sender = new DirectSender(deps, MAX_ATTEMPTS);
     deps.roster.onUnrecordedVotes = (agent, votes) => {
       if (this.#spare === null || votes.length === 0) return;
       this.#spare.rounds.take(agent, votes, deps.clock());
@@ -81,7 +84,7 @@ export class UnrecordedOutages {
   }
 
   stop(): Promise<void> {
-    this.#sender.stop();
+    this.#sender.clear();
     return this.#repeater.stop();
   }
 
@@ -91,7 +94,8 @@ export class UnrecordedOutages {
     if (why === null) {
       this.#awaySince = null;
       this.#spare = null;
-      this.#sender.forgetFailures();
+      // The outbox knows again which channels fail.
+      this.#sender.failing.clear();
       direct.keepsOutages = false;
       void this.#refresh();
       return;
@@ -111,7 +115,7 @@ export class UnrecordedOutages {
     if (this.#routing === null) return;
     const { outages } = rounds;
     const alerts = outages.map(({ monitor }) => monitor.alerts);
-    const config = this.#routing.configAt(clock(), { alerts, failing: this.#sender.failing });
+    const config = this.#routing.configAt(clock(), { alerts, failing: [...this.#sender.failing] });
     for (const due of router.step(outages, config, clock(), this.#memberships))
       this.#send(due, why);
   }
@@ -164,7 +168,7 @@ export class UnrecordedOutages {
     const payload = due.isWithheld ? withhold(whole, apiUrl) : whole;
     log.warn({ channel: due.channel, monitors: due.notices.length }, payload.summary);
     const message = { id: randomUUID(), payload, createdAt: new Date(payload.at) };
-    this.#sender.send(due.channel, message, () => {
+    this.#sender.enqueue(due.channel, message, () => {
       if (due.isOver) direct.remove(due.notices, due.channel);
       else direct.add(due.awaited, due.channel);
     });
