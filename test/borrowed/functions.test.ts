@@ -88,7 +88,7 @@ test('they verify only a failure and a recovery, and sign the evidence', async (
   const notified = (type: string) =>
     until(type, () => receiver.notifications.find((one) => one.type === type) ?? null);
   const { incident, summary } = await notified('incident.opened');
-  expect(summary).toBe('shop is down: 3 of 3 voting groups agree');
+  expect(summary).toBe('shop is down: 3 of 3 networks agree');
   target.fail([]);
   await notified('incident.resolved');
   expect(target.requests.get('workers')! - asked).toBeLessThanOrEqual(6);

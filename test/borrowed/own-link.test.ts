@@ -86,9 +86,7 @@ inNamespaces(
     onTestFailed(machine.showLog);
     target.fail('all');
     const { incident, summary } = await until('the page', () => pages()[0] ?? null);
-    expect(summary).toBe(
-      'shop is down: 3 of 3 voting groups agree, 2 of them relayed by Globalping',
-    );
+    expect(summary).toBe('shop is down: 3 of 3 networks agree, 2 of them relayed by Globalping');
     target.fail([]);
     await until('the recovery', () => pages()[1] ?? null);
     const { passed, grade } = await machine.verify(incident, '--require-rule');

@@ -105,7 +105,5 @@ function printMonitors(monitors: readonly MonitorResource[], { terminal }: Conte
 
 function deciderCell({ check, policy, unconfirmed }: MonitorResource): Cell {
   if (!isProbed(check)) return { text: 'its pings' };
-  return unconfirmed
-    ? { text: 'one region, unconfirmed', colour: 'yellow' }
-    : { text: policy.quorum };
+  return { text: unconfirmed ? 'one location' : policy.quorum };
 }

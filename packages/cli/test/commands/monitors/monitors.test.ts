@@ -53,7 +53,7 @@ test('a heartbeat is shown with its ping URL', async () => {
   expect(stdout).toContain(`\nPing URL    ${pingUrl}\n`);
 });
 
-test('a heartbeat is not listed as unconfirmed: no region checks it', async () => {
+test('neither a heartbeat nor a single location speaks of regions', async () => {
   const { check } = completeMonitor(
     { name: 'job', type: 'heartbeat', heartbeat: { period: '1h' } },
     {},
@@ -63,5 +63,5 @@ test('a heartbeat is not listed as unconfirmed: no region checks it', async () =
     monitor('shop', { unconfirmed: true }),
   ];
   const { stdout } = await tmWith(['monitors'], () => ({ body: { data, nextCursor: null } }));
-  expect(stdout).toMatch(/\njob +up +its pings .*\nshop +up +one region, unconfirmed /);
+  expect(stdout).toMatch(/\njob +up +its pings .*\nshop +up +one location /);
 });

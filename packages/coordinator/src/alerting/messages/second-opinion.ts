@@ -29,7 +29,7 @@ function agreement({ members, votes }: ClosedRound, { own, relayed }: SecondOpin
   );
   const unsigned = groupsOf(relayed.filter(({ vote }) => vote === own));
   const all = groupsOf([...members, ...relayed.filter(({ vote }) => vote !== 'abstain')]);
-  const count = `${groupsOf(signed) + unsigned} of ${all} voting groups agree`;
+  const count = `${groupsOf(signed) + unsigned} of ${all} networks agree`;
   return unsigned === 0 ? count : `${count}, ${unsigned} of them relayed by Globalping`;
 }
 

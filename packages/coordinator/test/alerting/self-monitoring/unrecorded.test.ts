@@ -82,7 +82,7 @@ test.each([
 test.each([
   [['nas'], [], /^1 monitor is unknown: agents in eu, us may not probe its target\. To/],
   [['nas'], ['ap'], /no answer from ap\. Also, agents in eu, us may not probe a target\. To/],
-  [['nas', 'shop'], [], /too few regions are voting\. Also, agents in eu, us may not probe a/],
+  [['nas', 'shop'], [], /too few regions report results\. Also, agents in eu, us may not probe a/],
 ])(
   'a forbidden target among %j is named as a cause, with %j silent',
   (monitors, silentRegions, words) => {

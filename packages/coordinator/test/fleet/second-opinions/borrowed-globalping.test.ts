@@ -120,7 +120,7 @@ test('an outage and its end are confirmed by three groups, for four tests, at th
   broken.add('shop');
   await fails('shop');
   expect((await paged('shop'))['summary']).toBe(
-    'shop is down: 3 of 3 voting groups agree, 2 of them relayed by Globalping',
+    'shop is down: 3 of 3 networks agree, 2 of them relayed by Globalping',
   );
   const { id, secondOpinion } = await network.api.incidentOf('shop', 'open');
   expect(secondOpinion?.relayed).toMatchObject([
@@ -190,7 +190,7 @@ test('two probes in one network are one voting group', async () => {
   globalping.asns = [64_500, 64_500];
   broken.add('twins');
   await fails('twins');
-  expect((await paged('twins'))['summary']).toContain('2 of 2 voting groups agree, 1 of them');
+  expect((await paged('twins'))['summary']).toContain('2 of 2 networks agree, 1 of them');
 });
 
 test('secrets, bodies and private targets are never sent', async () => {

@@ -54,7 +54,7 @@ function gapSentence(unknowns: Unknowns): string {
   const isAlone = members.filter((member) => !isPush(member)).length === 1;
   const tooFew = isAlone
     ? `${who} unknown: no checks get through, so outages go unnoticed. Check the agent and its network`
-    : `${who} unknown: too few regions are voting${silent}${outlook(silentRegions, members)}`;
+    : `${who} unknown: too few regions report results${silent}${outlook(silentRegions, members)}`;
   if (forbidden.length === 0) return tooFew;
   const regions = [...new Set(forbidden.flat())].toSorted().join(', ');
   const mayNot = `agents in ${regions} may not probe`;
