@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasWaitingMessages } from '../../src/alerting/channels/outbox-table.ts';
 import { OutboxSender } from '../../src/alerting/delivery/outbox-sender.ts';
 import { acknowledge } from '../../src/alerting/incidents/notes.ts';
+import { isAcknowledgeable } from '../../src/alerting/messages/message.ts';
 import { buildStory, type Message } from '../../src/alerting/messages/story.ts';
 import { AlertRouter } from '../../src/alerting/routing/router.ts';
 import { insertSilence } from '../../src/alerting/routing/silences-table.ts';
@@ -271,4 +272,12 @@ test('the burn of a plain outage is a line in its recovery, and its hold is show
     },
   ]);
   expect(midway).toEqual({ held: [{ sli: 'availability', kind: 'explained', until: null }] });
+});
+
+test('a flapping monitor quotes the server and can be acknowledged while it is down', () => {
+  const flapping = listAbout('flaps-and-recovers-30').slice(4);
+  expect(flapping.map(isAcknowledgeable)).toEqual([true, false, false]);
+  expect(
+    flapping.map((one) => buildStory(one).lead.includes('The server says: "pool exhausted"')),
+  ).toEqual([true, false, false]);
 });

@@ -26,6 +26,13 @@ const RESULTS: Record<Answer, Result> = {
     outcome: 'down',
     failure: { class: 'server_error', attribution: 'target', detail: '503' },
     response: { ...emptyObservation(), status: 503 },
+    findings: [
+      {
+        code: 'http_says',
+        detail: '',
+        values: { status: ['503 Service Unavailable'], fields: ['error: pool exhausted'] },
+      },
+    ],
   }),
 };
 

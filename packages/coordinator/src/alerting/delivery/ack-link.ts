@@ -6,6 +6,7 @@ import { createHmac } from 'node:crypto';
 import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
 import { hasAckLapsed } from '../messages/alerts-table.ts';
 import type { Message, AlertMessage } from '../messages/story.ts';
+import { isFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { isWarning } from '../messages/kinds/warning.ts';
 import { ACK_PURPOSE, alertsFor } from './personal-message.ts';
@@ -85,8 +86,10 @@ async function stateOf(db: Database, message: AlertMessage): Promise<LinkedAlert
       acknowledgedBy: warning.acknowledged?.by ?? null,
     }));
   }
-  const incident = isIncident(message) ? await selectIncident(db, message.incident) : null;
-  if (incident === null || !isIncident(message)) return [];
+  if (!isIncident(message) && !isFlapping(message)) return [];
+  const id = isIncident(message) ? message.incident : message.openIncident;
+  const incident = id === undefined ? null : await selectIncident(db, id);
+  if (incident === null) return [];
   const ack = (await selectAcks(db, [incident.id])).get(incident.id);
   const acknowledgedBy =
     ack === undefined || (await hasAckLapsed(db, incident.id)) ? null : ack.actor;
@@ -102,6 +105,8 @@ export async function acknowledgeLink(deps: Deps, { alerts }: AckLink, actor: Ac
       await acknowledgeWarning(database, acknowledgement, settings.publicUrl);
     } else if (isIncident(message)) {
       await acknowledge(database, settings.publicUrl, message.incident, null, actor);
+    } else if (isFlapping(message) && message.openIncident !== undefined) {
+      await acknowledge(database, settings.publicUrl, message.openIncident, null, actor);
     }
   }
 }

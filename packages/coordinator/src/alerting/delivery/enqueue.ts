@@ -23,8 +23,8 @@ export async function enqueue(
 
 /** For messages about the monitoring itself, which are not routed. A recovery follows its notice. */
 export async function enqueueForAll(tx: Queryable, message: Message): Promise<void> {
-  const channels = await readNoticeChannels(tx, Date.parse(message.at));
-  const { alert, keys } = buildStory(message);
+  const { alert, keys, isQuiet } = buildStory(message);
+  const channels = await readNoticeChannels(tx, Date.parse(message.at), isQuiet);
   const awaiting = alert === 'close' ? await readAwaitingChannels(tx, keys) : [];
   await enqueue(tx, [...new Set([...channels.map(channelIdOf), ...awaiting])], message);
 }

@@ -8,7 +8,7 @@
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectLastDelivered, type OutboxRow } from '../channels/outbox-table.ts';
-import { FLAPPING, type FlappingMessage } from '../messages/kinds/flapping.ts';
+import { isFlapping, type FlappingMessage } from '../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import type { Message } from '../messages/story.ts';
 
@@ -16,8 +16,6 @@ import type { Message } from '../messages/story.ts';
 const LATE_MS = 15_000;
 
 type StateMessage = IncidentMessage | FlappingMessage;
-
-const isFlapping = (one: Message): one is FlappingMessage => one.type in FLAPPING.types;
 
 export async function markOvertaken(
   db: Queryable,

@@ -15,6 +15,7 @@ import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';
+import { quoteServer } from './server-says.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../../platform/store/incidents.ts';
 import type { StoredResult } from '../../platform/store/results.ts';
@@ -61,6 +62,8 @@ export function announcementOf(
   const { failureClass, dissent, changes } = (isOver ? opened : summary).insight ?? NO_INSIGHT;
   const last = effect.rounds.at(-1);
   const dashboard = dashboardUrlOf(definition.id, dashboardUrlTemplate);
+  const findings = opened.explanation?.findings ?? [];
+  const serverSays = isOver ? undefined : quoteServer(findings, { ...summary, failureClass });
   return {
     type: TYPES[effect.step],
     at: formatTimestamp(effect.at),
@@ -71,6 +74,7 @@ export function announcementOf(
     // A recovery has no failures, so it repeats the reason for the opening.
     reason: isOver ? opened.reason : summary.reason,
     cause: opened.explanation?.cause ?? null,
+    ...(serverSays !== undefined && { serverSays }),
     users: isOver ? null : usersIn(opened),
     failureClass,
     dissent: isOver ? [] : dissent,

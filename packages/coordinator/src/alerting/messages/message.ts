@@ -2,7 +2,7 @@
 import type { Item, Life } from '@trustmonitor/alerting';
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
-import { writeFlapping } from './kinds/flapping.ts';
+import { isFlapping, writeFlapping } from './kinds/flapping.ts';
 import { isIncident } from './kinds/incident.ts';
 import { isWarning } from './kinds/warning.ts';
 import { findKind, type AlertMessage, type GroupMessage } from './story.ts';
@@ -78,5 +78,7 @@ function nameOf(message: Grouped): string {
 }
 
 /** Incidents and warnings, in the messages that ask for a response. */
-export const isAcknowledgeable = ({ type }: { readonly type: string }): boolean =>
-  /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(type);
+export const isAcknowledgeable = (message: { readonly type: string }): boolean =>
+  isFlapping(message)
+    ? message.openIncident !== undefined && message.verdictNow === undefined
+    : /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(message.type);

@@ -12,7 +12,7 @@ const STATES: Readonly<Record<Story['alert'], string>> = {
 };
 
 export function withhold(message: Message, apiUrl: string): WithheldMessage {
-  const { alert, severity, keys, at } = buildStory(message);
+  const { alert, severity, keys, at, isQuiet } = buildStory(message);
   const isNotice = 'topic' in message && message.topic !== 'outage.unrecorded';
   const what = isNotice
     ? `A problem of the monitoring (${message.topic})`
@@ -23,6 +23,7 @@ export function withhold(message: Message, apiUrl: string): WithheldMessage {
     summary: `${what} ${STATES[alert]}`,
     state: alert,
     severity,
+    ...(isQuiet === true && { quiet: true }),
     // Unchanged, so that a pager closes what it opened, whichever of the two messages is withheld.
     keys,
     links: { console: pagesOf(apiUrl).overview },

@@ -1,5 +1,6 @@
 /** Who is notified of problems of the monitoring itself, which are not routed. */
 import { selectAwaitingChannels } from '../channels/outbox-table.ts';
+import { PAGING } from '../channels/paging.ts';
 import {
   channelIdOf,
   selectSealedChannels,
@@ -14,27 +15,34 @@ import { selectRotations } from './rotations-table.ts';
 /**
  * Every channel. Unless one of them is outside all teams and so gets the details, also the admins and
  * those on call, by all their channels at once: a notice does not escalate, and may be sent while
- * the database cannot say which channel fails.
+ * the database cannot say which channel fails. A quiet notice skips the channels that page.
  */
-export async function readNoticeChannels(db: Queryable, atMs: number): Promise<StoredChannel[]> {
-  const shared = await selectSealedChannels(db);
+export async function readNoticeChannels(
+  db: Queryable,
+  atMs: number,
+  isQuiet = false,
+): Promise<StoredChannel[]> {
+  const isFit = ({ definition }: StoredChannel) => !isQuiet || !PAGING.includes(definition.type);
+  const all = await selectSealedChannels(db);
+  const shared = all.filter(isFit);
   const teams = shared.length === 0 ? [] : await selectTeams(db);
   const ofTeams = new Set(teams.flatMap(({ channels }) => channels));
   if (shared.some(({ definition }) => !ofTeams.has(definition.id))) return shared;
-  const people = await loadPeople(db, shared);
+  const people = await loadPeople(db, all);
   const admins = adminsAmong(people);
   if (admins.length === 0) return shared;
   const onCall = (await selectRotations(db))
     .flatMap((rotation) => whoIsOn(rotation, false, atMs))
     .flatMap((who) => findPerson(people, who) ?? []);
-  return [...shared, ...storedChannelsOf([...new Set([...admins, ...onCall])])];
+  return [...shared, ...storedChannelsOf([...new Set([...admins, ...onCall])]).filter(isFit)];
 }
 
-/** The personal channels that wait for the recovery of these notices, on call or not. */
+/** The channels that wait for the recovery of these notices, whether or not they would get them now. */
 export async function readAwaitingChannels(
   db: Queryable,
   keys: readonly string[],
 ): Promise<string[]> {
-  const personal = storedChannelsOf(await loadPeople(db)).map(channelIdOf);
-  return personal.length === 0 ? [] : selectAwaitingChannels(db, personal, keys);
+  const shared = await selectSealedChannels(db);
+  const all = [...shared, ...storedChannelsOf(await loadPeople(db, shared))];
+  return selectAwaitingChannels(db, all.map(channelIdOf), keys);
 }

@@ -1,9 +1,10 @@
 /** Every alert reaches somebody who may see it, and only a person acknowledges it. */
 import type { MonitorResource, OnCallResource, IncidentDetail } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { enqueueForAll } from '../../../src/alerting/delivery/enqueue.ts';
+import { enqueue, enqueueForAll } from '../../../src/alerting/delivery/enqueue.ts';
 import { type Message, buildStory } from '../../../src/alerting/messages/story.ts';
 import { personalMessage } from '../../../src/alerting/delivery/personal-message.ts';
+import { writeFlapping } from '../../../src/alerting/messages/kinds/flapping.ts';
 import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
 import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknown.ts';
 import { selectSubjects } from '../../../src/alerting/routing/subjects-table.ts';
@@ -13,6 +14,7 @@ import { loadPeople } from '../../../src/alerting/on-call/people.ts';
 import type { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { quick, type ApiClient, type List } from '../../support/api-client.ts';
+import { incidentMessage } from '../../support/messages.ts';
 import { testNetwork } from '../../support/network.ts';
 import { Browser, joined } from '../../support/people.ts';
 import { readMail } from '../../support/read-mail.ts';
@@ -55,7 +57,7 @@ async function fail(id: string, more: object = {}): Promise<string> {
 }
 
 function notify(
-  topic: 'oncall.gap' | 'region.lost',
+  topic: 'oncall.gap' | 'region.lost' | 'subscribers.failing',
   subject: string,
   write = failingMessages,
 ): Promise<void> {
@@ -103,6 +105,45 @@ test("a notice's recovery reaches the person who got it, also after a handover, 
       "select from outbox where channel like 'person-ben-%' and 'region.lost/mars' = any(keys)",
     ),
   ).toHaveLength(4);
+});
+
+test('a quiet notice skips a pager, and still reaches somebody', async () => {
+  const pager = {
+    id: 'pager',
+    type: 'pagerduty',
+    routingKey: 'a'.repeat(32),
+    apiUrl: receiver.url,
+  };
+  await ok(api, 'PUT', '/v1/channels/pager', pager);
+  for (const write of [failingMessages, recoveredMessages]) {
+    await notify('subscribers.failing', 'news', write);
+    await notify('region.lost', 'venus', write);
+  }
+  await first('ada', 'Subscribers are emailed again');
+  expect(
+    await sql.rows("select keys from outbox where channel = 'pager' and payload ? 'topic'"),
+  ).toEqual(Array(2).fill({ keys: ['region.lost/venus'] }));
+  await ok(api, 'DELETE', '/v1/channels/pager');
+});
+
+test('the link of a flapping message acknowledges the open incident', async () => {
+  const incident = await fail('lift');
+  await first('ada', incident);
+  const news = {
+    isOver: false,
+    verdict: 'down',
+    life: 'watched',
+    atMs: Date.now(),
+    sinceMs: 0,
+  } as const;
+  const flapping = writeFlapping(incidentMessage({ incident }), news, api.url);
+  await enqueue(database, await queuedFor(incident), flapping);
+  const { body } = await first('ada', 'monitor.flapping');
+  await fetch(api.url + new URL(body['acknowledgeUrl'] as string).pathname, { method: 'POST' });
+  expect(
+    await sql.rows('delete from incident_note where incident = $1 returning kind', [incident]),
+  ).toEqual([{ kind: 'ack' }]);
+  await end('lift');
 });
 
 test("a team's channel gets nothing of another's monitor, which reaches somebody else", async () => {

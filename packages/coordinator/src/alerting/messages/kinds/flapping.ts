@@ -1,13 +1,13 @@
 /** Sent instead of each change while a monitor is flapping. */
 import { severityOf, type Life } from '@trustmonitor/alerting';
 import type { Story } from '@trustmonitor/channels';
-import { formatTimestamp, type Timestamp, type Verdict } from '@trustmonitor/protocol';
+import { formatTimestamp, type Timestamp, type Uuid7, type Verdict } from '@trustmonitor/protocol';
 import { writeHeadline } from '../headline.ts';
 import type { MessageKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
 import { runbookUrl } from '../runbooks.ts';
 import { fact, linksTo, monitorFacts, runbookFacts, runbookOf, timeFacts } from '../story-facts.ts';
-import { describeVerdict, type IncidentMessage } from './incident.ts';
+import { describeQuote, describeVerdict, type IncidentMessage } from './incident.ts';
 
 export interface FlappingMessage {
   readonly type: 'monitor.flapping' | 'monitor.settled';
@@ -20,6 +20,9 @@ export interface FlappingMessage {
   readonly summary: string;
   /** That of the open or most recent incident. */
   readonly reason?: string;
+  /** Absent while the monitor is up. Acknowledging the message acknowledges this. */
+  readonly openIncident?: Uuid7;
+  readonly serverSays?: string;
   /** When flapping was detected. */
   readonly since: Timestamp;
   readonly runbook: string | null;
@@ -31,6 +34,9 @@ export interface FlappingMessage {
   };
 }
 
+export const isFlapping = (message: { readonly type: string }): message is FlappingMessage =>
+  message.type in FLAPPING.types;
+
 export interface FlappingNews {
   readonly isOver: boolean;
   readonly verdict: Verdict;
@@ -40,16 +46,19 @@ export interface FlappingNews {
 }
 
 export function writeFlapping(
-  { monitor, reason, runbook, links }: IncidentMessage,
+  { incident, monitor, reason, serverSays, runbook, links }: IncidentMessage,
   { isOver, verdict, life, atMs, sinceMs }: FlappingNews,
   apiUrl: string,
 ): FlappingMessage {
+  const isOpen = verdict !== 'up' && life === 'watched';
   return {
     type: isOver ? 'monitor.settled' : 'monitor.flapping',
     at: formatTimestamp(atMs),
     monitor,
     verdict,
     reason,
+    ...(isOpen && { openIncident: incident }),
+    ...(isOpen && serverSays !== undefined && { serverSays }),
     runbook,
     summary: isOver
       ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? verdict : life}`
@@ -67,10 +76,11 @@ export const FLAPPING: MessageKind<FlappingMessage> = {
     const { monitor, verdict = 'up', verdictNow = verdict, runbook = null, links } = message;
     const isOver = message.type === 'monitor.settled';
     const { title, facts } = writeTitle({ ...message, verdict, runbook }, time);
+    const quote = describeQuote(verdictNow === verdict ? message.serverSays : undefined);
     const next = isOver ? '' : ' Only changes that last are notified.';
     return {
       title,
-      lead: `Flapping began at ${time.show(message.since)}.${next}`,
+      lead: `Flapping began at ${time.show(message.since)}.${next}${quote}`,
       facts: [...facts, ...runbookFacts(runbook)],
       fields: [...monitorFacts(monitor), fact('Verdict', verdictNow), ...timeFacts(message, false)],
       links: linksTo({ Open: links.incident, Runbook: runbookOf({ runbook, links }) }),

@@ -120,6 +120,9 @@ type Words = Pick<Story, 'title' | 'lead' | 'facts' | 'isStillFailing'>;
 export const describeVerdict = (verdict: Verdict): string =>
   verdict === 'partial' ? 'partly down' : verdict;
 
+export const describeQuote = (serverSays: string | undefined): string =>
+  serverSays === undefined ? '' : ` The server says: "${serverSays}"`;
+
 function describeOutage(message: IncidentMessage, time: LocalTime): Words {
   const { monitor, reason, serverSays, secondOpinion } = message;
   const { title, facts } = writeHeadline(
@@ -127,10 +130,9 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
     describeState(message),
     time.convert(reason),
   );
-  const quote = serverSays === undefined ? '' : ` The server says: "${serverSays}"`;
   return {
     title,
-    lead: `Since ${time.show(message.since)}${describeWitnesses(message)}.${quote}`,
+    lead: `Since ${time.show(message.since)}${describeWitnesses(message)}.${describeQuote(serverSays)}`,
     facts: [
       ...facts,
       ...factIf('Note', message.acknowledged?.note),

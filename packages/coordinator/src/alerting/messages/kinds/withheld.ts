@@ -10,6 +10,7 @@ export interface WithheldMessage {
   readonly summary: string;
   readonly state: Story['alert'];
   readonly severity: Story['severity'];
+  readonly quiet?: boolean;
   /** The same in every message about one alert. */
   readonly keys: readonly string[];
   readonly links: { readonly console: string };
@@ -17,11 +18,12 @@ export interface WithheldMessage {
 
 export const WITHHELD: MessageKind<WithheldMessage> = {
   types: { 'alert.withheld': 'without details' },
-  describe: ({ state, severity, keys, links }) => ({
+  describe: ({ state, severity, keys, links, quiet }) => ({
     lead: 'It is not only your team’s. People with a role for everything see the details.',
     links: linksTo({ Console: links.console }),
     alert: state,
     severity,
+    ...(quiet === true && { isQuiet: true }),
     keys,
   }),
 };
