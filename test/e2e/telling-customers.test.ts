@@ -2,8 +2,8 @@
 // @module-tag scenario
 import type { Page } from 'playwright-core';
 import { because } from '@trustmonitor/testkit';
-import { freePort } from '@trustmonitor/testkit/targets';
-import { afterAll, describe, expect, test } from 'vitest';
+import { freePort, startHttpTarget } from '@trustmonitor/testkit/targets';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
@@ -33,7 +33,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     const visit = async (path = ''): Promise<number | undefined> => {
       // Routing turns the browser's cache off.
       await visitor.route('**/status/**', (route) => route.continue());
-      return (await visitor.goto(`/status/status/${path}`))?.status();
+      return (await visitor.goto(`/status/main/${path}`))?.status();
     };
 
     test('a new page is an empty draft until it is published', async () => {
@@ -72,7 +72,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await button('Save draft').click();
       await shows('as a draft');
       expect(await visit()).toBe(404);
-      await page.goto('/status-pages/status');
+      await page.goto('/status-pages/main');
       await button('Publish page').click();
       await shows('Saved System status.');
       expect(await visit()).toBe(200);
@@ -135,6 +135,43 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.goto('/');
       await shows('Declared incidents');
       await review(page, 'customers-overview');
+    });
+
+    test('an incident of yesterday is declared, and shows in the frame of a listed site', async () => {
+      const yesterday = new Date(Date.now() - 86_400_000).toLocaleDateString('sv');
+      await page.goto('/incidents/declare');
+      await page.getByLabel('Title').fill('Invoices were missing');
+      await page.getByText('Set an earlier time').click();
+      await page.getByLabel('Began').fill(`${yesterday}T09:00`);
+      await page.getByLabel('Ended').fill(`${yesterday}T11:00`);
+      await shows('Subscribers are not notified');
+      await review(page, 'customers-declare-past');
+      await button('Publish').click();
+      await shows('View on status page');
+
+      let snippet = '';
+      const site = await startHttpTarget((_request, response) => {
+        response.writeHead(200, { 'content-type': 'text/html' }).end(snippet);
+      });
+      onTestFinished(() => site.close());
+      const help = `http://127.0.0.1:${site.port}/help`;
+      await page.goto('/status-pages/main');
+      await page.getByText('Embed in another site').click();
+      await page.getByLabel('Sites that may embed').fill(help);
+      snippet = await page.locator('code', { hasText: '<iframe' }).innerText();
+      await review(page, 'customers-embed');
+      await button('Save page').click();
+      await shows('Saved System status.');
+
+      await visitor.goto(help);
+      const frame = visitor.frameLocator('iframe');
+      await frame.locator('li', { hasText: /Invoices were missing.*for 2 h/ }).waitFor();
+      const [form] = await Promise.all([
+        visitor.waitForEvent('popup'),
+        frame.getByText('Get updates').click(),
+      ]);
+      await shows('Subscribe in Slack', form);
+      await form.close();
     });
 
     test('a monitor says where it is public, before and after saving; and Arabic reads from the right', async () => {

@@ -19,18 +19,23 @@ export interface Link {
   readonly isAction?: true;
 }
 
-export interface Story {
+/** What every message to a person has. */
+export interface Content {
   /** Name, state and reason, short enough for a lock screen. */
   readonly title: string;
   /** The sentences below the title; may be empty. */
   readonly lead: string;
   readonly facts: readonly Fact[];
+  /** HTTP addresses only. */
+  readonly links: readonly Link[];
+}
+
+/** The content of an alert, with its state. */
+export interface Story extends Content {
   /** Further facts for receivers that programs read by label. People find them behind the link. */
   readonly fields?: readonly Fact[];
   /** How many more facts are omitted. */
   readonly unnamed: number;
-  /** HTTP addresses only. */
-  readonly links: readonly Link[];
   readonly severity: Severity;
   /** The action for receivers that track alerts; `pulse` opens and closes at once. */
   readonly alert: 'open' | 'acknowledge' | 'close' | 'pulse';

@@ -26,6 +26,14 @@ document.addEventListener('click', ({ target }) => {
   if (group) chosen.set(group.id, !group.open);
 });
 
+// In another site's frame, only the page's own documents open in place: forms and other sites refuse frames.
+const FOLDER = new URL('.', document.currentScript.src).href;
+document.addEventListener('click', ({ target }) => {
+  const link = target.closest('a');
+  if (link === null || window.top === window) return;
+  if (!link.href.startsWith(FOLDER) || !link.pathname.endsWith('.html')) link.target = '_blank';
+});
+
 let shown = document.querySelector('main')?.innerHTML;
 localise();
 

@@ -238,7 +238,7 @@ describe('every output treats it as plain text', () => {
     });
     const update = await mailWith('Update|', () => updates.sendDue());
     expect(update.subject).toBe(`${title}: \u2068${KEPT}\u2069 is down`);
-    expect(update.plain).toContain(cleanText(note, 'lines'));
+    expect(update.plain).toContain(cleanText(note, 'lines').replace('*b* [x](', 'b x ('));
     expect([digest, confirmation, update].flatMap(Object.values).join()).not.toMatch(
       CONTROL_CHARACTERS,
     );

@@ -1,5 +1,6 @@
 /** Declares an incident or an announcement on a status page. */
 import type { StatusPage, UpdatePhase } from '@trustmonitor/protocol';
+import { useState, type ComponentProps } from 'react';
 import { write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
@@ -35,9 +36,14 @@ export function DeclarePage() {
 
 const WHOLE_PAGE: Scope = { impact: 'degraded', components: [], incidents: [] };
 
-const BLANK: { title: string; text: string; phase: UpdatePhase; scope: Scope } = {
+const BLANK: Record<'title' | 'text' | 'began' | 'ended', string> & {
+  phase: UpdatePhase;
+  scope: Scope;
+} = {
   title: '',
   text: '',
+  began: '',
+  ended: '',
   phase: 'investigating',
   scope: WHOLE_PAGE,
 };
@@ -45,9 +51,9 @@ const BLANK: { title: string; text: string; phase: UpdatePhase; scope: Scope } =
 function DeclareForm({ pages }: { readonly pages: readonly StatusPage[] }) {
   const form = useUnsaved('declared incident', { ...BLANK, id: obviousPage(pages) });
   const { values, field } = form;
-  const { id, scope } = values;
+  const { id, scope, began, ended } = values;
   const page = pages.find((one) => one.id === id);
-  const hasPhase = scope.impact !== 'none';
+  const hasPhase = scope.impact !== 'none' && ended === '';
   const submit = async (): Promise<void> => {
     const { title, text, phase } = values;
     const body = {
@@ -56,6 +62,8 @@ function DeclareForm({ pages }: { readonly pages: readonly StatusPage[] }) {
       ...scope,
       ...(text.trim() !== '' && { text }),
       ...(hasPhase && { phase }),
+      ...(began !== '' && { openedAt: new Date(began).toISOString() }),
+      ...(ended !== '' && { resolvedAt: new Date(ended).toISOString() }),
     };
     const declared = await write('POST', '/v1/declared-incidents', body);
     showToast(
@@ -98,7 +106,8 @@ function DeclareForm({ pages }: { readonly pages: readonly StatusPage[] }) {
           <Choice label="Phase" options={PROGRESS} {...field('phase')} />
         </fieldset>
       )}
-      {page !== undefined && <p className="public-note">{audienceOf(page)}</p>}
+      <PastTimes began={field('began')} ended={field('ended')} />
+      {page !== undefined && <p className="public-note">{audienceOf(page, ended !== '')}</p>}
       <div className="actions">
         <Submit>Publish</Submit>
         <Link to={paths.incidents} className="button">
@@ -106,6 +115,21 @@ function DeclareForm({ pages }: { readonly pages: readonly StatusPage[] }) {
         </Link>
       </div>
     </ActionForm>
+  );
+}
+
+type Time = Pick<ComponentProps<typeof Field>, 'value' | 'onValue'>;
+
+function PastTimes({ began, ended }: { readonly began: Time; readonly ended: Time }) {
+  const [startsOpen] = useState(began.value !== '' || ended.value !== '');
+  return (
+    <details className="fold" open={startsOpen}>
+      <summary>Set an earlier time</summary>
+      <div className="form-grid">
+        <Field label="Began" type="datetime-local" hint="In your time zone" {...began} />
+        <Field label="Ended" type="datetime-local" hint="Leave empty if it is ongoing" {...ended} />
+      </div>
+    </details>
   );
 }
 
@@ -119,9 +143,10 @@ function obviousPage(pages: readonly StatusPage[]): string {
 const optionOf = ({ id, title, draft }: StatusPage) =>
   [id, draft === true ? `${title} (draft)` : title] as const;
 
-function audienceOf({ title, draft, updates }: StatusPage): string {
+function audienceOf({ title, draft, updates }: StatusPage, isOver: boolean): string {
   if (draft === true)
     return `${title} is a draft: customers see nothing until you publish the page.`;
+  if (isOver) return `Appears among the past incidents of ${title}. Subscribers are not notified.`;
   const subscribers =
     updates === undefined ? '' : ' Subscribers get it after two minutes, with your corrections.';
   return `Appears at once on ${title}.${subscribers}`;

@@ -36,7 +36,7 @@ interface Read {
 
 /** It shows nothing, and nobody outside the team sees it. */
 const NEW_PAGE: StatusPage = {
-  id: 'status',
+  id: 'main',
   title: 'System status',
   draft: true,
   groups: withGroup([], 'Services'),

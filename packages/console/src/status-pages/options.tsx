@@ -1,13 +1,14 @@
 /** The settings of a status page that are not edited in place. */
 import { route } from '@trustmonitor/client';
 import type { StatusPage } from '@trustmonitor/protocol';
+import { useState } from 'react';
 import { useAll, useResource } from '../api/resource.ts';
-import type { PageChanges } from './page-draft.ts';
+import { readSites, type PageChanges } from './page-draft.ts';
 import { optionsOf } from './labels.ts';
 import { newIdOf } from '../model/new-id.ts';
 import { Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
-import { Checkbox, Field, Select } from '../parts/field.tsx';
+import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { served } from '../base.ts';
 
 interface OptionsProps {
@@ -114,7 +115,40 @@ function Publishing(props: OptionsProps) {
         />
       </div>
       <Access {...props} />
+      {(page.access ?? 'public') === 'public' && <Embedding {...props} />}
     </Section>
+  );
+}
+
+function Embedding({ page, stored, change }: OptionsProps) {
+  const { embedOrigins = [], domain } = page;
+  // The text as typed keeps its unfinished line.
+  const [typed, setTyped] = useState('');
+  const isCurrent = readSites(typed).join() === embedOrigins.join();
+  const path = served(`/status/${stored?.id ?? newIdOf(page.id)}/`);
+  const url = domain === undefined ? location.origin + path : `https://${domain}/`;
+  const edit = (text: string): void => {
+    const sites = readSites(text);
+    setTyped(text);
+    change({ embedOrigins: sites.length === 0 ? undefined : sites });
+  };
+  return (
+    <details className="fold" open={stored?.embedOrigins !== undefined}>
+      <summary>Embed in another site</summary>
+      <TextArea
+        label="Sites that may embed this page"
+        hint="One per line, such as https://shop.example"
+        rows={2}
+        value={isCurrent ? typed : embedOrigins.join('\n')}
+        onValue={edit}
+      />
+      {embedOrigins.length > 0 && (
+        <p className="hint">
+          Paste this there:{' '}
+          <code>{`<iframe src="${url}" title="Status" width="100%" height="600"></iframe>`}</code>
+        </p>
+      )}
+    </details>
   );
 }
 
@@ -155,7 +189,9 @@ function Access({ page: { access = 'public', password }, stored, change }: Optio
           label="Visible to"
           value={access}
           options={ACCESS}
-          onValue={(chosen) => change({ access: chosen, password: undefined })}
+          onValue={(chosen) =>
+            change({ access: chosen, password: undefined, embedOrigins: undefined })
+          }
         />
         {access === 'password' && (
           <Field

@@ -103,3 +103,9 @@ export function restoreQuestion(
     ? 'This version publishes evidence, with the addresses of its monitors. Restore it?'
     : null;
 }
+
+/** Takes bare names and pasted addresses too. What is neither is left for the server to refuse. */
+export const readSites = (text: string): string[] =>
+  (text.match(/[^\s,]+/g) ?? []).map((site) =>
+    (site.includes('://') ? site : `https://${site}`).replace(/^(https?:\/\/[^/?#]+).*/, '$1'),
+  );

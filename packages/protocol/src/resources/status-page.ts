@@ -106,6 +106,18 @@ export const StatusPage = Strict({
       description: 'For `access: password`. Never returned; omit it to keep the stored one.',
     }),
   ),
+  embedOrigins: Type.Optional(
+    Type.Array(
+      Type.String({
+        maxLength: 100,
+        pattern: String.raw`^https?://(?:\*\.)?[a-zA-Z0-9-]+(?:\.[a-zA-Z0-9-]+)*(?::\d{1,5})?/?$`,
+        patternErrorMessage:
+          'must be a site without a path, such as https://shop.example or https://*.shop.example',
+        examples: ['https://shop.example'],
+      }),
+      { maxItems: 20, description: 'The sites that may show a public page in a frame.' },
+    ),
+  ),
   showBlips: Type.Optional(
     Type.Boolean({ description: 'Also list and announce outages of less than two minutes.' }),
   ),

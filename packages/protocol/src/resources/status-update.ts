@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
+import { Instant } from '../values/time.ts';
 
 export const UpdatePhase = Type.Enum(
   ['investigating', 'identified', 'monitoring', 'resolved', 'postmortem'],
@@ -102,6 +103,10 @@ export const DeclaredIncidentInput = Strict({
   /** The first update. */
   text: Type.Optional(Text),
   phase: Type.Optional(UpdatePhase),
+  openedAt: Type.Optional(Instant('When it began, within the last 89 days; now by default.')),
+  resolvedAt: Type.Optional(
+    Instant('When it ended. It is then resolved, and subscribers are not notified.'),
+  ),
 });
 export type DeclaredIncidentInput = Static<typeof DeclaredIncidentInput>;
 

@@ -15,6 +15,7 @@ import { readTextFile } from '../../platform/read-within.ts';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { timeOf } from '../../platform/input/times.ts';
 import { instant } from '../../platform/output/words.ts';
 import {
   INCIDENT_ARGUMENT,
@@ -31,6 +32,8 @@ interface Options extends ApiDataOptions {
   readonly incident?: string[];
   readonly phase?: UpdatePhase;
   readonly text?: string;
+  readonly began?: string;
+  readonly ended?: string;
   readonly file?: string;
   readonly redact?: boolean;
   readonly open?: boolean;
@@ -82,8 +85,12 @@ Example:
 
 function declare(context: Context): Command {
   const command = subcommand('declare', context, async (api, options, [title = '']) => {
-    const { page, text, phase } = options;
-    const body = { ...(await fieldsOf(api, options)), page, title, text, phase };
+    const { page, text, phase, began, ended } = options;
+    const times = {
+      ...(began !== undefined && { openedAt: timeOf(began, '--began') }),
+      ...(ended !== undefined && { resolvedAt: timeOf(ended, '--ended') }),
+    };
+    const body = { ...(await fieldsOf(api, options)), ...times, page, title, text, phase };
     printDeclared(
       await api.post('/v1/declared-incidents', DeclaredIncident, body),
       options,
@@ -95,6 +102,8 @@ function declare(context: Context): Command {
     .argument('<title>', 'what customers read')
     .requiredOption('--page <id>', 'the status page')
     .option('--text <markdown>', 'the first update')
+    .option('--began <time>', 'when it began, such as 2026-01-31T12:00Z; now by default')
+    .option('--ended <time>', 'when it ended, if it is over; notifies no subscribers')
     .addOption(phaseOption())
     .addHelpText('after', DECLARE_HELP);
 }

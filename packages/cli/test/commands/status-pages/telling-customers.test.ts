@@ -42,6 +42,7 @@ const put = (id: string, fields: object = {}) =>
     body: { id, title: id, groups: [SHOP, PAYMENTS], ...fields },
   });
 const visit = async (path: string) => (await fetch(`${api.url}/status/${path}`)).text();
+const hours = (n: number) => new Date(Date.now() + n * 3_600_000).toISOString();
 const summaryOf = async (page: string): Promise<unknown> =>
   JSON.parse(await visit(`${page}/api/v2/summary.json`));
 
@@ -193,7 +194,11 @@ test('response times are shown only on request, and a folded group opens when it
 });
 
 test('subscribers get their components and maintenance, in the language of the page', async () => {
-  await put('laden', { language: 'de', updates: { channel: 'mail' } });
+  await put('laden', {
+    logo: 'data:image/png;base64,iVBORw0KGgo=',
+    language: 'de',
+    updates: { channel: 'mail' },
+  });
   const mailsTo = (address: string) =>
     smtp.mails.filter(({ to }) => to.includes(address)).map(({ text }) => readMail(text));
   const post = (url: string, form: Record<string, string>) =>
@@ -215,8 +220,10 @@ test('subscribers get their components and maintenance, in the language of the p
     'refunds',
     '--text',
     '**Bald**',
+    '--began',
+    hours(-2),
   );
-  const hours = (n: number) => new Date(Date.now() + n * 3_600_000).toISOString();
+  await json('declare', 'Vorbei', '--page', 'laden', '--began', hours(-2), '--ended', hours(0));
   const window = {
     id: 'disks',
     selector: { monitors: ['web'] },
@@ -239,13 +246,16 @@ test('subscribers get their components and maintenance, in the language of the p
   expect(mailsTo('refunds@example.com').slice(1)).toMatchObject([
     {
       subject: 'laden: Erstattungen dauern',
-      plain: expect.stringContaining('Wird untersucht: **Bald**') as string,
+      plain: expect.stringContaining('Wird untersucht: Bald\n') as string,
       html: expect.stringContaining('<strong>Bald</strong>') as string,
     },
   ]);
   expect(mailsTo('web@example.com').slice(1)).toMatchObject([
     { subject: 'laden: Wartung: Platten' },
   ]);
+
+  const { text: raw } = smtp.mails.findLast(({ to }) => to.includes('web@example.com'))!;
+  expect(readMail(raw).html).toContain(`<img src="cid:${/Content-ID: <(.+)>/i.exec(raw)![1]}"`);
 
   // As if it had been announced an hour ago. Its new time is beyond the three days of notice.
   const anHourAgo = makeUuid7(Date.now() - 3_600_000, new Uint8Array(10));
@@ -263,4 +273,61 @@ test('subscribers get their components and maintenance, in the language of the p
   });
   expect(changed.plain).toContain('Die Wartung wurde geändert');
   expect(changed.plain).not.toContain('abgesagt');
+});
+
+const listItems = async (page: string) =>
+  [...(await visit(`${page}/feed.rss`)).matchAll(/<item>\s*<title>(.*?)<.*?<guid.*?>(.*?)</gs)].map(
+    ([, title, guid]) => ({ title, guid }),
+  );
+
+test('an incident is declared for a time in the past', async () => {
+  await put('past', { groups: [PAYMENTS] });
+  const declare = ['declare', 'Refunds were late', '--page', 'past'];
+  const [openedAt, resolvedAt] = [hours(-30), hours(-28)];
+  for (const [why, ...flags] of [
+    ['in the future', '--began', hours(1)],
+    ['last 89 days', '--began', hours(-2_400)],
+    ['no start', '--ended', resolvedAt],
+    ['not after the start', '--began', resolvedAt, '--ended', openedAt],
+    ['no end', '--began', openedAt, '--phase', 'resolved'],
+    ['is resolved', '--began', openedAt, '--ended', resolvedAt, '--phase', 'identified'],
+  ]) {
+    expect((await incidents(...declare, ...flags)).stderr).toContain(why);
+  }
+  expect(await json(...declare, '--began', openedAt, '--ended', resolvedAt)).toMatchObject({
+    state: 'resolved',
+    openedAt,
+    resolvedAt,
+  });
+  expect(await visit('past/')).toMatch(/All systems operational.*Refunds were late.*for 2 h/s);
+  expect(await listItems('past')).toMatchObject([{ title: 'Resolved: Refunds were late' }]);
+});
+
+test('a feed has a new item for a resolution, for maintenance and for its cancellation', async () => {
+  await api.create('till');
+  const groups = [{ name: 'Tills', select: { monitors: ['till'] } }];
+  await put('fed', { groups });
+  const window = {
+    id: 'racks',
+    selector: { monitors: ['till'] },
+    from: hours(200),
+    until: hours(201),
+    reason: 'Racks',
+  };
+  await api.call('POST', '/v1/maintenance', { body: window });
+  const { id } = await json('declare', 'Slow', '--page', 'fed');
+  const before = await listItems('fed');
+  expect(before).toMatchObject([
+    { title: 'Slow', guid: id },
+    { title: 'Maintenance: Racks · Maintenance is scheduled.' },
+  ]);
+  await api.call('DELETE', '/v1/maintenance/racks');
+  await json('update', id, 'Fixed.', '--phase', 'resolved');
+  const unread = (await listItems('fed')).filter(
+    ({ guid }) => !before.some((one) => one.guid === guid),
+  );
+  expect(unread.map(({ title }) => title)).toEqual([
+    'Resolved: Slow',
+    'The maintenance is cancelled.',
+  ]);
 });

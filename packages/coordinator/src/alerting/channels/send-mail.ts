@@ -1,5 +1,5 @@
 /** Mail that is not an alert, sent through the server of an email channel. */
-import { blameRecipient, submitMail } from '@trustmonitor/channels';
+import { blameRecipient, renderMail, submitMail, type Letter } from '@trustmonitor/channels';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { selectChannel, type StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -10,13 +10,8 @@ import { outside } from '../../platform/runtime/outside.ts';
 const TIMEOUT_MS = 120_000;
 
 interface Mail {
-  readonly senderName: string;
   readonly to: string;
-  readonly subject: string;
-  readonly text: string;
-  readonly html?: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly attachments?: { filename: string; content: Buffer }[];
+  readonly letter: Letter;
   /** The same in a retry, so that mail programs show it once. */
   readonly id?: string;
 }
@@ -47,15 +42,14 @@ export async function sendMail(
 export async function sendMailThrough(
   stored: StoredChannel,
   secretBox: SecretBox,
-  { senderName, headers, id, ...content }: Mail,
+  { to, letter, id }: Mail,
 ): Promise<void> {
   const channel = unsealChannel(stored, secretBox);
   if (channel.type !== 'email') throw new Error(`there is no email channel ${channel.id}`);
   const { from, host } = channel;
   const mail = {
-    ...content,
-    from: { name: senderName, address: from },
-    headers: { 'auto-submitted': 'auto-generated', ...headers },
+    ...renderMail(letter, from),
+    to,
     ...(id !== undefined && { messageId: `<${id}${from.slice(from.indexOf('@'))}>` }),
   };
   const signal = AbortSignal.timeout(TIMEOUT_MS);

@@ -1,6 +1,7 @@
 /**
  * A kind of message: one file in `kinds/` with its payload (which webhooks get as it is) and its story
- * (which all other channels render), and one line in `story.ts`.
+ * (which all other channels render), and one line in `story.ts`. A kind that is no alert has no payload:
+ * its file writes a `Letter`.
  */
 import type { Story } from '@trustmonitor/channels';
 import type { LocalTime } from './local-time.ts';

@@ -2,8 +2,8 @@
 import { sendMail } from '../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';
-import { digestMail } from './mail.ts';
-import { dueWeekEndMs, readWeek, type Week } from './week.ts';
+import { writeDigest, type Week } from '../../alerting/messages/kinds/digest.ts';
+import { dueWeekEndMs, readWeek } from './week.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import { backOffSeconds } from '../../alerting/channels/retry.ts';
@@ -27,7 +27,7 @@ export class DigestSender extends PeriodicTask<DigestDeps> {
       const { address, channel, failures } = recipient;
       const delayMs = 1_000 * backOffSeconds(failures + 1, 'slowly');
       week ??= await readWeek(database, until.getTime());
-      const mail = { senderName: 'TrustMonitor', to: address, ...digestMail(week, publicUrl) };
+      const mail = { to: address, letter: writeDigest(week, publicUrl) };
       await sendMail(this.parts, channel, mail).then(
         () => markSent(database, address, until),
         (error: unknown) =>

@@ -2,39 +2,14 @@
 import { DAY_MS } from '@trustmonitor/protocol';
 import { readTimelines } from '../../history/timeline/timelines.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectWarningsSince, type WarningsSince } from '../../alerting/warnings/index.ts';
-import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
+import { selectWarningsSince } from '../../alerting/warnings/index.ts';
+import { sumTimes, WEEK_MS, type Time, type Week } from '../../alerting/messages/kinds/digest.ts';
+import { selectDigestMonitors } from './digest-table.ts';
 
-export const WEEK_MS = 7 * DAY_MS;
 /** 5 January 1970. */
 const FIRST_MONDAY_MS = 4 * DAY_MS;
 const MAX_WARNINGS = 20;
 const SEND_AFTER_MS = 6 * 3_600_000;
-
-export interface Time {
-  readonly measuredMs: number;
-  readonly badMs: number;
-}
-
-export interface MonitorWeek extends DigestMonitor {
-  readonly days: readonly Time[];
-}
-
-export interface Week {
-  readonly daysMs: readonly number[];
-  /** Only monitors with measurements or incidents. */
-  readonly monitors: readonly MonitorWeek[];
-  /** Up to the time of sending, since those that are open need attention. */
-  readonly warnings: WarningsSince;
-}
-
-export const NO_TIME: Time = { measuredMs: 0, badMs: 0 };
-
-export const totalOf = (times: readonly Time[]): Time =>
-  times.reduce(
-    (a, b) => ({ measuredMs: a.measuredMs + b.measuredMs, badMs: a.badMs + b.badMs }),
-    NO_TIME,
-  );
 
 /** The end of the latest week whose digest is due. */
 export const dueWeekEndMs = (nowMs: number): number =>
@@ -52,7 +27,7 @@ export async function readWeek(db: Queryable, toMs: number): Promise<Week> {
   };
   const monitors = all
     .map((one) => ({ ...one, days: daysMs.map((dayMs) => measureDay(one.id, dayMs)) }))
-    .filter(({ days, incidents }) => incidents > 0 || totalOf(days).measuredMs > 0);
+    .filter(({ days, incidents }) => incidents > 0 || sumTimes(days).measuredMs > 0);
   return {
     daysMs,
     monitors,

@@ -118,16 +118,6 @@ function gradeRows({ grade, checks }: VerificationReport<object>): Row[] {
   ];
 }
 
-/** The same as plain text. */
-export function textOf({ title, sections }: EvidenceDocument): string {
-  const lines = sections.flatMap(({ heading, rows }) => [
-    '',
-    heading,
-    ...rows.map(([label, text]) => `  ${label}: ${text.replaceAll('\n', '\n    ')}`),
-  ]);
-  return [title, ...lines, ''].join('\n');
-}
-
 export const listOf = (points: readonly string[]): string =>
   points.map((point) => `• ${point.replaceAll('`', '')}`).join('\n');
 export const moment = (at: string | number): string => `${dayOf(at)}, ${timeOf(at)} UTC`;

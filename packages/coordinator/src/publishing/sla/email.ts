@@ -1,9 +1,9 @@
-/** One monthly report to one recipient: its figures as text, with the PDF and the signed file attached. */
+/** Mails one monthly report to one recipient. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { textOf } from '../pdf/content.ts';
+import { writeReport } from '../../alerting/messages/kinds/report.ts';
 import { renderPdf } from '../pdf/pdf.ts';
 import { reportDocument } from '../pdf/report.ts';
 import { reportFileOf } from '../reports/signed-report.ts';
@@ -28,17 +28,6 @@ export async function emailReport(
   });
   if (report === null) throw new TrustMonitorError('internal', 'the report is not stored');
   const document = reportDocument(await reportFileOf(database, report, keyRings), keyRings.root);
-  const { name, bytes } = document.evidence;
-  const attachments = [
-    { filename: `${name}.pdf`, content: await renderPdf(document) },
-    { filename: `${name}.json`, content: Buffer.from(bytes) },
-  ];
-  await sendMail({ database, secretBox }, id, {
-    senderName: 'TrustMonitor',
-    to: recipient,
-    subject: document.title,
-    text: textOf(document),
-    attachments,
-    id: report.digest,
-  });
+  const letter = writeReport(document, await renderPdf(document));
+  await sendMail({ database, secretBox }, id, { to: recipient, letter, id: report.digest });
 }

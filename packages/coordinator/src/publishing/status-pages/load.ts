@@ -16,7 +16,8 @@ import { addressOf } from './definitions/address.ts';
 import { selectImportedHistory } from '../../history/imported/imported-table.ts';
 import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
 import { DAYS } from './view/day-view.ts';
-import { pageView, type PageView } from './view/view.ts';
+import { selectOccurrencesAround } from './subscribers/maintenance-table.ts';
+import { AHEAD_MS, pageView, type PageView } from './view/view.ts';
 
 const MAX_PAST_WINDOWS = 500;
 const SCRIPT = new URL('../../../pages/status-live.js', import.meta.url);
@@ -78,9 +79,24 @@ async function loadView(database: Database, page: StatusPage, nowMs: number): Pr
   const windows = (await selectAnnounced(database, nowMs)).map(publicWindow);
   const span = { fromMs: from.getTime(), toMs: nowMs };
   const past = (await selectPast(database, ids, span, MAX_PAST_WINDOWS)).map(publicWindow);
+  const cancelled = await loadCancelled(database, ids, nowMs);
   const times =
     page.responseTimes === true
       ? { responseTimes: await selectResponseTimes(database, ids, nowMs) }
       : {};
-  return pageView(page, { ...shown, ...times, measure, imported, windows, past }, nowMs);
+  return pageView(page, { ...shown, ...times, measure, imported, windows, past, cancelled }, nowMs);
+}
+
+/** An edit that keeps the start cancels only for the monitors that it leaves out. */
+async function loadCancelled(database: Database, ids: readonly string[], nowMs: number) {
+  const span = { fromMs: nowMs - DAY_MS, toMs: nowMs + AHEAD_MS };
+  const all = await selectOccurrencesAround(database, ids, span);
+  return all.flatMap(({ id, window, fromMs, untilMs, cancelledAtMs, monitors: covered }) => {
+    if (cancelledAtMs === null || fromMs > cancelledAtMs + AHEAD_MS) return [];
+    const kept = all
+      .filter((one) => one.window === window && one.fromMs === fromMs && one.id > id)
+      .flatMap((one) => one.monitors);
+    const monitors = covered.filter((one) => ids.includes(one) && !kept.includes(one));
+    return monitors.length === 0 ? [] : { id, fromMs, untilMs, cancelledAtMs, monitors };
+  });
 }

@@ -60,7 +60,8 @@ export class PageCache {
       const digest = createHash('sha256').update(content).digest('base64url');
       const type = mediaTypeOf(path);
       const isPage = path.endsWith('.html') && !STANDALONE.includes(path);
-      const policy = isPage ? servedPolicyOf(page) : null;
+      const ancestors = page.draft === true ? [] : page.embedOrigins;
+      const policy = isPage ? servedPolicyOf(page, ancestors) : null;
       return { type, content, etag: `"${digest.slice(0, 22)}"`, policy };
     });
   }

@@ -12,9 +12,17 @@ import { AGENTS } from '../../../../evidence/test/fixture/network.ts';
 import { writeReport } from '../../../../evidence/test/fixture/report-attempts.ts';
 import { World } from '../../../../evidence/test/fixture/world.ts';
 import { reportFile, withHistory } from '../../../../evidence/test/fixture/uptime.ts';
-import { incidentDocument, textOf, type Row } from '../../../src/publishing/pdf/content.ts';
+import {
+  incidentDocument,
+  type EvidenceDocument,
+  type Row,
+} from '../../../src/publishing/pdf/content.ts';
 import { reportDocument } from '../../../src/publishing/pdf/report.ts';
 import { renderPdf } from '../../../src/publishing/pdf/pdf.ts';
+import { renderText } from '@trustmonitor/channels';
+import { writeReport as writeLetter } from '../../../src/alerting/messages/kinds/report.ts';
+
+const textOf = (document: EvidenceDocument) => renderText(writeLetter(document, Buffer.alloc(0)));
 
 const cwd = mkdtempSync(join(tmpdir(), 'tm-document-'));
 afterAll(() => rmSync(cwd, { recursive: true }));

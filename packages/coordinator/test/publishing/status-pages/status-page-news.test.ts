@@ -4,6 +4,8 @@ import { describe, expect, test } from 'vitest';
 import type { PublicIncident } from '../../../src/publishing/status-pages/tables/status-pages-table.ts';
 import type { Occurrence } from '../../../src/publishing/status-pages/subscribers/maintenance-news.ts';
 import { newsFor, topicsOf } from '../../../src/publishing/status-pages/subscribers/news.ts';
+import { newsMessages } from '../../../src/publishing/status-pages/subscribers/texts.ts';
+import { stripMarkdown } from '../../../src/publishing/status-pages/render/markdown.ts';
 import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
 import { INCIDENT, NOTHING, NOW, PAGE, monitorOf } from '../../support/public-page.ts';
 
@@ -172,4 +174,28 @@ test('incidents merged into one are sent as that one, unless they outlast it', (
   expect(sent({ incidents, declared }, [], ['web'])).toEqual(['7: note']);
   const resolved = declared.map((one) => ({ ...one, resolvedAtMs: ms(20) }));
   expect(sent({ incidents, declared: resolved })).toEqual(['6: open 6', '7: note', '40: end 6']);
+});
+
+test.each([
+  [
+    '**Bold**, `code` and a [link](https://shop.example/help)',
+    'Bold, code and a link (https://shop.example/help)',
+  ],
+  [
+    '# Cause\n> See https://shop.example/a_b_c\n2 * 3 <b>',
+    'Cause\n\nSee https://shop.example/a_b_c\n2 * 3 <b>',
+  ],
+  ['3. one\n   - inner\n3. two\n\nEnd', '3. one\n  • inner\n4. two\n\nEnd'],
+  ['a|b\n-|-\n1|2\n\n```\n**kept**\n```', 'a · b\n1 · 2\n\n**kept**'],
+])('the text of an update has no marks: %j', (markdown, text) => {
+  expect(stripMarkdown(markdown)).toBe(text);
+});
+
+test('the news of one region names no regions, and its subject has the state', () => {
+  const incidents = [outage(0, 9, { regions: 1, regionsDown: 1 })];
+  const view = pageView(PAGE, { ...NOTHING, monitors: [monitorOf('api')], incidents }, ms(20));
+  const news = newsFor(topicsOf(view, []), null, 0, ms(20));
+  const [message] = newsMessages(PAGE, news, 'https://tm.example', { kind: 'email', secret: 's' });
+  expect(message?.letter.subject).toBe('Shop: Resolved: The api was down');
+  expect(JSON.stringify(message)).not.toContain('region');
 });

@@ -70,6 +70,7 @@ describe('a private page', () => {
     expect((await submit('locked/subscribe', { webhook: receiver.url })).status).toBe(401);
     expect((await api.call('GET', exported)).status).toBe(422);
     expect((await fetch(`${api.url}/status`)).url).toBe(`${api.url}/status/open/`);
+    expect((await fetch(`${api.url}/status/`)).url).toBe(`${api.url}/status/open/`);
     const rows = await network.sql.rows('select * from status_page');
     expect(saved.text + JSON.stringify(rows)).not.toContain('horse');
   });
@@ -111,6 +112,8 @@ test.each([
   ['/password', { access: 'password' }],
   ['/domain', { access: 'sign-in', domain: 'staff.example' }],
   ['/domain', { domain: 'https://status.example/' }],
+  ['/embedOrigins', { ...LOCKED, embedOrigins: ['https://shop.example'] }],
+  ['/embedOrigins/0', { embedOrigins: ['https://shop.example; script-src *'] }],
   ['/updates/channel', { updates: { channel: 'missing' } }],
 ])('a page is refused at %s with %o', async (pointer, fields) => {
   expect((await put('refused', fields)).body).toMatchObject({ status: 422, errors: [{ pointer }] });
@@ -240,4 +243,12 @@ test('incidents of a deleted monitor stay on the pages that showed it', async ()
 test.each(['confirm', 'unsubscribe'])('a mangled %s link is a client error', async (action) => {
   await put('mangled');
   expect((await submit(`mangled/${action}/a%00`)).status).toBe(422);
+});
+
+test('the listed sites may frame a page, but not its forms; `status` is still an address', async () => {
+  await put('status', { embedOrigins: ['https://shop.example', 'https://*.shop.example'] });
+  const readAncestors = async (path: string) =>
+    (await visit(path)).headers.get('content-security-policy')?.split('frame-ancestors ')[1];
+  expect(await readAncestors('status/')).toBe('https://shop.example https://*.shop.example');
+  expect(await readAncestors('status/subscribe')).toBe("'none'");
 });

@@ -31,7 +31,7 @@ export function fileRoutes(app: Router, context: ApiContext): void {
   });
 
   app.get<{ Params: { id: string } }>('/status/:id', PUBLIC_PAGE, ({ params }, reply) =>
-    reply.redirect(`/status/${encodeURIComponent(params.id)}/`),
+    reply.redirect(params.id === '' ? '/status' : `/status/${encodeURIComponent(params.id)}/`),
   );
 
   app.get<{ Params: { id: string; '*': string } }>(

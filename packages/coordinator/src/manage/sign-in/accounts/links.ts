@@ -2,6 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import { sendMailThrough } from '../../../alerting/channels/send-mail.ts';
+import { writeSignInLink } from '../../../alerting/messages/kinds/sign-in-link.ts';
 import { findAccount, type Account } from '../../../platform/accounts/index.ts';
 import { hashToken, newSecret } from '../../../platform/runtime/token.ts';
 import { insertAudit, type Actor } from '../../../platform/store/audit.ts';
@@ -63,7 +64,8 @@ async function send(deps: AccountDeps, stored: StoredChannel, link: NewLink): Pr
   const channel = stored.definition.id;
   const { email: to } = link.account;
   if (to === null) return NOT_MAILED;
-  const mail = { senderName: 'TrustMonitor', to, ...wordsOf(link, deps.settings.network) };
+  const [, lifetime] = LIFETIMES[link.purpose];
+  const mail = { to, letter: writeSignInLink(link, lifetime, deps.settings.network) };
   try {
     await within(MAIL_WAIT_MS, sendMailThrough(stored, deps.secretBox, mail), () => {
       throw new Error(`the mail server of ${channel} has not answered yet`);
@@ -73,19 +75,6 @@ async function send(deps: AccountDeps, stored: StoredChannel, link: NewLink): Pr
     deps.log.warn({ err: error, channel }, 'a sign-in link was not mailed');
     return { isMailed: false, mailError: (error as Error).message };
   }
-}
-
-function wordsOf({ purpose, by, url }: NewLink, network: string) {
-  const place = `TrustMonitor (${network})`;
-  const lead = {
-    invitation: `${by} has invited you to ${place}.`,
-    recovery: `${by} has created a reset link for your account at ${place}.`,
-    reset: `Somebody asked to reset your sign-in at ${place}. If it was not you, ignore this mail.`,
-  }[purpose];
-  return {
-    subject: purpose === 'invitation' ? `Join ${place}` : `Reset your sign-in at ${place}`,
-    text: `${lead}\n\nOpen this link to create a passkey or a password:\n\n${url}\n\nIt works once, for ${LIFETIMES[purpose][1]}.\n`,
-  };
 }
 
 /** Returns before it looks for the account, so that nothing reveals whether there is one. */

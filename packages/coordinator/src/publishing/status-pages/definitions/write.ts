@@ -76,6 +76,13 @@ export function protect(written: StatusPage, stored: Held | null, box: SecretBox
       'Remove the domain, or use access: password.',
     );
   }
+  if (isPrivate(page) && (page.embedOrigins ?? []).length > 0) {
+    throw invalidInput(
+      '/embedOrigins',
+      'a private page cannot be embedded',
+      'Remove the sites, or make the page public.',
+    );
+  }
   return { page, passwordDigest };
 }
 

@@ -176,7 +176,6 @@ export const AR: Translation = {
     andMore: '{title} (وتحديثات أخرى: {count})',
     confirmSubject: 'أكّد اشتراكك',
     asked: 'طلب شخص ما، وهو أنت على الأرجح، تلقي تحديثات «{page}» على هذا العنوان.',
-    confirmHere: 'أكّد من هنا: {url}',
     ignore: 'إن لم تكن أنت فتجاهل هذه الرسالة.',
   },
 };

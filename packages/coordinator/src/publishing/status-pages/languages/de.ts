@@ -180,7 +180,6 @@ export const DE: Translation = {
     andMore: '{title} (und {count} weitere)',
     confirmSubject: 'Bestätigen Sie Ihr Abonnement',
     asked: 'Jemand, vermutlich Sie, hat Updates von „{page}“ an diese Adresse angefordert.',
-    confirmHere: 'Hier bestätigen: {url}',
     ignore: 'Falls Sie das nicht waren, ignorieren Sie diese Nachricht.',
   },
 };

@@ -176,7 +176,6 @@ export const EN = {
     andMore: '{title} (and {count} more)',
     confirmSubject: 'confirm your subscription',
     asked: 'Someone, probably you, asked for updates of "{page}" at this address.',
-    confirmHere: 'Confirm it here: {url}',
     ignore: 'If it was not you, ignore this message.',
   },
 };

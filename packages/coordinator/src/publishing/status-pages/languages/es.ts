@@ -179,7 +179,6 @@ export const ES: Translation = {
     andMore: '{title} (y {count} más)',
     confirmSubject: 'confirme su suscripción',
     asked: 'Alguien, probablemente usted, pidió recibir novedades de «{page}» en esta dirección.',
-    confirmHere: 'Confírmelo aquí: {url}',
     ignore: 'Si no fue usted, ignore este mensaje.',
   },
 };

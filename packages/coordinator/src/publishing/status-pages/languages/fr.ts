@@ -179,7 +179,6 @@ export const FR: Translation = {
     andMore: '{title} (et {count} de plus)',
     confirmSubject: 'confirmez votre abonnement',
     asked: 'Quelqu’un, sans doute vous, a demandé les mises à jour de « {page} » à cette adresse.',
-    confirmHere: 'Confirmez ici : {url}',
     ignore: 'Si ce n’était pas vous, ignorez ce message.',
   },
 };

@@ -179,7 +179,6 @@ export const JA: Translation = {
     andMore: '{title}（ほか{count}件）',
     confirmSubject: '購読をご確認ください',
     asked: 'このアドレスで「{page}」の更新の購読が申し込まれました。',
-    confirmHere: 'こちらで確認してください: {url}',
     ignore: 'お心当たりがない場合は、このメッセージを無視してください。',
   },
 };

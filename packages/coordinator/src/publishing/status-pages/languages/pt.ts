@@ -179,7 +179,6 @@ export const PT: Translation = {
     andMore: '{title} (e mais {count})',
     confirmSubject: 'confirme a sua inscrição',
     asked: 'Alguém, provavelmente você, pediu atualizações de “{page}” neste endereço.',
-    confirmHere: 'Confirme aqui: {url}',
     ignore: 'Se não foi você, ignore esta mensagem.',
   },
 };

@@ -174,7 +174,6 @@ export const ZH: Translation = {
     andMore: '{title}（另有 {count} 项）',
     confirmSubject: '请确认您的订阅',
     asked: '有人（很可能是您）使用此地址订阅了“{page}”的更新。',
-    confirmHere: '请在此确认: {url}',
     ignore: '如果不是您本人操作，请忽略此消息。',
   },
 };

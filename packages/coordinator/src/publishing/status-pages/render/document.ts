@@ -19,9 +19,11 @@ export function policyOf({ logo }: Pick<StatusPage, 'logo'>): string {
   );
 }
 
-/** For the response header, which can also forbid framing. */
-export const servedPolicyOf = (page: Pick<StatusPage, 'logo'>): string =>
-  `${policyOf(page)}; frame-ancestors 'none'`;
+/** For the response header, which can also say which sites may frame the document. */
+export const servedPolicyOf = (
+  page: Pick<StatusPage, 'logo'>,
+  ancestors: readonly string[] = [],
+): string => `${policyOf(page)}; frame-ancestors ${ancestors.join(' ') || "'none'"}`;
 
 /** The start of every document, up to the shared part of its `<head>`. */
 export const preamble = (policy: string, { tag, dir }: Words): Markup => markup`<!doctype html>

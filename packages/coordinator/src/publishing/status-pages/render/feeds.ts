@@ -1,36 +1,32 @@
-/** Feeds: incidents as Atom (RFC 4287) and RSS 2.0, maintenance as iCalendar (RFC 5545). */
-import { cleanText } from '@trustmonitor/protocol';
+/** Feeds: Atom (RFC 4287) and RSS 2.0, and maintenance as iCalendar (RFC 5545). */
+import { cleanText, formatTimestamp } from '@trustmonitor/protocol';
 import { markup } from '../../../platform/runtime/markup.ts';
-import { declaredMark, editedAt, noteOf, titleEdit } from './items.ts';
-import type { Words } from '../languages/index.ts';
-import { changedAt, isDeclared, storiesOf, type Story } from '../view/stories.ts';
 import type { PageView } from '../view/view.ts';
-import { fill, timeOf } from '../view/words.ts';
-
-const MAX_ENTRIES = 50;
+import { fill } from '../view/words.ts';
+import { listEntries } from './feed-entries.ts';
 
 /** `base` is the URL of the page's folder, with a trailing slash. */
 export function atomFeed(view: PageView, base: string): string {
   const { page, atMs, words } = view;
-  const some = storiesOf(view).slice(0, MAX_ENTRIES);
+  const some = listEntries(view, base);
   // An old incident may have the latest update.
-  const changed = some.map(changedAt).toSorted().at(-1) ?? new Date(atMs).toISOString();
+  const changedMs = some.length === 0 ? atMs : Math.max(...some.map(({ updatedMs }) => updatedMs));
   return markup`<?xml version="1.0" encoding="utf-8"?>
 <feed xmlns="http://www.w3.org/2005/Atom" xml:lang="${words.tag}">
 <id>${base}</id>
 <title>${page.title}</title>
-<updated>${changed}</updated>
+<updated>${formatTimestamp(changedMs)}</updated>
 <author><name>${page.title}</name></author>
 <link rel="self" href="${base}feed.atom"/>
 <link rel="alternate" type="text/html" href="${base}"/>
 ${some.map(
-  (incident) => markup`<entry>
-<id>urn:uuid:${incident.id}</id>
-<title>${incident.title}</title>
-<published>${new Date(incident.openedAtMs).toISOString()}</published>
-<updated>${changedAt(incident)}</updated>
-<link rel="alternate" type="text/html" href="${base}incidents/${incident.id}.html"/>
-<content type="html">${timelineMarkup(incident, words)}</content>
+  ({ id, title, url, publishedMs, updatedMs, html }) => markup`<entry>
+<id>${id}</id>
+<title>${title}</title>
+<published>${formatTimestamp(publishedMs)}</published>
+<updated>${formatTimestamp(updatedMs)}</updated>
+<link rel="alternate" type="text/html" href="${url}"/>
+<content type="html">${html}</content>
 </entry>
 `,
 )}</feed>
@@ -46,33 +42,17 @@ export function rssFeed(view: PageView, base: string): string {
 <description>${page.description ?? fill(words.page.incidentsOf, { page: page.title })}</description>
 <language>${words.tag}</language>
 <atom:link href="${base}feed.rss" rel="self" type="application/rss+xml"/>
-${storiesOf(view)
-  .slice(0, MAX_ENTRIES)
-  .map(
-    (incident) => markup`<item>
-<title>${incident.title}</title>
-<link>${base}incidents/${incident.id}.html</link>
-<guid isPermaLink="false">${incident.id}</guid>
-<pubDate>${new Date(incident.openedAtMs).toUTCString()}</pubDate>
-<description>${timelineMarkup(incident, words)}</description>
+${listEntries(view, base).map(
+  ({ id, title, url, publishedMs, html }) => markup`<item>
+<title>${title}</title>
+<link>${url}</link>
+<guid isPermaLink="false">${id.replace(/^urn:uuid:/, '')}</guid>
+<pubDate>${new Date(publishedMs).toUTCString()}</pubDate>
+<description>${html}</description>
 </item>
 `,
-  )}</channel></rss>
+)}</channel></rss>
 `.text;
-}
-
-/** Newest step first; both formats want its HTML escaped again. */
-function timelineMarkup({ timeline, source }: Story, words: Words): string {
-  const entries = timeline.toReversed().map((item) => {
-    const time = timeOf(Date.parse(item.at));
-    if (item.kind === 'record') return markup`<p>${time}: ${item.text}</p>`;
-    const edit = item.edits.at(-1);
-    return markup`<p>${time}${edit ? markup` (${editedAt(edit, words)})` : null}</p>${noteOf(item, words)}`;
-  });
-  const mark = isDeclared(source)
-    ? markup`<p>${declaredMark(words)}${titleEdit(source, words)}</p>`
-    : null;
-  return markup`<div dir="${words.dir}">${entries}${mark}</div>`.text;
 }
 
 /** Scheduled and past maintenance. */

@@ -13,7 +13,7 @@ import {
 } from './items.ts';
 import type { Words } from '../languages/index.ts';
 import { declaredStory, measuredStory, type Story } from '../view/stories.ts';
-import { agreementOf, type TimelineItem } from '../view/timeline.ts';
+import { describeAgreement, type TimelineItem } from '../view/timeline.ts';
 import type { DeclaredView, IncidentView, PageView } from '../view/view.ts';
 import { fillMarkup, timeOf } from '../view/words.ts';
 
@@ -30,7 +30,7 @@ export function incidentPage(view: PageView, incident: IncidentView, proof: Proo
   const whole = view.declared.find(({ measured }) => measured.includes(incident));
   const title = whole && markup`<a href="${whole.id}.html">${said(whole.title)}</a>`;
   return storyPage(view, story, {
-    about: markup`<p>${spanOf(story, view)}. ${agreementOf(incident, words)}.</p>${title === undefined ? null : markup`<p>${fillMarkup(words.incident.partOf, { title })}</p>`}`,
+    about: markup`<p>${spanOf(story, view)}${describeAgreement(incident, words)}.</p>${title === undefined ? null : markup`<p>${fillMarkup(words.incident.partOf, { title })}</p>`}`,
     basis: markup`<section id="verify"><h2>${words.proof.verify}</h2>${howToVerify(story.id, proof, words)}</section>`,
   });
 }

@@ -17,3 +17,52 @@ function fit(token: Token): void {
 }
 
 export const renderMarkdown = (text: string): Markup => new Markup(parser.render(text).trim());
+
+/** The same as plain text: without marks, and with a link's address after its words. */
+export function stripMarkdown(text: string): string {
+  /** For each open list, the number of its next item; null for bullets. */
+  const next: (number | null)[] = [];
+  const parts = parser.parse(text, {}).map((token, i, all) => {
+    switch (token.type) {
+      case 'inline':
+        return stripInline(token.children ?? []);
+      case 'fence':
+      case 'code_block':
+        return `${token.content}\n`;
+      case 'bullet_list_open':
+      case 'ordered_list_open':
+        next.push(token.tag === 'ol' ? Number(token.attrGet('start') ?? 1) : null);
+        return '';
+      case 'bullet_list_close':
+      case 'ordered_list_close':
+        next.pop();
+        return next.length === 0 ? '\n' : '';
+      case 'list_item_open': {
+        const number = next.pop() ?? null;
+        next.push(number === null ? null : number + 1);
+        return '  '.repeat(next.length - 1) + (number === null ? '• ' : `${number}. `);
+      }
+      case 'paragraph_close':
+      case 'heading_close':
+        return next.length === 0 ? '\n\n' : '\n';
+      case 'th_close':
+      case 'td_close':
+        return all[i + 1]?.type === 'tr_close' ? '\n' : ' · ';
+      default:
+        return token.type === 'table_close' ? '\n' : '';
+    }
+  });
+  return parts.join('').trim();
+}
+
+function stripInline(tokens: readonly Token[]): string {
+  let address = '';
+  const parts = tokens.map((token) => {
+    if (token.type === 'link_open')
+      address = String(token.attrGet('href')).replace(/^mailto:/i, '');
+    // The words of an automatic link are its address.
+    if (token.type === 'link_close') return token.info === 'auto' ? '' : ` (${address})`;
+    return token.type.endsWith('break') ? '\n' : token.content;
+  });
+  return parts.join('');
+}

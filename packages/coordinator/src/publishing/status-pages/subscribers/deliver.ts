@@ -1,10 +1,10 @@
 /** Sends one message to one subscriber, by email, Slack or webhook. */
+import { escapeTags, renderText, type Letter } from '@trustmonitor/channels';
 import type { StatusPage } from '@trustmonitor/protocol';
 import { postToSubscriber } from '../../../platform/runtime/outside.ts';
 import { RecipientRefused, sendMail } from '../../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Database } from '../../../platform/store/database.ts';
-import { wordsOf } from '../languages/index.ts';
 import { openUrl } from '../definitions/subscriber-kinds.ts';
 import type { Destination } from '../tables/subscribers-table.ts';
 
@@ -13,12 +13,9 @@ const TIMEOUT_MS = 8_000;
 const GONE = { slack: [404, 410], other: [410] };
 
 export interface Message {
-  readonly subject: string;
-  readonly text: string;
-  readonly html?: string;
+  readonly letter: Letter;
   /** The same as JSON, for webhooks. */
   readonly event: object;
-  readonly unsubscribeUrl?: string;
 }
 
 export interface DeliveryDeps {
@@ -30,33 +27,16 @@ export interface DeliveryDeps {
 
 /** Throws if the message was not accepted: `RecipientRefused` if the receiver said so. */
 export async function deliver(
-  message: Message,
+  { letter, event }: Message,
   { kind, address, sealedUrl }: Destination,
   page: StatusPage,
   deps: DeliveryDeps,
 ): Promise<void> {
-  const { subject, text, html, unsubscribeUrl } = message;
-  if (sealedUrl === null) {
-    // RFC 8058
-    const headers =
-      unsubscribeUrl === undefined
-        ? {}
-        : {
-            'list-unsubscribe': `<${unsubscribeUrl}>`,
-            'list-unsubscribe-post': 'List-Unsubscribe=One-Click',
-          };
-    return sendMail(deps, page.updates?.channel ?? '', {
-      senderName: page.title,
-      to: address,
-      subject,
-      text,
-      ...(html !== undefined && { html }),
-      headers: { ...headers, 'content-language': wordsOf(page).tag },
-    });
-  }
+  if (sealedUrl === null)
+    return sendMail(deps, page.updates?.channel ?? '', { to: address, letter });
   const status = await postToSubscriber(
     new URL(openUrl(sealedUrl, page, deps.secretBox)),
-    kind === 'slack' ? slackMessage(message) : message.event,
+    kind === 'slack' ? renderSlack(letter) : event,
     deps.subscriberNetworks,
     AbortSignal.timeout(TIMEOUT_MS),
   );
@@ -66,10 +46,7 @@ export async function deliver(
 }
 
 /** Escaped, so that no update can mention anyone. */
-function slackMessage({ subject, text }: Message): object {
-  const escaped = `${subject}\n\n${text}`
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;');
-  return { text: escaped, mrkdwn: false, unfurl_links: false };
+function renderSlack(letter: Letter): object {
+  const text = renderText({ ...letter, title: letter.subject ?? letter.title });
+  return { text: escapeTags(text), mrkdwn: false, unfurl_links: false };
 }

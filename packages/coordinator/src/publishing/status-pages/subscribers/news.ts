@@ -2,15 +2,16 @@
  * What subscribers are notified of, and when. Pure. Each entry has a due time, or is never sent.
  *
  * - An update by a person is due at once; its corrections are not sent.
+ * - An incident that is declared for an earlier time is due at its declaration, unless it is over by then.
  * - An outage is due at once, unless the team's alert is held too: while its monitor is flapping, until it
  *   has lasted, and during maintenance, until that ends. If it is over by then, neither it nor its
  *   recovery is sent. A public update ends the wait.
  * - Maintenance is due three days ahead, when it begins and ends, and when it is moved or cancelled.
  */
 import { LASTS_AFTER_MS, flappingChanges } from '@trustmonitor/alerting';
-import { isDeclared, storiesOf, type Story } from '../view/stories.ts';
+import { isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
 import { changesOf, type TimelineItem } from '../view/timeline.ts';
-import { isHiddenBlip, type IncidentView, type PageView } from '../view/view.ts';
+import { isHiddenBlip, type DeclaredView, type IncidentView, type PageView } from '../view/view.ts';
 import {
   maintenanceTopics,
   type Due,
@@ -34,7 +35,7 @@ export function topicsOf(view: PageView, occurrences: readonly Occurrence[]): To
     .toReversed()
     .flatMap((story) => {
       const { source, timeline } = story;
-      if (isDeclared(source)) return [{ story, entries: timeline.map(atItsTime) }];
+      if (isDeclared(source)) return [{ story, entries: scheduleDeclared(source, timeline) }];
       if (isHiddenBlip(view.page, source)) return [];
       return [{ story, entries: damped(source, timeline, flapping, occurrences) }];
     });
@@ -42,6 +43,19 @@ export function topicsOf(view: PageView, occurrences: readonly Occurrence[]): To
 }
 
 const atItsTime = (what: TimelineItem): Due<TimelineItem> => ({ what, dueMs: Date.parse(what.at) });
+
+function scheduleDeclared(
+  source: DeclaredView,
+  timeline: readonly TimelineItem[],
+): Due<TimelineItem>[] {
+  const declaredMs = source.backdatedAtMs ?? 0;
+  return timeline.map(atItsTime).flatMap((entry) => {
+    const isBackdated =
+      entry.dueMs <= declaredMs && source.notes.some(({ id }) => id === entry.what.id);
+    if (!isBackdated) return entry;
+    return isBackfilled(source) ? [] : { ...entry, dueMs: declaredMs };
+  });
+}
 
 /** The digests of the steps that happened while their monitor was flapping. */
 function flappingSteps(incidents: readonly IncidentView[]): Set<string> {

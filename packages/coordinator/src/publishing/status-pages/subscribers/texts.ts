@@ -1,24 +1,29 @@
 /** The news for one subscriber as messages. Pure. */
+import type { Passage } from '@trustmonitor/channels';
 import { formatTimestamp, type StatusPage } from '@trustmonitor/protocol';
-import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
+import { writeNews, type News } from '../../../alerting/messages/kinds/subscription.ts';
+import { markup } from '../../../platform/runtime/markup.ts';
 import { addressOf } from '../definitions/address.ts';
-import { noteOf } from '../render/items.ts';
+import { renderMarkdown, stripMarkdown } from '../render/markdown.ts';
 import { wordsOf, type Words } from '../languages/index.ts';
 import { isDeclared, statusOf, type Story } from '../view/stories.ts';
 import { withPhase, type TimelineItem } from '../view/timeline.ts';
-import type { Named } from '../view/view.ts';
+import {
+  describeMaintenance,
+  isResolved,
+  listAffected,
+  nameResolution,
+} from '../view/sentences.ts';
 import { fill, formatTime, isolated, leftToRight } from '../view/words.ts';
 import type { Message } from './deliver.ts';
 import type { Occurrence, Stage } from './maintenance-news.ts';
 import type { PageUpdate } from './news.ts';
+import { describeSubscription } from './subscription.ts';
 import type { Subscriber } from '../tables/subscribers-table.ts';
 
 /** One incident or maintenance in a message. */
 interface Part {
-  readonly title: string;
-  readonly paragraphs: readonly string[];
-  readonly html: Markup;
-  readonly link: string;
+  readonly news: News;
   readonly event: object;
 }
 
@@ -36,37 +41,30 @@ export function newsMessages(
       : maintenancePart(one.occurrence, one.stage, url, words),
   );
   const batches = kind === 'webhook' ? parts.map((part) => [part]) : [parts];
-  return batches.flatMap(([first, ...more]) =>
-    first === undefined ? [] : [messageOf(page, [first, ...more], url, secret)],
-  );
+  return batches.flatMap(([first, ...more]) => {
+    if (first === undefined) return [];
+    const subscription = describeSubscription(page, publicUrl, secret);
+    const { unsubscribeUrl } = subscription;
+    return {
+      letter: writeNews(
+        subscription,
+        first.news,
+        more.map((part) => part.news),
+      ),
+      event: { ...first.event, page: { id: page.id, title: page.title, url }, unsubscribeUrl },
+    };
+  });
 }
 
-function messageOf(
-  page: StatusPage,
-  parts: readonly [Part, ...Part[]],
-  url: string,
-  secret: string,
-): Message {
-  const { mail, form, tag, dir } = wordsOf(page);
-  const [{ title, event }, ...more] = parts;
-  const [chooseUrl, unsubscribeUrl] = [`${url}confirm/${secret}`, `${url}unsubscribe/${secret}`];
-  const about = more.length === 0 ? title : fill(mail.andMore, { title, count: more.length });
-  const texts = parts.flatMap((part) => [
-    part.title,
-    ...part.paragraphs,
-    `${mail.details}: ${part.link}`,
-  ]);
-  const sections = parts.map(
-    (part) =>
-      markup`<h2>${part.title}</h2>${part.html}<p><a href="${part.link}">${mail.details}</a></p>`,
-  );
+function renderEntry(item: TimelineItem, words: Words): Passage {
+  const time = leftToRight(formatTime(Date.parse(item.at)), words);
+  const isNote = item.kind === 'note';
+  const text = isNote ? stripMarkdown(item.text) : item.text;
+  const phase = item.phase === null ? null : markup`<b>${words.phases[item.phase]}</b> · `;
+  const body = isNote ? renderMarkdown(item.text) : markup`<p>${item.text}</p>`;
   return {
-    subject: `${isolated(page.title)}: ${about}`,
-    text: `${texts.join('\n\n')}\n\n${form.components}: ${chooseUrl}\n${form.unsubscribe}: ${unsubscribeUrl}\n`,
-    html: markup`<div lang="${tag}" dir="${dir}" style="font-family:system-ui,sans-serif;line-height:1.5;max-width:40em"><p>${said(page.title)}</p>${sections}<hr><p><small><a href="${chooseUrl}">${form.components}</a> · <a href="${unsubscribeUrl}">${form.unsubscribe}</a></small></p></div>`
-      .text,
-    unsubscribeUrl,
-    event: { ...event, page: { id: page.id, title: page.title, url }, unsubscribeUrl },
+    text: `${time}\n${withPhase({ ...item, text }, words)}`,
+    html: markup`<p>${phase}<small>${time}</small></p><div dir="auto">${body}</div>`.text,
   };
 }
 
@@ -79,18 +77,21 @@ function incidentPart(
   const { id, title, impact, components, source } = story;
   const link = `${url}incidents/${id}.html`;
   const declared = isDeclared(source);
-  const facts = declared
-    ? [[words.impacts[impact], ...affects(components, words), words.incident.declared].join(' · ')]
-    : [];
-  const timeOf = ({ at }: TimelineItem): string => leftToRight(formatTime(Date.parse(at)), words);
-  const htmlOf = (item: TimelineItem): Markup =>
-    markup`<p><small>${timeOf(item)}</small></p>${item.kind === 'note' ? noteOf(item, words) : markup`<p>${item.text}</p>`}`;
+  const about = [
+    words.impacts[impact],
+    ...listAffected(components, words),
+    words.incident.declared,
+  ];
+  const isOver = isResolved(story);
   const component = components[0] ?? null;
   return {
-    title,
-    link,
-    paragraphs: [...facts, ...entries.map((item) => `${timeOf(item)}\n${withPhase(item, words)}`)],
-    html: markup`${paragraphsOf(facts)}${entries.map(htmlOf)}`,
+    news: {
+      title: isOver ? nameResolution(story, words) : title,
+      state: isOver ? 'resolved' : impact === 'none' ? 'info' : 'failing',
+      lead: declared ? about.join(' · ') : '',
+      passages: entries.map((item) => renderEntry(item, words)),
+      links: [{ label: words.mail.details, url: link }],
+    },
     event: {
       type: 'incident.updated',
       incident: {
@@ -115,19 +116,14 @@ function incidentPart(
 
 function maintenancePart(occurrence: Occurrence, stage: Stage, url: string, words: Words): Part {
   const { id, reason, components, fromMs, untilMs, replaces } = occurrence;
-  const [from, until] = [
-    leftToRight(formatTime(fromMs), words),
-    leftToRight(formatTime(untilMs), words),
-  ];
-  // A cancelled occurrence keeps only its start.
-  const when = stage === 'cancelled' ? from : fill(words.maintenance.fromTo, { from, until });
-  const paragraphs = [words.maintenance[stage], when, ...affects(components, words)];
   const times = { from: formatTimestamp(fromMs), until: formatTimestamp(untilMs) };
   return {
-    title: fill(words.maintenance.title, { reason: isolated(reason) }),
-    link: url,
-    paragraphs,
-    html: markup`${paragraphsOf(paragraphs)}`,
+    news: {
+      title: fill(words.maintenance.title, { reason: isolated(reason) }),
+      state: stage === 'completed' ? 'resolved' : 'info',
+      passages: describeMaintenance(occurrence, stage, words),
+      links: [{ label: words.mail.details, url }],
+    },
     event: {
       type: 'maintenance.updated',
       maintenance: {
@@ -141,11 +137,3 @@ function maintenancePart(occurrence: Occurrence, stage: Stage, url: string, word
     },
   };
 }
-
-function affects(components: readonly Named[], words: Words): string[] {
-  const names = components.map(({ name }) => isolated(name)).join(', ');
-  return names === '' ? [] : [fill(words.incident.affects, { names })];
-}
-
-const paragraphsOf = (texts: readonly string[]): Markup[] =>
-  texts.map((text) => markup`<p>${text}</p>`);

@@ -20,6 +20,8 @@ export interface StoredDeclared extends DeclaredFields {
 export interface PublicDeclared extends Omit<StoredDeclared, 'page' | 'edits'> {
   readonly edits: PublicNote['edits'];
   readonly notes: readonly PublicNote[];
+  /** When it was declared, if that was for an earlier time. */
+  readonly backdatedAtMs?: number | null;
 }
 
 const SHARED = `d.id, d.title, d.impact, d.components, d.incidents::text[] as incidents,
@@ -30,11 +32,14 @@ export async function insertDeclared(
   tx: Queryable,
   page: string,
   { title, impact, components, incidents }: DeclaredFields,
+  openedAt: Date | null,
 ): Promise<Uuid7> {
   const { rows } = await tx.query<{ id: Uuid7 }>(
-    `insert into declared_incident (page, title, impact, components, incidents)
-     values ($1, $2, $3, $4, $5) returning id`,
-    [page, title, impact, components, incidents],
+    `insert into declared_incident (page, title, impact, components, incidents, opened_at, backdated_at)
+     values ($1, $2, $3, $4, $5, coalesce($6::timestamptz, now()),
+             case when $6 is not null then date_trunc('milliseconds', now()) end)
+     returning id`,
+    [page, title, impact, components, incidents, openedAt],
   );
   return (rows[0] as { id: Uuid7 }).id;
 }
@@ -110,7 +115,8 @@ export async function selectPublicDeclared(
   limit: number,
 ): Promise<PublicDeclared[]> {
   const { rows } = await db.query<PublicDeclared>(
-    `select ${SHARED}, ${publicEdits('d.edits')} as edits, ${publicNotesWhere('n.declared = d.id')} as notes
+    `select ${SHARED}, ${publicEdits('d.edits')} as edits, ${publicNotesWhere('n.declared = d.id')} as notes,
+            ${epochMs('d.backdated_at')} as "backdatedAtMs"
        from declared_incident d
       where d.page = $1
         and (d.resolved_at is null or d.resolved_at >= $2

@@ -29,14 +29,16 @@ export interface NewUpdate {
   readonly by: string;
   readonly phase: UpdatePhase | null;
   readonly text: string;
+  /** Now by default. */
+  readonly at?: Date | null;
 }
 
 export async function insertUpdate(tx: Queryable, update: NewUpdate): Promise<StatusUpdate> {
-  const { incident, isDeclared, by, phase, text } = update;
+  const { incident, isDeclared, by, phase, text, at = null } = update;
   const { rows } = await tx.query<StatusUpdate>(
-    `insert into incident_note as n (incident, declared, kind, is_public, actor, phase, note)
-     values ($1, $2, 'note', true, $3, $4, $5) returning ${COLUMNS}`,
-    [isDeclared ? null : incident, isDeclared ? incident : null, by, phase, text],
+    `insert into incident_note as n (incident, declared, kind, is_public, actor, phase, note, at)
+     values ($1, $2, 'note', true, $3, $4, $5, coalesce($6::timestamptz, now())) returning ${COLUMNS}`,
+    [isDeclared ? null : incident, isDeclared ? incident : null, by, phase, text, at],
   );
   return rows[0] as StatusUpdate;
 }

@@ -25,6 +25,7 @@ import {
   selectDeclaredList,
   type DeclaredFields,
 } from '../tables/declared-table.ts';
+import { readPastTimes } from './past-times.ts';
 import { publishing, redacted, resolveByPhase, withEdit, type UpdateDeps } from './post.ts';
 import { insertUpdate } from '../tables/updates-table.ts';
 
@@ -37,15 +38,22 @@ export function declare(
   actor: Actor,
 ): Promise<Uuid7> {
   const { title, impact = 'degraded', text = '' } = input;
-  const phase = input.phase ?? (impact === 'none' ? null : 'investigating');
+  const opening = impact === 'none' ? null : 'investigating';
   return publishing(deps, async (tx) => {
+    const { openedAt, resolvedAt } = readPastTimes(input, deps.clock());
     const page = await lockPage(tx, input.page);
     const empty = { title, impact, edits: [], components: [], incidents: [] };
     const fields = await changed(tx, page, empty, input);
-    const incident = await insertDeclared(tx, page.id, fields);
-    await insertUpdate(tx, { incident, isDeclared: true, by: actor.name, phase, text });
+    const incident = await insertDeclared(tx, page.id, fields, openedAt);
+    const update = { incident, isDeclared: true, by: actor.name, text, at: openedAt };
+    if (resolvedAt === null) await insertUpdate(tx, { ...update, phase: input.phase ?? opening });
+    else {
+      await insertUpdate(tx, { ...update, phase: opening, text: '' });
+      await insertUpdate(tx, { ...update, phase: 'resolved', at: resolvedAt });
+    }
     await resolveByPhase(tx, incident);
-    const [detail, after] = [{ page: page.id, title, impact }, digestOfState(fields)];
+    const detail = { page: page.id, title, impact, ...(openedAt && { openedAt, resolvedAt }) };
+    const after = digestOfState(fields);
     await insertAudit(tx, { actor, action: 'incident.declared', subject: incident, detail, after });
     return incident;
   });

@@ -21,6 +21,10 @@ export interface Story {
 
 export const isDeclared = (source: Story['source']): source is DeclaredView => 'impact' in source;
 
+/** It was already over when it was declared. */
+export const isBackfilled = (source: Story['source']): boolean =>
+  isDeclared(source) && (source.resolvedAtMs ?? Infinity) <= (source.backdatedAtMs ?? 0);
+
 /** Newest first, without the measured incidents that a declared one stands for. */
 export function storiesOf({ incidents, declared, words }: PageView): Story[] {
   const merged = new Set(declared.flatMap(mergedInto).map(({ id }) => id));

@@ -25,7 +25,7 @@ export function timelineOf(incident: IncidentView, words: Words): TimelineItem[]
   const records = changesOf(incident).map(({ at, step, verdict, digest }): TimelineItem => {
     const state = verdict === null ? null : lowered(words.states[STATES[verdict]]);
     const what = state === null ? words.steps[step] : `${words.steps[step]}: ${state}`;
-    const text = step === 'open' ? `${what}. ${agreementOf(incident, words)}` : what;
+    const text = step === 'open' ? what + describeAgreement(incident, words) : what;
     const isOver = step === 'resolve' || step === 'amend';
     return { id: digest, at, kind: 'record', phase: null, edits: [], isOver, text };
   });
@@ -55,9 +55,9 @@ export const inOrder = (items: readonly TimelineItem[]): TimelineItem[] =>
 
 const lowered = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-/** `3 of 5 regions agreed when it began` */
-export const agreementOf = ({ regionsDown, regions }: IncidentView, words: Words): string =>
-  fill(words.incident.agreement, { down: regionsDown, all: regions });
+/** `. 3 of 5 regions agreed when it began`, to follow a sentence. Empty for a single region. */
+export const describeAgreement = ({ regionsDown, regions }: IncidentView, words: Words): string =>
+  regions < 2 ? '' : `. ${fill(words.incident.agreement, { down: regionsDown, all: regions })}`;
 
 /** `Identified: the disk is full` */
 export const withPhase = ({ phase, text }: TimelineItem, words: Words): string =>

@@ -21,7 +21,7 @@ import type { Timelines } from '../../../history/timeline/timelines.ts';
 import { measureDays, type MeasuredDays } from './day-view.ts';
 
 /** Maintenance that begins later is not announced yet. */
-const AHEAD_MS = 30 * DAY_MS;
+export const AHEAD_MS = 30 * DAY_MS;
 
 export type State = (typeof ORDER)[number];
 
@@ -68,6 +68,10 @@ export interface MaintenanceView {
   readonly components: readonly Named[];
 }
 
+interface Cancellation extends Pick<MaintenanceView, 'id' | 'fromMs' | 'untilMs'> {
+  readonly cancelledAtMs: number;
+}
+
 export interface PageView {
   readonly page: StatusPage;
   readonly atMs: number;
@@ -84,6 +88,8 @@ export interface PageView {
   readonly maintenance: readonly MaintenanceView[];
   /** Completed maintenance, newest first. */
   readonly past: readonly MaintenanceView[];
+  /** Maintenance that the page announced, and that does not take place. */
+  readonly cancelled: readonly (Cancellation & Pick<MaintenanceView, 'components'>)[];
   /** The subscription URL. Absolute, since an exported page is on another host. */
   readonly subscribeUrl?: string;
 }
@@ -107,6 +113,7 @@ export interface PageParts {
   readonly windows: readonly PublicWindow[];
   /** Completed occurrences, newest first. */
   readonly past: readonly PublicWindow[];
+  readonly cancelled?: readonly (Cancellation & Pick<PublicWindow, 'monitors'>)[];
 }
 
 /** From best to worst. */
@@ -191,6 +198,10 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     declared: (parts.declared ?? []).map((one) => declaredView(one, allNames, incidents)),
     maintenance: comingMaintenance(parts.windows, shown.filter(isActive), page, nowMs),
     past: pastMaintenance(parts.past, names),
+    cancelled: (parts.cancelled ?? []).map(({ monitors, ...one }) => ({
+      ...one,
+      components: named(monitors, names),
+    })),
   };
 }
 

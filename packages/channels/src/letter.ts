@@ -1,0 +1,146 @@
+/** Renders a message that is no alert, as HTML and as plain text: a digest, a report, an invitation, a page's news. */
+import type { Content, Fact, Link } from './story.ts';
+import { escapeHtml, linkAfter } from './text.ts';
+
+/** Plain text, or what has a richer form beside it, such as a chart. Its writer has escaped `html`. */
+export type Passage = string | { readonly text: string; readonly html: string };
+
+export interface Section extends Partial<Content> {
+  readonly state?: keyof typeof STATE_COLOURS;
+  /** They follow the facts. */
+  readonly passages?: readonly Passage[];
+}
+
+export interface Letter extends Section {
+  readonly title: string;
+  /** By default, the title. */
+  readonly subject?: string;
+  readonly sections?: readonly Section[];
+  /** The small print. */
+  readonly footer?: Pick<Section, 'lead' | 'links'>;
+  readonly sender?: Sender;
+  readonly files?: readonly Attachment[];
+  readonly unsubscribeUrl?: string;
+}
+
+interface Attachment {
+  readonly filename: string;
+  readonly content: Buffer;
+}
+
+interface Sender {
+  readonly name: string;
+  readonly language: { readonly tag: string; readonly dir: string };
+  /** A file travels in the mail, so it shows without a request, and for a private page. */
+  readonly logo?: string | Attachment | undefined;
+  readonly accent?: string | undefined;
+}
+
+const PRODUCT: Sender = { name: 'TrustMonitor', language: { tag: 'en', dir: 'ltr' } };
+const STATE_COLOURS = { failing: '#c62828', resolved: '#2e9a62', info: '#1d4f94' };
+const LOGO_ID = 'logo@trustmonitor';
+const SOFT = 'color:#545d69';
+const LINK = 'color:#1d4f94';
+const BUTTON =
+  'display:inline-block;padding:8px 16px;border-radius:6px;background:#1d4f94;color:#fff;text-decoration:none';
+
+/** Everything of a mail but its recipient. */
+export function renderMail(letter: Letter, from: string) {
+  const { title, subject = title, sender = PRODUCT, files = [], unsubscribeUrl } = letter;
+  const { name, logo, language } = sender;
+  return {
+    from: { name, address: from },
+    subject,
+    text: renderText(letter),
+    html: renderHtml(letter, sender),
+    attachments: [...files, ...(typeof logo === 'object' ? [{ ...logo, cid: LOGO_ID }] : [])],
+    headers: {
+      'auto-submitted': 'auto-generated',
+      'content-language': language.tag,
+      // RFC 8058
+      ...(unsubscribeUrl !== undefined && {
+        'list-unsubscribe': `<${unsubscribeUrl}>`,
+        'list-unsubscribe-post': 'List-Unsubscribe=One-Click',
+      }),
+    },
+  };
+}
+
+export function renderText(letter: Letter): string {
+  const { sections = [], footer = {} } = letter;
+  const paragraphs = [letter, ...sections, footer].flatMap(listParagraphs);
+  return `${paragraphs.filter((text) => text !== '').join('\n\n')}\n`;
+}
+
+function listParagraphs(section: Section): string[] {
+  const { title = '', lead = '', facts = [], passages = [], links = [] } = section;
+  const lines = facts.map(
+    ({ label, value, link }) =>
+      `${label}: ${value.replaceAll('\n', '\n  ')}${linkAfter(link, ({ url }) => url)}`,
+  );
+  return [
+    title,
+    lead,
+    lines.join('\n'),
+    ...passages.map((one) => (typeof one === 'string' ? one : one.text)),
+    links.map(({ label, url }) => `${label}: ${url}`).join('\n'),
+  ];
+}
+
+/** Styles are inline, since mail programs drop style sheets. */
+function renderHtml(letter: Letter, { name, language, logo, accent = '#1d4f94' }: Sender): string {
+  const { title, sections = [], footer: { lead, links = [] } = {} } = letter;
+  const source = typeof logo === 'object' ? `cid:${LOGO_ID}` : logo;
+  const image =
+    source === undefined
+      ? ''
+      : `<img src="${escapeHtml(source)}" alt="" height="40" style="vertical-align:middle">&ensp;`;
+  const smallPrint = [
+    ...(lead === undefined ? [] : [escapeHtml(lead)]),
+    ...links.map((link) => renderLink(link, SOFT)),
+  ];
+  return `<!doctype html>
+<html lang="${language.tag}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escapeHtml(title)}</title></head>
+<body style="margin:0;background:#fff;color:#14181d;font:15px/1.5 system-ui,Arial,sans-serif"><div role="main" dir="${language.dir}" style="max-width:600px;margin:0 auto;padding:24px 16px;overflow-wrap:break-word">
+<div style="padding-bottom:12px;border-bottom:3px solid ${escapeHtml(accent)};font-weight:bold">${image}<bdi>${escapeHtml(name)}</bdi></div>
+${renderSection(letter, 'h1')}
+${sections.map((section) => renderSection(section, 'h2')).join('\n')}
+<p style="${SOFT};font-size:12px;margin-top:28px">${smallPrint.join(' · ')}</p>
+</div></body></html>`;
+}
+
+function renderSection(section: Section, heading: 'h1' | 'h2'): string {
+  const { title, state, lead = '', facts = [], passages = [], links = [] } = section;
+  const mark = state
+    ? `<span aria-hidden="true" style="color:${STATE_COLOURS[state]}">●</span> `
+    : '';
+  const style = `font-size:${heading === 'h1' ? 22 : 17}px;line-height:1.3;margin:24px 0 8px`;
+  return [
+    title === undefined
+      ? ''
+      : `<${heading} style="${style}">${mark}${escapeHtml(title)}</${heading}>`,
+    renderPassage(lead),
+    renderFacts(facts),
+    ...passages.map(renderPassage),
+    ...links.map((link) => `<p>${renderLink(link, BUTTON)}</p>`),
+  ].join('');
+}
+
+function renderPassage(passage: Passage): string {
+  if (typeof passage !== 'string') return passage.html;
+  return passage === '' ? '' : `<p>${escapeHtml(passage)}</p>`;
+}
+
+function renderFacts(facts: readonly Fact[]): string {
+  if (facts.length === 0) return '';
+  const rows = facts.map(({ label, value, link }) => {
+    const text = link
+      ? renderLink({ label: value, url: link.url }, LINK)
+      : escapeHtml(value).replaceAll('\n', '<br>');
+    return `<tr valign="top" style="border-top:1px solid #e1e5ea"><td width="28%" style="${SOFT}">${escapeHtml(label)}</td><td style="word-break:break-word"><bdi>${text}</bdi></td></tr>`;
+  });
+  return `<table width="100%" cellpadding="4" style="border-collapse:collapse;font-size:14px">${rows.join('')}</table>`;
+}
+
+const renderLink = ({ label, url }: Link, style: string): string =>
+  `<a href="${escapeHtml(url)}" style="${style}">${escapeHtml(label)}</a>`;

@@ -1,0 +1,56 @@
+/** What the subscribers of a status page get, in the page's name and language. */
+import type { Letter, Section } from '@trustmonitor/channels';
+
+export interface Subscription {
+  readonly sender: NonNullable<Letter['sender']>;
+  /** The page's title, safe to put before other text. */
+  readonly page: string;
+  /** It also chooses the components, then and later. */
+  readonly confirmUrl: string;
+  readonly unsubscribeUrl: string;
+  readonly words: Readonly<
+    Record<
+      | 'confirmSubject'
+      | 'confirmTitle'
+      | 'asked'
+      | 'confirm'
+      | 'ignore'
+      | 'components'
+      | 'unsubscribe',
+      string
+    >
+  >;
+  /** `Checkout is down (and 2 more)` */
+  readonly countMore: (title: string, count: number) => string;
+}
+
+/** One incident or maintenance. */
+export type News = Section & { readonly title: string };
+
+export function writeConfirmation({ sender, page, confirmUrl, words }: Subscription): Letter {
+  return {
+    sender,
+    subject: `${page}: ${words.confirmSubject}`,
+    title: words.confirmTitle,
+    lead: words.asked,
+    links: [{ label: words.confirm, url: confirmUrl }],
+    footer: { lead: words.ignore },
+  };
+}
+
+export function writeNews(subscription: Subscription, first: News, more: readonly News[]): Letter {
+  const { sender, page, confirmUrl, unsubscribeUrl, words, countMore } = subscription;
+  return {
+    ...first,
+    sender,
+    subject: `${page}: ${more.length === 0 ? first.title : countMore(first.title, more.length)}`,
+    sections: more,
+    footer: {
+      links: [
+        { label: words.components, url: confirmUrl },
+        { label: words.unsubscribe, url: unsubscribeUrl },
+      ],
+    },
+    unsubscribeUrl,
+  };
+}

@@ -1,0 +1,111 @@
+/**
+ * The entries of a page's feeds. Most readers show an id only once, so a resolution and each stage of
+ * maintenance have their own.
+ */
+import { markup } from '../../../platform/runtime/markup.ts';
+import type { Words } from '../languages/index.ts';
+import { describeMaintenance, isResolved, nameResolution } from '../view/sentences.ts';
+import { changedAt, isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
+import { AHEAD_MS, type PageView } from '../view/view.ts';
+import { fill, isolated, timeOf } from '../view/words.ts';
+import { declaredMark, editedAt, noteOf, titleEdit } from './items.ts';
+
+const MAX_INCIDENTS = 50;
+/** Counted apart, so that a nightly window crowds out no incident. */
+const MAX_MAINTENANCE = 20;
+
+interface FeedEntry {
+  /** An IRI. */
+  readonly id: string;
+  readonly title: string;
+  readonly url: string;
+  readonly publishedMs: number;
+  readonly updatedMs: number;
+  readonly html: string;
+}
+
+const byNewest = (a: FeedEntry, b: FeedEntry): number => b.publishedMs - a.publishedMs;
+
+/** Newest first. */
+export function listEntries(view: PageView, base: string): FeedEntry[] {
+  const stories = storiesOf(view)
+    .toSorted((a, b) => (b.resolvedAtMs ?? view.atMs) - (a.resolvedAtMs ?? view.atMs))
+    .slice(0, MAX_INCIDENTS);
+  return [
+    ...stories.flatMap((story) => listIncidentEntries(story, view.words, base)),
+    ...listMaintenanceEntries(view, base).toSorted(byNewest).slice(0, MAX_MAINTENANCE),
+  ].toSorted(byNewest);
+}
+
+function listIncidentEntries(story: Story, words: Words, base: string): FeedEntry[] {
+  const { id, title, source, openedAtMs } = story;
+  // Some readers skip what is dated before their last visit.
+  const publishedMs = (isDeclared(source) ? source.backdatedAtMs : null) ?? openedAtMs;
+  const opening = {
+    id: `urn:uuid:${id}`,
+    title,
+    url: `${base}incidents/${id}.html`,
+    publishedMs,
+    updatedMs: Math.max(publishedMs, Date.parse(changedAt(story))),
+    html: renderTimeline(story, words),
+  };
+  if (!isResolved(story)) return [opening];
+  const resolution = {
+    ...opening,
+    id: `${opening.id}#resolved-${story.resolvedAtMs}`,
+    title: nameResolution(story, words),
+    publishedMs: story.resolvedAtMs,
+    updatedMs: Math.max(opening.updatedMs, story.resolvedAtMs),
+  };
+  return isBackfilled(source) ? [resolution] : [resolution, opening];
+}
+
+function listMaintenanceEntries(view: PageView, base: string): FeedEntry[] {
+  const { maintenance, past, cancelled, words } = view;
+  const planned = [...maintenance, ...past].map((one) => {
+    const { fromMs, untilMs, announcedAtMs, stage, reason } = one;
+    const sinceMs = { scheduled: fromMs - AHEAD_MS, in_progress: fromMs, completed: untilMs }[
+      stage
+    ];
+    const name = fill(words.maintenance.title, { reason: isolated(reason) });
+    const title = `${name} · ${words.maintenance[stage]}`;
+    return { ...one, title, atMs: Math.max(announcedAtMs, sinceMs) };
+  });
+  // Without its reason, which may be the mistake that it was cancelled for.
+  const withdrawn = cancelled.map(
+    (one) =>
+      ({
+        ...one,
+        stage: 'cancelled',
+        title: words.maintenance.cancelled,
+        atMs: one.cancelledAtMs,
+      }) as const,
+  );
+  return [...planned, ...withdrawn].map((one) => {
+    const paragraphs = describeMaintenance(one, one.stage, words).map(
+      (text) => markup`<p>${text}</p>`,
+    );
+    return {
+      id: `${base}#${one.id}-${one.fromMs}-${one.stage}-${one.atMs}`,
+      title: one.title,
+      url: one.stage === 'completed' ? `${base}history.html` : base,
+      publishedMs: one.atMs,
+      updatedMs: one.atMs,
+      html: markup`<div dir="${words.dir}">${paragraphs}</div>`.text,
+    };
+  });
+}
+
+/** Newest step first; both formats want its HTML escaped again. */
+function renderTimeline({ timeline, source }: Story, words: Words): string {
+  const entries = timeline.toReversed().map((item) => {
+    const time = timeOf(Date.parse(item.at));
+    if (item.kind === 'record') return markup`<p>${time}: ${item.text}</p>`;
+    const edit = item.edits.at(-1);
+    return markup`<p>${time}${edit ? markup` (${editedAt(edit, words)})` : null}</p>${noteOf(item, words)}`;
+  });
+  const mark = isDeclared(source)
+    ? markup`<p>${declaredMark(words)}${titleEdit(source, words)}</p>`
+    : null;
+  return markup`<div dir="${words.dir}">${entries}${mark}</div>`.text;
+}

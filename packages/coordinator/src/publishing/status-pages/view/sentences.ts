@@ -1,0 +1,31 @@
+/** The sentences that feeds and subscribers share. Pure. */
+import type { Words } from '../languages/index.ts';
+import type { Story } from './stories.ts';
+import type { MaintenanceView, Named } from './view.ts';
+import { fill, formatTime, isolated, leftToRight } from './words.ts';
+
+/** The end of an announcement is no resolution. */
+export const isResolved = (story: Story): story is Story & { readonly resolvedAtMs: number } =>
+  story.resolvedAtMs !== null && story.impact !== 'none';
+
+export const nameResolution = ({ title }: Story, words: Words): string =>
+  `${words.phases.resolved}: ${title}`;
+
+export function describeMaintenance(
+  { fromMs, untilMs, components }: Pick<MaintenanceView, 'fromMs' | 'untilMs' | 'components'>,
+  stage: MaintenanceView['stage'] | 'rescheduled' | 'cancelled',
+  words: Words,
+): string[] {
+  const [from, until] = [
+    leftToRight(formatTime(fromMs), words),
+    leftToRight(formatTime(untilMs), words),
+  ];
+  // A cancelled occurrence keeps only its start.
+  const when = stage === 'cancelled' ? from : fill(words.maintenance.fromTo, { from, until });
+  return [words.maintenance[stage], when, ...listAffected(components, words)];
+}
+
+export function listAffected(components: readonly Named[], words: Words): string[] {
+  const names = components.map(({ name }) => isolated(name)).join(', ');
+  return names === '' ? [] : [fill(words.incident.affects, { names })];
+}
