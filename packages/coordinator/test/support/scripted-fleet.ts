@@ -23,6 +23,9 @@ const RESULTS: Record<Answer, Result> = {
   up: resultOf({ outcome: 'up', failure: null }),
   slow: resultOf({ outcome: 'up', failure: null, durationMs: 2_800 }),
   down: resultOf({
+    v: 2,
+    warnings: [],
+    timeoutMs: 10_000,
     outcome: 'down',
     failure: { class: 'server_error', attribution: 'target', detail: '503' },
     response: { ...emptyObservation(), status: 503 },
