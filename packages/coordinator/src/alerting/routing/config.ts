@@ -37,6 +37,7 @@ import {
 import { loadPeople, storedChannelsOf } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { PAGING } from '../channels/paging.ts';
 import { selectTeams, confineRoutes } from '../../platform/teams/index.ts';
 
 /** The most alerts in one message. */
@@ -44,8 +45,6 @@ const MAX_ITEMS = 100;
 /** These need one request per alert, and all requests must finish within 10 s. */
 const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm'];
 const MAX_REQUESTS = 20;
-/** These wake people up, so warnings reach them only by a route. */
-const PAGING: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm', 'twilio', 'pushover'];
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
   canaries: 'its canaries fail',
