@@ -174,6 +174,7 @@ export async function deleteChannel(tx: Queryable, id: string): Promise<boolean>
 
 export async function requireEmailChannel(db: Queryable, id: string | undefined, where: string) {
   if (id === undefined || (await selectChannel(db, id))?.definition.type === 'email') return;
-  const hint = 'Add it under Notifications first. `trustmonitor channels` lists existing ones.';
+  const hint =
+    'Add it under On call → Channels first. `trustmonitor channels` lists existing ones.';
   throw invalidInput(where, `there is no email channel ${id}`, hint);
 }
