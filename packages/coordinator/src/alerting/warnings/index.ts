@@ -3,4 +3,4 @@ export type { WarningDetails } from './kind.ts';
 export { reportProblems } from './report.ts';
 export { reportAnomaly } from './anomaly.ts';
 export { WARNING_KINDS } from './kinds/index.ts';
-export { selectWarningsSince, type WarningsSince } from './warnings-table.ts';
+export { selectWarningsSince } from './warnings-table.ts';
