@@ -131,7 +131,7 @@ test('an outage and its end are confirmed by three groups, for four tests, at th
   broken.delete('shop');
   says('shop', { outcome: 'up' });
   expect((await paged('shop', 'incident.resolved'))['summary']).toContain(
-    'up again: 3 of 3 voting groups',
+    'up again: 3 of 3 networks',
   );
   expect(globalping.used).toBe(4);
 
