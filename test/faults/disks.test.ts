@@ -1,7 +1,7 @@
 /** A whole stack on a small disk, with two agents on their own: the disks fill, and the coordinator hangs. */
 // @module-tag scenario
 import { spawnSync } from 'node:child_process';
-import { chmod, mkdtemp, open, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { LONG_ONLY, because } from '@trustmonitor/testkit';
@@ -35,6 +35,16 @@ const summaries = (): string[] => receiver.notifications.map(({ summary }) => su
 
 function heard(text: RegExp, limitMs = 120_000): Promise<string> {
   return until(`a message like ${text}`, () => summaries().find((one) => text.test(one)), limitMs);
+}
+
+/** The open spool file has room for minutes of results. Without it, the next seal needs a new file. */
+async function takeSpoolRoom(agent: string): Promise<void> {
+  const spool = onDisk(agent, 'spool');
+  await until('the spool file, which each seal renames', async () => {
+    const names = (await readdir(spool)).filter((name) => name.endsWith('.spool'));
+    for (const name of names) await rename(join(spool, name), join(spool, `${name}.taken`));
+    return true;
+  });
 }
 
 async function start(): Promise<void> {
@@ -158,6 +168,7 @@ describe.skipIf(because(LONG_ONLY, !isFull) || because('needs root', !canMount))
             .find((one) => /^On the agent eu-west-1, the disk of .* is full/.test(one));
         await until('the notice', named, promisedMs(60_000));
         await fill(US);
+        for (const agent of [EU, US]) await takeSpoolRoom(agent);
         truth.set('blog', DOWN);
         await heard(/^blog is down.*Not yet recorded, because a disk is full/);
         for (const disk of [EU, US]) await free(disk);
