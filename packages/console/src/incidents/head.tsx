@@ -1,14 +1,14 @@
 /** The sticky header of an incident's page: what is wrong, and the actions. */
 import { route } from '@trustmonitor/client';
 import type { IncidentDetail, ProofLinkResource } from '@trustmonitor/protocol';
-import { useState } from 'react';
+import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { RevealedByIncident } from '../evidence/revealed.tsx';
 import { shortReason } from '../model/reason.ts';
-import { duration, plural } from '../model/words.ts';
-import { Link } from '../navigation.tsx';
+import { duration } from '../model/words.ts';
+import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable, copyText } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
@@ -21,8 +21,14 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
 import { showToast } from '../model/toast.ts';
+import { channelNameOf } from '../model/channel-name.ts';
+import { isFailing } from './notified.tsx';
 
-type Action = 'note' | 'publish' | 'resolve' | 'share';
+const ACTIONS = ['note', 'update', 'resolve', 'share'] as const;
+type Action = (typeof ACTIONS)[number];
+
+/** The open form is in the address, so that a link can lead to it through a sign-in. */
+const setAction = (action: Action | null): void => setQuery({ do: action });
 
 interface HeadProps {
   readonly incident: IncidentDetail;
@@ -31,7 +37,8 @@ interface HeadProps {
 
 export function IncidentHead({ incident, onDone }: HeadProps) {
   const mayWrite = useMay('incidents:write');
-  const [action, setAction] = useState<Action | null>(null);
+  const asked = useQuery().get('do');
+  const action = ACTIONS.find((one) => mayWrite && one === asked) ?? null;
   const done = (): void => {
     setAction(null);
     onDone();
@@ -51,28 +58,55 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
             <Mark tone={tone} label={incident.state} size={20} /> <bdi>{incident.monitorName}</bdi>
           </h1>
           <Summary incident={incident} />
+          <Undelivered incident={incident} />
         </div>
-        {mayWrite && (
-          <Actions incident={incident} action={action} setAction={setAction} onDone={onDone} />
-        )}
+        {mayWrite && <Actions incident={incident} action={action} onDone={onDone} />}
       </header>
       {incident.proofLink !== undefined && incident.proofLink !== null && (
         <SharedProof incident={incident} onDone={onDone} link={incident.proofLink} />
       )}
-      {action === 'share' && (
-        <ShareProof incident={incident} onDone={done} onCancel={() => setAction(null)} />
-      )}
-      {action === 'publish' && <PostUpdate incident={incident.id} onDone={done} />}
-      {(action === 'note' || action === 'resolve') && (
-        <TextForm
-          key={action}
-          action={action}
-          id={incident.id}
-          onDone={done}
-          onCancel={() => setAction(null)}
-        />
+      {action !== null && (
+        <Opened key={action}>
+          {action === 'share' && (
+            <ShareProof incident={incident} onDone={done} onCancel={() => setAction(null)} />
+          )}
+          {action === 'update' && <PostUpdate incident={incident.id} onDone={done} />}
+          {(action === 'note' || action === 'resolve') && (
+            <TextForm
+              action={action}
+              id={incident.id}
+              onDone={done}
+              onCancel={() => setAction(null)}
+            />
+          )}
+        </Opened>
       )}
     </>
+  );
+}
+
+/** The buttons stay on the screen while the page scrolls, so their form may open far from it. */
+function Opened({ children }: { readonly children: ReactNode }) {
+  const frame = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    window.scrollTo(0, 0);
+    (frame.current?.querySelector('textarea') ?? frame.current)?.focus();
+  }, []);
+  return (
+    <div ref={frame} className="incident-form" tabIndex={-1}>
+      {children}
+    </div>
+  );
+}
+
+function Undelivered({ incident: { state, alerts } }: Pick<HeadProps, 'incident'>) {
+  const [first, ...others] = alerts.filter(isFailing);
+  if (state !== 'open' || first === undefined) return null;
+  return (
+    <p className="undelivered">
+      Could not reach <bdi>{channelNameOf(first)}</bdi>
+      {others.length > 0 && ` and ${others.length} more`}
+    </p>
   );
 }
 
@@ -92,8 +126,8 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
         </>
       )}
       {' · '}
-      {regionsDown.length} of {plural(regions.length, 'region')}
-      {' · '}
+      {regions.length > 1 && `${regionsDown.length} of ${regions.length} regions · `}
+      {resolvedAt === null && 'since '}
       <Moment at={openedAt} />
       {acknowledged !== null && (
         <>
@@ -106,10 +140,9 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
 
 interface ActionsProps extends HeadProps {
   readonly action: Action | null;
-  readonly setAction: (action: Action | null) => void;
 }
 
-function Actions({ incident, action, setAction, onDone }: ActionsProps) {
+function Actions({ incident, action, onDone }: ActionsProps) {
   const { id, monitor, monitorName, acknowledged } = incident;
   const isOpen = incident.state === 'open';
   // Silences also match by group and label, which an incident does not have.
@@ -133,7 +166,7 @@ function Actions({ incident, action, setAction, onDone }: ActionsProps) {
           onChange={onDone}
         />
       )}
-      <button type="button" aria-expanded={action === 'publish'} onClick={toggle('publish')}>
+      <button type="button" aria-expanded={action === 'update'} onClick={toggle('update')}>
         Post update
       </button>
       <button type="button" aria-expanded={action === 'note'} onClick={toggle('note')}>
@@ -154,7 +187,7 @@ function Actions({ incident, action, setAction, onDone }: ActionsProps) {
 }
 
 interface FormProps {
-  readonly action: Exclude<Action, 'publish' | 'share'>;
+  readonly action: Exclude<Action, 'update' | 'share'>;
   readonly id: string;
   readonly onDone: () => void;
   readonly onCancel: () => void;

@@ -21,6 +21,7 @@ import { paths } from '../routes.ts';
 import { IncidentCaptures } from './captures.tsx';
 import { IncidentCause } from './cause.tsx';
 import { IncidentHead } from './head.tsx';
+import { Notified, isFailing } from './notified.tsx';
 import { IncidentPicture } from './picture.tsx';
 import { MAX_ROUNDS, useRounds } from './rounds.ts';
 import { RelayedVotes, SecondOpinion } from './second-opinion.tsx';
@@ -64,7 +65,7 @@ function Shown({ incident, records }: ShownProps) {
   const regions = useRegions().filter(({ region }) => incident.regions.includes(region));
   const changed = useMemo(() => whatChanged(lastGood, detailed[0] ?? null), [lastGood, detailed]);
   return (
-    <>
+    <div className="incident-body">
       <IncidentPicture incident={incident} events={events} />
       <SharedMachines regions={regions} />
       {incident.secondOpinion && <SecondOpinion opinion={incident.secondOpinion} />}
@@ -75,7 +76,7 @@ function Shown({ incident, records }: ShownProps) {
           <IncidentCause incident={incident} changed={changed} />
           <MeasuredUpdates id={incident.id} state={incident.state} />
           <Section title="Notifications">
-            <Alerts incident={incident} />
+            <Notified alerts={incident.alerts} />
           </Section>
         </div>
         <Section title="Timeline" aside="time since the first failure">
@@ -83,7 +84,7 @@ function Shown({ incident, records }: ShownProps) {
         </Section>
       </div>
       <Proof incident={incident} records={records} listed={listed} />
-    </>
+    </div>
   );
 }
 
@@ -95,7 +96,8 @@ interface MilestonesProps {
 /** The time to each milestone. */
 function Milestones({ events, incident }: MilestonesProps) {
   const { recordedMs, witnessedMs, notifiedMs, resolvedMs } = milestonesOf(events);
-  const notNotified = incident.alerts.length === 0 ? 'no channel' : 'pending';
+  const waiting = incident.alerts.some(isFailing) ? 'not delivered' : 'pending';
+  const notNotified = incident.alerts.length === 0 ? 'no channel' : waiting;
   const steps: readonly (readonly [string, number | null, string])[] = [
     ['Detected', recordedMs === null ? null : 0, 'not kept'],
     ['Confirmed', recordedMs, 'not yet'],
@@ -114,34 +116,6 @@ function Milestones({ events, incident }: MilestonesProps) {
         </li>
       ))}
     </ol>
-  );
-}
-
-export function Alerts({ incident }: { readonly incident: Pick<IncidentDetail, 'alerts'> }) {
-  if (incident.alerts.length === 0) {
-    return (
-      <p className="muted">
-        No notifications set up for this monitor.{' '}
-        <Link to={paths.notifications}>Add a channel</Link>
-      </p>
-    );
-  }
-  return (
-    <ul className="rows">
-      {incident.alerts.map(({ channel, channelName = channel, firstToldAt, held }) => (
-        <li key={channel}>
-          <b>{channelName}</b>
-          <span className="grow muted">
-            {held === null ? '' : `held back (${held.kind}): ${held.why}`}
-          </span>
-          {firstToldAt === null ? (
-            <span>not notified</span>
-          ) : (
-            <Moment at={firstToldAt} show="clock" />
-          )}
-        </li>
-      ))}
-    </ul>
   );
 }
 
@@ -178,7 +152,13 @@ function Decision({ records, incident }: ShownProps) {
     <Facts
       facts={[
         { name: 'Target', value: <code>{incident.target}</code> },
-        { name: 'Quorum', value: `${policy.quorum} of ${groups} voting groups` },
+        {
+          name: 'Quorum',
+          value:
+            groups === 1
+              ? 'one location decides'
+              : `${policy.quorum} of ${groups} independent locations`,
+        },
         {
           name: 'Confirmation',
           value: `${policy.confirmRounds} checks, at least ${duration(policy.confirmAfterMs)} apart`,

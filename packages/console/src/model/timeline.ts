@@ -3,6 +3,7 @@
  * signed records, cosignatures and notifications.
  */
 import type { IncidentDetail, RoundDetail, TimelineEntry, Verdict } from '@trustmonitor/protocol';
+import { channelNameOf } from './channel-name.ts';
 import type { ReadRecord } from './statement.ts';
 import { capitalised, plural } from './words.ts';
 
@@ -143,6 +144,12 @@ function witnessEvent({ recordedAt, log }: ReadRecord): Bare[] {
   ];
 }
 
+const MESSAGES: Readonly<Record<string, string>> = {
+  'incident.opened': 'outage',
+  'incident.resolved': 'recovery',
+  'alerts.grouped': 'with other alerts',
+};
+
 function eventsOfEntry(entry: TimelineEntry): Bare[] {
   switch (entry.type) {
     case 'recorded':
@@ -155,7 +162,7 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
       return [{ at: entry.at, kind: 'note', tone: null, title, detail: entry.note ?? '' }];
     }
     case 'notified': {
-      const { at, channel, channelName = channel, message, state, attempts, lastError } = entry;
+      const { at, message, state, attempts, lastError } = entry;
       const words = {
         delivered: 'Notified',
         pending: 'Not delivered yet to',
@@ -167,8 +174,12 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
           at,
           kind: state === 'delivered' ? 'notified' : 'waiting',
           tone: state === 'given_up' ? 'down' : null,
-          title: `${words[state]} ${channelName}`,
-          detail: [message, tries, state === 'delivered' ? '' : (lastError ?? '')]
+          title: `${words[state]} ${channelNameOf(entry)}`,
+          detail: [
+            MESSAGES[message] ?? message.split('.').at(-1),
+            tries,
+            state === 'delivered' ? '' : (lastError ?? ''),
+          ]
             .filter(Boolean)
             .join(' · '),
         },

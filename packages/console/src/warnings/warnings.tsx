@@ -9,7 +9,7 @@ import { SilenceButton } from '../parts/silence-button.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { Alerts } from '../incidents/incident.tsx';
+import { Notified } from '../incidents/notified.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Domains } from './domains.tsx';
 import { AcknowledgeWarning, WARNINGS_REFRESH, WarningList } from './list.tsx';
@@ -91,7 +91,7 @@ export function WarningPage({ id }: { readonly id: string }) {
         <Details warning={warning} />
       </Section>
       <Section title="Notifications">
-        <Alerts incident={warning} />
+        <Notified alerts={warning.alerts} />
       </Section>
     </>
   );

@@ -82,9 +82,19 @@ export type TimelineEntry = Static<typeof TimelineEntry>;
 export const IncidentAlert = Strict({
   channel: Slug,
   channelName: ChannelName,
-  /** When the first and last notification were queued. The timeline shows their delivery. */
+  /** When the first and last notification were queued. */
   firstToldAt: Nullable(Timestamp),
   lastToldAt: Nullable(Timestamp),
+  /** The first notification that fails, or else the first. Absent if none is queued or retained. */
+  delivery: Type.Optional(
+    Strict({
+      state: DeliveryState,
+      attempts: Type.Integer({ minimum: 0 }),
+      lastError: Nullable(Type.String()),
+      /** When any notification of this alert first arrived. */
+      firstDeliveredAt: Nullable(Timestamp),
+    }),
+  ),
   /** Why the notification is held, or was never sent. */
   held: Nullable(
     Strict({

@@ -248,6 +248,11 @@ export function printAlerts(alerts: readonly IncidentAlert[], { terminal }: Cont
     { title: 'LAST', cell: ({ lastToldAt }) => (lastToldAt === null ? '' : instant(lastToldAt)) },
     { title: 'HELD BY', cell: ({ held }) => (held === null ? '' : heldWords(held)) },
   ]);
+  for (const { channel, channelName = channel, delivery } of alerts) {
+    if (delivery === undefined || delivery.state === 'delivered') continue;
+    const name = delivery.state === 'pending' ? 'Not delivered yet' : 'Not delivered';
+    terminal.facts([{ name, text: [channelName, delivery.lastError ?? []].flat().join(': ') }]);
+  }
 }
 
 /** `silence until 2026-01-31 12:00:00Z: we are moving` */

@@ -56,6 +56,25 @@ export async function selectDeliveriesOf(
   return rows;
 }
 
+/**
+ * What these channels were sent about an alert that is no incident, oldest first. A key can recur, and
+ * a row has the time at which its transaction began.
+ */
+export async function selectDeliveriesByKey(
+  db: Queryable,
+  channels: readonly string[],
+  key: string,
+  since: Date,
+): Promise<StoredDelivery[]> {
+  const { rows } = await db.query<StoredDelivery>(
+    `select ${COLUMNS} from outbox
+      where channel = any($1::text[]) and $2 = any(keys)
+        and created_at >= $3::timestamptz - interval '1 minute' order by number`,
+    [channels, key, since],
+  );
+  return rows;
+}
+
 export interface DoneDelivery {
   readonly id: string;
   readonly channel: string;

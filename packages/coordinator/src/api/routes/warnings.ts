@@ -10,6 +10,7 @@ import {
   WarningResource,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
+import { selectDeliveriesByKey } from '../../alerting/channels/deliveries-table.ts';
 import { selectAlert } from '../../alerting/messages/alerts-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
@@ -81,7 +82,15 @@ export function warningRoutes(app: Router, { database, clock, settings }: ApiCon
       const [stored = null] = await selectWithin(database, { id }, 1, reachIn(request));
       const warning = found(stored, `warning ${id}`);
       const alert = warning.concernsOthers ? null : await selectAlert(database, warning.alertKey);
-      const alerts = alert?.tracks.map(showTrack) ?? [];
+      const tracks = alert?.tracks ?? [];
+      const channels = tracks.map(({ channel }) => channel);
+      const sent = await selectDeliveriesByKey(
+        database,
+        channels,
+        warning.alertKey,
+        warning.openedAt,
+      );
+      const alerts = tracks.map((track) => showTrack(track, sent));
       const visible = await redactAlerts(database, reachIn(request), alerts);
       return { ...showWarning(warning), alerts: await withChannelNames(database, visible) };
     },

@@ -39,6 +39,8 @@ export async function redactAlerts(db: Queryable, reach: Reach, alerts: readonly
     return {
       ...alert,
       channel: reach.hasChannel(channel) ? channel : OTHER_CHANNEL,
+      ...(alert.delivery &&
+        !reach.hasChannel(channel) && { delivery: { ...alert.delivery, lastError: null } }),
       held: isOthers ? { ...held, by: null, why: `it depends on ${UNNAMED}` } : held,
     };
   });

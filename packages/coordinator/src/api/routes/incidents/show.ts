@@ -102,7 +102,7 @@ export async function loadIncidentDetail(
     ...showIncident(timed, ack),
     records: records.map((record) => showRecord(record, places.get(record.digest))),
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
-    alerts: alert?.tracks.map(showTrack) ?? [],
+    alerts: alert?.tracks.map((track) => showTrack(track, deliveries)) ?? [],
     findings: [...(incident.summary.explanation?.findings ?? [])],
     warnings: uniqueWarnings(warnings),
     proofLink: proofLink === null ? null : showProofLink(incident.id, proofLink, publicUrl),
@@ -129,16 +129,34 @@ function uniqueWarnings(stored: readonly StoredWarnings[]): (Warning & { region:
   return [...found.values()];
 }
 
-export function showTrack({ channel, firstToldAtMs, toldAtMs, held }: Track): IncidentAlert {
+export function showTrack(
+  { channel, firstToldAtMs, toldAtMs, held }: Track,
+  deliveries: readonly StoredDelivery[],
+): IncidentAlert {
+  const delivery = summarise(deliveries.filter((one) => one.channel === channel));
   const at = (ms: number | null) => (ms === null ? null : formatTimestamp(ms));
   return {
     channel,
     firstToldAt: at(firstToldAtMs),
     lastToldAt: at(toldAtMs),
+    ...(delivery && { delivery }),
     held:
       held === null
         ? null
         : { kind: held.kind, why: held.why, by: held.by, until: at(held.untilMs) },
+  };
+}
+
+function summarise(sent: readonly StoredDelivery[]): IncidentAlert['delivery'] {
+  const shown = sent.find((one) => one.state !== 'delivered' && one.lastError !== null) ?? sent[0];
+  if (shown === undefined) return undefined;
+  const { state, attempts, lastError } = shown;
+  const arrived = sent.find((one) => one.state === 'delivered')?.endedAt;
+  return {
+    state,
+    attempts,
+    lastError: state === 'delivered' ? null : lastError,
+    firstDeliveredAt: arrived?.toISOString() ?? null,
   };
 }
 

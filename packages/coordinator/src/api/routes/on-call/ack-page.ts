@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto';
 import { escapeHtml } from '@trustmonitor/channels';
 import { isWaiting, type AckLink, type LinkedAlert } from '../../../alerting/delivery/ack-link.ts';
+import { isFlapping } from '../../../alerting/messages/kinds/flapping.ts';
+import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
 
 const STYLE = `
 :root { color-scheme: light dark; font: 17px/1.45 system-ui, sans-serif }
@@ -16,6 +18,7 @@ li.resolved { border-left-color: #12925a }
 li p + p, form p { margin-top: 10px }
 a { color: LinkText }
 button { width: 100%; padding: 18px; border: 0; border-radius: 12px; background: #2451d6; color: #fff; font: inherit; font-weight: 600; cursor: pointer }
+a.next { display: block; margin-top: 12px; padding: 12px; border: 1px solid #888; border-radius: 12px; font-weight: 600; text-align: center; text-decoration: none }
 label { display: block }
 input { box-sizing: border-box; width: 100%; margin: 8px 0 12px; padding: 14px; border: 1px solid #888; border-radius: 12px; font: inherit; font-size: 1.5rem; letter-spacing: 0.2em; text-align: center }
 .soft { opacity: 0.8; font-size: 0.9rem }`;
@@ -75,8 +78,13 @@ function item(alert: LinkedAlert): string {
   const { message, url, isResolved, acknowledgedBy: by } = alert;
   const state = isResolved ? 'Resolved. ' : by === null ? '' : `Acknowledged by ${by}. `;
   const tone = isResolved ? 'resolved' : by === null ? 'waiting' : 'acknowledged';
+  const isOutage = isIncident(message) || isFlapping(message);
+  const update =
+    isOutage && !isWaiting(alert)
+      ? `<a class="next" href="${escapeHtml(url)}?do=update">Post update</a>`
+      : '';
   return `<li class="${tone}"><p dir="auto">${escapeHtml(message.summary)}</p>
-<p class="soft">${escapeHtml(state)}<a href="${escapeHtml(url)}">Show details</a></p></li>`;
+<p class="soft">${escapeHtml(state)}<a href="${escapeHtml(url)}">Show details</a></p>${update}</li>`;
 }
 
 const page = (title: string, body: string): string => `<!doctype html>

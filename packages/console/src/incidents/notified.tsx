@@ -1,0 +1,93 @@
+/** Whom an alert is routed to, and whether it has arrived. */
+import type { IncidentAlert } from '@trustmonitor/protocol';
+import { channelNameOf } from '../model/channel-name.ts';
+import { capitalised, plural } from '../model/words.ts';
+import { Link } from '../navigation.tsx';
+import { Moment } from '../parts/time.tsx';
+import { paths } from '../routes.ts';
+
+/** The error of a channel outside the reader's teams is withheld, so attempts count too. */
+export const isFailing = ({ delivery }: IncidentAlert): boolean =>
+  delivery?.state === 'given_up' ||
+  (delivery?.state === 'pending' && (delivery.lastError !== null || delivery.attempts > 1));
+
+export function Notified({ alerts }: { readonly alerts: readonly IncidentAlert[] }) {
+  if (alerts.length === 0) {
+    return (
+      <p className="muted">
+        No notifications set up for this monitor.{' '}
+        <Link to={paths.notifications}>Add a channel</Link>
+      </p>
+    );
+  }
+  return (
+    <ul className="rows notified">
+      {alerts
+        .toSorted((a, b) => Number(isFailing(b)) - Number(isFailing(a)))
+        .map((alert, i) => (
+          <li key={i}>
+            <div className="grow">
+              <b>{channelNameOf(alert)}</b>
+              {isFailing(alert) && <Failure {...alert} />}
+              {alert.held !== null && <Held {...alert.held} />}
+            </div>
+            <Outcome {...alert} />
+          </li>
+        ))}
+    </ul>
+  );
+}
+
+function Outcome(alert: IncidentAlert) {
+  const { firstToldAt, delivery } = alert;
+  if (isFailing(alert)) return <b className="undelivered">Not delivered</b>;
+  if (firstToldAt === null) return <span className="muted">Not notified</span>;
+  const deliveredAt = delivery?.firstDeliveredAt ?? null;
+  return (
+    <span>
+      {deliveredAt === null ? 'Queued' : 'Delivered'}{' '}
+      <Moment at={deliveredAt ?? firstToldAt} show="clock" />
+    </span>
+  );
+}
+
+function Failure({ delivery }: IncidentAlert) {
+  if (delivery === undefined) return null;
+  const { state, attempts, lastError, firstDeliveredAt } = delivery;
+  return (
+    <>
+      <p className="undelivered">
+        {state === 'given_up' ? 'Gave up' : 'Still retrying'} after {plural(attempts, 'attempt')}
+        {lastError !== null && `: ${lastError}`}
+      </p>
+      {firstDeliveredAt !== null && (
+        <p className="muted">
+          Another message of this alert arrived at <Moment at={firstDeliveredAt} show="clock" />
+        </p>
+      )}
+    </>
+  );
+}
+
+function Held({ kind, why, until }: NonNullable<IncidentAlert['held']>) {
+  if (kind !== 'escalation') {
+    const name = kind === 'inhibition' ? 'dependency' : kind.replace('_', ' ');
+    return (
+      <p className="muted">
+        {capitalised(name)}: {why}
+      </p>
+    );
+  }
+  return (
+    <p className="muted">
+      Escalation
+      {until !== null && (
+        <>
+          {' '}
+          at <Moment at={until} show="clock" />
+        </>
+      )}
+      , unless acknowledged
+    </p>
+  );
+}
