@@ -12,6 +12,6 @@ export {
 export { renderMail, renderText, type Letter, type Passage, type Section } from './letter.ts';
 export { askArrival, deliver, whyUnreachable } from './registry.ts';
 export { blameRecipient, submitMail } from './smtp.ts';
-export { markOf, type Fact, type Link, type Story } from './story.ts';
+export { isRecovery, markOf, type Fact, type Link, type Story } from './story.ts';
 export { checkTemplate } from './senders/template.ts';
 export { cut, escapeHtml, escapeTags, oneLine } from './text.ts';

@@ -1,5 +1,5 @@
 /** Renders a message that is no alert, as HTML and as plain text: a digest, a report, an invitation, a page's news. */
-import type { Content, Fact, Link } from './story.ts';
+import { introduce, type Content, type Fact, type Link } from './story.ts';
 import { escapeHtml, linkAfter } from './text.ts';
 
 /** Plain text, or what has a richer form beside it, such as a chart. Its writer has escaped `html`. */
@@ -76,7 +76,7 @@ function listParagraphs(section: Section): string[] {
   const { title = '', lead = '', facts = [], passages = [], links = [] } = section;
   const lines = facts.map(
     ({ label, value, link }) =>
-      `${label}: ${value.replaceAll('\n', '\n  ')}${linkAfter(link, ({ url }) => url)}`,
+      `${introduce(label)} ${value.replaceAll('\n', '\n  ')}${linkAfter(link, ({ url }) => url)}`,
   );
   return [
     title,

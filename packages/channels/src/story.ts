@@ -34,6 +34,8 @@ export interface Content {
 export interface Story extends Content {
   /** Further facts for receivers that programs read by label. People find them behind the link. */
   readonly fields?: readonly Fact[];
+  /** For a group: the titles after the first, for receivers that have no room for facts. */
+  readonly otherTitles?: readonly string[];
   /** How many more facts are omitted. */
   readonly unnamed: number;
   readonly severity: Severity;
@@ -64,6 +66,10 @@ export const isRecovery = ({ alert, isStillFailing }: Story): boolean =>
 export function markOf(story: Story): string {
   return isRecovery(story) ? '🟢' : MARKS[story.severity];
 }
+
+/** The start of a fact's line. A state's mark takes no colon. */
+export const introduce = (label: string): string =>
+  /^\p{Emoji_Presentation}$/u.test(label) ? label : `${label}:`;
 
 /** Fields and facts, for receivers that programs read. */
 export function listAllFacts({ fields = [], facts }: Story): Fact[] {

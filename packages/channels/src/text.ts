@@ -1,6 +1,6 @@
 /** Truncates and escapes text for receivers. */
 import { cleanText, markUnsafe } from '@trustmonitor/protocol';
-import { factsWithin, type Link, type Story } from './story.ts';
+import { factsWithin, introduce, type Link, type Story } from './story.ts';
 
 /** Truncates to `limit` UTF-16 units without splitting a character, and marks the cut. */
 export function cut(text: string, limit: number): string {
@@ -58,7 +58,7 @@ export function linesOf(story: Story): string[] {
     ...(lead === '' ? [] : [oneLine(lead)]),
     ...factsWithin(story).map(
       ({ label, value, link }) =>
-        `${label}: ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`,
+        `${introduce(label)} ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`,
     ),
     ...links.map(({ label, url }) => `${label}: ${plainUrl(url)}`),
   ];

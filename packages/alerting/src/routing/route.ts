@@ -125,6 +125,7 @@ class Turn {
     if (known !== undefined) this.#noteRecovery(known, alert);
     if (isChange(news, known)) this.#noteChange(alert, news, known);
     this.#notify(alert.facts.key);
+    if (alert.acknowledged?.id === news.id) this.#passOnAck(alert);
   }
 
   /** Applies the effects of elapsed time and external changes. */
@@ -275,6 +276,21 @@ class Turn {
     }
   }
 
+  /** Tells of an acknowledgement in the channels that know the outage only as flapping. */
+  #passOnAck({ facts: { kind, monitor }, tracks, acknowledged }: AlertState): void {
+    if (kind !== 'incident' || monitor === null) return;
+    const flapping = this.#alerts.get(flappingKey(monitor.id));
+    if (flapping?.over !== null) return;
+    const memory = this.#monitors.get(monitor.id) ?? CALM;
+    for (const track of flapping.tracks) {
+      if (track.knows !== 'open' || track.isLeft === true) continue;
+      if (findLastWord(memory, track.channel) === 'up') continue;
+      if (tracks.some(({ channel, knows }) => channel === track.channel && knows === 'open'))
+        continue;
+      this.#queue({ ...flapping, acknowledged }, track, 'acknowledged');
+    }
+  }
+
   #readVerdict(monitor: string): Verdict {
     return this.#incidents.get(monitor)?.verdict ?? 'up';
   }
@@ -298,15 +314,24 @@ class Turn {
     const { facts, newest, acknowledged, over } = alert;
     const news =
       step === 'resolved' ? over?.id : step === 'acknowledged' ? acknowledged?.id : newest;
-    const item = { alert: facts.key, step, news: news ?? newest, ...this.#describeFlapping(facts) };
+    const item = {
+      alert: facts.key,
+      step,
+      news: news ?? newest,
+      ...this.#describeFlapping(facts, step),
+    };
     this.#groups.set(track.group, withItem(this.#groups.get(track.group), track, item, atMs));
     this.#noteLastWord(facts, track, item.verdict ?? (over === null ? facts.verdict : 'up'));
   }
 
   /** A message about flapping gives the present state, and the latest incident's reason. */
-  #describeFlapping({ kind, monitor }: AlertFacts): { verdict?: Verdict; news?: number } {
+  #describeFlapping(
+    { kind, monitor }: AlertFacts,
+    step: ItemStep,
+  ): { verdict?: Verdict; news?: number } {
     if (kind !== 'flapping' || monitor === null) return {};
-    const news = this.#monitors.get(monitor.id)?.lastTurn ?? null;
+    const news =
+      step === 'acknowledged' ? null : (this.#monitors.get(monitor.id)?.lastTurn ?? null);
     return { verdict: this.#readVerdict(monitor.id), ...(news !== null && { news }) };
   }
 

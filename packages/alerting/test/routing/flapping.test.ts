@@ -51,6 +51,19 @@ describe('a monitor that flaps', () => {
     return bench;
   };
 
+  test.each([
+    [SECOND, 'flapping/m'],
+    [6 * MINUTE, 'm#3'],
+  ])('tells of an acknowledgement after %i ms once, as %s', (afterMs, alert) => {
+    const bench = flap();
+    bench.open('m#3');
+    bench.wait(afterMs);
+    bench.takeSent();
+    bench.emit(['acknowledged', 'm#3']);
+    bench.wait(10 * MINUTE);
+    expect(bench.delivered).toMatchObject([{ alert, step: 'acknowledged', news: 8 }]);
+  });
+
   test('reports each state that stands for 90 s, once', () => {
     const bench = flap();
     bench.wait(3 * MINUTE);

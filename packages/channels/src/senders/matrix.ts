@@ -1,6 +1,6 @@
 /** Matrix: a message in a room, as text and as HTML. */
 import type { Deliver } from '../channel.ts';
-import { factsWithin, markOf, type Story } from '../story.ts';
+import { factsWithin, introduce, markOf, type Story } from '../story.ts';
 import { PICTURE } from '../picture.ts';
 import { parseObject, post, under, type Answer, type Judgement } from '../post.ts';
 import { countJsonBytes, cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from '../text.ts';
@@ -57,7 +57,7 @@ function contentOf(story: Story, maxFacts = MAX.facts): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
   const facts = factsWithin(story, maxFacts).map(
     ({ label, value, link }) =>
-      `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
+      `<li>${escapeHtml(`${introduce(label)} ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
   );
   const links = story.links.map(htmlLink);
 

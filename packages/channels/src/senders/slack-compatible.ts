@@ -2,7 +2,7 @@
  * Mattermost and Rocket.Chat accept Slack's webhooks but ignore Block Kit, and read `text` as Markdown with
  * mentions (https://developers.mattermost.com/integrate/slash-commands/slack).
  */
-import { factsWithin, markOf, type Story } from '../story.ts';
+import { factsWithin, introduce, markOf, type Story } from '../story.ts';
 import { cut, linkAfter, markdownLink, oneLine, plainUrl } from '../text.ts';
 
 /** Rocket.Chat refuses more than 5,000 characters by default. */
@@ -19,7 +19,7 @@ export function markdownPayloadOf(story: Story): object {
     literal(story.lead, MAX.title),
     ...factsWithin(story, MAX.facts).map(
       ({ label, value, link }) =>
-        `${label}: ${literal(value, MAX.value)}${linkAfter(link, markdownLink)}`,
+        `${introduce(label)} ${literal(value, MAX.value)}${linkAfter(link, markdownLink)}`,
     ),
     links.join(' · '),
   ];

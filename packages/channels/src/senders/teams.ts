@@ -1,6 +1,6 @@
 /** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
 import type { Deliver } from '../channel.ts';
-import { factsWithin, isRecovery, markOf, type Link, type Story } from '../story.ts';
+import { factsWithin, introduce, isRecovery, markOf, type Link, type Story } from '../story.ts';
 import { post } from '../post.ts';
 import { cut, oneLine, plainUrl } from '../text.ts';
 
@@ -20,7 +20,7 @@ function payloadOf(story: Story): object {
   };
   const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) =>
     line(
-      { ...run(`${label}: `), weight: 'bolder' },
+      { ...run(`${introduce(label)} `), weight: 'bolder' },
       run(cut(oneLine(value), MAX.value) || '-'),
       ...linkRuns(link),
     ),

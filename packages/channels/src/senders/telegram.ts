@@ -1,6 +1,6 @@
 /** Telegram: the Bot API's `sendMessage`, with HTML. */
 import type { Deliver } from '../channel.ts';
-import { factsWithin, markOf } from '../story.ts';
+import { factsWithin, introduce, markOf } from '../story.ts';
 import { formWithPicture } from '../picture.ts';
 import { parseObject, post, under, type Answer, type Judgement } from '../post.ts';
 import { cut, oneLine, htmlLink, linkAfter, escapeTags } from '../text.ts';
@@ -20,7 +20,7 @@ export const deliverTelegram: Deliver<'telegram'> = async (
 ) => {
   const facts = factsWithin(story, MAX.facts).map(
     ({ label, value, link }) =>
-      `${escape(label)}: ${escape(oneLine(value))}${linkAfter(link, htmlLink)}`,
+      `${escape(introduce(label))} ${escape(oneLine(value))}${linkAfter(link, htmlLink)}`,
   );
   const links = story.links.filter(({ url }) => url.length <= 500).map(htmlLink);
   const lines = [

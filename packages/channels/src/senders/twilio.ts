@@ -17,7 +17,7 @@ import { cut, oneLine, plainUrl, escapeHtml } from '../text.ts';
 
 const API = 'https://api.twilio.com';
 /** 1600 characters are billed as ten SMS, so keep it short. */
-const MAX = { text: 300, spoken: 500, url: 150 };
+const MAX = { title: 300, titles: 600, url: 150 };
 
 /**
  * Permanent errors: invalid number, unreachable, unsubscribed, not a mobile number
@@ -93,16 +93,27 @@ function senderOf({ from }: OpenedChannel<'twilio'>): Record<string, string> {
   return from.startsWith('MG') ? { MessagingServiceSid: from } : { From: from };
 }
 
+/** A group names each alert that fits, and counts the rest. */
+function listTitles({ title, otherTitles = [] }: Story): string[] {
+  const lines = [cut(oneLine(title), MAX.title)];
+  for (const [listed, other] of otherTitles.entries()) {
+    if (lines.join().length + other.length > MAX.titles)
+      return [...lines, `and ${otherTitles.length - listed} more`];
+    lines.push(oneLine(other));
+  }
+  return lines;
+}
+
 function written(story: Story): string {
-  const title = cut(oneLine(story.title), MAX.text);
+  const title = listTitles(story).join('\n');
   const [first] = story.links;
   const url = first === undefined ? '' : plainUrl(first.url);
   return url === '' || url.length > MAX.url ? title : `${title}\n${url}`;
 }
 
 /** Spoken twice: someone just woken misses the beginning. */
-function spoken({ title }: Story): string {
-  const words = escapeHtml(cut(oneLine(title), MAX.spoken));
+function spoken(story: Story): string {
+  const words = escapeHtml(listTitles(story).join('. '));
   return `<Response><Say loop="2">TrustMonitor. ${words}.</Say></Response>`;
 }
 

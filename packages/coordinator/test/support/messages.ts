@@ -68,6 +68,11 @@ export const GROUP: GroupMessage = {
     ...['8', '9'].map((digit) =>
       incidentMessage({
         incident: `${INCIDENT.slice(0, -1)}${digit}`,
+        monitor: {
+          id: `checkout-${digit}`,
+          name: 'Checkout',
+          target: 'https://shop.example/health',
+        },
         summary: `${HOSTILE} is down`,
       }),
     ),

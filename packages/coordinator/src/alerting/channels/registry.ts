@@ -1,7 +1,8 @@
 /** Delivers the coordinator's messages through `@trustmonitor/channels`. */
 import * as channels from '@trustmonitor/channels';
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import { type Message as Payload, buildStories, buildStory } from '../messages/story.ts';
+import { type Message as Payload, buildStories, buildStory, tellEach } from '../messages/story.ts';
+import { rankNews } from '../messages/group-story.ts';
 import { isAcknowledgeable } from '../messages/message.ts';
 import { LocalTime } from '../messages/local-time.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
@@ -35,15 +36,16 @@ export async function deliver(
 
 /**
  * First, because an SMS has room for one link. Only a person's own link acknowledges without a sign-in;
- * that of a shared channel leads to the button in the console.
+ * that of a shared channel leads to the button in the console, for a group to that of its worst alert.
  */
 function withAction(story: channels.Story, payload: Payload): channels.Story {
   const { acknowledgeUrl: url } = payload as { acknowledgeUrl?: string };
-  const [page] = story.links;
   const prepend = (link: Omit<channels.Link, 'label'>) => ({
     ...story,
     links: [{ label: 'Acknowledge', ...link }, ...story.links],
   });
   if (url !== undefined) return prepend({ url, isAction: true });
-  return page && isAcknowledgeable(payload) ? prepend({ url: `${page.url}#acknowledge` }) : story;
+  const waiting = rankNews(tellEach(payload)).find(({ message }) => isAcknowledgeable(message));
+  const page = waiting?.story.links[0];
+  return page ? prepend({ url: `${page.url}#acknowledge` }) : story;
 }

@@ -1,51 +1,88 @@
 /** The story of several alerts in one message: a line for each, up to a readable number. */
 import { isWorse, type Severity } from '@trustmonitor/alerting';
-import { cut, markOf, type Fact, type Link, type Story } from '@trustmonitor/channels';
+import { cut, isRecovery, markOf, type Fact, type Link, type Story } from '@trustmonitor/channels';
 import { MAX_TITLE } from './headline.ts';
 import type { Draft } from './kind.ts';
+import { isFlapping } from './kinds/flapping.ts';
+import { isIncident } from './kinds/incident.ts';
 
 const MAX_LISTED = 20;
+/** Up to so many alerts keep their details. More are counted, with a title each. */
+const MAX_DETAILED = 5;
 /** Longer links would crowd the lines out of a chat message. */
 const MAX_LINK_CHARS = 200;
 
-export function describeGroup(stories: readonly Story[]): Draft {
-  // An alert that began and ended within the message is over.
-  const latest = [...new Map(stories.map((story) => [story.keys.join(), story])).values()];
-  const open = latest.filter(({ alert }) => alert !== 'close');
+export interface Told {
+  readonly message: { readonly type: string };
+  readonly story: Story;
+}
+
+export function describeGroup(alerts: readonly Told[], summary: string): Draft {
+  const news = rankNews(alerts).map(({ story }) => story);
+  const keys = alerts.flatMap(({ story }) => story.keys);
+  const [first, ...others] = news;
+  if (first === undefined) return { severity: 'info', alert: 'close', keys };
+  // The channel learns of the alert and of its acknowledgement at once.
+  if (others.length === 0 && first.alert === 'acknowledge')
+    return { ...first, keys, alert: 'open' };
+  if (others.length === 0) return { ...first, keys };
+  const open = news.filter(({ alert }) => alert !== 'close');
+  const isDetailed = news.length <= MAX_DETAILED;
+  const more = ` (+${others.length} more)`;
   return {
-    facts: stories.slice(0, MAX_LISTED).map(writeLine),
-    unnamed: Math.max(0, stories.length - MAX_LISTED),
-    links: linkLists(stories),
+    title: cut(first.title, MAX_TITLE - more.length) + more,
+    otherTitles: others.map(({ title }) => title),
+    lead: isDetailed ? first.lead : summary,
+    facts: news.slice(0, MAX_LISTED).map((one) => writeLine(one, isDetailed && one !== first)),
+    unnamed: Math.max(0, news.length - MAX_LISTED),
+    links: linkLists(news),
     severity: open.reduce<Severity>(
       (worst, { severity }) => (isWorse(severity, worst) ? severity : worst),
       'info',
     ),
     alert: open.length === 0 ? 'close' : 'open',
-    isQuiet: stories.every(({ isQuiet }) => isQuiet === true),
-    keys: stories.flatMap(({ keys }) => keys),
+    isStillFailing: first.isStillFailing === true,
+    isQuiet: alerts.every(({ story }) => story.isQuiet === true),
+    keys,
     subject: 'alerts',
-    ...(stories[0] && { since: stories[0].since }),
-    ...writeTitle(latest),
+    since: first.since,
   };
 }
 
-/** The worst news leads, but never an acknowledgement over an alert that still needs one. */
-function writeTitle(stories: readonly Story[]): { title?: string } {
-  const open = stories.filter(({ alert }) => alert !== 'close');
-  const unanswered = open.filter(({ alert }) => alert !== 'acknowledge');
-  const first = findWorst(unanswered) ?? findWorst(open) ?? stories.at(-1);
-  if (first === undefined) return {};
-  const more = stories.length === 1 ? '' : ` (+${stories.length - 1} more)`;
-  return { title: cut(first.title, MAX_TITLE - more.length) + more };
+/** The last word on each subject: first what needs a response, worst first, and recoveries last. */
+export function rankNews(alerts: readonly Told[]): Told[] {
+  const latest = new Map<string, Told>();
+  for (const told of alerts) {
+    const { message, story } = told;
+    const isState = isIncident(message) || isFlapping(message);
+    const subject = isState ? `state/${story.subject}` : story.keys.join();
+    if (!isOlderRecovery(told, latest.get(subject))) latest.set(subject, told);
+  }
+  return [...latest.values()].toSorted(
+    ({ story: a }, { story: b }) =>
+      rankState(a) - rankState(b) ||
+      Number(isWorse(b.severity, a.severity)) - Number(isWorse(a.severity, b.severity)),
+  );
 }
 
-function findWorst(stories: readonly Story[]): Story | undefined {
-  return stories.find((one) => !stories.some(({ severity }) => isWorse(severity, one.severity)));
+/** After quiet hours, the end of an earlier outage can follow the news of the present one. */
+function isOlderRecovery({ message }: Told, before: Told | undefined): boolean {
+  if (before === undefined || isRecovery(before.story)) return false;
+  if (!isIncident(message) || message.type !== 'incident.resolved') return false;
+  if (isIncident(before.message)) return before.message.incident !== message.incident;
+  return isFlapping(before.message) && before.message.openIncident !== message.incident;
 }
 
-function writeLine(story: Story): Fact {
-  const line = { label: markOf(story), value: story.title };
-  const [link] = story.links;
+function rankState(story: Story): number {
+  if (isRecovery(story)) return 2;
+  return story.alert === 'acknowledge' || story.alert === 'close' ? 1 : 0;
+}
+
+function writeLine(story: Story, withLead: boolean): Fact {
+  const { title, lead, links } = story;
+  const value = withLead && lead !== '' ? `${title}. ${lead}` : title;
+  const line = { label: markOf(story), value };
+  const [link] = links;
   return link === undefined || link.url.length > MAX_LINK_CHARS ? line : { ...line, link };
 }
 

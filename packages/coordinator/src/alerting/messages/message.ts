@@ -1,8 +1,8 @@
 /** Builds messages from the router's output, for one alert or a group. */
-import type { Item, Life } from '@trustmonitor/alerting';
+import type { Item } from '@trustmonitor/alerting';
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
-import { isFlapping, writeFlapping } from './kinds/flapping.ts';
+import { isFlapping } from './kinds/flapping.ts';
 import { isIncident } from './kinds/incident.ts';
 import { isWarning } from './kinds/warning.ts';
 import { findKind, type AlertMessage, type GroupMessage } from './story.ts';
@@ -12,10 +12,6 @@ type Grouped = GroupMessage['alerts'][number];
 /** The context that an item needs in addition to its message. */
 export interface ItemContext {
   readonly atMs: number;
-  /** When the alert began. */
-  readonly sinceMs: number;
-  readonly life: Life;
-  readonly apiUrl: string;
 }
 
 export function messageOf(item: Item, message: AlertMessage, context: ItemContext): AlertMessage {
@@ -23,10 +19,8 @@ export function messageOf(item: Item, message: AlertMessage, context: ItemContex
     return { ...message, type: `warning.${item.step}`, ...repeated(item, message, context) };
   }
   if (!isIncident(message)) return { ...message, ...repeated(item, message, context) };
-  if (item.alert !== message.incident) {
-    const news = { isOver: item.step === 'resolved', verdict: item.verdict ?? message.verdict };
-    return writeFlapping(message, { ...context, ...news }, context.apiUrl);
-  }
+  // An alert about flapping is written from its incident's message as it is.
+  if (item.alert !== message.incident) return message;
   const type = `incident.${item.step}` as const;
   if (type === message.type) return message;
   return { ...message, type, ...repeated(item, message, context) };
@@ -62,13 +56,14 @@ export function groupMessages<T extends Grouped>(
 
 /** `12 alerts: 10 opened, 2 resolved (Checkout, Search and 10 more)` */
 function countsOf(messages: readonly Grouped[]): string {
-  const counts = new Map<string, number>();
+  const byWord = new Map<string, string[]>();
   for (const message of messages) {
     const word = findKind(message).types[message.type];
-    counts.set(word, (counts.get(word) ?? 0) + 1);
+    if (!byWord.has(word)) byWord.set(word, []);
+    byWord.get(word)?.push(nameOf(message));
   }
-  const names = [...new Set(messages.map(nameOf))];
-  const parts = [...counts].map(([word, count]) => `${count} ${word}`);
+  const names = [...new Set([...byWord.values()].flat())];
+  const parts = [...byWord].map(([word, { length }]) => `${length} ${word}`);
   return `${messages.length} alerts: ${parts.join(', ')} (${listSome(names)})`;
 }
 
@@ -80,5 +75,6 @@ function nameOf(message: Grouped): string {
 /** Incidents and warnings, in the messages that ask for a response. */
 export const isAcknowledgeable = (message: { readonly type: string }): boolean =>
   isFlapping(message)
-    ? message.openIncident !== undefined && message.verdictNow === undefined
+    ? message.openIncident !== undefined &&
+      (message.verdictNow ?? message.acknowledged) === undefined
     : /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(message.type);

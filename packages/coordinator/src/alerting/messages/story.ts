@@ -1,7 +1,7 @@
 /** The kinds of message, and the one shape in which channels get them. To add a kind, see `kind.ts`. */
 import type { Story } from '@trustmonitor/channels';
 import type { Timestamp } from '@trustmonitor/protocol';
-import { describeGroup } from './group-story.ts';
+import { describeGroup, type Told } from './group-story.ts';
 import { splitTitle } from './headline.ts';
 import type { MessageKind } from './kind.ts';
 import { AGENT_FLAGS } from './kinds/agent-flags.ts';
@@ -53,7 +53,7 @@ export function findKind({ type }: SingleMessage): MessageKind<SingleMessage> {
 export function buildStory(message: Message, time = new LocalTime(Date.parse(message.at))): Story {
   const draft =
     message.type === 'alerts.grouped'
-      ? { ...describeGroup(buildStories(message, time)), lead: message.summary }
+      ? describeGroup(tellEach(message, time), message.summary)
       : findKind(message).describe(message, time);
   const { title, rest } = splitTitle(draft.title ?? time.convert(message.summary));
   return {
@@ -71,6 +71,10 @@ export function buildStory(message: Message, time = new LocalTime(Date.parse(mes
 
 /** One story per alert, for receivers that track alerts individually. */
 export function buildStories(message: Message, time?: LocalTime): Story[] {
+  return tellEach(message, time).map(({ story }) => story);
+}
+
+export function tellEach(message: Message, time?: LocalTime): Told[] {
   const all = message.type === 'alerts.grouped' ? message.alerts : [message];
-  return all.map((one) => buildStory(one, time));
+  return all.map((one) => ({ message: one, story: buildStory(one, time) }));
 }

@@ -34,6 +34,7 @@ import { readRoutingConfig } from './config.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { loadCompletions } from './complete-incidents.ts';
 import { enqueue } from '../delivery/enqueue.ts';
+import { writeFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { messageOf, groupMessages } from '../messages/message.ts';
 import type { AlertMessage } from '../messages/story.ts';
@@ -196,23 +197,31 @@ async function writeMessages(
   if (pruned.size > 0) {
     log.error({ alerts: [...pruned] }, 'skipped alerts whose messages were pruned');
   }
-  const render = (item: Item): AlertMessage[] => {
-    const message = stored.get(item.news);
-    if (message === undefined) return [];
+  const drafts = sends
+    .map(({ channel, items: some }) => ({
+      channel,
+      alerts: some.flatMap((item) => {
+        const message = stored.get(item.news);
+        return message === undefined ? [] : { item, message: messageOf(item, message, { atMs }) };
+      }),
+    }))
+    .filter(({ alerts }) => alerts.length > 0);
+  const all = drafts.flatMap(({ alerts }) => alerts.map(({ message }) => message));
+  const complete = await loadCompletions(tx, all.filter(isIncident), state, { atMs, log });
+  const finish = ({ item, message }: { item: Item; message: AlertMessage }): AlertMessage => {
+    if (!isIncident(message)) return message;
+    if (item.alert === message.incident) return complete(message);
     const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
-    const sinceMs = alert?.openedAtMs ?? atMs;
-    const life = isIncident(message) ? config.subjects.get(message.monitor.id)?.life : undefined;
-    const context = { atMs, sinceMs, life: life ?? 'watched', apiUrl };
-    return [messageOf(item, message, context)];
+    const news = {
+      isOver: item.step === 'resolved',
+      verdict: item.verdict ?? message.verdict,
+      life: config.subjects.get(message.monitor.id)?.life ?? 'watched',
+      atMs,
+      sinceMs: alert?.openedAtMs ?? atMs,
+    };
+    return writeFlapping(complete(message), news, apiUrl);
   };
-  const rendered = sends
-    .map(({ channel, items: some }) => ({ channel, messages: some.flatMap(render) }))
-    .filter(({ messages }) => messages.length > 0);
-  const incidents = rendered.flatMap(({ messages }) => messages.filter(isIncident));
-  const complete = await loadCompletions(tx, incidents, state, { atMs, log });
-  for (const { channel, messages } of rendered) {
-    const completed = messages.map((one) => (isIncident(one) ? complete(one) : one));
-    await enqueue(tx, [channel], groupMessages(completed, atMs));
-  }
-  return rendered.length;
+  for (const { channel, alerts } of drafts)
+    await enqueue(tx, [channel], groupMessages(alerts.map(finish), atMs));
+  return drafts.length;
 }

@@ -141,6 +141,7 @@ describe.each(kinds)('%s', (kind, provider) => {
       const alerts = ['7', '8', '9'].map((digit) => {
         const one = incidentMessage({
           incident: INCIDENT.slice(0, -1) + digit,
+          monitor: { id: digit, name: `Shop ${digit}`, target: '' },
           reason: `HTTP 50${digit}`,
         });
         return {
@@ -154,6 +155,7 @@ describe.each(kinds)('%s', (kind, provider) => {
         expect(text).toContain(reason);
         expect(text).toContain(links.incident);
       }
+      expect(text).not.toContain('🔴:');
     },
   );
 
@@ -194,6 +196,21 @@ describe.each(kinds)('%s', (kind, provider) => {
     expect(delivery).toMatchObject({ ok: false, retry: 'soon' });
     expect(received).toEqual([]);
   });
+});
+
+test('an SMS names the monitors of a group, and counts those that do not fit', async () => {
+  const channel = kinds.find(([name]) => name === 'twilio')![1].channel(url);
+  const alerts = Array.from({ length: 30 }, (_, i) =>
+    incidentMessage({
+      monitor: { id: `s${i}`, name: `Shop ${i}`, target: '' },
+      reason: 'HTTP 503',
+    }),
+  );
+  await deliver(channel, messageOf({ ...GROUP, alerts }), inTime());
+  const lines = new URLSearchParams(received[0]?.text).get('Body')?.split('\n') ?? [];
+  expect(lines.at(-1)).toBe(`https://tm.example/incidents/${INCIDENT}#acknowledge`);
+  expect(lines[1]).toBe('Shop 1 is down: HTTP 503');
+  expect(lines.at(-2)).toBe(`and ${30 - (lines.length - 2)} more`);
 });
 
 test('receivers that track alerts get each alert of a group under a separate key', async () => {

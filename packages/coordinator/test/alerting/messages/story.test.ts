@@ -1,6 +1,7 @@
 /** What a person reads. */
 import { markOf } from '@trustmonitor/channels';
 import { expect, test } from 'vitest';
+import { writeFlapping } from '../../../src/alerting/messages/kinds/flapping.ts';
 import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
 import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
 import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
@@ -64,6 +65,47 @@ test('a new outage is not hidden behind the acknowledgement of another', () => {
       `Search is down: ${reason} (+1 more)`,
     );
   }
+});
+
+test('a small group keeps what each server says, and since when', () => {
+  const monitor = { id: 'search', name: 'Search', target: '' };
+  const alerts = [
+    incidentMessage({ reason, serverSays: 'pool exhausted' }),
+    incidentMessage({ incident: 'another', monitor, reason, serverSays: 'no index' }),
+  ];
+  const { lead, facts } = buildStory({ ...GROUP, alerts });
+  expect(lead).toMatch(/^Since 12:00 UTC.*"pool exhausted"$/);
+  expect(facts[1]?.value).toMatch(/^Search is down: .*Since 12:00 UTC.*"no index"$/);
+});
+
+const flapping = (changes: Partial<IncidentMessage>) => {
+  const message = incidentMessage({ reason, ...changes });
+  const atMs = Date.parse(message.at);
+  const news = { isOver: false, verdict: message.verdict, atMs, sinceMs: atMs };
+  return writeFlapping(message, { ...news, life: 'watched' }, 'https://tm.example');
+};
+
+test('a group says one thing of a monitor: its last state', () => {
+  const over = incidentMessage({ type: 'incident.resolved', verdict: 'up', outageMs: 9000 });
+  const alerts = [over, flapping({ incident: 'next' })];
+  for (const order of [alerts, alerts.toReversed()]) {
+    const story = buildStory({ ...GROUP, alerts: order });
+    expect(story.title).toBe(`Checkout is down, and flapping: ${reason}`);
+    expect(JSON.stringify(story)).not.toContain('up again');
+  }
+  expect(buildStory({ ...GROUP, alerts: [flapping({}), over] })).toMatchObject({
+    title: 'Checkout is up again after 9 s',
+    alert: 'close',
+  });
+});
+
+test('a flapping monitor says who has it, and how long its last outage was', () => {
+  expect(buildStory(flapping({ acknowledged: { by: 'ops', note: null } }))).toMatchObject({
+    title: `Checkout is down, and flapping, acknowledged by ops: ${reason}`,
+    alert: 'acknowledge',
+  });
+  const { lead } = buildStory(flapping({ verdict: 'up', outageMs: 9000 }));
+  expect(lead).toContain('The last outage lasted 9 s.');
 });
 
 test('a recovery says how long it lasted, and is not green once the next outage has begun', () => {

@@ -6,8 +6,17 @@ import { writeHeadline } from '../headline.ts';
 import type { MessageKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
 import { runbookUrl } from '../runbooks.ts';
-import { fact, linksTo, monitorFacts, runbookFacts, runbookOf, timeFacts } from '../story-facts.ts';
-import { describeQuote, describeVerdict, type IncidentMessage } from './incident.ts';
+import {
+  fact,
+  factIf,
+  formatLength,
+  linksTo,
+  monitorFacts,
+  runbookFacts,
+  runbookOf,
+  timeFacts,
+} from '../story-facts.ts';
+import { describeAck, describeQuote, describeVerdict, type IncidentMessage } from './incident.ts';
 
 export interface FlappingMessage {
   readonly type: 'monitor.flapping' | 'monitor.settled';
@@ -23,6 +32,9 @@ export interface FlappingMessage {
   /** Absent while the monitor is up. Acknowledging the message acknowledges this. */
   readonly openIncident?: Uuid7;
   readonly serverSays?: string;
+  readonly acknowledged?: IncidentMessage['acknowledged'];
+  /** While the monitor is up: how long its last outage lasted. */
+  readonly outageMs?: number;
   /** When flapping was detected. */
   readonly since: Timestamp;
   readonly runbook: string | null;
@@ -46,7 +58,16 @@ export interface FlappingNews {
 }
 
 export function writeFlapping(
-  { incident, monitor, reason, serverSays, runbook, links }: IncidentMessage,
+  {
+    incident,
+    monitor,
+    reason,
+    serverSays,
+    acknowledged,
+    outageMs,
+    runbook,
+    links,
+  }: IncidentMessage,
   { isOver, verdict, life, atMs, sinceMs }: FlappingNews,
   apiUrl: string,
 ): FlappingMessage {
@@ -59,6 +80,8 @@ export function writeFlapping(
     reason,
     ...(isOpen && { openIncident: incident }),
     ...(isOpen && serverSays !== undefined && { serverSays }),
+    ...(isOpen && acknowledged !== undefined && { acknowledged }),
+    ...(verdict === 'up' && outageMs !== undefined && { outageMs }),
     runbook,
     summary: isOver
       ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? verdict : life}`
@@ -78,14 +101,17 @@ export const FLAPPING: MessageKind<FlappingMessage> = {
     const { title, facts } = writeTitle({ ...message, verdict, runbook }, time);
     const quote = describeQuote(verdictNow === verdict ? message.serverSays : undefined);
     const next = isOver ? '' : ' Only changes that last are notified.';
+    const hasLength = message.outageMs !== undefined && verdictNow === 'up';
+    const length = hasLength ? `The last outage lasted ${formatLength(message)}. ` : '';
+    const whileOpen = message.acknowledged === undefined ? 'open' : 'acknowledge';
     return {
       title,
-      lead: `Flapping began at ${time.show(message.since)}.${next}${quote}`,
-      facts: [...facts, ...runbookFacts(runbook)],
+      lead: `${length}Flapping began at ${time.show(message.since)}.${next}${quote}`,
+      facts: [...facts, ...factIf('Note', message.acknowledged?.note), ...runbookFacts(runbook)],
       fields: [...monitorFacts(monitor), fact('Verdict', verdictNow), ...timeFacts(message, false)],
       links: linksTo({ Open: links.incident, Runbook: runbookOf({ runbook, links }) }),
       severity: severityOf(verdictNow),
-      alert: isOver || verdict === 'up' || verdictNow === 'up' ? 'close' : 'open',
+      alert: isOver || verdict === 'up' || verdictNow === 'up' ? 'close' : whileOpen,
       isStillFailing: verdictNow !== 'up',
       keys: [`flapping/${monitor.id}`],
       subject: monitor.id,
@@ -94,7 +120,15 @@ export const FLAPPING: MessageKind<FlappingMessage> = {
 };
 
 function writeTitle(
-  { type, monitor: { name }, verdict, verdictNow, summary, reason = '' }: FlappingMessage,
+  {
+    type,
+    monitor: { name },
+    verdict,
+    verdictNow,
+    summary,
+    acknowledged,
+    reason = '',
+  }: FlappingMessage,
   time: LocalTime,
 ): Pick<Story, 'title' | 'facts'> {
   const isOver = type === 'monitor.settled';
@@ -105,5 +139,9 @@ function writeTitle(
       ? { title: summary, facts: [] }
       : writeHeadline(name, 'is up again, after flapping');
   const state = `is ${describeVerdict(verdict)}, and ${isOver ? 'no longer ' : ''}flapping`;
-  return writeHeadline(name, state, time.convert(reason));
+  return writeHeadline(
+    name,
+    acknowledged ? `${state}, ${describeAck(acknowledged)}` : state,
+    time.convert(reason),
+  );
 }

@@ -153,8 +153,11 @@ function describeState(message: IncidentMessage): string {
   if (type === 'incident.escalated') return `is ${state}, not acknowledged`;
   if (type === 'incident.reminder') return `is still ${state} after ${formatLength(message)}`;
   if (type !== 'incident.acknowledged') return `is ${state}`;
-  return `is ${state}, acknowledged${acknowledged ? ` by ${cut(acknowledged.by, MAX_ACTOR)}` : ''}`;
+  return `is ${state}, ${describeAck(acknowledged)}`;
 }
+
+export const describeAck = (acknowledged: IncidentMessage['acknowledged']): string =>
+  `acknowledged${acknowledged ? ` by ${cut(acknowledged.by, MAX_ACTOR)}` : ''}`;
 
 /** Empty for a single region, and so for a heartbeat. */
 function describeWitnesses({
