@@ -45,7 +45,7 @@ export {
   type BurnNews,
   type BurnRates,
   type BurnStep,
-} from './slo/alert.ts';
+} from './slo/burn-alert.ts';
 export { budgetOf, type Budget } from './slo/budget.ts';
 export { BURN_PAIRS, BURN_WINDOWS_MS, type BurnPair, type BurnPairName } from './slo/burn.ts';
 export {

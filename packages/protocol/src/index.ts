@@ -37,7 +37,7 @@ export * from './values/percent.ts';
 export * from './values/pointer.ts';
 export * from './votes/own-region.ts';
 export * from './regions/push.ts';
-export * from './votes/quorum-rule.ts';
+export * from './votes/required-votes.ts';
 export * from './regions/region-pattern.ts';
 export * from './selectors/selection.ts';
 export * from './selectors/selector.ts';

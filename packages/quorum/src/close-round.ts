@@ -5,7 +5,7 @@ import { weighFailures } from './intermittent.ts';
 import { awaitsOwn } from './lan.ts';
 import { leaveOutSilent } from './outside.ts';
 import { OPENS_WITHIN_MS, heldUntil, slowSince } from './overlap.ts';
-import { paceAfter } from './pace.ts';
+import { paceAfter } from './late-answers.ts';
 import { followReason } from './reason.ts';
 import {
   forgetOverruled,

@@ -2,7 +2,7 @@
  * Overlaps the waits for a target that hangs. With the default settings:
  *
  *     0 s      the primary is asked
- *     1.75 s   it is late (`pace.ts`), so the others are asked                       the hedge
+ *     1.75 s   it is late (`late-answers.ts`), so the others are asked                       the hedge
  *     6.75 s   `confirmAfterMs` later, all are asked for the confirming round        asked ahead
  *     11.75 s  the first round closes `down`, and the confirming round opens
  *     16.75 s  that closes `down`, and the incident opens
@@ -14,7 +14,7 @@
  */
 import type { Verdict } from '@trustmonitor/protocol';
 import { extraRounds } from './grey.ts';
-import { lateAfterMs } from './pace.ts';
+import { lateAfterMs } from './late-answers.ts';
 import { agreeingRounds, levelOf } from './streak.ts';
 import { mayBeDown } from './decide-round.ts';
 import type { ClosedRound, MonitorState, OpenRound } from './types.ts';

@@ -136,7 +136,7 @@ export interface OpenRound {
   readonly borrowing?: Borrowing;
 }
 
-/** What is usual for a target: see `pace.ts`. */
+/** What is usual for a target: see `late-answers.ts`. */
 export interface Pace {
   readonly usualMs: number;
   readonly debt: number;

@@ -6,7 +6,7 @@ import { isIP } from 'node:net';
 import { clientName, networkName } from '@trustmonitor/alerting';
 import { Nullable, Strict, TrustMonitorError, parserOf } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import { PRIVATE_RANGES, overlaps, rangeOf } from '../ranges.ts';
+import { PRIVATE_RANGES, overlaps, rangeOf } from '../address-ranges.ts';
 
 export const BAN_HELPER_SOCKET = '/run/trustmonitor-bans/helper.sock';
 export const BLOCKS_PATH = '/blocks';

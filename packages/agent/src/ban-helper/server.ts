@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 import { messageOf } from '../errors.ts';
-import { closeServer } from '../http.ts';
+import { closeServer } from '../http-server.ts';
 import { BLOCKS_PATH, parseBlocks, type Block, type Blocker } from './protocol.ts';
 
 export interface BanHelperOptions {

@@ -2,7 +2,7 @@
 import type { Result } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
-import { serveHttp, type HttpAddress, type HttpServer } from '../http.ts';
+import { serveHttp, type HttpAddress, type HttpServer } from '../http-server.ts';
 
 /** Sampled on each scrape. */
 export interface AgentState {

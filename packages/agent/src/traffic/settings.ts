@@ -16,7 +16,7 @@ import Type, { type Static } from 'typebox';
 import { parse } from 'yaml';
 import { BAN_HELPER_SOCKET } from '../ban-helper/protocol.ts';
 import { errnoOf, messageOf } from '../errors.ts';
-import { rangeOf } from '../ranges.ts';
+import { rangeOf } from '../address-ranges.ts';
 import { MAX_SETTINGS_BYTES, TOO_LARGE } from '../settings-size.ts';
 import { clientReader, type ClientOf } from './floods/client.ts';
 

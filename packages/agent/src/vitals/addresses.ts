@@ -1,6 +1,6 @@
 /** The addresses that this machine's requests may come from. */
 import { networkInterfaces } from 'node:os';
-import { PRIVATE_RANGES, overlaps, rangeOf } from '../ranges.ts';
+import { PRIVATE_RANGES, overlaps, rangeOf } from '../address-ranges.ts';
 
 const MAX_ADDRESSES = 16;
 

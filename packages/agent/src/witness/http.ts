@@ -8,7 +8,13 @@ import type { IncomingMessage } from 'node:http';
 import { decodeUtf8, encodeBase64, parseAddCheckpoint } from '@trustmonitor/evidence';
 import { isTrustMonitorError, type WitnessReply } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import { readBody, serveHttp, type HttpAddress, type HttpServer, type Reply } from '../http.ts';
+import {
+  readBody,
+  serveHttp,
+  type HttpAddress,
+  type HttpServer,
+  type Reply,
+} from '../http-server.ts';
 import { limitLog } from '../log-limit.ts';
 import type { Witness } from './witness.ts';
 

@@ -5,7 +5,7 @@ import { TrustMonitorError, type WitnessReply } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { HttpAddress } from '../http.ts';
+import type { HttpAddress } from '../http-server.ts';
 import { serveWitness } from './http.ts';
 import { readMemory } from './memory.ts';
 import { Witness, checkpointIn } from './witness.ts';

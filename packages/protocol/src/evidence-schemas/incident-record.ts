@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { QUORUM_PATTERN } from '../votes/quorum-rule.ts';
+import { QUORUM_PATTERN } from '../votes/required-votes.ts';
 import { Millis, Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../votes/verdict.ts';
 import { Since5 } from '../evidence-formats.ts';

@@ -19,7 +19,7 @@ import type { Monitor } from './monitor.ts';
 import { pickBy } from '../values/objects.ts';
 import { parserOf } from '../parsing/parse.ts';
 import { PUSH } from '../regions/push.ts';
-import { requiredVotes } from '../votes/quorum-rule.ts';
+import { requiredVotes } from '../votes/required-votes.ts';
 import { Strict } from '../schema.ts';
 import { isEverything } from '../selectors/selection.ts';
 import { completeMonitorLevel } from '../resources/service-level.ts';

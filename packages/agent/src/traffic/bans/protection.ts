@@ -3,7 +3,7 @@ import { interfaceAddresses } from '../../vitals/addresses.ts';
 import type { Client } from '../floods/window.ts';
 import type { LogSource } from '../settings.ts';
 import type { Crawlers } from '../crawlers.ts';
-import { PRIVATE_RANGES, overlaps, rangeOf, rangesOf } from '../../ranges.ts';
+import { PRIVATE_RANGES, overlaps, rangeOf, rangesOf } from '../../address-ranges.ts';
 
 /** Why an address or network is protected; null if it is not. */
 export type Protection = (name: string) => string | null;

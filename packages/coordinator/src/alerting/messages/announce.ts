@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { IncidentMessage } from './kinds/incident.ts';
 import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
-import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
+import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './incident-details.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';

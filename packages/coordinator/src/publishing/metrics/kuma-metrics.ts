@@ -4,7 +4,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectDependents, selectMonitors, withTeams } from '../../platform/store/monitors.ts';
 import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { expose, gauge } from './exposition.ts';
-import { kumaFamilies } from './kuma-families.ts';
+import { kumaFamilies } from './kuma-series.ts';
 import { kumaWindows } from './kuma-windows.ts';
 import type { Metrics } from './metrics.ts';
 import type { Reach } from '../../platform/teams/index.ts';

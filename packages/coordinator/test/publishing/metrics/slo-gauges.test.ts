@@ -1,7 +1,7 @@
 /** Staleness and retry backoff of SLO gauges while the database is unavailable. */
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { sloGauges } from '../../../src/publishing/metrics/slo-families.ts';
+import { sloGauges } from '../../../src/publishing/metrics/slo-metrics.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 

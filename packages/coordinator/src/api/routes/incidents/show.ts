@@ -29,7 +29,7 @@ import type { Queryable } from '../../../platform/store/database.ts';
 import { selectAlert } from '../../../alerting/messages/alerts-table.ts';
 import { roundsOf } from '../../../history/evidence/evidence.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
-import { usersSentence } from '../../../alerting/messages/insight.ts';
+import { usersSentence } from '../../../alerting/messages/incident-details.ts';
 import { usersFindings } from '../../../alerting/traffic/users.ts';
 import { addOutageTimes, type Lasted } from '../../../history/timeline/outages.ts';
 
