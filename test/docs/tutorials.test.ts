@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** Runs the commands of docs/tutorials. With `TM_SCREENSHOTS=docs/images` it also takes their pictures. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** A monitors file that is dropped on the console's Import. */
 import type { SignInCode } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';

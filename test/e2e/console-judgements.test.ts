@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** The monitor's page offers the stricter judgements that are off. */
 import type { SignInCode } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** `trustmonitor mcp` as a process, between the SDK's client and a real network. */
 import { randomUUID } from 'node:crypto';
 import { Client } from '@modelcontextprotocol/client';

@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** The proof page in a real browser, on a desk, on a phone and on paper. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** The README's `server install` on one machine, in a scratch folder and without a service manager. */
 import { execFile } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';

@@ -1,3 +1,4 @@
+// @module-tag scenario
 /** The status page in a real browser: without scripts, on a phone, in dark mode, and live. */
 import { createServer, type Server } from 'node:http';
 import { mkdir, readFile } from 'node:fs/promises';

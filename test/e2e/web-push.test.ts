@@ -1,3 +1,4 @@
+// @module-tag scenario
 /// <reference lib="dom" />
 /**
  * Web push in a real browser under the console's security policy: the button, the service worker
