@@ -100,7 +100,7 @@ export { DEFAULT_STAGE, DEFAULT_STAGES } from './gate/stages.ts';
 export { flappingChanges, LASTS_AFTER_MS } from './routing/flapping.ts';
 export { maySee } from './routing/callees.ts';
 export { route } from './routing/route.ts';
-export { ruleOf } from './routing/tracks.ts';
+export { findAckTimeoutMs, ruleOf } from './routing/tracks.ts';
 export {
   NO_ALERTS,
   type AlertFacts,
@@ -139,6 +139,13 @@ export { restoredLatency, type OpenAnomaly, type StoredLatency } from './baselin
 export { summariesOf } from './baseline/summary.ts';
 export { latencyWords, middleOf } from './baseline/words.ts';
 export { readOverride, readRota } from './rota/rota.ts';
-export { nextShift, shiftsBetween, type Rota, type Shift, type Span } from './rota/shifts.ts';
+export {
+  findNextShift,
+  nextShift,
+  shiftsBetween,
+  type Rota,
+  type Shift,
+  type Span,
+} from './rota/shifts.ts';
 export type { Callee, ChannelFacts, Responder } from './routing/types.ts';
 export { instantOf } from './wall-time.ts';

@@ -2,6 +2,7 @@
  * Who is on call when. The turns of a rotation, or the events of its calendar, lie under its overrides,
  * of which the last one wins. Every span includes its start and excludes its end.
  */
+import { DAY_MS } from '@trustmonitor/protocol';
 import { instantOf, wallTimeOf } from '../wall-time.ts';
 
 export interface Span {
@@ -78,9 +79,31 @@ function turnsAround(turns: Turns, fromMs: number, untilMs: number): Span[] {
   return spans;
 }
 
-/** The first of the later shifts that brings somebody who is not on call in the first. */
-export function nextShift([now, ...later]: readonly Shift[]): Shift | null {
-  return (
-    later.find(({ people }) => people.some((one) => now?.people.includes(one) !== true)) ?? null
-  );
+/** The first of the later shifts that brings somebody who is not on call in the first, nor `away`. */
+export function nextShift(
+  [now, ...later]: readonly Shift[],
+  away: readonly string[] = [],
+): Shift | null {
+  const isNew = (one: string): boolean => now?.people.includes(one) !== true;
+  const present = later.map((shift) => ({
+    ...shift,
+    people: shift.people.filter((one) => !away.includes(one)),
+  }));
+  return present.find(({ people }) => people.some(isNew)) ?? null;
+}
+
+/** The near one is cheaper. The far one holds three of the longest turns: one replaced, one covering, one next. */
+const HORIZONS_MS = [8 * DAY_MS, 100 * DAY_MS];
+
+/** Skips the people whom an override replaces at that time. */
+export function findNextShift(rota: Rota, atMs: number): Shift | null {
+  const peopleOf = (one: Rota) => shiftsBetween(one, atMs, atMs + 1)[0]?.people ?? [];
+  const onCall = peopleOf(rota);
+  const layers = { ...rota, events: [...rota.events, ...rota.overrides], overrides: [] };
+  const replaced = peopleOf(layers).filter((one) => !onCall.includes(one));
+  for (const aheadMs of HORIZONS_MS) {
+    const next = nextShift(shiftsBetween(rota, atMs, atMs + aheadMs), replaced);
+    if (next !== null) return next;
+  }
+  return null;
 }

@@ -8,7 +8,12 @@
  * but reaches nobody. Nor does the channel of another team, which gets the alert without its details.
  * If nobody at all is reached, every channel is notified.
  */
-import { isSelected, type Selectable, type ConfinedSelector } from '@trustmonitor/protocol';
+import {
+  isSelected,
+  parseRecipient,
+  type Selectable,
+  type ConfinedSelector,
+} from '@trustmonitor/protocol';
 import type { AlertFacts, Callee, Responder, RoutingConfig } from './types.ts';
 
 interface Call {
@@ -16,6 +21,8 @@ interface Call {
   readonly afterMs: number;
   /** Notified only because those that the route names are not reached. */
   readonly isStandIn?: boolean;
+  /** See `Track`. */
+  readonly rotation?: string;
 }
 
 const NOBODY: Callee = { onCall: [], fallback: [], members: [] };
@@ -49,7 +56,10 @@ export function channelsFor(
 ): Call[] {
   const callee = config.callees?.get(name);
   if (callee !== undefined) {
-    return untilReached(ofPeople(callee.onCall, facts, config), callee, facts, config);
+    const named = parseRecipient(name);
+    const duty = named.kind === 'rotation' && !named.isNext && { rotation: named.id };
+    const onCall = ofPeople(callee.onCall, facts, config).map((call) => ({ ...call, ...duty }));
+    return untilReached(onCall, callee, facts, config);
   }
   const isCovered =
     !config.channels.has(name) ||

@@ -1,4 +1,5 @@
 /** Decides what one channel is notified of for one alert now, or what holds that back. */
+import { awaitsHandover } from './handover.ts';
 import { flappingHold, quietHold, type HoldContext } from './holds.ts';
 import type { AlertState, Hold, ItemStep, Track } from './types.ts';
 
@@ -7,6 +8,8 @@ export interface Decision {
   /** In this order. */
   readonly steps: readonly ItemStep[];
 }
+
+const NOTHING_OWED = { againAtMs: undefined, isHandedOver: undefined };
 
 /** `hold` applies to all channels of the alert. */
 export function decide(
@@ -27,16 +30,24 @@ function decideFirst(
   hold: Hold | null,
   around: HoldContext,
 ): Decision {
-  const held =
-    acknowledgedHold(alert) ??
-    escalationHold(alert, track, around.atMs) ??
-    holdOf(alert, track, hold ?? flappingHold(alert, track, around), around);
+  const isHandover = alert.acknowledged !== null && awaitsHandover(alert, track);
+  const wait = isHandover
+    ? null
+    : (acknowledgedHold(alert) ?? escalationHold(alert, track, around.atMs));
+  const held = wait ?? holdOf(alert, track, hold ?? flappingHold(alert, track, around), around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
   const notified = { told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
   return {
-    track: { ...track, ...notified, knows: 'open', held: null },
-    steps: [track.afterMs > 0 ? 'escalated' : 'opened'],
+    track: {
+      ...track,
+      ...notified,
+      ...NOTHING_OWED,
+      knows: 'open',
+      knowsAck: isHandover,
+      held: null,
+    },
+    steps: [isHandover ? 'reminder' : track.afterMs > 0 ? 'escalated' : 'opened'],
   };
 }
 
@@ -49,19 +60,23 @@ function decideFollowUp(
   if (track.isLeft === true) return silent(track, null);
   const steps: ItemStep[] = [];
   const isNews = track.told === null || track.told < alert.newest;
-  const isDue = alert.acknowledged === null && around.atMs >= (reminderAt(track) ?? Infinity);
+  const isDue =
+    awaitsHandover(alert, track) ||
+    (alert.acknowledged === null && around.atMs >= (reminderAt(track) ?? Infinity));
   // A reminder carries the news, so a verdict that keeps changing cannot put it off.
   const flapping = isNews && !isDue ? flappingHold(alert, track, around) : null;
   const held = isNews || isDue ? holdOf(alert, track, hold ?? flapping, around) : null;
   if (held === null && isNews) steps.push('updated');
-  else if (held === null && isDue) steps.push('reminder');
+  else if (held === null && isDue)
+    steps.push(track.againAtMs === undefined ? 'reminder' : 'escalated');
+  const next = steps.length > 0 ? { ...track, ...NOTHING_OWED } : track;
   // An acknowledgement is always sent: others may be about to respond.
   const isAckNews = alert.acknowledged !== null && !track.knowsAck;
   if (isAckNews) steps.push('acknowledged');
   if (steps.length === 0) return silent(track, held);
   const notified = held === null && isNews ? alert.newest : track.told;
   const knowsAck = track.knowsAck || isAckNews;
-  return { track: { ...track, told: notified, knowsAck, toldAtMs: around.atMs, held }, steps };
+  return { track: { ...next, told: notified, knowsAck, toldAtMs: around.atMs, held }, steps };
 }
 
 /** A channel that got the alert also gets the recovery, even during a silence. */
@@ -116,7 +131,8 @@ function escalationHold(
   return { kind: 'escalation', why, by: null, untilMs };
 }
 
-export function reminderAt({ toldAtMs, remindEveryMs }: Track): number | null {
+export function reminderAt({ toldAtMs, remindEveryMs, againAtMs }: Track): number | null {
+  if (againAtMs !== undefined) return againAtMs;
   return toldAtMs === null || remindEveryMs === null ? null : toldAtMs + remindEveryMs;
 }
 

@@ -9,9 +9,11 @@
  *     deleted ---------------------------- dropped
  */
 import { SEVERITIES, isWorse } from '../severity.ts';
+import { unacknowledge } from './acknowledgement.ts';
 import { channelNow } from './groups.ts';
+import { isHandedOver } from './handover.ts';
 import { tracksOf, NOT_NOTIFIED } from './tracks.ts';
-import type { AlertFacts, RoutingConfig, Track, Acknowledged, AlertState } from './types.ts';
+import type { AlertFacts, RoutingConfig, Track, AlertState } from './types.ts';
 
 export function tracksNow(
   before: readonly Track[],
@@ -27,11 +29,14 @@ export function tracksNow(
     const known =
       before.find(({ channel }) => channel === track.channel) ??
       before.find((one) => isSameReceiver(one, track) && !isNamed(one) && !renamed.has(one));
-    if (known === undefined) return { ...track, namedAtMs: newSinceMs };
+    const next: Track = isHandedOver(track, known, before)
+      ? { ...track, isHandedOver: true }
+      : track;
+    if (known === undefined) return { ...next, namedAtMs: newSinceMs };
     if (known.channel !== track.channel) renamed.add(known);
-    const { knows, told, firstToldAtMs, toldAtMs, knowsAck, namedAtMs } = known;
+    const { knows, told, firstToldAtMs, toldAtMs, knowsAck, namedAtMs, againAtMs } = known;
     const named = namedAtMs === undefined ? {} : { namedAtMs };
-    return { ...track, knows, told, firstToldAtMs, toldAtMs, knowsAck, ...named };
+    return { ...next, knows, told, firstToldAtMs, toldAtMs, knowsAck, againAtMs, ...named };
   });
   const others = before.flatMap((track) => {
     const channel = channelNow(track, config);
@@ -65,11 +70,6 @@ function firstNotifiedTimes(before: readonly Track[], now: readonly Track[]): nu
   });
 }
 
-/** An acknowledgement of the alert at its current severity. */
-export function ackOf({ facts }: AlertState, id: number, atMs: number): Acknowledged {
-  return { id, atMs, severity: facts.severity };
-}
-
 /**
  * Routes the alert to the channels for `facts`. The acknowledgement is dropped if the alert is now
  * worse than what was acknowledged.
@@ -86,16 +86,7 @@ export function rerouted(
   // A warning is updated only when it gets worse.
   const isWorseNow = facts.kind === 'warning' || isWorse(facts.severity, known);
   if (acknowledged === null || !isWorseNow) return { ...alert, tracks };
-  return {
-    ...alert,
-    acknowledged: null,
-    tracks: tracks.map((track) => ({
-      ...track,
-      knowsAck: false,
-      // Immediate channels get the full delay before it escalates.
-      ...(track.knows === 'nothing' ? { namedAtMs: atMs } : {}),
-    })),
-  };
+  return unacknowledge({ ...alert, tracks }, atMs);
 }
 
 /** Resets a track for an alert that fires again before every channel was notified of its end. */

@@ -7,6 +7,7 @@
  *     over -- all its channels are notified ---> ended    (forgotten)
  *     open -- it is acknowledged --------------> open     no reminders, no escalation
  *     open -- it is worse than acknowledged ---> open     no longer acknowledged
+ *     open -- its acknowledgement ends --------> open     escalates again from the start
  *
  * Each channel that the tree (or the monitor) names for it has a separate track:
  *
@@ -25,7 +26,8 @@
  */
 import type { Verdict } from '@trustmonitor/protocol';
 import { LIVES } from '../life/life.ts';
-import { ackOf, resetTrack, rerouted } from './reroute.ts';
+import { ackEndsAt, acknowledge, expireAck } from './acknowledgement.ts';
+import { resetTrack, rerouted } from './reroute.ts';
 import {
   CALM,
   calmAt,
@@ -130,7 +132,8 @@ class Turn {
 
   /** Applies the effects of elapsed time and external changes. */
   passTime(): void {
-    const { atMs } = this.#around;
+    const { atMs, config } = this.#around;
+    for (const [key, alert] of this.#alerts) this.#alerts.set(key, expireAck(alert, config, atMs));
     for (const [monitor, memory] of this.#monitors) {
       const calmer = calmDown(memory, atMs);
       if (calmer === null) this.#monitors.delete(monitor);
@@ -189,7 +192,9 @@ class Turn {
         return { ...rerouted(alert, facts, config, atMs), facts, newest: id, over: null };
       case 'acknowledged':
         if (alert.over !== null) return null;
-        return { ...alert, acknowledged: alert.acknowledged ?? ackOf(alert, id, atMs) };
+        // A second one is news only if it sets an end.
+        if (alert.acknowledged !== null && ackEndsAt(alert, config) === null) return alert;
+        return acknowledge(alert, id, atMs);
       case 'resolved':
         return { ...alert, over: alert.over ?? { id, atMs } };
     }
@@ -362,6 +367,7 @@ class Turn {
       ...[...this.#groups.values()].map(({ readyAtMs }) => readyAtMs),
       ...[...this.#monitors.values()].map(calmAt),
       ...[...this.#monitors.values()].map(standsAt).filter((ms) => (ms ?? 0) > this.#around.atMs),
+      ...[...this.#alerts.values()].map((alert) => ackEndsAt(alert, this.#around.config)),
       ...[...this.#alerts.values()].flatMap((alert) =>
         alert.tracks
           .filter((track) => isPending(alert, track))

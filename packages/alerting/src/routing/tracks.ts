@@ -31,6 +31,7 @@ function noticeTracks(tracks: readonly Track[]): Track[] {
     ...track,
     afterMs: 0,
     remindEveryMs: null,
+    rotation: undefined,
     onResolve: true,
   }));
 }
@@ -103,19 +104,22 @@ function ownTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   const routes = facts.alerts ?? [];
   return routes.flatMap(({ notify, ...own }) => {
     const beside = routes.filter(({ afterMs }) => afterMs <= own.afterMs).map((one) => one.notify);
-    return channelsFor(notify, beside, facts, config).map(({ channel, afterMs, isStandIn }) => ({
-      track: {
-        ...NOT_NOTIFIED,
-        ...rules,
-        ...own,
-        ...(config.tree.sendExplained === true && { sendExplained: true }),
-        channel,
-        afterMs: own.afterMs + afterMs,
-        group: groupKey('own', [], channel),
-      },
-      mayPage: facts.pagesBy !== 'warning-route',
-      isStandIn: isStandIn === true,
-    }));
+    return channelsFor(notify, beside, facts, config).map(
+      ({ channel, afterMs, isStandIn, rotation }) => ({
+        track: {
+          ...NOT_NOTIFIED,
+          ...rules,
+          ...own,
+          ...(config.tree.sendExplained === true && { sendExplained: true }),
+          channel,
+          rotation,
+          afterMs: own.afterMs + afterMs,
+          group: groupKey('own', [], channel),
+        },
+        mayPage: facts.pagesBy !== 'warning-route',
+        isStandIn: isStandIn === true,
+      }),
+    );
   });
 }
 
@@ -144,12 +148,20 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
           ({ notify }) => notify ?? defaultChannels(facts, config).map((one) => one.channel),
         );
       return callsOf(step.notify, beside, facts, config).map((call) => ({
-        track: trackTo(call.channel, step.afterMs + call.afterMs),
+        track: { ...trackTo(call.channel, step.afterMs + call.afterMs), rotation: call.rotation },
         mayPage: isPagedBy(found, call.name, step.afterMs, facts),
         isStandIn: call.isStandIn === true,
       }));
     });
   });
+}
+
+/** The shortest of the alert's routes. A monitor's own routes take that of the root. */
+export function findAckTimeoutMs(facts: AlertFacts, tree: Routing): number | null {
+  const root = { route: tree, path: '', forWarnings: [] };
+  const found = facts.alerts === null ? leavesFor(facts, root) : [root];
+  const timeouts = found.flatMap(({ route }) => route.ackTimeoutMs ?? []);
+  return timeouts.length === 0 ? null : Math.min(...timeouts);
 }
 
 /** The channels of one step, each with the name that stands for it. */

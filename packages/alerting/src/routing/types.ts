@@ -132,6 +132,12 @@ export interface Track {
    * notified under the same rule, or when it had to wait for others again.
    */
   readonly namedAtMs?: number;
+  /** When it is notified again, because the acknowledgement has ended. */
+  readonly againAtMs?: number | undefined;
+  /** The rotation in which the channel's owner is on call. */
+  readonly rotation?: string | undefined;
+  /** Its owner has taken over since its last notification: see `handover.ts`. */
+  readonly isHandedOver?: true | undefined;
 }
 
 export interface Acknowledged {
@@ -148,7 +154,7 @@ export interface AlertState {
   readonly openedAtMs: number;
   /** The id of the latest `opened` or `updated` event. */
   readonly newest: number;
-  /** Reset to null if the severity rises. */
+  /** Reset to null when it ends: see `acknowledgement.ts`. */
   readonly acknowledged: Acknowledged | null;
   /** Null while it is open. */
   readonly over: { readonly id: number; readonly atMs: number } | null;
@@ -292,6 +298,8 @@ export interface RoutingConfig {
   readonly subjects: ReadonlyMap<string, Subject>;
   /** By alert key: replaces `lookbackMs`, since a burn moves to slower windows without an event. */
   readonly lookbacksMs?: ReadonlyMap<string, number>;
+  /** By alert key: when its latest acknowledgement expires, or was taken back. */
+  readonly ackEndsMs?: ReadonlyMap<string, number>;
   /** Monitors whose last round was down, confirmed or not. */
   readonly failing?: ReadonlySet<string>;
   readonly silences: readonly Silence[];

@@ -4,7 +4,7 @@
  */
 import type { Rotation } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { nextShift, readRota, shiftsBetween } from '../../src/index.ts';
+import { findNextShift, nextShift, readRota, shiftsBetween } from '../../src/index.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 const STEP = 15 * MINUTE;
@@ -124,4 +124,22 @@ test.each([
   [override('2027-03-02T09:00', '2027-03-01T09:00'), '/overrides/0/until'],
 ])('%j is refused at %s', (change, where) => {
   expect(() => readRota({ ...WEEKLY, ...change })).toThrow(where);
+});
+
+test.each([
+  ['', '7d', 'b'],
+  ['b', '7d', 'c'],
+  ['b', '31d', 'c'],
+  ['c', '7d', 'b'],
+  ['a', '7d', 'b'],
+  ['bd', '7d', 'c'],
+  ['bc', '7d', undefined],
+])("with overrides by '%s' in a's turn of %s, the next is %s", (covers, every, next) => {
+  const overrides = covers.split('').map((one) => ({
+    person: `${one}@example.com`,
+    from: '2027-01-05T00:00',
+    until: '2027-01-06T00:00',
+  }));
+  const rota = readRota({ ...WEEKLY, people: PEOPLE, start: '2027-01-04T09:00', every, overrides });
+  expect(findNextShift(rota, Date.parse('2027-01-05T12:00Z'))?.people[0]?.[0]).toBe(next);
 });

@@ -107,13 +107,20 @@ function Actions(props: RuleProps) {
         whenEmpty={unset('all channels')}
       />
       <Escalation {...props} />
-      <div className="reminder">
+      <div className="pair">
         <TextAt
           of={of}
           at="/remindEvery"
           label="Remind every"
           placeholder={unset('never')}
           hint="such as 4h; until it is acknowledged"
+        />
+        <TextAt
+          of={of}
+          at="/ackTimeout"
+          label="Acknowledgement timeout"
+          placeholder={unset('never')}
+          hint="such as 4h; then it notifies again"
         />
       </div>
       <Fold

@@ -9,6 +9,7 @@ import { RevealedByIncident } from '../evidence/revealed.tsx';
 import { shortReason } from '../model/reason.ts';
 import { duration } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
+import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable, copyText } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
@@ -132,6 +133,7 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
       {acknowledged !== null && (
         <>
           {' · '}Acknowledged by <bdi>{acknowledged.by}</bdi> <Ago at={acknowledged.at} />
+          <AckUntil alert={incident} />
         </>
       )}
     </p>
@@ -182,6 +184,7 @@ function Actions({ incident, action, onDone }: ActionsProps) {
           Resolve
         </button>
       )}
+      <AckControls kind="incidents" alert={incident} onChange={onDone} />
     </div>
   );
 }

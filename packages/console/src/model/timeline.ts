@@ -5,7 +5,7 @@
 import type { IncidentDetail, RoundDetail, TimelineEntry, Verdict } from '@trustmonitor/protocol';
 import { channelNameOf } from './channel-name.ts';
 import type { ReadRecord } from './statement.ts';
-import { capitalised, plural } from './words.ts';
+import { capitalised, duration, plural } from './words.ts';
 
 type EventKind = (typeof ORDER)[number];
 
@@ -156,9 +156,15 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
       // Shown from the record itself, which has more detail.
       return [];
     case 'acknowledged':
+    case 'unacknowledged':
     case 'noted': {
-      const note = entry.public ? 'Status update' : 'Note';
-      const title = `${entry.type === 'acknowledged' ? 'Acknowledged' : note} by ${entry.actor}`;
+      const noted = entry.public ? 'Status update' : 'Note';
+      const what = { acknowledged: 'Acknowledged', unacknowledged: 'Unacknowledged', noted };
+      const minutes = Math.round(
+        (Date.parse(entry.until ?? entry.at) - Date.parse(entry.at)) / 60_000,
+      );
+      const length = minutes > 0 ? ` for ${duration(minutes * 60_000)}` : '';
+      const title = `${what[entry.type]} by ${entry.actor}${length}`;
       return [{ at: entry.at, kind: 'note', tone: null, title, detail: entry.note ?? '' }];
     }
     case 'notified': {

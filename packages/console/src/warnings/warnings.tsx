@@ -10,6 +10,7 @@ import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { Notified } from '../incidents/notified.tsx';
+import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Domains } from './domains.tsx';
 import { AcknowledgeWarning, WARNINGS_REFRESH, WarningList } from './list.tsx';
@@ -79,6 +80,7 @@ export function WarningPage({ id }: { readonly id: string }) {
         actions={
           <>
             <AcknowledgeWarning warning={warning} onChange={reload} />
+            {mayWrite && <AckControls kind="warnings" alert={warning} onChange={reload} />}
             {mayWrite && warning.state === 'open' && (
               <SilenceButton className="" subject={subject} onChange={reload}>
                 Silence {subject.words}
@@ -121,7 +123,12 @@ function Details({ warning }: { readonly warning: WarningResource }) {
         { name: 'Opened', value: <Moment at={warning.openedAt} /> },
         acknowledged !== null && {
           name: 'Acknowledged',
-          value: withWords(acknowledged.at, `${acknowledged.by} ${acknowledged.note ?? ''}`),
+          value: (
+            <>
+              {withWords(acknowledged.at, `${acknowledged.by} ${acknowledged.note ?? ''}`.trim())}
+              <AckUntil alert={warning} />
+            </>
+          ),
         },
         resolvedAt !== null && {
           name: 'Resolved',

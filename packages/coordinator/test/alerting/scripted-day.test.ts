@@ -192,7 +192,11 @@ async function act(): Promise<void> {
       'select id from incident where monitor = $1',
       [id],
     );
-    await acknowledge(database, API_URL, rows[0]!.id, null, SYSTEM);
+    await acknowledge(
+      database,
+      { id: rows[0]!.id, note: null, actor: SYSTEM, atMs: Date.now() },
+      API_URL,
+    );
   }
 }
 

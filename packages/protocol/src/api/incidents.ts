@@ -2,12 +2,16 @@ import Type, { type Static } from 'typebox';
 import { Envelope } from '../evidence-schemas/envelope.ts';
 import { AmendmentReason } from '../evidence-schemas/incident-record.ts';
 import { Finding, Warning } from '../messages/result.ts';
-import { HOLD_KINDS } from '../resources/routing.ts';
+import { DurationInput } from '../parsing/bad-field.ts';
+import { HOLD_KINDS, reminderAt } from '../resources/routing.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict } from '../votes/verdict.ts';
 import { DeliveryState } from './channels.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
 import { writtenText } from '../parsing/text.ts';
+
+/** When an acknowledgement expires. */
+const until = Type.Optional(Timestamp);
 
 export const IncidentResource = Strict({
   id: Uuid7,
@@ -31,8 +35,9 @@ export const IncidentResource = Strict({
   cause: Type.Optional(Nullable(Type.String())),
   /** What borrowed places said when it opened; absent if none was asked. */
   secondOpinion: Type.Optional(SecondOpinionResource),
+  /** Null again once it has expired or was taken back, or the alert has become worse. */
   acknowledged: Nullable(
-    Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()) }),
+    Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()), until }),
   ),
 });
 export type IncidentResource = Static<typeof IncidentResource>;
@@ -59,7 +64,8 @@ export const TimelineEntry = Type.Union([
   }),
   Strict({
     at: Timestamp,
-    type: Type.Enum(['acknowledged', 'noted']),
+    type: Type.Enum(['acknowledged', 'unacknowledged', 'noted']),
+    until,
     actor: Type.String(),
     note: Nullable(Type.String()),
     /** Whether public status pages show it. */
@@ -154,7 +160,18 @@ export type IncidentDetail = Static<typeof IncidentDetail>;
 
 const Note = writtenText(Type.String({ minLength: 1, maxLength: 4_000 }), 'lines');
 
-export const IncidentAckInput = Strict({ note: Type.Optional(Note) });
+export const IncidentAckInput = Strict({
+  note: Type.Optional(Note),
+  for: Type.Optional(DurationInput),
+});
+
+/** Throws `input.invalid`. */
+export function readAckInput({ note, for: length }: Static<typeof IncidentAckInput>) {
+  return {
+    note: note ?? null,
+    forMs: length === undefined ? undefined : reminderAt(length, '/for'),
+  };
+}
 
 export const IncidentNoteInput = Strict({
   note: Note,
@@ -173,6 +190,7 @@ export const IncidentResolveInput = Strict({ reason: writtenText(AmendmentReason
 
 export const IncidentNoteResource = Strict({
   id: Uuid7,
+  until,
   kind: Type.Enum(['ack', 'note']),
   actor: Type.String(),
   at: Timestamp,

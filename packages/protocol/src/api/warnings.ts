@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { AlertSeverity } from '../resources/routing.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { IncidentAlert } from './incidents.ts';
+import { IncidentAlert, IncidentResource } from './incidents.ts';
 
 /** A problem that is not an outage. It costs no uptime and is not signed. */
 export const WarningResource = Strict({
@@ -21,9 +21,7 @@ export const WarningResource = Strict({
   resolvedAt: Nullable(Timestamp),
   /** Why it was resolved. */
   resolution: Nullable(Type.String()),
-  acknowledged: Nullable(
-    Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()) }),
-  ),
+  acknowledged: IncidentResource.properties.acknowledged,
 });
 export type WarningResource = Static<typeof WarningResource>;
 

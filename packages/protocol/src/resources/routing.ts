@@ -67,6 +67,7 @@ const WRITTEN = {
   groupWait: Type.Optional(DurationInput),
   groupInterval: Type.Optional(DurationInput),
   remindEvery: Type.Optional(DurationInput),
+  ackTimeout: Type.Optional(DurationInput),
   escalate: Type.Optional(
     Type.Array(Strict({ after: DurationInput, notify: Channels }), { minItems: 1, maxItems: 8 }),
   ),
@@ -77,6 +78,7 @@ const COMPLETE = {
   groupWaitMs: Type.Optional(Millis),
   groupIntervalMs: Type.Optional(Millis),
   remindEveryMs: Type.Optional(Millis),
+  ackTimeoutMs: Type.Optional(Millis),
   escalate: Type.Optional(Type.Array(Strict({ afterMs: Millis, notify: Channels }))),
 };
 
@@ -119,7 +121,7 @@ export function completeRouting(input: RoutingInput): Routing {
 }
 
 function complete(input: RoutingInput, at: string): Routing {
-  const { groupWait, groupInterval, remindEvery, escalate, routes, ...common } = input;
+  const { groupWait, groupInterval, remindEvery, ackTimeout, escalate, routes, ...common } = input;
   requireTimezone(common.quietHours?.timezone, `${at}/quietHours/timezone`);
   return {
     ...common,
@@ -130,6 +132,7 @@ function complete(input: RoutingInput, at: string): Routing {
     ...(remindEvery !== undefined && {
       remindEveryMs: reminderAt(remindEvery, `${at}/remindEvery`),
     }),
+    ...(ackTimeout !== undefined && { ackTimeoutMs: reminderAt(ackTimeout, `${at}/ackTimeout`) }),
     ...(escalate && {
       escalate: escalate.map(({ after, notify }, i) => ({
         afterMs: delayAt(after, `${at}/escalate/${i}/after`),
@@ -183,7 +186,8 @@ export function channelsOf(
 
 /** The input form of a routing tree. */
 export function writtenRouting(routing: Routing): RoutingInput {
-  const { groupWaitMs, groupIntervalMs, remindEveryMs, escalate, routes, ...common } = routing;
+  const { groupWaitMs, groupIntervalMs, remindEveryMs, ackTimeoutMs, escalate, routes, ...common } =
+    routing;
   const written = (name: string, ms: number | undefined) =>
     ms === undefined ? {} : { [name]: formatDuration(ms) };
   return {
@@ -191,6 +195,7 @@ export function writtenRouting(routing: Routing): RoutingInput {
     ...written('groupWait', groupWaitMs),
     ...written('groupInterval', groupIntervalMs),
     ...written('remindEvery', remindEveryMs),
+    ...written('ackTimeout', ackTimeoutMs),
     ...(escalate && {
       escalate: escalate.map(({ afterMs, notify }) => ({ after: formatDuration(afterMs), notify })),
     }),

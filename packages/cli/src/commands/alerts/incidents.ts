@@ -1,4 +1,4 @@
-/** `trustmonitor incidents [show|ack|note|share|resolve]` */
+/** `trustmonitor incidents [show|ack|unack|note|share|resolve]` */
 import { route } from '@trustmonitor/client';
 import {
   formatSpan,
@@ -16,6 +16,7 @@ import type { Fact } from '../../platform/output/table.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import { instant, lasted, regions, warningText } from '../../platform/output/words.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
+import { ackLengthOption, describeAck } from './acknowledgement.ts';
 import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
 
 interface ListOptions extends ApiDataOptions {
@@ -42,6 +43,7 @@ export function command(context: Context): Command {
     })
     .addCommand(showCommand(context))
     .addCommand(ackCommand(context))
+    .addCommand(unackCommand(context))
     .addCommand(noteCommand(context))
     .addCommand(shareCommand(context))
     .addCommand(resolveCommand(context));
@@ -51,6 +53,7 @@ export function command(context: Context): Command {
 
 interface IncidentOptions extends ApiDataOptions {
   readonly note?: string;
+  readonly for?: string;
   readonly public?: boolean;
   readonly stop?: boolean;
   readonly reason?: string;
@@ -81,15 +84,28 @@ function showCommand(context: Context): Command {
 }
 
 function ackCommand(context: Context): Command {
-  return incidentCommand('ack', context, async (api, id, { json, note }) => {
+  return incidentCommand('ack', context, async (api, id, { json, note, for: length }) => {
     const ack = await api.post(route('/v1/incidents/{id}/ack', { id }), IncidentNoteResource, {
       note,
+      for: length,
     });
     if (json === true) context.terminal.json(ack);
-    else context.terminal.say(`Incident ${id} is acknowledged by ${ack.actor}.`);
+    else
+      context.terminal.say(`Incident ${id} is acknowledged ${describeAck(ack.actor, ack.until)}.`);
   })
     .description('acknowledge an incident')
+    .addOption(ackLengthOption())
     .option('--note <text>', 'a note for your team');
+}
+
+function unackCommand(context: Context): Command {
+  return incidentCommand('unack', context, async (api, id, { json }) => {
+    await api.delete(route('/v1/incidents/{id}/ack', { id }));
+    const incident = await api.incident(id);
+    const state = incident.state === 'open' ? 'not acknowledged' : 'resolved';
+    if (json === true) context.terminal.json(incident);
+    else context.terminal.say(`Incident ${id} is ${state}.`);
+  }).description('take an acknowledgement back; the escalation starts again');
 }
 
 function noteCommand(context: Context): Command {
@@ -188,7 +204,7 @@ function formatLength({ outageMs, openedAt, resolvedAt }: IncidentResource, nowM
 
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
-  const { id, kind, regionsDown, openedAt, resolvedAt } = incident;
+  const { id, kind, regionsDown, openedAt, resolvedAt, acknowledged: ack } = incident;
   const isOpen = incident.state === 'open';
   const span = formatLength(incident, Date.now());
   const facts: Fact[] = [
@@ -205,6 +221,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     },
     ...secondOpinionFacts(incident),
     { name: 'Opened', text: instant(openedAt) },
+    ...(ack ? [{ name: 'Acknowledged', text: describeAck(ack.by, ack.until) }] : []),
     {
       name: 'Resolved',
       text: isOpen ? `not yet, for ${span}` : `${instant(resolvedAt)}, after an outage of ${span}`,

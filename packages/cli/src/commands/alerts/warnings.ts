@@ -1,4 +1,4 @@
-/** `trustmonitor warnings [list|show|ack|domains]` */
+/** `trustmonitor warnings [list|show|ack|unack|domains]` */
 import { route } from '@trustmonitor/client';
 import {
   describeRegistration,
@@ -8,6 +8,7 @@ import {
   WarningResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
+import { ackLengthOption, describeAck } from './acknowledgement.ts';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
@@ -27,6 +28,7 @@ export function command(context: Context): Command {
     .addCommand(listCommand(context), { isDefault: true })
     .addCommand(showCommand(context))
     .addCommand(ackCommand(context))
+    .addCommand(unackCommand(context))
     .addCommand(domainsCommand(context));
 }
 
@@ -70,18 +72,42 @@ function ackCommand({ terminal, settings }: Context): Command {
   return withApiData(new Command('ack'))
     .description('acknowledge a warning; its reminders stop until it gets worse')
     .argument('<id>', 'id of the warning, or "latest"')
+    .addOption(ackLengthOption())
     .option('--note <text>', 'a note for your team')
-    .action(async (id: string, options: ApiDataOptions & { readonly note?: string }) => {
+    .action(
+      async (
+        id: string,
+        options: ApiDataOptions & { readonly note?: string; readonly for?: string },
+      ) => {
+        const api = await connectApi(options, settings);
+        const body = { note: options.note, for: options.for };
+        const warning = await api.post(
+          route('/v1/warnings/{id}/ack', { id: await idOf(api, id) }),
+          WarningResource,
+          body,
+        );
+        if (options.json === true) terminal.json(warning);
+        else if (warning.acknowledged === null) terminal.say(`Warning ${warning.id} is resolved.`);
+        else
+          terminal.say(
+            `Warning ${warning.id} is acknowledged ${describeAck(warning.acknowledged.by, warning.acknowledged.until)}.`,
+          );
+      },
+    );
+}
+
+function unackCommand({ terminal, settings }: Context): Command {
+  return withApiData(new Command('unack'))
+    .description('take an acknowledgement back; the escalation starts again')
+    .argument('<id>', 'id of the warning, or "latest"')
+    .action(async (given: string, options: ApiDataOptions) => {
       const api = await connectApi(options, settings);
-      const body = { note: options.note };
-      const warning = await api.post(
-        route('/v1/warnings/{id}/ack', { id: await idOf(api, id) }),
-        WarningResource,
-        body,
-      );
+      const id = await idOf(api, given);
+      await api.delete(route('/v1/warnings/{id}/ack', { id }));
+      const warning = await api.get(route('/v1/warnings/{id}', { id }), WarningDetail);
+      const state = warning.state === 'open' ? 'not acknowledged' : 'resolved';
       if (options.json === true) terminal.json(warning);
-      else if (warning.acknowledged === null) terminal.say(`Warning ${warning.id} is resolved.`);
-      else terminal.say(`Warning ${warning.id} is acknowledged by ${warning.acknowledged.by}.`);
+      else terminal.say(`Warning ${id} is ${state}.`);
     });
 }
 
@@ -145,7 +171,9 @@ function factsOf(warning: WarningResource): Fact[] {
     { name: 'Opened', text: instant(warning.openedAt) },
     {
       name: 'Acknowledged',
-      text: ack ? `${instant(ack.at)} by ${ack.by} ${ack.note ?? ''}`.trim() : '',
+      text: ack
+        ? `${instant(ack.at)} ${describeAck(ack.by, ack.until)} ${ack.note ?? ''}`.trim()
+        : '',
     },
     { name: 'Resolved', text: resolvedAt ? `${instant(resolvedAt)}: ${resolution ?? ''}` : '' },
   ];

@@ -4,7 +4,6 @@
  */
 import { createHmac } from 'node:crypto';
 import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
-import { hasAckLapsed } from '../messages/alerts-table.ts';
 import type { Message, AlertMessage } from '../messages/story.ts';
 import { isFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
@@ -91,22 +90,21 @@ async function stateOf(db: Database, message: AlertMessage): Promise<LinkedAlert
   const incident = id === undefined ? null : await selectIncident(db, id);
   if (incident === null) return [];
   const ack = (await selectAcks(db, [incident.id])).get(incident.id);
-  const acknowledgedBy =
-    ack === undefined || (await hasAckLapsed(db, incident.id)) ? null : ack.actor;
+  const acknowledgedBy = ack?.actor ?? null;
   const isResolved = incident.resolvedAtMs !== null;
   return [{ message, url: message.links.incident, isResolved, acknowledgedBy }];
 }
 
 export async function acknowledgeLink(deps: Deps, { alerts }: AckLink, actor: Actor) {
   const { database, settings, clock } = deps;
+  const ack = { note: null, actor, atMs: clock() };
   for (const { message } of alerts.filter(isWaiting)) {
     if (isWarning(message)) {
-      const acknowledgement = { id: message.warning, note: null, actor, atMs: clock() };
-      await acknowledgeWarning(database, acknowledgement, settings.publicUrl);
+      await acknowledgeWarning(database, { ...ack, id: message.warning }, settings.publicUrl);
     } else if (isIncident(message)) {
-      await acknowledge(database, settings.publicUrl, message.incident, null, actor);
+      await acknowledge(database, { ...ack, id: message.incident }, settings.publicUrl);
     } else if (isFlapping(message) && message.openIncident !== undefined) {
-      await acknowledge(database, settings.publicUrl, message.openIncident, null, actor);
+      await acknowledge(database, { ...ack, id: message.openIncident }, settings.publicUrl);
     }
   }
 }

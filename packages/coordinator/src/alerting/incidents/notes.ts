@@ -1,10 +1,12 @@
 /** Acknowledges an incident, or adds a note: one transaction each, with its audit entry and events. */
-import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
-import { hasAckLapsed, insertAlertEvents } from '../messages/alerts-table.ts';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import { endAlertAck, insertAlertEvents } from '../messages/alerts-table.ts';
 import { acknowledgedMessageOf } from '../messages/announce.ts';
+import { findAckEnd } from '../on-call/ack-end.ts';
 import { storedFacts } from '../messages/facts.ts';
 import {
   insertIncidentNote,
+  retireAck,
   selectAcks,
   type IncidentNote,
 } from '../../platform/store/incident-notes-table.ts';
@@ -16,89 +18,86 @@ import { insertEvents } from '../../platform/store/events.ts';
 import { lockIncident, type StoredIncident } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 
-/** Returns the first acknowledgement. Throws `not_found`. */
+interface AckRequest {
+  readonly id: Uuid7;
+  readonly note: string | null;
+  readonly actor: Actor;
+  readonly atMs: number;
+  readonly forMs?: number | undefined;
+}
+
+/** Returns the acknowledgement in force, which only one with `forMs` replaces. Throws `not_found`. */
 export function acknowledge(
   database: Database,
+  request: AckRequest,
   apiUrl: string,
-  incident: Uuid7,
-  note: string | null,
-  actor: Actor,
 ): Promise<IncidentNote> {
+  const { id, note, actor, forMs } = request;
   return database.transaction(async (tx) => {
-    const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
-    const addition = { incident, kind: 'ack', note, isPublic: false, actor } as const;
-    const added = await add(tx, addition);
-    const isAgain = added === null && (await hasAckLapsed(tx, incident));
-    if (isAgain) await audit(tx, addition);
-    if (stored.resolvedAtMs === null && (added !== null || isAgain)) {
-      const acknowledgement = added ?? { actor: actor.name, at: new Date(), note };
-      await notifyOfAck(tx, stored, acknowledgement, apiUrl);
-    }
-    if (added !== null) await emitUpdate(tx, stored, added);
-    const first = added ?? (await selectAcks(tx, [incident])).get(incident);
-    if (first === undefined) throw new TrustMonitorError('internal', 'an acknowledgement is gone');
-    return first;
+    const stored = found(await lockIncident(tx, id), `incident ${id}`);
+    const isOpen = stored.resolvedAtMs === null;
+    const known = (await selectAcks(tx, [id])).get(id);
+    if (known !== undefined && (forMs === undefined || !isOpen)) return known;
+    const definition = (await selectMonitor(tx, stored.monitor))?.definition ?? null;
+    const facts = storedFacts(stored, definition);
+    const until = isOpen ? await findAckEnd(tx, facts, request) : null;
+    await retireAck(tx, id);
+    const ack = await add(tx, stored, { kind: 'ack', note, isPublic: false, actor, until });
+    if (!isOpen) return ack;
+    const message = acknowledgedMessageOf(stored, ack, {
+      apiUrl,
+      runbook: definition?.runbook ?? null,
+    });
+    await insertAlertEvents(tx, [
+      { step: 'acknowledged', facts, message, ackUntil: until?.toISOString() },
+    ]);
+    return ack;
+  });
+}
+
+/** Does nothing unless it is open and acknowledged. Throws `not_found`. */
+export function unacknowledge(database: Database, id: Uuid7, actor: Actor): Promise<void> {
+  return database.transaction(async (tx) => {
+    const stored = found(await lockIncident(tx, id), `incident ${id}`);
+    if (stored.resolvedAtMs !== null || !(await selectAcks(tx, [id])).has(id)) return;
+    await retireAck(tx, id);
+    await add(tx, stored, { kind: 'unack', note: null, isPublic: false, actor });
+    await endAlertAck(tx, id);
   });
 }
 
 /** Throws `not_found`. */
-export function addNote(database: Database, note: Omit<Addition, 'kind'>): Promise<IncidentNote> {
+export function addNote(
+  database: Database,
+  { incident, ...note }: Omit<Addition, 'kind'> & { readonly incident: Uuid7 },
+): Promise<IncidentNote> {
   return database.transaction(async (tx) => {
-    const stored = found(await lockIncident(tx, note.incident), `incident ${note.incident}`);
-    const written = await add(tx, { ...note, kind: 'note' });
-    if (written === null) throw new TrustMonitorError('internal', 'a note was not written');
-    await emitUpdate(tx, stored, written);
-    return written;
+    const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
+    return add(tx, stored, { ...note, kind: 'note' });
   });
 }
 
-interface Addition {
-  readonly incident: Uuid7;
-  readonly kind: IncidentNote['kind'];
-  readonly note: string | null;
-  readonly isPublic: boolean;
+const ACTIONS = {
+  ack: 'incident.acknowledged',
+  unack: 'incident.unacknowledged',
+  note: 'incident.noted',
+};
+
+interface Addition extends Pick<IncidentNote, 'note' | 'isPublic' | 'until'> {
+  readonly kind: keyof typeof ACTIONS;
   readonly actor: Actor;
 }
 
-/** Null for a second acknowledgement. */
-async function add(tx: Queryable, addition: Addition): Promise<IncidentNote | null> {
-  const { actor, ...written } = addition;
-  const added = await insertIncidentNote(tx, { ...written, actor: actor.name });
-  if (added !== null) await audit(tx, addition);
-  return added;
-}
-
-async function emitUpdate(
+async function add(
   tx: Queryable,
   { id: incident, monitor, verdict }: StoredIncident,
-  added: IncidentNote,
-): Promise<void> {
+  addition: Addition,
+): Promise<IncidentNote> {
+  const { kind, note, isPublic, actor } = addition;
+  const added = await insertIncidentNote(tx, { ...addition, incident, actor: actor.name });
+  const after = digestOfState({ kind, note, ...(isPublic ? { public: true } : {}) });
+  await insertAudit(tx, { actor, action: ACTIONS[kind], subject: incident, after });
   const at = added.at.toISOString();
   await insertEvents(tx, [{ type: 'incident.updated', at, incident, monitor, verdict }]);
-}
-
-async function audit(
-  tx: Queryable,
-  { incident, kind, note, isPublic, actor }: Addition,
-): Promise<void> {
-  await insertAudit(tx, {
-    actor,
-    action: kind === 'ack' ? 'incident.acknowledged' : 'incident.noted',
-    subject: incident,
-    after: digestOfState({ kind, note, ...(isPublic ? { public: true } : {}) }),
-  });
-}
-
-/** Stops reminders and escalation, and informs the channels already notified. */
-async function notifyOfAck(
-  tx: Queryable,
-  incident: StoredIncident,
-  ack: Pick<IncidentNote, 'actor' | 'at' | 'note'>,
-  apiUrl: string,
-): Promise<void> {
-  const definition = (await selectMonitor(tx, incident.monitor))?.definition ?? null;
-  const runbook = definition?.runbook ?? null;
-  const message = acknowledgedMessageOf(incident, ack, { apiUrl, runbook });
-  const facts = storedFacts(incident, definition);
-  await insertAlertEvents(tx, [{ step: 'acknowledged', facts, message }]);
+  return added;
 }

@@ -17,6 +17,8 @@ export interface NewAlertEvent {
   readonly step: AlertChange['step'];
   readonly facts: AlertFacts;
   readonly message: AlertMessage;
+  /** For an acknowledgement that expires. */
+  readonly ackUntil?: string | undefined;
 }
 
 /** Call in the transaction that causes the events; its commit wakes the router. */
@@ -26,15 +28,16 @@ export async function insertAlertEvents(
 ): Promise<void> {
   if (events.length === 0) return;
   await tx.query(
-    `insert into alert_event (key, step, facts, message)
-     select facts ->> 'key', step, facts, message
-       from unnest($1::text[], $2::jsonb[], $3::jsonb[]) with ordinality
-              as e (step, facts, message, n)
+    `insert into alert_event (key, step, facts, message, ack_until)
+     select facts ->> 'key', step, facts, message, ack_until
+       from unnest($1::text[], $2::jsonb[], $3::jsonb[], $4::timestamptz[]) with ordinality
+              as e (step, facts, message, ack_until, n)
       order by n`,
     [
       events.map(({ step }) => step),
       events.map(({ facts }) => JSON.stringify(facts)),
       events.map(({ message }) => JSON.stringify(message)),
+      events.map(({ ackUntil }) => ackUntil ?? null),
     ],
   );
 }
@@ -245,16 +248,28 @@ export async function selectAlert(db: Queryable, key: string): Promise<AlertStat
   return rows[0]?.state ?? null;
 }
 
-/** Whether an alert is open that was acknowledged, and has become worse since. */
-export async function hasAckLapsed(tx: Queryable, key: string): Promise<boolean> {
-  const { rows } = await tx.query<{ lapsed: boolean }>(
-    `select exists (select 1 from alert where key = $1 and ended_at is null
-                       and state -> 'acknowledged' = 'null')
-        and not exists (select 1 from alert_event where key = $1 and step = 'acknowledged'
-                           and routed_at is null) as lapsed`,
+/** When the latest acknowledgement of each of these alerts ends, for those where it does. */
+export async function selectAckEnds(
+  tx: Queryable,
+  keys: readonly string[],
+): Promise<Map<string, number>> {
+  if (keys.length === 0) return new Map();
+  const { rows } = await tx.query<{ key: string; until: Date | null }>(
+    `select distinct on (key) key, ack_until as until from alert_event
+      where key = any($1::text[]) and step = 'acknowledged' order by key, id desc`,
+    [keys],
+  );
+  return new Map(
+    rows.flatMap(({ key, until }) => (until === null ? [] : [[key, until.getTime()]])),
+  );
+}
+
+/** Its commit wakes the router. */
+export async function endAlertAck(tx: Queryable, key: string): Promise<void> {
+  await tx.query(
+    `update alert_event set ack_until = least(ack_until, now()) where key = $1 and step = 'acknowledged'`,
     [key],
   );
-  return rows[0]?.lapsed ?? false;
 }
 
 /** Deletes alerts that ended more than `days` ago. */

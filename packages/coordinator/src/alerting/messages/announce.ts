@@ -141,14 +141,14 @@ function closingSentence(name: string, why: CloseReason): string {
 
 export function acknowledgedMessageOf(
   incident: StoredIncident,
-  { actor, at, note }: Pick<IncidentNote, 'actor' | 'at' | 'note'>,
+  { actor, at, note, until }: Pick<IncidentNote, 'actor' | 'at' | 'note' | 'until'>,
   settings: MessageSettings,
 ): IncidentMessage {
   const words = note === null ? '' : `: ${note}`;
   return {
     ...storedMessageOf(incident, settings),
     type: 'incident.acknowledged',
-    acknowledged: { by: actor, note },
+    acknowledged: { by: actor, note, ...(until && { until: until.toISOString() }) },
     at: formatTimestamp(at.getTime()),
     summary: `${actor} acknowledged the incident of ${incident.summary.monitorName}${words}`,
   };

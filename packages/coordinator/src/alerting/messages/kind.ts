@@ -21,3 +21,10 @@ export interface NamedMonitor {
   readonly name: string;
   readonly target: string;
 }
+
+/** In an acknowledgement, and in the reminder for the person who takes an acknowledged alert over. */
+export interface Acknowledgement {
+  readonly by: string;
+  readonly note: string | null;
+  readonly until?: string;
+}

@@ -1,7 +1,7 @@
 /** The building blocks of a story, shared by all message types, without markup. Pure. */
 import type { Fact, Link, Story } from '@trustmonitor/channels';
 import { formatSpan, type Timestamp } from '@trustmonitor/protocol';
-import type { NamedMonitor } from './kind.ts';
+import type { Acknowledgement, NamedMonitor } from './kind.ts';
 import type { LocalTime } from './local-time.ts';
 
 export function fact(label: string, value: string): Fact {
@@ -68,4 +68,17 @@ export function runbookFacts(runbook: string | null): Fact[] {
 
 function isHttp(url: string): boolean {
   return /^https?:\/\/[^\s]+$/.test(url) && URL.canParse(url);
+}
+
+/** What the title does not say of an acknowledgement. */
+export function ackFacts(
+  { type, acknowledged }: { readonly type: string; readonly acknowledged?: Acknowledgement },
+  time: LocalTime,
+): Fact[] {
+  if (acknowledged === undefined) return [];
+  const { by, until } = acknowledged;
+  return [
+    ...(type.endsWith('.reminder') ? [fact('Handed over', `acknowledged by ${by}`)] : []),
+    ...factIf('Acknowledged until', until && time.show(until)),
+  ];
 }

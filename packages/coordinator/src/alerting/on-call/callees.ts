@@ -1,10 +1,10 @@
 /** Says whom the names of people and rotations stand for, and who stands in when nobody else is reached. */
-import { nextShift, type Callee, type Responder } from '@trustmonitor/alerting';
+import type { Callee, Responder } from '@trustmonitor/alerting';
 import { channelsOf, covers, parseRecipient, matchTeam } from '@trustmonitor/protocol';
 import { reachOf } from '../../platform/teams/index.ts';
 import { findPerson, whyUnreachable, type Person } from './people.ts';
 import type { StoredRotation } from './rotations-table.ts';
-import { AHEAD_MS, membersOf, shiftsOf } from './schedule.ts';
+import { membersOf, nextShiftOf, whoIsOn } from './schedule.ts';
 
 /** The people and rotations that the tree names, with their pointers. */
 export const calleesIn = (tree: Parameters<typeof channelsOf>[0]) =>
@@ -40,7 +40,9 @@ export function calleeAt(name: string, { people, rotations }: Staff, atMs: numbe
     return { onCall, fallback: [], members: [] };
   }
   return {
-    onCall: respondersOf(whoIsOn(rotation, named.isNext, atMs)),
+    onCall: respondersOf(
+      named.isNext ? (nextShiftOf(rotation, people, atMs)?.people ?? []) : whoIsOn(rotation, atMs),
+    ),
     fallback: rotation.definition.fallback ?? [],
     members: membersOf(rotation, people).flatMap(responderOf),
   };
@@ -54,15 +56,6 @@ export function listCalleeTeams(name: string, { people, rotations }: Staff): str
   const named =
     kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
   return (named ?? []).flatMap((one) => one?.token.teamRoles ?? []).map(({ team }) => team.id);
-}
-
-export function whoIsOn(
-  rotation: StoredRotation,
-  isNext: boolean,
-  atMs: number,
-): readonly string[] {
-  const shifts = shiftsOf(rotation, atMs, atMs + (isNext ? AHEAD_MS : 1));
-  return (isNext ? nextShift(shifts) : shifts[0])?.people ?? [];
 }
 
 /** The admins of everything who can be notified; without any, everybody who can. */

@@ -8,7 +8,8 @@ import {
 } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectTeams } from '../../platform/teams/index.ts';
-import { adminsAmong, whoIsOn } from './callees.ts';
+import { adminsAmong } from './callees.ts';
+import { whoIsOn } from './schedule.ts';
 import { findPerson, loadPeople, storedChannelsOf } from './people.ts';
 import { selectRotations } from './rotations-table.ts';
 
@@ -32,7 +33,7 @@ export async function readNoticeChannels(
   const admins = adminsAmong(people);
   if (admins.length === 0) return shared;
   const onCall = (await selectRotations(db))
-    .flatMap((rotation) => whoIsOn(rotation, false, atMs))
+    .flatMap((rotation) => whoIsOn(rotation, atMs))
     .flatMap((who) => findPerson(people, who) ?? []);
   return [...shared, ...storedChannelsOf([...new Set([...admins, ...onCall])]).filter(isFit)];
 }

@@ -1,5 +1,11 @@
 /** The shifts of a stored rotation, and what is wrong with them. */
-import { readRota, shiftsBetween, type Shift } from '@trustmonitor/alerting';
+import {
+  findNextShift,
+  readRota,
+  shiftsBetween,
+  type Rota,
+  type Shift,
+} from '@trustmonitor/alerting';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { findPerson, whyUnreachable, type Person } from './people.ts';
 import type { StoredRotation } from './rotations-table.ts';
@@ -9,11 +15,30 @@ export const AHEAD_MS = 35 * DAY_MS;
 /** Enough notice to find somebody. */
 const WARN_AHEAD_MS = DAY_MS;
 
-export function shiftsOf(rotation: StoredRotation, fromMs: number, untilMs: number): Shift[] {
+function rotaOf(rotation: StoredRotation): Rota {
   const { turns, overrides } = readRota(rotation.definition);
-  const rota = { turns, events: rotation.events, overrides: [...overrides, ...rotation.overrides] };
-  return shiftsBetween(rota, fromMs, untilMs);
+  return { turns, events: rotation.events, overrides: [...overrides, ...rotation.overrides] };
 }
+
+export const shiftsOf = (rotation: StoredRotation, fromMs: number, untilMs: number): Shift[] =>
+  shiftsBetween(rotaOf(rotation), fromMs, untilMs);
+
+/** A calendar's names become addresses, because overrides call the same people by those. */
+export function withAddresses(rotation: StoredRotation, people: readonly Person[]): StoredRotation {
+  const names = [...new Set(rotation.events.map(({ person }) => person))];
+  const emails = new Map(names.map((who) => [who, findPerson(people, who)?.email]));
+  const events = rotation.events.map((one) => ({
+    ...one,
+    person: emails.get(one.person) ?? one.person,
+  }));
+  return { ...rotation, events };
+}
+
+export const nextShiftOf = (rotation: StoredRotation, people: readonly Person[], atMs: number) =>
+  findNextShift(rotaOf(withAddresses(rotation, people)), atMs);
+
+export const whoIsOn = (rotation: StoredRotation, atMs: number): readonly string[] =>
+  shiftsOf(rotation, atMs, atMs + 1)[0]?.people ?? [];
 
 export const nameOf = ({ definition }: StoredRotation): string => definition.name ?? definition.id;
 

@@ -21,6 +21,7 @@ import {
   lockAlertTurn,
   markRouted,
   raiseAlertTurn,
+  selectAckEnds,
   selectAlertEvents,
   selectRoutingState,
   writeChanges,
@@ -133,7 +134,8 @@ export class AlertRouter implements LeaderTask {
     const failing = await selectFailingMonitors(tx, suspects);
     const isBurning = alerts.some(({ kind }) => kind === 'slo');
     const burns = isBurning && { lookbacksMs: await readLookbacksMs(tx) };
-    const routed = route(before, { atMs, news }, { ...config, ...burns, failing });
+    const ackEndsMs = await selectAckEnds(tx, listAcknowledged(before, news));
+    const routed = route(before, { atMs, news }, { ...config, ...burns, failing, ackEndsMs });
     const messages = await writeMessages(tx, routed, { ...this.#deps, before, config, atMs });
     const isChanged = await writeChanges(tx, before, routed);
     await markRouted(tx, news);
@@ -147,6 +149,13 @@ export class AlertRouter implements LeaderTask {
     };
     return { known, messages, isMore: news.length === MAX_EVENTS_PER_TURN };
   }
+}
+
+function listAcknowledged({ alerts }: RoutingState, news: readonly AlertChange[]): string[] {
+  return [
+    ...[...alerts.values()].filter(({ acknowledged }) => acknowledged !== null),
+    ...news.filter(({ step }) => step === 'acknowledged'),
+  ].map(({ facts }) => facts.key);
 }
 
 /** The keys of the settings that these alerts depend on. */
@@ -192,7 +201,11 @@ async function writeMessages(
 ): Promise<number> {
   if (sends.length === 0) return 0;
   const items = sends.flatMap((send) => send.items);
-  const stored = await selectAlertMessages(tx, [...new Set(items.map(({ news }) => news))]);
+  // Only a handover reminds of an alert that is acknowledged.
+  const findAck = ({ step, alert }: Item) =>
+    step === 'reminder' ? state.alerts.get(alert)?.acknowledged?.id : undefined;
+  const ids = items.flatMap((item) => [item.news, findAck(item) ?? item.news]);
+  const stored = await selectAlertMessages(tx, [...new Set(ids)]);
   const pruned = new Set(items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert));
   if (pruned.size > 0) {
     log.error({ alerts: [...pruned] }, 'skipped alerts whose messages were pruned');
@@ -202,7 +215,10 @@ async function writeMessages(
       channel,
       alerts: some.flatMap((item) => {
         const message = stored.get(item.news);
-        return message === undefined ? [] : { item, message: messageOf(item, message, { atMs }) };
+        if (message === undefined) return [];
+        const ack = stored.get(findAck(item) ?? item.news) ?? message;
+        const by = 'acknowledged' in ack && { acknowledged: ack.acknowledged };
+        return { item, message: messageOf(item, { ...message, ...by }, { atMs }) };
       }),
     }))
     .filter(({ alerts }) => alerts.length > 0);

@@ -131,6 +131,7 @@ export async function step(
   await upsertWarning(tx, warning);
   const message = context.alert?.message ?? warningMessage(name, warning, context);
   const facts = warningFacts(context.monitor, warning);
-  await insertAlertEvents(tx, [{ step: name, facts, message }]);
+  const ackUntil = warning.acknowledged?.until;
+  await insertAlertEvents(tx, [{ step: name, facts, message, ackUntil }]);
   return warning;
 }

@@ -27,7 +27,9 @@ export interface StoredWarning {
 const COLUMNS = `
   w.id, w.kind, w.subject, w.is_shared as "isShared", w.alert_key as "alertKey", w.severity, w.stage,
   w.summary, w.reason, w.advice, w.regions, w.opened_at as "openedAt", w.resolved_at as "resolvedAt",
-  w.resolution, w.acknowledged, w.teams`;
+  w.resolution, w.teams,
+  case when (w.acknowledged ->> 'until')::timestamptz <= coalesce(w.resolved_at, now()) then null
+       else w.acknowledged end as acknowledged`;
 
 export async function upsertWarning(tx: Queryable, warning: StoredWarning): Promise<void> {
   const { id, kind, subject, isShared, alertKey, severity, openedAt } = warning;

@@ -8,6 +8,7 @@ import {
   Uuid7,
   WarningDetail,
   WarningResource,
+  readAckInput,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { selectDeliveriesByKey } from '../../alerting/channels/deliveries-table.ts';
@@ -17,7 +18,7 @@ import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/page.ts';
 import { showTrack } from './incidents/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
-import { acknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
+import { acknowledgeWarning, unacknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
 import {
   selectWarningPage,
   type ListedWarning,
@@ -99,15 +100,24 @@ export function warningRoutes(app: Router, { database, clock, settings }: ApiCon
   api.post('/v1/warnings/:id/ack', {
     scope: 'incidents:write',
     teams: ofWholeWarning,
-    summary: 'Acknowledge a warning, which stops its reminders until it gets worse',
+    summary:
+      'Acknowledge a warning, which stops its reminders until `for` has passed or it gets worse',
     params: Path,
     body: IncidentAckInput,
     response: { 200: WarningResource },
-    handler: async ({ params: { id }, body: { note = null }, actor }) => {
-      const acknowledgement = { id, note, actor, atMs: clock() };
+    handler: async ({ params: { id }, body, actor }) => {
+      const acknowledgement = { id, ...readAckInput(body), actor, atMs: clock() };
       const warning = await acknowledgeWarning(database, acknowledgement, settings.publicUrl);
       return showWarning(found(warning, `warning ${id}`));
     },
+  });
+
+  api.delete('/v1/warnings/:id/ack', {
+    scope: 'incidents:write',
+    teams: ofWholeWarning,
+    summary: 'Unacknowledge a warning, which starts its escalation again',
+    params: Path,
+    handler: ({ params, actor }) => unacknowledgeWarning(database, params.id, actor),
   });
 }
 

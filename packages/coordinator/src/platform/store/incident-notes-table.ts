@@ -1,32 +1,41 @@
-/** Users' notes on an incident, and its single acknowledgement. */
+/** Users' notes on an incident, and its acknowledgements. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
 export interface IncidentNote {
   readonly id: Uuid7;
   readonly incident: Uuid7;
-  readonly kind: 'ack' | 'note';
+  /** Only the latest acknowledgement is an `ack`. An `unack` takes one back. */
+  readonly kind: 'ack' | 'former_ack' | 'unack' | 'note';
   readonly actor: string;
   readonly at: Date;
   /** Optional for an acknowledgement. */
   readonly note: string | null;
   /** Whether public status pages show it. An acknowledgement is never public. */
   readonly isPublic: boolean;
+  /** When an acknowledgement expires. */
+  readonly until?: Date | null;
 }
 
-const COLUMNS = 'id, incident, kind, actor, at, note, is_public as "isPublic"';
+const COLUMNS = 'id, incident, kind, actor, at, note, until, is_public as "isPublic"';
 
-/** Null for a second acknowledgement: the first one wins. */
 export async function insertIncidentNote(
   tx: Queryable,
-  { incident, kind, actor, note, isPublic }: Omit<IncidentNote, 'id' | 'at'>,
-): Promise<IncidentNote | null> {
+  { incident, kind, actor, note, isPublic, until }: Omit<IncidentNote, 'id' | 'at'>,
+): Promise<IncidentNote> {
   const { rows } = await tx.query<IncidentNote>(
-    `insert into incident_note (incident, kind, actor, note, is_public) values ($1, $2, $3, $4, $5)
-     on conflict (incident) where kind = 'ack' do nothing returning ${COLUMNS}`,
-    [incident, kind, actor, note, isPublic],
+    `insert into incident_note (incident, kind, actor, note, is_public, until)
+     values ($1, $2, $3, $4, $5, $6) returning ${COLUMNS}`,
+    [incident, kind, actor, note, isPublic, until],
   );
-  return rows[0] ?? null;
+  return rows[0] as IncidentNote;
+}
+
+export async function retireAck(tx: Queryable, incident: Uuid7): Promise<void> {
+  await tx.query(
+    `update incident_note set kind = 'former_ack' where incident = $1 and kind = 'ack'`,
+    [incident],
+  );
 }
 
 /** The notes of these incidents, oldest first. */
@@ -41,13 +50,20 @@ export async function selectIncidentNotes(
   return rows;
 }
 
-/** Acknowledgements of these incidents, by incident. */
+/** By incident: those that have not expired, and that the router has not dropped for a worse outage. */
 export async function selectAcks(
   db: Queryable,
   incidents: readonly Uuid7[],
 ): Promise<Map<Uuid7, IncidentNote>> {
   const { rows } = await db.query<IncidentNote>(
-    `select ${COLUMNS} from incident_note where incident = any($1::uuid[]) and kind = 'ack'`,
+    `select ${COLUMNS} from incident_note n
+      where incident = any($1::uuid[]) and kind = 'ack'
+        and (until is null
+             or until > (select coalesce(resolved_at, now()) from incident i where i.id = n.incident))
+        and (not exists (select from alert where key = n.incident::text and state -> 'over' = 'null'
+                            and state -> 'acknowledged' = 'null')
+             or exists (select from alert_event where key = n.incident::text
+                           and step = 'acknowledged' and routed_at is null))`,
     [incidents],
   );
   return new Map(rows.map((row) => [row.incident, row]));

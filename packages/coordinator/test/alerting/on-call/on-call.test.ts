@@ -156,6 +156,51 @@ test('an override hands an open alert over, and shows in the calendars', async (
   await end('docs');
 });
 
+test('an acknowledgement is taken back, expires, and is named at the handover', async () => {
+  await routing({
+    notify: ['rotation:primary'],
+    routes: [{ match: { monitors: ['cart'] }, ackTimeout: '2h' }],
+  });
+  const incident = await fail('cart');
+  const path = `/v1/incidents/${incident}/ack`;
+  const hoursLeft = async (body: object) => {
+    const ack = await ok<{ until: string }>(ada, 'POST', path, body);
+    return Math.round((Date.parse(ack.until) - Date.now()) / HOUR);
+  };
+  const typeOf = async (n: number) =>
+    (await until(`message ${n}`, () => got('ada', 'cart')[n])).body['type'];
+  await first('ada', 'cart');
+  expect((await ada.post(path, { for: '5s' })).body.detail).toContain('at least 1m');
+  expect([await hoursLeft({}), await typeOf(1)]).toEqual([2, 'incident.acknowledged']);
+  expect((await cy.call('DELETE', path)).status).toBe(404);
+  await ok(ben, 'DELETE', path);
+  expect((await api.incident(incident)).acknowledged).toBeNull();
+  expect(await typeOf(2)).toBe('incident.escalated');
+
+  expect([await hoursLeft({ for: '5h' }), await hoursLeft({})]).toEqual([5, 5]);
+  await typeOf(3);
+  const override = { person: 'ben@example.com', from: at(-0.1), until: at(2) };
+  const { id } = await ok<{ id: string }>(ben, 'POST', '/v1/rotations/primary/overrides', override);
+  expect((await first('ben', 'cart')).body).toMatchObject({
+    type: 'incident.reminder',
+    acknowledged: { by: 'ada@example.com' },
+  });
+  expect((await onCall())[0]?.next).toBeNull();
+
+  await sql.rows(`update alert_event set ack_until = ack_until - interval '5h' where key = $1`, [
+    incident,
+  ]);
+  const again = await until('the expiry', () => got('ben', 'cart')[1]);
+  const page = await fetch(local(again.body['acknowledgeUrl']), { method: 'POST' });
+  expect(await page.text()).toContain('Acknowledged by ben@example.com');
+  const { timeline } = await api.incident(incident);
+  expect(
+    timeline.flatMap((one) => ('actor' in one ? `${one.actor.slice(0, 3)} ${one.type}` : [])),
+  ).toEqual(['ada acknowledged', 'ben unacknowledged', 'ada acknowledged', 'ben acknowledged']);
+  await end('cart');
+  await ok(ben, 'DELETE', `/v1/rotations/primary/overrides/${id}`);
+});
+
 test("a person gets only their team's monitors; the others fall back to the team", async () => {
   await routing({ notify: ['person:cy@example.com'] });
   await fail('okapi');

@@ -7,10 +7,10 @@ import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
 import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import {
-  hasAckLapsed,
   insertAlertEvents,
   type NewAlertEvent,
 } from '../../../src/alerting/messages/alerts-table.ts';
+import { selectAcks } from '../../../src/platform/store/incident-notes-table.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
 import { insertIncident } from '../../../src/platform/store/incidents.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
@@ -230,19 +230,23 @@ test('flapping is notified once, and shown until the monitor is stable', async (
 test('acknowledging a lesser incident does not cover a worse one', async () => {
   const id = await incident();
   const router = routerOn(database);
+  await sql.rows(`insert into incident_note (incident, kind, actor) values ($1, 'ack', 'ada')`, [
+    id,
+  ]);
+  const hasLapsed = async () => !(await selectAcks(database, [id])).has(id);
   const emit = async (...event: Parameters<typeof eventOf>): Promise<boolean> => {
     await insertAlertEvents(database, [eventOf(...event)]);
     await route(router);
-    return hasAckLapsed(database, id);
+    return hasLapsed();
   };
   await emit(id, 'opened', 'partial');
   expect(await emit(id, 'acknowledged', 'partial')).toBe(false);
   expect(await emit(id, 'updated')).toBe(true);
   await insertAlertEvents(database, [eventOf(id, 'acknowledged')]);
   // The acknowledgement is not routed yet.
-  expect(await hasAckLapsed(database, id)).toBe(false);
+  expect(await hasLapsed()).toBe(false);
   await route(router);
-  expect(await hasAckLapsed(database, id)).toBe(false);
+  expect(await hasLapsed()).toBe(false);
 });
 
 test('an alert whose message was pruned is skipped, and does not block others', async () => {

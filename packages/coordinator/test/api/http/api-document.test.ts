@@ -130,6 +130,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
     status: 200,
     body: {},
   }),
+  'DELETE /v1/incidents/{id}/ack': () => ({ path: `/v1/incidents/${incident}/ack`, status: 204 }),
   'POST /v1/incidents/{id}/notes': () => ({
     path: `/v1/incidents/${incident}/notes`,
     status: 201,

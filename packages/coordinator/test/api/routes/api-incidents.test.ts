@@ -353,7 +353,9 @@ test('a worsened incident can be acknowledged again, and keeps the first acknowl
   );
   const body = { note: 'all of it' };
   const again = await api.call<IncidentNoteResource>('POST', `/v1/incidents/${id}/ack`, { body });
-  expect([again.status, again.body.note]).toEqual([200, 'on it']);
+  expect([again.status, again.body.note]).toEqual([200, 'all of it']);
+  const acks = (await api.incident(id)).timeline.filter(({ type }) => type === 'acknowledged');
+  expect(acks).toMatchObject([{ note: 'on it' }, body]);
   const about = "key = $1 and step = 'acknowledged'";
   expect(
     await sql.count('alert_event', `${about} and message ->> 'summary' like '%all of it'`, [id]),

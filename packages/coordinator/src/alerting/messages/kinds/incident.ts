@@ -5,9 +5,10 @@ import type { Timestamp, Uuid7, Verdict, SecondOpinionResource } from '@trustmon
 import { listSome } from '../../../platform/runtime/text.ts';
 import type { Dissent } from '../../../platform/store/incidents.ts';
 import { writeHeadline } from '../headline.ts';
-import type { MessageKind, NamedMonitor } from '../kind.ts';
+import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
 import {
+  ackFacts,
   fact,
   factIf,
   formatLength,
@@ -44,7 +45,7 @@ export interface IncidentMessage {
   readonly serverSays?: string;
   /** What it has cost, and the alerts that it explains: `has used 38 % of this month's error budget`. */
   readonly effects?: readonly string[];
-  readonly acknowledged?: { readonly by: string; readonly note: string | null };
+  readonly acknowledged?: Acknowledgement;
   /** For a recovery that is delivered late, while the next incident is open: that one's verdict. */
   readonly verdictNow?: Verdict;
   /** Once it is resolved: how long the outage lasted, as the API says. */
@@ -135,6 +136,7 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
     lead: `Since ${time.show(message.since)}${describeWitnesses(message)}.${describeQuote(serverSays)}`,
     facts: [
       ...facts,
+      ...ackFacts(message, time),
       ...factIf('Note', message.acknowledged?.note),
       ...factIf('Cause', shortenCause(message)),
       ...factIf('Users', message.users),

@@ -7,10 +7,11 @@ import {
   type Timestamp,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { MessageKind, NamedMonitor } from '../kind.ts';
+import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
 import {
+  ackFacts,
   describeSpan,
   fact,
   factIf,
@@ -37,6 +38,7 @@ export interface WarningMessage {
   readonly reason: string;
   readonly advice: string | null;
   readonly regions: readonly string[];
+  readonly acknowledged?: Acknowledgement;
   readonly runbook: string | null;
   readonly links: {
     readonly warning: string;
@@ -56,7 +58,7 @@ interface WarningNews extends Pick<
   readonly alertKey: string;
   readonly openedAt: Date;
   readonly resolution: string | null;
-  readonly acknowledged: { readonly by: string; readonly note: string | null } | null;
+  readonly acknowledged: Acknowledgement | null;
 }
 
 export function warningMessage(
@@ -78,6 +80,7 @@ export function warningMessage(
     reason,
     advice,
     regions,
+    ...(step === 'acknowledged' && warning.acknowledged && { acknowledged: warning.acknowledged }),
     runbook: monitor.runbook,
     links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning') },
   };
@@ -108,7 +111,12 @@ export const WARNING: MessageKind<WarningMessage> = {
       lead: describeSpan(message, isOver, time),
       facts: isOver
         ? []
-        : [...regionFacts(regions), ...factIf('What to do', advice), ...runbookFacts(runbook)],
+        : [
+            ...ackFacts(message, time),
+            ...regionFacts(regions),
+            ...factIf('What to do', advice),
+            ...runbookFacts(runbook),
+          ],
       fields: [
         ...monitorFacts(monitor),
         fact(isOver ? 'Original reason' : 'Reason', reason),

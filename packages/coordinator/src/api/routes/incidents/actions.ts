@@ -7,35 +7,44 @@ import {
   IncidentResource,
   Strict,
   Uuid7,
+  readAckInput,
 } from '@trustmonitor/protocol';
 import { selectAcks, type IncidentNote } from '../../../platform/store/incident-notes-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { acknowledge, addNote } from '../../../alerting/incidents/notes.ts';
+import { acknowledge, addNote, unacknowledge } from '../../../alerting/incidents/notes.ts';
 import { resolveByHand } from '../../../alerting/incidents/resolve.ts';
-import { showIncident } from './show.ts';
+import { showIncident, showUntil } from './show.ts';
 import { ofIncident, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
 
 const Path = Strict({ id: Uuid7 });
 
 export function incidentActionRoutes(app: Router, context: ApiContext): void {
-  const { database, settings } = context;
+  const { database, settings, clock } = context;
   const api = endpoints(app, 'incidents');
 
   api.post('/v1/incidents/:id/ack', {
     scope: 'incidents:write',
     teams: ofIncident,
     summary:
-      'Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be ' +
-      'acknowledged again',
+      'Acknowledge an incident until it gets worse, or `for` (default: the `ackTimeout` of its route) ' +
+      'has passed. Only an acknowledgement with `for` replaces another',
     params: Path,
     body: IncidentAckInput,
     response: { 200: IncidentNoteResource },
-    handler: async ({ params, body, actor }) =>
-      showNote(
-        await acknowledge(database, settings.publicUrl, params.id, body.note ?? null, actor),
-      ),
+    handler: async ({ params: { id }, body, actor }) => {
+      const request = { id, ...readAckInput(body), actor, atMs: clock() };
+      return showNote(await acknowledge(database, request, settings.publicUrl));
+    },
+  });
+
+  api.delete('/v1/incidents/:id/ack', {
+    scope: 'incidents:write',
+    teams: ofIncident,
+    summary: 'Unacknowledge an incident, which starts its escalation again',
+    params: Path,
+    handler: ({ params, actor }) => unacknowledge(database, params.id, actor),
   });
 
   api.post('/v1/incidents/:id/notes', {
@@ -70,6 +79,22 @@ export function incidentActionRoutes(app: Router, context: ApiContext): void {
   });
 }
 
-function showNote({ id, kind, actor, at, note, isPublic }: IncidentNote): IncidentNoteResource {
-  return { id, kind, actor, at: at.toISOString(), note, public: isPublic };
+function showNote({
+  id,
+  kind,
+  actor,
+  at,
+  note,
+  isPublic,
+  until,
+}: IncidentNote): IncidentNoteResource {
+  return {
+    id,
+    kind: kind === 'note' ? kind : 'ack',
+    actor,
+    at: at.toISOString(),
+    note,
+    public: isPublic,
+    ...showUntil(until),
+  };
 }

@@ -55,7 +55,9 @@ export function showIncident(
     cause: summary.explanation?.cause ?? null,
     ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),
     acknowledged:
-      ack === undefined ? null : { by: ack.actor, at: ack.at.toISOString(), note: ack.note },
+      ack === undefined
+        ? null
+        : { by: ack.actor, at: ack.at.toISOString(), note: ack.note, ...showUntil(ack.until) },
   };
 }
 
@@ -83,7 +85,7 @@ export async function loadIncidentDetail(
   const digests = records.map(({ digest }) => digest);
   const places = await selectCosignedPlaces(db, digests);
   const notes = await selectIncidentNotes(db, [id]);
-  const ack = notes.find(({ kind }) => kind === 'ack');
+  const ack = (await selectAcks(db, [id])).get(id);
   const deliveries = await selectDeliveriesOf(db, id, MAX_DELIVERIES_SHOWN);
   const alert = await selectAlert(db, id);
   const warnings = await selectWarnings(db, roundsOf(records));
@@ -172,9 +174,18 @@ function recordEntry({ digest, step, recordedAtMs }: StoredRecord): TimelineEntr
   return { at: formatTimestamp(recordedAtMs), type: 'recorded', step, digest };
 }
 
-function noteEntry({ kind, actor, at, note, isPublic }: IncidentNote): TimelineEntry {
-  const type = kind === 'ack' ? 'acknowledged' : 'noted';
-  return { at: at.toISOString(), type, actor, note, public: isPublic };
+export const showUntil = (until: IncidentNote['until']) => until && { until: until.toISOString() };
+
+const NOTE_TYPES = {
+  ack: 'acknowledged',
+  former_ack: 'acknowledged',
+  unack: 'unacknowledged',
+  note: 'noted',
+} as const;
+
+function noteEntry({ kind, actor, at, note, isPublic, until }: IncidentNote): TimelineEntry {
+  const type = NOTE_TYPES[kind];
+  return { at: at.toISOString(), type, actor, note, public: isPublic, ...showUntil(until) };
 }
 
 function deliveryEntry(delivery: StoredDelivery): TimelineEntry {

@@ -1,5 +1,5 @@
 /** Who is on call, and overrides. Somebody limited to a team sees the rotations that they are in. */
-import { nextShift, type Shift, type Span } from '@trustmonitor/alerting';
+import type { Shift, Span } from '@trustmonitor/alerting';
 import {
   OnCallResource,
   OverrideInput,
@@ -28,6 +28,7 @@ import {
   AHEAD_MS,
   membersOf,
   nameOf,
+  nextShiftOf,
   shiftsOf,
   warningOf,
 } from '../../../alerting/on-call/schedule.ts';
@@ -128,7 +129,7 @@ function show(
     }),
   });
   const shifts = shiftsOf(rotation, nowMs, nowMs + AHEAD_MS);
-  const next = nextShift(shifts);
+  const next = nextShiftOf(rotation, people, nowMs);
   const now = shifts[0] as Shift;
   // Their own turn may follow their override.
   const relief = shifts.find((shift) => shift.people.join() !== now.people.join());
