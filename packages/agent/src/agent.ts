@@ -7,7 +7,7 @@ import type { AgentConfig } from './config.ts';
 import { lockDataDirectory } from './data-directory.ts';
 import { ensureKeys, type AgentIdentity } from './identity.ts';
 import { LastResort } from './last-resort/last-resort.ts';
-import { connectLink } from './broker-connection.ts';
+import { connectLink } from './broker-events.ts';
 import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
 import { findServerAgain, watchForReturn } from './membership/earlier-addresses.ts';

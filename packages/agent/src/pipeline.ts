@@ -18,7 +18,7 @@ import { Drained } from './jobs/drained.ts';
 import { takeJobs } from './jobs/jobs.ts';
 import { createQueue } from './jobs/queue.ts';
 import type { LastResort } from './last-resort/last-resort.ts';
-import type { Link } from './broker-connection.ts';
+import type { Link } from './broker-events.ts';
 import type { Credential } from './membership/credential.ts';
 import type { followMoves } from './membership/move.ts';
 import type { AgentMetrics, AgentState } from './metrics/metrics.ts';

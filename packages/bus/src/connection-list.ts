@@ -1,7 +1,7 @@
 /** Lists the connections of the network's account, as reported by the servers (CONNZ). */
 import { randomUUID } from 'node:crypto';
 import { inboxPrefix } from '@trustmonitor/protocol';
-import type { Bus } from './connection.ts';
+import type { Bus } from './reconnecting-connection.ts';
 
 /** Every account may ask about itself, and every server of a cluster answers. */
 export const CONNECTION_LIST_SUBJECT = '$SYS.REQ.ACCOUNT.PING.CONNZ';

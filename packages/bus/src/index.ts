@@ -6,7 +6,7 @@ export {
   type BusOptions,
   type BusStatus,
   type Delivery,
-} from './connection.ts';
+} from './reconnecting-connection.ts';
 export {
   CONNECTION_LIST_SUBJECT,
   connectionLister,

@@ -44,7 +44,7 @@ import {
   type WitnessRequest,
 } from '@trustmonitor/protocol';
 import { compress, decompress, isCompressed } from './compression.ts';
-import type { Bus, Delivery } from './connection.ts';
+import type { Bus, Delivery } from './reconnecting-connection.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });

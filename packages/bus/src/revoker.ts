@@ -3,7 +3,7 @@
  * server forgets it when it restarts or reloads, so the caller repeats it.
  */
 import { TrustMonitorError, inboxOf, type Permissions } from '@trustmonitor/protocol';
-import { connectBus, type Bus } from './connection.ts';
+import { connectBus, type Bus } from './reconnecting-connection.ts';
 import { createNkeySeed, publicNkey } from './nkeys.ts';
 import { accountOf, accountRevoking, issueCredential, type BrokerSeeds } from './operator.ts';
 
