@@ -7,7 +7,7 @@ import { missedTicks, nextTick } from './schedule.ts';
 import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
 export interface RoundDeps {
-  readonly scheduler: Pick<Scheduler, 'get' | 'roomForEarly' | 'slotMs'>;
+  readonly scheduler: Pick<Scheduler, 'get' | 'roomForConfirmingRounds' | 'slotMs'>;
   /** The regions in the key ring. */
   readonly enrolled: readonly Member[];
   readonly exclusions: Exclusions;
@@ -56,7 +56,7 @@ function prepareConfirmingRound(
   const idAt = spareIdAt(state, Math.max(nowMs, state.clock));
   if (idAt === null) return {};
   if (!hasAskedEarly(state)) {
-    if (decisions.askedEarly + 1 > scheduler.roomForEarly) return {};
+    if (decisions.askedEarly + 1 > scheduler.roomForConfirmingRounds) return {};
     decisions.askedEarly += 1;
   }
   const { quarantined, drained } = chooseRegions(scheduled.definition, enrolled, exclusions);

@@ -9,13 +9,13 @@
  *     fewer than a quorum vote         -> unknown
  *     otherwise, if any vote is down   -> partial
  *     otherwise                        -> up, or degraded if most are slow
- *     a round would change an incident -> outside places, if any are set up, give a second opinion first (`borrows`),
+ *     a round would change an incident -> borrowed places, if any are set up, give a second opinion first,
  *                                         and can hold the change back
  *     enough rounds in a row agree     -> an incident opens, is updated or is resolved
  *
- * A voting group is a set of regions with one vote. By default, a quorum is a majority of all groups, so silence
- * never counts as down; `partial` opens no incident; and a change takes two rounds that span 5 seconds, or more if the
- * monitor flaps. The state that was last confirmed is the monitor's `standing`.
+ * A voting group is a set of regions with one vote, which counts for neither side if they disagree. By default, a
+ * quorum is a majority of all groups, so silence never counts as down; `partial` opens no incident; and a change takes
+ * two rounds that span 5 seconds, or more if the monitor flaps. The last confirmed state is the monitor's `standing`.
  * The rules are in the engine's `decide-round.ts` and `confirm-change.ts`.
  *
  * Nothing outside this object changes until `loop/commit.ts` has written it.

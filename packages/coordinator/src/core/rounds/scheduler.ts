@@ -108,7 +108,7 @@ export class Scheduler {
   }
 
   /** How many more late rounds may ask early. */
-  get roomForEarly(): number {
+  get roomForConfirmingRounds(): number {
     return Math.max(MOST_EARLY, this.size * MOST_EARLY_SHARE) - this.#early;
   }
 

@@ -99,7 +99,7 @@ async function storeIncident(
 
 /**
  * Signs the step with Ed25519, as the next link of its incident's chain. Null if the record is held, there is no key,
- * or the incident's opening could not be signed.
+ * or the incident's opening could not be signed. The step is notified all the same.
  */
 async function signStep(
   tx: Queryable,
