@@ -10,7 +10,13 @@ const PAUSES_MS = [0, 2_000, 15_000, 60_000];
 /** Each holds half a megabyte. */
 const MAX_PENDING = 16;
 
-export function captureSender(bus: Bus, agent: string, log: Logger): (capture: Capture) => void {
+/** The longest that a vote waits for its capture. */
+const HEAD_START_MS = 1_000;
+
+/** Resolves when the capture is stored, or when its vote can wait no longer. Sending goes on after that. */
+type CaptureSender = (capture: Capture, leftMs: number) => Promise<void>;
+
+export function captureSender(bus: Bus, agent: string, log: Logger): CaptureSender {
   let pending = 0;
 
   async function isDelivered(capture: Capture): Promise<boolean> {
@@ -30,5 +36,8 @@ export function captureSender(bus: Bus, agent: string, log: Logger): (capture: C
     pending -= 1;
   }
 
-  return (capture) => void send(capture);
+  return (capture, leftMs) => {
+    const waitMs = Math.max(0, Math.min(HEAD_START_MS, leftMs / 2));
+    return Promise.race([send(capture), sleep(waitMs, undefined, { ref: false })]);
+  };
 }

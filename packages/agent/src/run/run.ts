@@ -20,7 +20,7 @@ export interface RunnerOptions {
   readonly guard: Guard;
   readonly pluginHost: PluginHost;
   readonly browsers?: Browsers | undefined;
-  readonly onCapture?: (capture: Capture) => void;
+  readonly onCapture?: (capture: Capture, leftMs: number) => Promise<void>;
   readonly vitals: Vitals;
   readonly reporter: Reporter;
   readonly tracing: Pick<Tracing, 'record'>;
@@ -68,7 +68,8 @@ export function createRunner(options: RunnerOptions) {
     investigations.begin(job, last, results.at(-1));
     // Before the vote, so that the picture is there when the incident is notified.
     if (last?.capture && results.at(-1)?.outcome === 'down' && job.unrecorded !== true) {
-      options.onCapture?.({ v: 1, monitor: job.monitor, round: job.round, ...last.capture });
+      const capture: Capture = { v: 1, monitor: job.monitor, round: job.round, ...last.capture };
+      await options.onCapture?.(capture, job.deadlineAt - performance.now());
     }
     return [...results, ...cluesBeside(job, attempts, results, reporter)];
   }
