@@ -90,17 +90,27 @@ test.skipIf(because(missing, missing !== ''))(
     expect((await api.monitor('page')).verdict).toBe('up');
 
     const path = `/v1/incidents/${incident.id}`;
-    const { items } = (await api.call<{ items: CaptureResource[] }>('GET', `${path}/captures`))
-      .body;
+    // A vote waits only briefly for its capture.
+    const items = await until('the capture of each region', async () => {
+      const { body } = await api.call<{ items: CaptureResource[] }>('GET', `${path}/captures`);
+      return body.items.length === REGIONS.length ? body.items : null;
+    });
     expect(items.map(({ log }) => log?.errors[0]?.source)).toEqual(
       Array(3).fill(expect.stringContaining('/shop.js:')),
     );
     const token = (await readFile(network.adminTokenFile, 'utf8')).trim();
-    const address = `${api.url}${path}/screenshots/${items[0]?.screenshot}`;
-    expect((await fetch(address)).status).toBe(401);
-    const answer = await fetch(address, { headers: { authorization: `Bearer ${token}` } });
-    const picture = Buffer.from(await answer.arrayBuffer());
-    await until('the picture in the message', () => posts.find((body) => body.includes(picture)));
+    const download = async (digest: string): Promise<Buffer> => {
+      const address = `${api.url}${path}/screenshots/${digest}`;
+      expect((await fetch(address)).status).toBe(401);
+      const answer = await fetch(address, { headers: { authorization: `Bearer ${token}` } });
+      return Buffer.from(await answer.arrayBuffer());
+    };
+    const captured = await Promise.all(
+      items.flatMap(({ screenshot }) => screenshot ?? []).map(download),
+    );
+    const picture = await until('a picture in the message', () =>
+      captured.find((one) => posts.some((body) => body.includes(one))),
+    );
 
     const bundle = await api.evidence(incident.id);
     expect(await outages.verify(bundle)).toMatchObject({ code: 0 });
@@ -137,11 +147,24 @@ test.skipIf(because(missing, missing !== ''))(
     await page.getByLabel('Screenshots of failures').selectOption('public');
     await page.getByRole('button', { name: 'Add step' }).click();
     await page.getByLabel('Text', { exact: true }).last().fill('A teapot costs');
+    await page.getByText('Step options').last().click();
+    await page.getByLabel('Wait before the step').last().fill('1s');
+    await page.getByLabel('Skip if the element does not appear').last().check();
+    await page.getByLabel('In the newest pop-up or tab').last().check();
+    await page.getByText('Browser options').click();
+    await page.getByLabel('Device').selectOption('phone');
+    await page.getByLabel('Blocked third parties').fill('ads.example, cdn.example/tags/*');
     await keep('form');
     await page.getByRole('button', { name: 'Save changes' }).click();
     await expect
       .poll(async () => (await api.monitor('purchase')).spec.steps?.at(-1))
-      .toEqual({ expect: { text: 'A teapot costs' } });
+      .toEqual({ expect: { text: 'A teapot costs' }, wait: '1s', optional: true, popup: true });
+    const { spec, check } = await api.monitor('purchase');
+    expect(spec.browser).toMatchObject({
+      device: 'phone',
+      block: ['ads.example', 'cdn.example/tags/*'],
+    });
+    expect(check).toMatchObject({ browser: { viewport: { width: 390 } } });
 
     await page.goto(proof);
     await expect.poll(shownWidth(/The page as seen from/)).toBe(1_280);

@@ -1,4 +1,4 @@
-/** The steps of a browser check, and who sees its screenshots. */
+/** The steps of a browser check, and the browser's settings. */
 import { ARIA_ROLES, BROWSER_ACTIONS, type BrowserAction } from '@trustmonitor/protocol';
 import {
   ACTION_LABELS,
@@ -7,19 +7,25 @@ import {
   chosenAction,
   chosenWay,
   waysFor,
+  isElementWay,
   withAction,
   withWay,
   type Way,
 } from '../model/browser-steps.ts';
 import { asFields, fieldText, withFields, type Fields } from '../model/fields.ts';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
-import type { WrittenProps } from '../parts/written-fields.tsx';
+import { Fold, SwitchAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
 import { StepList, type StepProps } from './step-list.tsx';
 
 const SCREENSHOTS = [
   ['private', 'Your team only'],
   ['public', 'Also readers of a shared proof'],
   ['off', 'Take none'],
+] as const;
+
+const DEVICES = [
+  ['desktop', 'Desktop'],
+  ['phone', 'Phone'],
 ] as const;
 
 export function BrowserEditor(props: WrittenProps) {
@@ -33,6 +39,24 @@ export function BrowserEditor(props: WrittenProps) {
         newStep={() => NEW_BROWSER_STEP}
         fields={StepFields}
       />
+      <Fold title="Browser options" places={['/browser/device', '/browser/block']} of={props}>
+        <Select<string>
+          label="Device"
+          value={fieldText(browser['device']) || 'desktop'}
+          options={DEVICES}
+          // A stored monitor names its viewport, which would outweigh the device's.
+          onValue={(device) =>
+            props.onWrite({ browser: withFields(browser, { device, viewport: undefined }) })
+          }
+        />
+        <TextAt
+          of={props}
+          at="/browser/block"
+          syntax="list"
+          label="Blocked third parties"
+          placeholder="ads.example, cdn.example/tags/*"
+        />
+      </Fold>
       <Select<string>
         label="Screenshots of failures"
         value={fieldText(browser['screenshot']) || 'private'}
@@ -64,7 +88,7 @@ function StepFields({ step, number, onReplace, errorAt }: StepProps) {
             label="Find by"
             value={chosenWay(action, fields)}
             options={waysFor(action).map((way) => [way, WAY_LABELS[way]] as const)}
-            onValue={(way) => set(withWay(fields, way))}
+            onValue={(way) => onReplace(withWay(step, way))}
           />
         )}
       </div>
@@ -75,7 +99,48 @@ function StepFields({ step, number, onReplace, errorAt }: StepProps) {
           onChange={(changes) => set(withFields(fields, changes))}
         />
       )}
+      <StepOptions
+        written={step}
+        onWrite={(changes) => onReplace(withFields(step, changes))}
+        errorAt={errorAt}
+      />
     </>
+  );
+}
+
+function StepOptions(step: WrittenProps) {
+  const action = chosenAction(step.written);
+  const hasElement =
+    action !== 'open' && isElementWay(chosenWay(action, asFields(step.written[action])));
+  const frame = `/${action}/frame`;
+  return (
+    <Fold
+      title="Step options"
+      places={['/wait', '/timeout', '/optional', '/popup', frame]}
+      of={step}
+    >
+      <div className="pair">
+        <TextAt of={step} at="/wait" label="Wait before the step" hint="Such as 2s." />
+        <TextAt of={step} at="/timeout" label="Step timeout" hint="Such as 20s." />
+      </div>
+      {hasElement && (
+        <>
+          <TextAt
+            of={step}
+            at={frame}
+            label="Frame"
+            hint="The iframe’s CSS selector, or #pay >> #card for one within another."
+          />
+          <SwitchAt
+            of={step}
+            at="/optional"
+            label="Skip if the element does not appear"
+            usual={false}
+          />
+        </>
+      )}
+      <SwitchAt of={step} at="/popup" label="In the newest pop-up or tab" usual={false} />
+    </Fold>
   );
 }
 

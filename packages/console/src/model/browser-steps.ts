@@ -63,7 +63,7 @@ export function withAction(step: Fields, action: BrowserAction): Fields {
   );
   const element = { role, name, label, placeholder, testId, css, xpath, text, exact, nth, frame };
   const value = action === 'open' ? 'https://' : withFields(element, REQUIRED[action] ?? {});
-  // The form does not show `optional`, with which an expectation could never fail.
+  // An expectation that inherited `optional` could never fail.
   return withFields(step, {
     [before]: undefined,
     query: undefined,
@@ -72,17 +72,21 @@ export function withAction(step: Fields, action: BrowserAction): Fields {
   });
 }
 
-/** The action's fields with another way to find the element. */
-export function withWay(fields: Fields, way: Way): Fields {
-  const isElement = LOCATOR_WAYS.some((one) => one === way);
+export const isElementWay = (way: Way): boolean => LOCATOR_WAYS.some((one) => one === way);
+
+/** The step with another way to find the element. */
+export function withWay(step: Fields, way: Way): Fields {
+  const action = chosenAction(step);
+  const isElement = isElementWay(way);
   const dropped = [
     ...Object.keys(WAY_LABELS),
     'name',
     ...(isElement ? [] : ['exact', 'nth', 'frame', 'visible']),
   ];
   const chosen = way === 'focus' ? {} : { [way]: way === 'role' ? 'button' : '' };
-  return withFields(fields, {
+  const fields = withFields(asFields(step[action]), {
     ...Object.fromEntries(dropped.map((name) => [name, undefined])),
     ...chosen,
   });
+  return withFields(step, { [action]: fields, ...(!isElement && { optional: undefined }) });
 }
