@@ -62,6 +62,11 @@ test.each<[Labels, string[], string?]>([
   [rule('PathPrefix(`/x`)'), [], 'names no single host'],
   [rule('Host(`shop.example.com`'), [], 'cannot be read'],
   [rule('('.repeat(4_000)), [], 'cannot be read'],
+  [{ 'traefik.enable': 'true' }, [], 'traefik.enable is not checked'],
+  [
+    { 'traefik.enable': 'true', 'trustmonitor.url': 'https://a.example.com/' },
+    ['https://a.example.com/'],
+  ],
   [rule(SHOP, { 'traefik.enable': 'false' }), []],
   [rule(SHOP, { 'trustmonitor.discover': 'false' }), []],
   [rule(SHOP, { 'com.docker.compose.oneoff': 'True' }), []],

@@ -24,6 +24,7 @@ export async function addBrowserUnits(
   serverUnit: string,
   places: Places,
   programs: readonly string[],
+  run = runTool,
 ): Promise<void> {
   const { BROWSER_SERVICE, BROWSER_SOCKET } = await import('@trustmonitor/coordinator');
   const fill = (template: string): string =>
@@ -34,16 +35,16 @@ export async function addBrowserUnits(
       .replaceAll('@SETTINGS@', dirname(places.settings))
       .replaceAll('@PROGRAMS@', programs.map((path) => JSON.stringify(path)).join(' '));
   const { socket, service, dropIn } = listFiles(serverUnit);
-  await runTool('systemd-sysusers', '--inline', `u ${NAME} - "TrustMonitor browser"`);
+  await run('systemd-sysusers', '--inline', `u ${NAME} - "TrustMonitor browser"`);
   await writeWithFolder(service, fill(BROWSER_SERVICE));
   await writeWithFolder(socket, fill(BROWSER_SOCKET));
-  await runTool('systemctl', 'enable', '--now', '--quiet', `${NAME}.socket`);
+  await run('systemctl', 'enable', '--now', '--quiet', `${NAME}.socket`);
   await writeWithFolder(dropIn, DROP_IN);
 }
 
-export async function removeBrowserUnits(serverUnit: string): Promise<void> {
+export async function removeBrowserUnits(serverUnit: string, run = runTool): Promise<void> {
   const files = listFiles(serverUnit);
   if (!existsSync(files.socket)) return;
-  await runTool('systemctl', 'disable', '--now', '--quiet', `${NAME}.socket`);
+  await run('systemctl', 'disable', '--now', '--quiet', `${NAME}.socket`);
   for (const file of Object.values(files)) await rm(file, { force: true });
 }
