@@ -1,11 +1,11 @@
 /** `trustmonitor validate PATH` */
-import { isReadDifferently } from '@trustmonitor/alerting';
 import { allowAnyStatus, betterAsWarnings, completeMonitor } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
 import { EXIT } from '../../platform/exit.ts';
 import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
 import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
+import { listCronHints } from '../../platform/monitors-file/cron-hints.ts';
 import { loadMonitors } from '../../platform/monitors-file/load.ts';
 import { findRevealed, type Revealed } from '../../platform/monitors-file/revealed.ts';
 import { nameFile } from '../../platform/read-within.ts';
@@ -49,7 +49,8 @@ export function command(context: Context): Command {
     });
 }
 
-function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
+function hintsFor({ body }: LoadedMonitors): string[] {
+  const { defaults, monitors } = body;
   const texts = [defaults, ...monitors].flatMap(({ assertions }) => betterAsWarnings(assertions));
   const costly = [...new Set(texts)].map(
     (text) =>
@@ -57,18 +58,6 @@ function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
       'To be warned instead, move it to warn (docs/warnings.md).',
   );
   const completed = monitors.map((input) => completeMonitor(input, defaults));
-  const ambiguous = completed
-    .filter(
-      ({ check }) =>
-        'heartbeat' in check &&
-        'cron' in check.heartbeat &&
-        isReadDifferently(check.heartbeat.cron),
-    )
-    .map(
-      ({ id }) =>
-        `Hint: ${id} is expected only on days that match both day fields, as in Debian's cron. ` +
-        'If your scheduler takes either, write a range for the star, such as 1-31/2.',
-    );
   const neverUp = completed
     .filter(({ check }) => !allowAnyStatus(check.assertions))
     .map(
@@ -76,7 +65,7 @@ function hintsFor({ body: { defaults, monitors } }: LoadedMonitors): string[] {
         `Hint: ${id} can never be up, because no status passes all of its assertions. ` +
         'To accept several, write one such as "status in 200, 204".',
     );
-  return [...neverUp, ...ambiguous, ...costly];
+  return [...neverUp, ...listCronHints(body), ...costly];
 }
 
 function describe({ name, kind, monitors: [first = '', ...others] }: Revealed): string {

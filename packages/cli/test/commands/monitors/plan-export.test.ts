@@ -198,3 +198,20 @@ monitors: [{ name: cart, url: '${HERE}', enabled: false, interval: ${n}m }]
   const same = await tm(['plan', path], { env: { ...env, PIN: '12345678' } });
   expect(same.stderr).toBe('\nPlan: 3 unchanged. Nothing was changed.\n');
 });
+
+test.each(['validate', 'plan', 'apply'])(
+  '%s names a cron that schedulers read differently',
+  async (verb) => {
+    const file = join(await scratchFolder(), 'jobs.yaml');
+    const monitors = Object.entries({ 'Odd Mondays': '0 9 */2 * 1', Either: '0 9 1-31/2 * 1' }).map(
+      ([name, cron]) => ({ name, type: 'heartbeat', heartbeat: { cron } }),
+    );
+    await writeFile(
+      file,
+      JSON.stringify({ apiVersion: 'trustmonitor/v1', owner: 'jobs', monitors }),
+    );
+    const { code, stderr } = await tm([verb, file], { env });
+    expect(code, stderr).toBe(0);
+    expect(stderr.match(/(?<=Hint: )\S+(?= .*both day fields)/g)).toEqual(['odd-mondays']);
+  },
+);
