@@ -37,7 +37,7 @@ export interface BrowserJob {
   readonly block: readonly string[];
   /** The judgements that are on. `status`: no assertion judges it instead. */
   readonly judges: Readonly<
-    Record<'status' | 'shownPage' | 'visibleContent' | 'lateScripts', boolean>
+    Record<'status' | 'shownPage' | 'visibleContent' | 'lateScripts' | 'lateHandlers', boolean>
   >;
   readonly verifyTls: boolean;
   /** Follows the browser's own name. */

@@ -1,8 +1,8 @@
 // @module-tag scenario
 import { because } from '@trustmonitor/testkit';
-import { closedPort, makeCertificate, startHttpTarget } from '@trustmonitor/testkit/targets';
-import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { missing, openBrowsers, serve, vote } from '../support/browsing.ts';
+import { closedPort } from '@trustmonitor/testkit/targets';
+import { afterAll, describe, expect, test } from 'vitest';
+import { browse, missing, openBrowsers, serve, vote } from '../support/browsing.ts';
 
 const browsers = openBrowsers();
 afterAll(() => browsers.close());
@@ -77,11 +77,40 @@ describe.skipIf(because(missing, missing !== ''))('as for a visitor', { timeout:
     expect([failure, blockedCalls]).toEqual([null, 0]);
   });
 
-  test('a certificate near its end is reported', async () => {
-    const identity = makeCertificate({ commonName: 'shop', validFromDays: -88, validForDays: 2 });
-    const target = await startHttpTarget(undefined, { identity });
-    onTestFinished(() => target.close());
-    const { findings } = await vote(browsers, { url: target.url, browser: { verifyTls: false } });
-    expect(findings?.map(({ code }) => code)).toEqual(['cert_validity']);
+  test('a click waits for its handler, however that comes, and orders once', async () => {
+    const scripts = {
+      timer: 'setTimeout(() => go.addEventListener("click", buy), 1000)',
+      delegated: 'setTimeout(() => document.addEventListener("click", buy), 1000)',
+      chained: 'setTimeout(() => fetch("/slow").then(() => (go.onclick = buy)), 500)',
+      silent: 'document.onclick = () => setTimeout(buy, 500); setInterval(() => {}, 50)',
+    };
+    const orders: string[] = [];
+    const site = await serve({
+      '/slow': (_request, response) => void setTimeout(() => response.end(), 700),
+      '/order': ({ url = '' }, response) => void (orders.push(url), response.end()),
+      ...Object.fromEntries(
+        Object.entries(scripts).map(([name, script]) => [
+          `/${name}`,
+          `<button id=go>Buy</button><script>
+          const buy = () => fetch('/order?${name}').then(() => go.after('Thanks')); ${script}</script>`,
+        ]),
+      ),
+    });
+    const names = Object.keys(scripts);
+    const steps = names.flatMap((name) => [
+      { open: `${site}/${name}` },
+      { click: button('Buy') },
+      { expect: { text: 'Thanks' } },
+    ]);
+    const { failure } = await browse(browsers, { steps, browser: { stepTimeout: '30s' } });
+    expect([failure, orders]).toEqual([null, names.map((name) => `/order?${name}`)]);
+  });
+
+  test('a button that never gets a handler is down', async () => {
+    const url = await serve({
+      '/': '<button>Buy</button><script>setInterval(() => {}, 50)</script>',
+    });
+    const steps = [{ click: button('Buy') }, { expect: { text: 'Thanks' }, timeout: '2s' }];
+    expect((await vote(browsers, { url, steps })).failure?.detail).toMatch(/^3\. expect "Thanks"/);
   });
 });

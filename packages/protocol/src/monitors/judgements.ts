@@ -24,6 +24,9 @@ const listRequests = (check: CheckDefinition) => checkKindOf(check).requestsOf?.
 const speaksHttp = ({ check }: Exposing): boolean =>
   listRequests(check).length > 0 || 'websocket' in check || 'grpc' in check;
 
+const actsInBrowser = ({ check }: Exposing): boolean =>
+  'browser' in check && check.browser.steps.some(({ open, expect }) => !open && !expect);
+
 export const JUDGEMENTS = {
   wholeBody: {
     since: '0.3.0',
@@ -79,8 +82,13 @@ export const JUDGEMENTS = {
     since: '0.4.0',
     on: 'A browser waits for loading scripts before it acts, which counts as latency.',
     off: 'It acts at once, and a click may be lost.',
-    concerns: ({ check }) =>
-      'browser' in check && check.browser.steps.some(({ open, expect }) => !open && !expect),
+    concerns: actsInBrowser,
+  },
+  lateHandlers: {
+    since: '0.5.0',
+    on: 'A browser also waits for timers and data while an element has no handler.',
+    off: 'It waits only for scripts.',
+    concerns: actsInBrowser,
   },
 } as const satisfies Readonly<Record<string, Judgement>>;
 

@@ -1,11 +1,16 @@
 /** When a window can be used, and whether the document that it shows is an error. */
-import { errors, type Page, type Request } from 'playwright-core';
+import { errors, type Locator, type Page, type Request } from 'playwright-core';
 import type { BrowserJob } from '../messages.ts';
+import { timeHandlers } from './handlers.ts';
 import { awaitIdle, hasContent } from './sight.ts';
 import { pollUntil, within } from './within.ts';
 
 /** A page is usable before its last image or tracker has come, so they are waited for only this long. */
 const LOAD_MS = 3_000;
+
+/** The longest wait of one action for timers and data, and how many of them may lead to one another. */
+const HANDLERS_MS = 5_000;
+const MAX_CHAINED = 3;
 
 const STATUS = `performance.getEntriesByType('navigation')[0]?.responseStatus`;
 
@@ -27,14 +32,19 @@ export class Loading {
   readonly #judges: BrowserJob['judges'];
   /** Those on their way, with the time at which they were asked for. */
   readonly #scripts = new Map<Request, number>();
+  readonly #fetches = new Map<Request, number>();
+  /** What is left for all waits for handlers. They may be in vain, and must not use up the check's time. */
+  #patienceMs: number;
   #navigation: Request | null = null;
   #error = '';
 
-  constructor(page: Page, judges: BrowserJob['judges']) {
+  constructor(page: Page, { judges, withinMs }: BrowserJob) {
     this.page = page;
     this.#judges = judges;
+    this.#patienceMs = judges.lateHandlers ? withinMs / 4 : 0;
     const end = (request: Request): void => {
       this.#scripts.delete(request);
+      this.#fetches.delete(request);
       if (request !== this.#navigation) return;
       this.#navigation = null;
       this.#error = request.failure()?.errorText ?? '';
@@ -46,9 +56,12 @@ export class Loading {
     });
     page.on('request', (request) => {
       if (request.resourceType() === 'script') this.#scripts.set(request, performance.now());
+      if (['fetch', 'xhr'].includes(request.resourceType()) && this.#isOwn(request))
+        this.#fetches.set(request, performance.now());
       if (!isNavigating(page, request)) return;
       [this.#navigation, this.#error] = [request, ''];
       this.#scripts.clear();
+      this.#fetches.clear();
     });
   }
 
@@ -78,8 +91,28 @@ export class Loading {
   }
 
   /** A click before its handler has come is lost, and a second click might order twice. */
-  async awaitScripts(leftMs: () => number): Promise<void> {
+  async awaitHandlers(element: Locator, leftMs: () => number): Promise<void> {
     const keptMs = leftMs() / 2;
+    await this.#awaitScripts(leftMs, keptMs);
+    const endsAt = performance.now() + Math.min(HANDLERS_MS, this.#patienceMs, leftMs() - keptMs);
+    const look = async (): Promise<number | null> =>
+      performance.now() < endsAt ? timeHandlers(element, endsAt - performance.now()) : null;
+    for (let chained = 0; chained < MAX_CHAINED; chained += 1) {
+      const dueMs = await within(leftMs(), look());
+      if (dueMs === null || (dueMs === 0 && !this.#isFetching())) return;
+      const fromAt = performance.now();
+      const isOver = (): boolean => performance.now() > fromAt + dueMs && !this.#isFetching();
+      await pollUntil(leftMs, async () => isOver() || (await look()) === null);
+      await this.#awaitScripts(leftMs, keptMs);
+      this.#patienceMs -= performance.now() - fromAt;
+    }
+  }
+
+  #isFetching(): boolean {
+    return [...this.#fetches.values()].some((askedAt) => performance.now() - askedAt < LOAD_MS);
+  }
+
+  async #awaitScripts(leftMs: () => number, keptMs: number): Promise<void> {
     const isAwaited = ([request, askedAt]: [Request, number]): boolean =>
       performance.now() - askedAt < LOAD_MS * (this.#isOwn(request) ? 3 : 1);
     const isQuiet = (): boolean => ![...this.#scripts].some(isAwaited);

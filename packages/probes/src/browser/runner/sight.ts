@@ -61,7 +61,7 @@ const HAS_CONTENT = `(() => {
 })()`;
 
 /** Null if the page has left its document meanwhile. */
-function unlessLeft<T>(answer: Promise<T>): Promise<T | null> {
+export function unlessLeft<T>(answer: Promise<T>): Promise<T | null> {
   return answer.catch((error: unknown) => {
     if (/context was destroyed|navigat|detached|find context/.test(String(error))) return null;
     throw error;

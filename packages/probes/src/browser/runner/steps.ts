@@ -17,9 +17,9 @@ export async function takeStep(
   if (step.open !== undefined) return shown.open(step.open, leftMs);
   if (step.element === undefined) return takeOnPage(page, step, leftMs);
   if (step.expect && judges.visibleContent) return expectSeen(page, step.expect, leftMs);
-  if (!step.expect && judges.lateScripts) {
+  if (!step.expect && (judges.lateScripts || judges.lateHandlers)) {
     await awaitElement(page, step.element, leftMs());
-    await shown.awaitScripts(leftMs);
+    await shown.awaitHandlers(find(page, step.element), leftMs);
   }
   return act(find(page, step.element), step, leftMs);
 }

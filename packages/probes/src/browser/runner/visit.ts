@@ -1,6 +1,7 @@
 /** One job: starts a browser, takes the steps, reports, and ends the browser. */
 import { chromium, errors, type Browser, type Page } from 'playwright-core';
 import type { BrowserJob, BrowserReport, RunnerStep } from '../messages.ts';
+import { WATCH_HANDLERS } from './handlers.ts';
 import { MachineWatch } from './machine.ts';
 import { PageWatch } from './page-watch.ts';
 import { takeScreenshot } from './screenshot.ts';
@@ -147,6 +148,7 @@ class Visit {
       timezoneId: 'UTC',
       ...(auth && { httpCredentials: auth }),
     });
+    if (this.#job.judges.lateHandlers) await context.addInitScript(WATCH_HANDLERS);
     const page = await context.newPage();
     const ignore = (): void => undefined;
     if (block.length > 0)

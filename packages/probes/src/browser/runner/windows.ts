@@ -15,10 +15,10 @@ export class Windows {
 
   constructor(page: Page, job: BrowserJob) {
     this.#job = job;
-    this.#first = new Loading(page, job.judges);
+    this.#first = new Loading(page, job);
     page.context().on('page', (popup) => {
       this.#popups = this.#popups.filter((one) => !one.page.isClosed());
-      if (this.#popups.length < MAX_POPUPS) this.#popups.push(new Loading(popup, job.judges));
+      if (this.#popups.length < MAX_POPUPS) this.#popups.push(new Loading(popup, job));
       else void popup.close().catch(() => undefined);
     });
   }

@@ -40,6 +40,7 @@ export function jobOf(check: BrowserCheck, run: Run, memoryBytes: number): Brows
       shownPage: isStrictAbout(run.context, 'shownPage'),
       visibleContent: isStrictAbout(run.context, 'visibleContent'),
       lateScripts: isStrictAbout(run.context, 'lateScripts'),
+      lateHandlers: isStrictAbout(run.context, 'lateHandlers'),
     },
     withinMs: run.remainingMs() - reserveMs(check),
     screenshotMs: screenshot === 'off' ? 0 : reserveMs(check) * 0.8,
