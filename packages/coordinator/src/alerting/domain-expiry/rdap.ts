@@ -8,6 +8,7 @@ import { valueOf } from '../../platform/runtime/environment.ts';
 import { outside } from '../../platform/runtime/outside.ts';
 
 const TIMEOUT_MS = 10_000;
+const STALE_MS = 400 * DAY_MS;
 const MAX_BYTES = 1_048_576;
 
 const Bootstrap = Type.Object({ services: Type.Array(Type.Array(Type.Array(Type.String()))) });
@@ -96,11 +97,17 @@ const listEnds = (domain: Domain | null, action = /^(?:registrar )?expiration$/i
 const squeeze = (status: string): string => status.toLowerCase().replace(/[ _-]/g, '');
 
 function readRegistration(registry: Domain, registrar: Domain | null): Registration {
-  const both = [registry, registrar];
-  const ends = both.flatMap((one) => listEnds(one));
+  const own = listEnds(registry);
+  // A registry renews in advance by one year, so an end before that is from a former registrar's stale record.
+  const isCurrent = (ms: number): boolean => own.every((end) => end - ms < STALE_MS);
+  const others = listEnds(registrar).filter(isCurrent);
+  const ends = [...own, ...others];
   const statuses = new Set(registry.status?.map(squeeze));
-  // The registrar's own date tells whether the renewal was paid.
-  const isSettled = both.some((one) => listEnds(one, /^registrar expiration$/i).length > 0);
+  // The registrar's own date tells whether the renewal was paid. One that repeats the status may repeat the date too.
+  const isSettled =
+    [registry, registrar].some((one) => listEnds(one, /^registrar expiration$/i).some(isCurrent)) ||
+    (others.length > 0 &&
+      registrar?.status?.map(squeeze).includes(squeeze(AUTO_RENEWED)) === false);
   return {
     state: 'registered',
     expiresAt: ends.length === 0 ? null : new Date(Math.min(...ends)),
@@ -110,16 +117,18 @@ function readRegistration(registry: Domain, registrar: Domain | null): Registrat
   };
 }
 
-/** Null for status 404. Throws for any other answer that is not JSON with status 200. */
+/** Null for the registry's 404. Throws for any other answer that is not JSON with status 200. */
 function getJson(client: OutboundClient, url: string, stopping: AbortSignal): Promise<unknown> {
   return withTimeLimit(TIMEOUT_MS, stopping, async (signal) => {
     const headers = { accept: 'application/rdap+json, application/json' };
     const reply = await client.request(url, { headers, signal, followRedirects: true });
     const body = await reply.bytes(MAX_BYTES);
-    if (reply.status === 404) return null;
+    const text = new TextDecoder().decode(body ?? undefined);
+    // An HTML page is from a web server in front of the registry.
+    if (reply.status === 404 && !/^\s*</.test(text)) return null;
     if (reply.status !== 200) throw new Error(`${url} answered HTTP ${reply.status}`);
     try {
-      return JSON.parse(new TextDecoder().decode(body ?? undefined)) as unknown;
+      return JSON.parse(text) as unknown;
     } catch (cause) {
       throw new Error(`${url} did not answer with JSON of at most 1 MiB`, { cause });
     }

@@ -109,12 +109,15 @@ test('warns once for a domain, again as its end nears, and resolves when it is r
   expect(await notified()).toEqual([expect.stringMatching(/^warning.resolved: .*acme.co.uk/)]);
 });
 
-test.each([
+test.each<[string, string | null, string | undefined, string?]>([
   ['auto renew period', '2026-02-24', 'The domain a.com expired on 2026-02-24'],
   ['auto renew period', '2027-02-24', undefined],
   ['auto renew period', null, 'The domain a.com may have lapsed'],
+  ['auto renew period', '2027-02-24', undefined, 'active'],
+  ['auto renew period', '2027-02-24', 'The domain a.com may have lapsed', 'auto renew period'],
+  ['active', '2025-01-28', undefined],
   ['clientHold', null, 'The domain a.com is on hold'],
-])('%s, with the registrar’s end %s: %s', async (status, paidUntil, summary) => {
+])('%s, with the registrar’s end %s: %s', async (status, paidUntil, summary, ofRegistrar) => {
   const end = (eventAction: string, eventDate: string) => ({
     objectClassName: 'domain',
     events: [{ eventAction, eventDate }],
@@ -124,9 +127,14 @@ test.each([
     const answers: Record<string, unknown> = {
       '/': { services: [[['com'], [`http://${host}`]]] },
       '/domain/a.com': { ...end('expiration', '2027-02-24'), status: [status], links },
-      '/registrar/domain/a.com': paidUntil && end('registrar expiration', paidUntil),
+      '/registrar/domain/a.com':
+        paidUntil &&
+        (ofRegistrar
+          ? { ...end('expiration', paidUntil), status: [ofRegistrar] }
+          : end('registrar expiration', paidUntil)),
     };
-    response.end(JSON.stringify(answers[url]));
+    if (url in answers) response.end(JSON.stringify(answers[url]));
+    else response.writeHead(404).end('<h1>Not Found</h1>');
   });
   onTestFinished(() => mock.close());
   const [rdap, { signal }] = [new RdapClient(mock.url), new AbortController()];
@@ -141,4 +149,5 @@ test.each([
   };
   const stored = { ...blank, ...(await rdap.lookUp('a.com', signal)) };
   expect(findProblem(stored, 21 * DAY_MS, now)?.summary).toBe(summary);
+  await expect(rdap.lookUp('b.com', signal)).rejects.toThrow('HTTP 404');
 });
