@@ -166,7 +166,7 @@ function ActionFields({ action, fields, onChange }: ActionProps) {
       {way === 'role' && <RoleFields fields={fields} onChange={onChange} />}
       {way !== 'role' &&
         way !== 'focus' &&
-        required(way, WAY_LABELS[way] + (isOfPage ? ' contains' : ''))}
+        required(way, WAY_LABELS[way] + (isOfPage && fields['exact'] !== true ? ' contains' : ''))}
       {action === 'select' && required('option', 'Option')}
       {action === 'press' && required('key', 'Key')}
       {action === 'fill' && <FilledValue fields={fields} onChange={onChange} />}

@@ -10,6 +10,7 @@ import { listStatements, STRING } from './statements.ts';
 
 const VARIABLE = String.raw`process\.env\.\w+!?`;
 const ARGUMENTS = String.raw`(?:${STRING}|[^()'"\x60])*`;
+const CONTENT_FRAME = new RegExp(String.raw`\.locator\((${STRING})\)\.contentFrame\(\)`, 'g');
 const MAX_SCRIPT_CHARS = 100_000;
 
 /** Statements that frame a test, or that a browser check does by itself. */
@@ -20,14 +21,19 @@ export function scriptProbe(script: string, note: AddNote, baseUrl = ''): Probed
   if (script.length > MAX_SCRIPT_CHARS) return { why: 'its script is too long' };
   const steps: Fields[] = [];
   const [origin = ''] = /^https?:\/\/[^/?#]+/.exec(baseUrl) ?? [];
+  const popups: Popups = {};
   let waitMs = 0;
   for (const { text: statement, line } of listStatements(script, note)) {
     waitMs += Number(/^await page\.waitForTimeout\((\d+)\)$/.exec(statement)?.[1] ?? 0);
     if (statement.startsWith('test.use('))
       note(`the settings in line ${line} of its script were left out`);
-    if (NEEDLESS.test(statement)) continue;
-    const call = statement.replace(/^(?:const \w+ = )?await /, '');
-    const step = stepOf(call);
+    if (NEEDLESS.test(statement) || namesPopup(statement, popups)) continue;
+    const [, popup] = /^(?:await )?(?:expect\()?(\w+)/.exec(statement) ?? [];
+    const isInPopup = popup !== undefined && popup === popups.newest;
+    const call = statement
+      .replace(/^(?:const \w+ = )?await /, '')
+      .replace(CONTENT_FRAME, '.frameLocator($1)');
+    const step = stepOf(isInPopup ? call.replace(/^(expect\()?\w+/, '$1page') : call, note);
     const open = textOf(step?.['open'])?.replace(/^\/(?!\/)/, () => `${origin}/`);
     if (open?.startsWith('/'))
       return {
@@ -36,7 +42,7 @@ export function scriptProbe(script: string, note: AddNote, baseUrl = ''): Probed
     if (step !== null) {
       // `expect` waits by itself.
       const wait = waitMs === 0 || 'expect' in step ? null : `${Math.max(500, waitMs)}ms`;
-      steps.push(given({ ...step, wait, open: open ?? null }));
+      steps.push(given({ ...step, wait, popup: isInPopup || null, open: open ?? null }));
       waitMs = 0;
     } else if (/^expect\(.*\)$/.test(call))
       note(`the assertion in line ${line} of its script was left out`, 'assertion');
@@ -46,6 +52,20 @@ export function scriptProbe(script: string, note: AddNote, baseUrl = ''): Probed
       };
   }
   return browserProbe(steps);
+}
+
+/** The constants that hold the promise of a pop-up, and the pop-up. */
+interface Popups {
+  promised?: string;
+  newest?: string;
+}
+
+function namesPopup(statement: string, popups: Popups): boolean {
+  const [, name = '', value = ''] = /^const (\w+) = (.*)$/.exec(statement) ?? [];
+  if (/^page\.waitForEvent\(['"]popup['"]\)$/.test(value)) popups.promised = name;
+  else if (value === `await ${popups.promised}`) popups.newest = name;
+  else return false;
+  return true;
 }
 
 interface Call {
@@ -125,10 +145,10 @@ function readWay(call: Call | undefined): Fields | null {
   return { ...call.options, [engine]: selector };
 }
 
-function stepOf(statement: string): Fields | null {
+function stepOf(statement: string, note: AddNote): Fields | null {
   const [, subject, matcher] =
     /^expect\(page(.*)\)((?:\.not)?\.to\w+\(.*\))$/.exec(statement) ?? [];
-  if (subject !== undefined && matcher !== undefined) return expectationOf(subject, matcher);
+  if (subject !== undefined && matcher !== undefined) return expectationOf(subject, matcher, note);
   if (statement.startsWith('page.keyboard.')) {
     const [press] = callsIn(statement.slice('page.keyboard'.length)) ?? [];
     return press?.method === 'press' ? { press: { key: press.texts[0] } } : null;
@@ -159,7 +179,7 @@ function actionOf(
   return method === 'selectOption' ? { select: { ...element, option: text } } : null;
 }
 
-function expectationOf(subject: string, matcher: string): Fields | null {
+function expectationOf(subject: string, matcher: string, note: AddNote): Fields | null {
   const isNegated = matcher.startsWith('.not');
   // A pattern of plain words is a part of the text.
   const [call] =
@@ -169,11 +189,12 @@ function expectationOf(subject: string, matcher: string): Fields | null {
     method,
     texts: [text],
   } = call;
+  const whole = method !== 'toContainText' && !matcher.endsWith('/)') ? { exact: true } : null;
   if (subject === '') {
     const field = { toHaveURL: 'url', toHaveTitle: 'title' }[method];
     return field === undefined || text === undefined || isNegated
       ? null
-      : { expect: { [field]: text } };
+      : { expect: { [field]: text, ...whole } };
   }
   const element = elementOf(callsIn(subject) ?? []);
   if (element === null) return null;
@@ -183,5 +204,13 @@ function expectationOf(subject: string, matcher: string): Fields | null {
     };
   }
   const isOfText = (method === 'toContainText' || method === 'toHaveText') && !('text' in element);
-  return isOfText && text !== undefined && !isNegated ? { expect: { ...element, text } } : null;
+  if (!isOfText || text === undefined || isNegated) return null;
+  // One `exact` serves both the element's name and its text.
+  const { exact = false, ...found } = element;
+  const isNamed = ['name', 'label', 'placeholder'].some((way) => way in found);
+  if (!isNamed || exact === (whole !== null)) return { expect: { ...found, text, ...whole } };
+  note(
+    `expects "${text}" and its element's name only in part: add \`exact: true\` if both are whole`,
+  );
+  return { expect: { ...found, text } };
 }

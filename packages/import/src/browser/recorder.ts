@@ -20,7 +20,7 @@ export function importRecorder(files: readonly SourceText[]): Imported {
       const where = `${file} step ${recorded.indexOf(step) + 1}`;
       return stepsOf(step, recorded, notesAt(notes, where));
     });
-    const probe = browserProbe(steps, {
+    const probe = browserProbe(withExactEnd(steps), {
       ...readScreen(recorded, note),
       stepTimeout: millis(flow['timeout']),
     });
@@ -34,6 +34,12 @@ export function importRecorder(files: readonly SourceText[]): Imported {
     return [{ where: file, input: { name, interval: '5m', ...probe.input } }];
   });
   return settle(drafts, notes);
+}
+
+/** No later step would notice that `/account` is in fact `/account/login`. */
+function withExactEnd(steps: readonly Fields[]): readonly Fields[] {
+  const { url } = fieldsOf(steps.at(-1)?.['expect']);
+  return url === undefined ? steps : steps.with(-1, { expect: { url, exact: true } });
 }
 
 function readScreen(recorded: readonly Fields[], note: AddNote): Fields {

@@ -152,7 +152,10 @@ test.each([
     }),
   );
   expect(imported.monitors).toMatchObject([
-    { browser: { device: 'phone' }, steps: [{}, {}, { expect: { url: site + kept } }] },
+    {
+      browser: { device: 'phone' },
+      steps: [{}, {}, { expect: { url: site + kept, exact: true } }],
+    },
   ]);
   expect(notesOf(imported)).toEqual(['a.json: deviceScaleFactor was left out']);
 });
@@ -192,4 +195,22 @@ test('a script may have constants, a hook, frames, pauses and a base URL', () =>
     { click: { css: 'a', text: 'Pay' }, wait: '1000ms' },
     { expect: { title: 'Thank you' } },
   ]);
+});
+
+test('a script keeps its pop-ups, and expects whole texts where it did', () => {
+  const script = `await page.goto('https://shop.example/cart')
+    const page1Promise = page.waitForEvent('popup');
+    await page.locator('#pay').contentFrame().getByText('Pay').click()
+    const page1 = await page1Promise;
+    await expect(page1.locator('h1')).toHaveText('Paid')
+    await expect(page.getByLabel('Items')).toHaveText('0')
+    await expect(page).toHaveURL('https://shop.example/')`;
+  const imported = importCheckly(of([{ id: 'a', name: 'A', checkType: 'BROWSER', script }]));
+  expect(imported.monitors[0]?.steps?.slice(1)).toEqual([
+    { click: { frame: '#pay', text: 'Pay' } },
+    { expect: { css: 'h1', text: 'Paid', exact: true }, popup: true },
+    { expect: { label: 'Items', text: '0' } },
+    { expect: { url: 'https://shop.example/', exact: true } },
+  ]);
+  expect(notesOf(imported).join()).toContain('expects "0" and');
 });

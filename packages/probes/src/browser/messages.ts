@@ -9,7 +9,7 @@
  * The runner has no other network. It imports only types from here.
  */
 import { Count, Millis, Nullable, PageLog, Strict, parserOf } from '@trustmonitor/protocol';
-import type { BrowserStep, Locator, StepRules } from '@trustmonitor/protocol';
+import type { BrowserStep, JudgementName, Locator, StepRules } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 
 /** With its secrets filled in. */
@@ -36,9 +36,7 @@ export interface BrowserJob {
   readonly isPhone: boolean;
   readonly block: readonly string[];
   /** The judgements that are on. `status`: no assertion judges it instead. */
-  readonly judges: Readonly<
-    Record<'status' | 'shownPage' | 'visibleContent' | 'lateScripts' | 'lateHandlers', boolean>
-  >;
+  readonly judges: Readonly<Record<'status' | JudgementName, boolean>>;
   readonly verifyTls: boolean;
   /** Follows the browser's own name. */
   readonly userAgent: string;

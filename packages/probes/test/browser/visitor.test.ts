@@ -8,12 +8,16 @@ const browsers = openBrowsers();
 afterAll(() => browsers.close());
 
 const leadTo = (url: string) => `<script>location.replace('${url}')</script>`;
+const SHEET = '<div style="position:fixed;inset:0;background:#fff"></div>';
 const button = (name: string) => ({ role: 'button', name });
 
 describe.skipIf(because(missing, missing !== ''))('as for a visitor', { timeout: 300_000 }, () => {
   test.each([
     ['/script', /^server_error/],
     ['/refresh', /^server_error/],
+    ['/later', /^server_error/],
+    ['/loading', /^server_error/],
+    ['/covered', /^step_failed.*showed nothing/],
     ['/refused', /^connect_refused/],
     ['/white', /^step_failed.*showed nothing/],
   ])('%s is down', async (path, reason) => {
@@ -21,8 +25,13 @@ describe.skipIf(because(missing, missing !== ''))('as for a visitor', { timeout:
       '/503': (_request, response) => void response.writeHead(503).end('Sorry'),
       '/script': leadTo('/503'),
       '/refresh': '<meta http-equiv=refresh content="0;url=/503">One moment',
+      '/later': '<meta http-equiv=refresh content="1;url=/503">One moment',
+      '/slow': (_request, response) => void setTimeout(() => response.end(), 700),
+      '/loading': `Loading<script>fetch('/slow').then(() => location.replace('/503'))</script>`,
+      '/covered': `<h1>Shop</h1><p style="margin-top:200vh">Imprint</p>${SHEET}`,
       '/refused': leadTo(`http://127.0.0.1:${await closedPort()}/`),
-      '/white': '<title>Shop</title><div id=root></div><p style="opacity:0">Shop',
+      '/white':
+        '<title>Shop</title><a style="position:absolute;left:-9999px">Skip</a><p style="opacity:0">Shop',
     });
     const { failure } = await vote(browsers, { url: site + path });
     expect(`${failure?.class} ${failure?.detail}`).toMatch(reason);
@@ -75,6 +84,36 @@ describe.skipIf(because(missing, missing !== ''))('as for a visitor', { timeout:
       ],
     });
     expect([failure, blockedCalls]).toEqual([null, 0]);
+  });
+
+  test('what scrolling reaches is seen, and what is put away is not', async () => {
+    const url = await serve({
+      '/': `<h1>Top</h1><p style="position:fixed;top:0;transform:translateY(-300%)">Toast</p>
+        <p style="position:fixed;top:100%">Toast</p><iframe style="opacity:0" srcdoc=Framed></iframe>
+        <p style="margin-top:300vh"><a href=#end>End</a>`,
+      '/backdrop': `${SHEET}<main style="position:relative"><h1>Top</h1><p style="margin-top:300vh">End</main>`,
+      '/closed': `<div id=app></div><script>app.attachShadow({ mode: 'closed' }).innerHTML = '<h1>Shop</h1>'</script>`,
+    });
+    const [top, end] = [{ expect: { text: 'Top' } }, { expect: { text: 'End' } }];
+    const steps = [
+      { expect: { frame: 'iframe', text: 'Framed', visible: false } },
+      end,
+      { click: { text: 'End' } },
+      { expect: { text: 'Toast', visible: false } },
+      top,
+      { expect: { url: '/', exact: true } },
+      { open: `${url}/backdrop` },
+      top,
+      end,
+      { open: `${url}/closed` },
+    ];
+    expect((await vote(browsers, { url, steps })).failure).toBeNull();
+  });
+
+  test('a pop-up that is an error names its status', async () => {
+    const url = await serve({ '/': '<a href=/gone target=_blank>Pay</a>' });
+    const steps = [{ click: { text: 'Pay' } }, { expect: { text: 'not found' }, popup: true }];
+    expect((await vote(browsers, { url, steps })).failure?.detail).toContain('status 404');
   });
 
   test('a click waits for its handler, however that comes, and orders once', async () => {

@@ -115,7 +115,7 @@ function requireOneAction(step: BrowserStep, at: string): void {
   if (action === 'open') return;
   const { url, title, ...others } = step.expect ?? {};
   if (url !== undefined || title !== undefined) {
-    const [extra] = Object.keys(others);
+    const extra = Object.keys(others).find((name) => name !== 'exact');
     if (extra === undefined) return;
     throw badField(`${at}/expect/${extra}`, 'cannot share a step with url or title');
   }

@@ -28,6 +28,8 @@ const MIN_TIMEOUT_MS = 5_000;
 
 /** For at-rules, nested frames, `*` in an expected URL, and assertions on the status. */
 export const BROWSER_RULES_ABILITY = 'browser-rules';
+/** For `exact` beside an expected URL or title. */
+export const EXACT_PAGE_ABILITY = 'browser-exact-page';
 
 const VIEWPORTS = { desktop: { width: 1_280, height: 720 }, phone: { width: 390, height: 844 } };
 
@@ -158,7 +160,12 @@ export const BROWSER = checkKind('browser', {
     return `${firstPageOf(check)} (browser${count === 1 ? '' : `, ${count} steps`})`;
   },
   urlsOf: (check) => browserStepsOf(check).flatMap(({ open }) => open ?? []),
-  abilitiesOf: (check) => (needsRules(check) ? [BROWSER_RULES_ABILITY] : []),
+  abilitiesOf: (check) => [
+    ...(needsRules(check) ? [BROWSER_RULES_ABILITY] : []),
+    ...(check.browser.steps.some((step) => step.expect?.exact && !locatorOf(step))
+      ? [EXACT_PAGE_ABILITY]
+      : []),
+  ],
   stepsOf: (check) =>
     browserStepsOf(check).map((step, i) => ({ name: browserStepName(step, i), assertions: [] })),
   embeddedIn,

@@ -5,7 +5,7 @@ import {
   LATER_CHECK_TYPES,
   type CheckDefinition,
 } from '../check-definitions/check.ts';
-import { BROWSER_RULES_ABILITY } from '../check-definitions/browser.ts';
+import { BROWSER_RULES_ABILITY, EXACT_PAGE_ABILITY } from '../check-definitions/browser.ts';
 import { bypassesCache } from '../check-definitions/cache.ts';
 import type { CheckRequest } from '../check-definitions/kind.ts';
 import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
@@ -44,6 +44,7 @@ export const AGENT_ABILITIES: readonly string[] = [
   'final-url',
   TCP_BYTES_ABILITY,
   BROWSER_RULES_ABILITY,
+  EXACT_PAGE_ABILITY,
   ...REQUEST_ABILITIES.map(([ability]) => ability),
   WARN_ABILITY,
   TAIL_ABILITY,

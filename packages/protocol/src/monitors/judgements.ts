@@ -90,6 +90,18 @@ export const JUDGEMENTS = {
     off: 'It waits only for scripts.',
     concerns: actsInBrowser,
   },
+  forwardingPage: {
+    since: '0.5.0',
+    on: 'A last page that forwards within 5 seconds is followed.',
+    off: 'It is judged at once.',
+    concerns: ({ check }) => 'browser' in check && !check.browser.steps.at(-1)?.expect,
+  },
+  hiddenContent: {
+    since: '0.5.0',
+    on: 'Content off the page, under a blank cover or in a transparent frame is not visible.',
+    off: 'It is visible.',
+    concerns: ({ check }) => 'browser' in check,
+  },
 } as const satisfies Readonly<Record<string, Judgement>>;
 
 export type JudgementName = keyof typeof JUDGEMENTS;

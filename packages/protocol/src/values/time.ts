@@ -18,7 +18,8 @@ export const Instant = (description = 'RFC 3339, with Z or an offset.') =>
 
 export const CronOf = (example: string) =>
   Type.String({
-    minLength: 9,
+    pattern: String.raw`[\s\S]{9}`,
+    patternErrorMessage: 'must have five fields, such as "0 0 * * *" for @daily',
     maxLength: 100,
     description: 'Five fields: minute, hour, day of the month, month, day of the week.',
     examples: [example],

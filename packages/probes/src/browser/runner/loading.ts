@@ -1,17 +1,19 @@
 /** When a window can be used, and whether the document that it shows is an error. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { errors, type Locator, type Page, type Request } from 'playwright-core';
 import type { BrowserJob } from '../messages.ts';
-import { timeHandlers } from './handlers.ts';
+import { mayForward, timeHandlers } from './pending.ts';
 import { awaitIdle, hasContent } from './sight.ts';
-import { pollUntil, within } from './within.ts';
+import { POLL_MS, pollUntil, within } from './within.ts';
 
 /** A page is usable before its last image or tracker has come, so they are waited for only this long. */
 const LOAD_MS = 3_000;
 
-/** The longest wait of one action for timers and data, and how many of them may lead to one another. */
-const HANDLERS_MS = 5_000;
+/** The longest wait of one step for timers and data, and how many of them may lead to one another. */
+const PENDING_MS = 5_000;
 const MAX_CHAINED = 3;
 
+const LOOK_MS = 500;
 const STATUS = `performance.getEntriesByType('navigation')[0]?.responseStatus`;
 
 /** Errs towards one site, as under `co.uk`, whose scripts are then waited for. */
@@ -84,7 +86,7 @@ export class Loading {
       );
     const reached = await pollUntil(leftMs, async () => {
       if (await reaches('domcontentloaded')) return 'parsed';
-      return this.#awaitsOnlyOthers() && (await hasContent(page)) && 'usable';
+      return this.#awaitsOnlyOthers() && (await hasContent(page, false)) && 'usable';
     });
     this.#requireStatus(response?.status());
     if (reached === 'parsed') await reaches('load');
@@ -94,7 +96,7 @@ export class Loading {
   async awaitHandlers(element: Locator, leftMs: () => number): Promise<void> {
     const keptMs = leftMs() / 2;
     await this.#awaitScripts(leftMs, keptMs);
-    const endsAt = performance.now() + Math.min(HANDLERS_MS, this.#patienceMs, leftMs() - keptMs);
+    const endsAt = performance.now() + Math.min(PENDING_MS, this.#patienceMs, leftMs() - keptMs);
     const look = async (): Promise<number | null> =>
       performance.now() < endsAt ? timeHandlers(element, endsAt - performance.now()) : null;
     for (let chained = 0; chained < MAX_CHAINED; chained += 1) {
@@ -122,10 +124,26 @@ export class Loading {
     );
   }
 
+  /** Follows a page that only leads on to another, and throws if that is an error. */
+  async awaitForwarding(leftMs: () => number): Promise<void> {
+    const endsAt = performance.now() + Math.min(PENDING_MS, leftMs() / 2);
+    for (let wasPending = false; ;) {
+      const withinMs = endsAt - performance.now();
+      const isPending =
+        withinMs > 0 &&
+        (await within(leftMs(), mayForward(this.page, withinMs, this.#isFetching())));
+      // One more look after the wait, which may have ended in the next fetch or timer.
+      if (!isPending && !wasPending) return;
+      wasPending = isPending;
+      await sleep(POLL_MS);
+      await this.judge(false, leftMs);
+    }
+  }
+
   /** Throws if the window shows an error, or nothing after the last step. */
   async judge(isLast: boolean, leftMs: () => number): Promise<void> {
     const { page } = this;
-    const { shownPage, visibleContent } = this.#judges;
+    const { shownPage, visibleContent, hiddenContent } = this.#judges;
     const judgeDocument = async (): Promise<void> => {
       const hasArrived = (): boolean => this.#navigation === null;
       const isAtRest = async () => hasArrived() && (await awaitIdle(page)) && hasArrived();
@@ -142,13 +160,20 @@ export class Loading {
     };
     await judgeDocument();
     if (!isLast || !visibleContent) return;
-    await pollUntil(leftMs, () => hasContent(page), 'the page showed nothing');
+    await pollUntil(leftMs, () => hasContent(page, hiddenContent), 'the page showed nothing');
     // A white page may have led on to an error.
     await judgeDocument();
   }
 
+  /** Undefined for a window that does not answer. */
+  readStatus(): Promise<unknown> {
+    return within(LOOK_MS, this.page.evaluate(STATUS)).catch(() => undefined);
+  }
+
   #requireStatus(status: unknown): void {
-    if (this.#judges.status && Number(status) >= 400) throw new Error('the page is an error');
+    if (!this.#judges.status || !(Number(status) >= 400)) return;
+    const hint = status === 403 ? ' (if it only forwards visitors, assert `status == 200`)' : '';
+    throw new Error(`the page is an error${hint}`);
   }
 
   #isOwn(request: Request): boolean {

@@ -1,14 +1,14 @@
 /**
- * Whether an element still waits for its handlers. An action waits for them and is never repeated, because nothing
- * outside a page can tell that a click had no effect.
+ * What a page still has to do: give an element its handlers, or forward to another page. An action waits and is never
+ * repeated, because nothing outside a page can tell that a click had no effect.
  */
-import type { Locator } from 'playwright-core';
-import { unlessLeft } from './sight.ts';
+import type { Locator, Page } from 'playwright-core';
+import { SHADOW_ROOT, unlessLeft } from './sight.ts';
 
-const KEY = 'trustmonitor.handlers';
+const KEY = 'trustmonitor.pending';
 
 /** Runs in each document before its scripts. Proxies leave the functions looking native. */
-export const WATCH_HANDLERS = `(() => {
+export const WATCH_PAGE = `(() => {
   const EVENTS = ['click', 'dblclick', 'mousedown', 'pointerdown', 'keydown', 'input', 'change', 'submit'];
   const CONTROLS = 'a, button, input, select, textarea, summary, label';
   const NATIVE = 'a[href]:not([href=""], [href="#"], [href^="javascript:"]), summary';
@@ -29,6 +29,7 @@ export const WATCH_HANDLERS = `(() => {
   watch(EventTarget.prototype, 'addEventListener', ([type], _, self) => {
     if (self && EVENTS.includes(type)) handled.add(self);
   });
+  watch(Element.prototype, 'attachShadow', (_, root, self) => { self[${SHADOW_ROOT}] = root; });
   for (const kind of ['Timeout', 'Interval']) {
     watch(window, 'clear' + kind, ([id]) => timers.delete(id));
     watch(window, 'set' + kind, ([, delay], id) => {
@@ -52,9 +53,9 @@ export const WATCH_HANDLERS = `(() => {
   };
   Object.defineProperty(window, Symbol.for('${KEY}'), {
     value(element, withinMs) {
-      if (isReady(element)) return null;
+      if (element && isReady(element)) return null;
       return [...timers.values()]
-        .map(({ dueAt, pollMs }) => pollMs || dueAt - now())
+        .map(({ dueAt, pollMs }) => (element && pollMs) || dueAt - now())
         .reduce((last, ms) => (ms < withinMs ? Math.max(last, ms) : last), 0);
     },
   });
@@ -75,4 +76,24 @@ export async function timeHandlers(element: Locator, withinMs: number): Promise<
     ),
   );
   return typeof answer === 'number' ? answer : null;
+}
+
+/** A page with more words than "Loading" or "One moment", or with a field, is taken as it is. */
+const MAX_INTERIM_CHARS = 100;
+
+/** Whether the page announces another within `withinMs`, or shows next to nothing and waits for data or a timer. */
+export async function mayForward(
+  page: Page,
+  withinMs: number,
+  isFetching: boolean,
+): Promise<boolean> {
+  const script = `(() => {
+    const refresh = document.querySelector('meta[http-equiv=refresh i]')?.content ?? '';
+    const sinceLoadMs = performance.now() - performance.getEntriesByType('navigation')[0]?.loadEventEnd;
+    if (/[;,] *[^ ]/.test(refresh) && parseFloat(refresh) * 1000 - sinceLoadMs < ${withinMs}) return true;
+    if (document.body?.innerText.length > ${MAX_INTERIM_CHARS} || document.querySelector('input:not([type=hidden]), canvas'))
+      return false;
+    return ${isFetching} || window[Symbol.for('${KEY}')]?.(null, ${withinMs}) > 0;
+  })()`;
+  return (await unlessLeft(page.evaluate(script))) !== false;
 }

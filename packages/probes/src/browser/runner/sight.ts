@@ -6,21 +6,69 @@ interface Drawn {
   readonly assignedSlot: Drawn | null;
   readonly parentElement: Drawn | null;
   readonly parentNode: { readonly host?: Drawn } | null;
-  getBoundingClientRect(): { width: number; height: number };
+  readonly innerText?: string;
+  readonly scrollTop: number;
+  readonly scrollLeft: number;
+  getBoundingClientRect(): Record<'width' | 'height' | 'top' | 'right' | 'bottom' | 'left', number>;
   scrollIntoView(options: object): void;
 }
-declare function getComputedStyle(
-  element: Drawn,
-): Record<'opacity' | 'overflow' | 'position' | 'display', string>;
+type Style = 'opacity' | 'overflow' | 'position' | 'display' | 'backgroundColor' | 'zIndex';
+declare function getComputedStyle(element: Drawn): Record<Style, string>;
+declare const document: { elementsFromPoint(x: number, y: number): Drawn[] };
+declare const innerWidth: number;
+declare const innerHeight: number;
 
-/** Runs in the page. `scrolls`: to the first that is not seen, because pages fade parts in as a person gets there. */
-function countInPage(elements: Drawn[], scrolls: boolean): number {
+interface Looking {
+  /** To the first that is not seen, because pages fade parts in as a person gets there. */
+  readonly scrolls: boolean;
+  /** What lies off the page, or under a blank cover, is not seen either. */
+  readonly hiddenContent: boolean;
+}
+
+/** Where an element keeps its shadow root, also a closed one. */
+export const SHADOW_ROOT = `Symbol.for('trustmonitor.shadowRoot')`;
+
+/** Runs in the page, so it can call no other function of this file. */
+function countInPage(elements: Drawn[], { scrolls, hiddenContent }: Looking): number {
+  const cover = document.elementsFromPoint(innerWidth / 2, innerHeight / 2).find((one) => {
+    const { position, backgroundColor, opacity, zIndex } = getComputedStyle(one);
+    const { width, height } = one.getBoundingClientRect();
+    const isOpaque = backgroundColor.startsWith('rgb(') && opacity === '1';
+    const fills = position === 'fixed' && width >= innerWidth && height >= innerHeight;
+    return fills && isOpaque && !zIndex.startsWith('-') && one.innerText?.trim() === '';
+  });
+  const isHidden = (element: Drawn, chain: Drawn[]): boolean => {
+    const { top, right, bottom, left, width, height } = element.getBoundingClientRect();
+    if (width + height === 0) return false;
+    const mayBeCovered = cover !== undefined && !chain.includes(cover);
+    if (bottom > 0 && right > 0 && top < innerHeight && left < innerWidth) {
+      if (!mayBeCovered) return false;
+      const x = (Math.max(0, left) + Math.min(innerWidth, right)) / 2;
+      const y = (Math.max(0, top) + Math.min(innerHeight, bottom)) / 2;
+      const stack = document.elementsFromPoint(x, y);
+      return stack.indexOf(element) > stack.indexOf(cover);
+    }
+    const scrolled = (side: 'scrollTop' | 'scrollLeft') =>
+      chain.reduce((sum, one) => sum + one[side], 0);
+    const fixed = chain
+      .find((one) => getComputedStyle(one).position === 'fixed')
+      ?.getBoundingClientRect();
+    if (
+      fixed &&
+      Math.min(fixed.bottom, fixed.right, innerHeight - fixed.top, innerWidth - fixed.left) <= 0
+    )
+      return true;
+    return (
+      mayBeCovered || Math.min(bottom + scrolled('scrollTop'), right + scrolled('scrollLeft')) <= 0
+    );
+  };
   const unseen = elements.filter((element) => {
     const chain: Drawn[] = [];
     for (let at: Drawn | undefined = element; at;) {
       chain.push(at);
       at = at.assignedSlot ?? at.parentElement ?? at.parentNode?.host;
     }
+    if (hiddenContent && isHidden(element, chain)) return true;
     let isInFlow = true;
     // A styled checkbox is a transparent one over a picture.
     return chain.slice(element.localName === 'input' ? 1 : 0).some((one) => {
@@ -37,7 +85,8 @@ function countInPage(elements: Drawn[], scrolls: boolean): number {
 }
 
 /** Paint timings cannot tell: they stay when a crashed application empties the page. They do reveal a closed shadow root. */
-const HAS_CONTENT = `(() => {
+const HAS_CONTENT = `((looking) => {
+  const rootOf = (one) => one.shadowRoot ?? one[${SHADOW_ROOT}];
   const count = ${countInPage.toString()};
   const hasSize = (one) => { const box = one.getBoundingClientRect(); return box.width > 1 && box.height > 1; };
   const isText = (node) => {
@@ -50,15 +99,15 @@ const HAS_CONTENT = `(() => {
     /^(img|svg|canvas|video|audio|i?frame|embed|object|input|select|textarea|button)$/.test(one.localName) ||
     getComputedStyle(one).backgroundImage.includes('url(') ||
     ['::before', '::after'].some((part) => /^"[^" ]|^url/.test(getComputedStyle(one, part).content)) ||
-    (!one.shadowRoot && !one.firstChild && customElements.get(one.localName) &&
+    (!rootOf(one) && !one.firstChild && customElements.get(one.localName) &&
       performance.getEntriesByName('first-contentful-paint').length > 0);
   const draws = (one) =>
-    [...one.childNodes, ...(one.shadowRoot?.childNodes ?? [])].some(isText) || (hasSize(one) && isPicture(one));
+    [...one.childNodes, ...(rootOf(one)?.childNodes ?? [])].some(isText) || (hasSize(one) && isPicture(one));
   const search = (root) => [...root.querySelectorAll('*')].some((one) =>
-    (draws(one) && getComputedStyle(one).visibility === 'visible' && count([one], false) > 0) ||
-    (one.shadowRoot && search(one.shadowRoot)));
+    (draws(one) && getComputedStyle(one).visibility === 'visible' && count([one], looking) > 0) ||
+    (rootOf(one) && search(rootOf(one))));
   return document.contentType !== 'text/html' || search(document);
-})()`;
+})`;
 
 /** Null if the page has left its document meanwhile. */
 export function unlessLeft<T>(answer: Promise<T>): Promise<T | null> {
@@ -68,11 +117,11 @@ export function unlessLeft<T>(answer: Promise<T>): Promise<T | null> {
   });
 }
 
-export const countSeen = (matches: Locator, scrolls: boolean): Promise<number | null> =>
-  unlessLeft(matches.evaluateAll(countInPage, scrolls));
+export const countSeen = (matches: Locator, looking: Looking): Promise<number | null> =>
+  unlessLeft(matches.evaluateAll(countInPage, looking));
 
-export const hasContent = async (page: Page): Promise<boolean> =>
-  (await unlessLeft(page.evaluate(HAS_CONTENT))) === true;
+export const hasContent = async (page: Page, hiddenContent: boolean): Promise<boolean> =>
+  (await unlessLeft(page.evaluate(`${HAS_CONTENT}({ hiddenContent: ${hiddenContent} })`))) === true;
 
 const IDLE = `new Promise((done) => {
   requestIdleCallback(() => done(true));

@@ -1,5 +1,5 @@
 /** Each action as a call of Playwright, which waits until its element is there and can take it. */
-import type { FrameLocator, Locator, Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import type { BrowserJob, RunnerStep } from '../messages.ts';
 import type { Loading } from './loading.ts';
 import { countSeen } from './sight.ts';
@@ -16,7 +16,7 @@ export async function takeStep(
   const { page } = shown;
   if (step.open !== undefined) return shown.open(step.open, leftMs);
   if (step.element === undefined) return takeOnPage(page, step, leftMs);
-  if (step.expect && judges.visibleContent) return expectSeen(page, step.expect, leftMs);
+  if (step.expect && judges.visibleContent) return expectSeen(page, step.expect, judges, leftMs);
   if (!step.expect && (judges.lateScripts || judges.lateHandlers)) {
     await awaitElement(page, step.element, leftMs());
     await shown.awaitHandlers(find(page, step.element), leftMs);
@@ -47,12 +47,16 @@ async function act(element: Locator, step: RunnerStep, leftMs: () => number): Pr
 async function expectSeen(
   page: Page,
   expected: NonNullable<RunnerStep['expect']>,
+  { hiddenContent }: BrowserJob['judges'],
   leftMs: () => number,
 ): Promise<void> {
   const { visible = true, nth = 1 } = expected;
+  const looking = { scrolls: visible, hiddenContent };
   if (visible) await awaitElement(page, expected, leftMs());
   await pollUntil(leftMs, async () => {
-    const count = await countSeen(findAll(page, expected), visible);
+    for (const frame of hiddenContent ? findFrames(page, expected) : [])
+      if ((await countSeen(frame, looking)) === 0) return !visible;
+    const count = await countSeen(findAll(page, expected), looking);
     return count !== null && (visible ? count >= nth : count < nth);
   });
 }
@@ -69,10 +73,12 @@ async function fill(element: Locator, value: string, leftMs: () => number): Prom
 
 async function takeOnPage(page: Page, { press, expect }: RunnerStep, leftMs: () => number) {
   if (press) return within(leftMs(), page.keyboard.press(press.key));
-  const { url = '', title = '' } = expect ?? {};
+  const { url = '', title = '', exact = false } = expect ?? {};
+  const isTitle = (text: string): boolean => (exact ? text === title : text.includes(title));
   // Reading the title fails while the page navigates.
-  const hasTitle = async () => title === '' || (await page.title().catch(() => '')).includes(title);
-  await pollUntil(leftMs, async () => isAt(page.url(), url) && (await hasTitle()));
+  const hasTitle = async () => title === '' || isTitle(await page.title().catch(() => ''));
+  const hasUrl = () => url === '' || (exact ? isExactlyAt : isAt)(page.url(), url);
+  await pollUntil(leftMs, async () => hasUrl() && (await hasTitle()));
 }
 
 /** A path is not looked for in the query: `/login?next=/account` is where a failed sign-in stays. */
@@ -82,15 +88,29 @@ function isAt(url: string, expected: string): boolean {
   return new RegExp(pattern).test(isPath ? url.replace(/\?[^#]*/, '') : url);
 }
 
+/** Only a query or an anchor may follow. `*` is an id, and no word such as `error`. */
+export function isExactlyAt(url: string, expected: string): boolean {
+  const parts = expected.replace(/\/$/, '').split('/*').map(escapeText);
+  const pattern = parts.join('/(?![a-z_-]+(?:[/?#]|$))[^/?#]+');
+  const shown = expected.includes('?') ? url : url.replace(/\?[^#]*/g, '');
+  return new RegExp(`^(?:https?://[^/]+/?)?${pattern}/?(?:#(?!!?/.).*)?$`).test(shown);
+}
+
 /** Of several matches, the first that is visible: one more link of the same name is no outage. */
 const find = (page: Page, element: Element): Locator =>
   findAll(page, element).nth((element.nth ?? 1) - 1);
 
-function findAll(page: Page, element: Element): Locator {
-  const { frame, text, exact = false } = element;
-  let root: Page | FrameLocator = page;
+/** The iframes around an element, from the outside in. */
+function findFrames(page: Page, { frame }: Element): Locator[] {
+  const frames: Locator[] = [];
   for (const css of frame?.split(' >> ') ?? [])
-    root = root.locator(`css=${css}`).first().contentFrame();
+    frames.push((frames.at(-1)?.contentFrame() ?? page).locator(`css=${css}`).first());
+  return frames;
+}
+
+function findAll(page: Page, element: Element): Locator {
+  const { text, exact = false } = element;
+  const root = findFrames(page, element).at(-1)?.contentFrame() ?? page;
   const found = findBy(root, element);
   const matches =
     found === null
@@ -116,7 +136,8 @@ function findBy(
 
 export const escapeText = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 
-const whole = (text: string): RegExp => new RegExp(`^\\s*${escapeText(text)}\\s*$`);
+const whole = (text: string): RegExp =>
+  new RegExp(`^\\s*${escapeText(text).replace(/ +/g, '\\s+')}\\s*$`);
 
 /** What Playwright's call log says last, as the start of a sentence that ends with "within 10 s". */
 const OBSTACLES = [

@@ -1,9 +1,9 @@
 /** One job: starts a browser, takes the steps, reports, and ends the browser. */
 import { chromium, errors, type Browser, type Page } from 'playwright-core';
 import type { BrowserJob, BrowserReport, RunnerStep } from '../messages.ts';
-import { WATCH_HANDLERS } from './handlers.ts';
 import { MachineWatch } from './machine.ts';
 import { PageWatch } from './page-watch.ts';
+import { WATCH_PAGE } from './pending.ts';
 import { takeScreenshot } from './screenshot.ts';
 import { escapeText, explainTimeout } from './steps.ts';
 import { measureVitals } from './vitals.ts';
@@ -131,7 +131,7 @@ class Visit {
   }
 
   async #openPage(browser: Browser): Promise<Page> {
-    const { viewport, auth, verifyTls, userAgent, isPhone, block } = this.#job;
+    const { viewport, auth, verifyTls, userAgent, isPhone, block, judges } = this.#job;
     const [system, safari] = isPhone
       ? ['Linux; Android 10; K', 'Mobile Safari']
       : ['X11; Linux x86_64', 'Safari'];
@@ -148,7 +148,8 @@ class Visit {
       timezoneId: 'UTC',
       ...(auth && { httpCredentials: auth }),
     });
-    if (this.#job.judges.lateHandlers) await context.addInitScript(WATCH_HANDLERS);
+    if (judges.lateHandlers || judges.forwardingPage || judges.hiddenContent)
+      await context.addInitScript(WATCH_PAGE);
     const page = await context.newPage();
     const ignore = (): void => undefined;
     if (block.length > 0)
@@ -180,7 +181,11 @@ class Visit {
       const durationMs = Math.round(performance.now() - startedAt);
       const { document } = this.#watch;
       const isNew = document !== before || error !== null;
-      this.#steps.push({ durationMs, status: isNew ? (document?.status ?? null) : null });
+      const ofPopup = step.popup && error !== null ? await windows.readPopupError() : null;
+      this.#steps.push({
+        durationMs,
+        status: isNew ? (ofPopup ?? document?.status ?? null) : null,
+      });
       if (error !== null) await this.machine.look();
       this.#lostMs.all = this.machine.lostMs() - lostBefore;
       this.#lostMs.last = this.machine.lostMs() - lostAtStart;

@@ -35,6 +35,8 @@ export class Windows {
       isAwaiting = step.expect !== undefined;
       await takeStep(shown, step, this.#job.judges, leftMs);
       isAwaiting = false;
+      if (isLast && !step.expect && this.#job.judges.forwardingPage)
+        await shown.awaitForwarding(leftMs);
       await shown.judge(isLast, leftMs);
     } catch (cause) {
       if (shown === this.#first || !shown.page.isClosed()) throw cause;
@@ -42,6 +44,14 @@ export class Windows {
       if (isAwaiting) throw new Error('the pop-up closed before the step', { cause });
       await this.#first.judge(isLast, leftMs);
     }
+  }
+
+  /** The status of the newest pop-up's document, if that is an error. */
+  async readPopupError(): Promise<number | null> {
+    const status = Number(
+      await this.#popups.findLast(({ page }) => !page.isClosed())?.readStatus(),
+    );
+    return Number.isInteger(status) && status >= 400 && status < 600 ? status : null;
   }
 
   async #choose({ popup }: RunnerStep, leftMs: () => number): Promise<Loading> {

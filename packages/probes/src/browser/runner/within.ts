@@ -1,7 +1,7 @@
 /** A limit for calls that Playwright does not limit, and that a busy page never answers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const POLL_MS = 100;
+export const POLL_MS = 100;
 
 /** Its message, if it has one, says what did not happen in time. */
 export class Unmet extends Error {}

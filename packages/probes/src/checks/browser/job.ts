@@ -1,5 +1,6 @@
 /** Turns a check's definition into a runner's job. */
 import {
+  JUDGEMENT_NAMES,
   MAX_LOGGED_ERRORS,
   MAX_LOGGED_REQUESTS,
   MAX_SCREENSHOT_BYTES,
@@ -10,6 +11,7 @@ import {
   readBrowserRules,
   type BrowserCheck,
   type BrowserStep,
+  type JudgementName,
   type Secrets,
   type StepRules,
 } from '@trustmonitor/protocol';
@@ -37,10 +39,9 @@ export function jobOf(check: BrowserCheck, run: Run, memoryBytes: number): Brows
     isPhone,
     judges: {
       status: !check.assertions.some(({ subject }) => subject === 'status'),
-      shownPage: isStrictAbout(run.context, 'shownPage'),
-      visibleContent: isStrictAbout(run.context, 'visibleContent'),
-      lateScripts: isStrictAbout(run.context, 'lateScripts'),
-      lateHandlers: isStrictAbout(run.context, 'lateHandlers'),
+      ...(Object.fromEntries(
+        JUDGEMENT_NAMES.map((name) => [name, isStrictAbout(run.context, name)]),
+      ) as Record<JudgementName, boolean>),
     },
     withinMs: run.remainingMs() - reserveMs(check),
     screenshotMs: screenshot === 'off' ? 0 : reserveMs(check) * 0.8,
