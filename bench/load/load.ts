@@ -164,7 +164,8 @@ const isRolledUp = async (): Promise<true | null> => (await countUnrolled()) ===
 
 async function isOnSchedule(): Promise<true | null> {
   const [newest] = await sql.rows<{ monitor: string; at: Date }>(
-    'select monitor, opened_at as at from round order by id desc limit 1',
+    `select monitor, uuid7_time(steady_round) as at from monitor_state
+      where steady_round is not null order by steady_round desc limit 1`,
   );
   return (newest !== undefined && latenessOf(newest.monitor, newest.at.getTime()) < 500) || null;
 }
@@ -185,7 +186,7 @@ async function report(run: { since: number; ranS: number; loads: number[] }): Pr
   const rounds = await sql.rows<{ monitor: string; at: number; ms: number; verdict: string }>(
     `select monitor, verdict, (extract(epoch from opened_at) * 1000)::float8 as at,
             (extract(epoch from closed_at - opened_at) * 1000)::float8 as ms
-       from round where opened_at > to_timestamp($1::float8 / 1000)
+       from any_round where opened_at > to_timestamp($1::float8 / 1000)
                     and opened_at <= to_timestamp($2::float8 / 1000)`,
     [since, since + ranS * 1_000],
   );

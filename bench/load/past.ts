@@ -2,20 +2,32 @@
  * A generated past, so that a run of minutes has the costs of a network that is hours old: full anomaly
  * baselines, and as many rounds to roll up by hour and pack as the run itself makes.
  */
+import { newRoundId } from '../../packages/coordinator/src/core/rounds/round-id.ts';
+import {
+  appendToJournal,
+  phaseMs,
+} from '../../packages/coordinator/src/platform/store/journal/journal-table.ts';
+import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds.ts';
+import type {
+  StoredRound,
+  UnpackedResult,
+  WholeRound,
+} from '../../packages/coordinator/src/platform/store/stored-round.ts';
+import { RESULT_COLUMNS } from '../../packages/coordinator/src/platform/store/whole-rounds.ts';
 import type { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { until } from '../../test/support/until.ts';
 
 const HOUR_MS = 3_600_000;
 /** A baseline needs twelve answers, also of monitors that are loaded last. */
 const ANSWERS_PER_REGION = 15;
-/** An hour is packed only when its monitor has this many newer rounds. */
-const NEWER_ROUNDS = 64;
+/** About as many rounds as share a commit. */
+const PER_COMMIT = 250;
 
 export class Past {
   readonly #sql: Sql;
   readonly #regions: readonly string[];
   readonly #intervalMs: number;
-  readonly #hour = new Date((Math.floor(Date.now() / HOUR_MS) - 4) * HOUR_MS);
+  readonly #hour = new Date((Math.floor(Date.now() / HOUR_MS) - 3) * HOUR_MS);
   #monitors: readonly string[] = [];
 
   constructor(sql: Sql, regions: readonly string[], intervalMs: number) {
@@ -44,28 +56,7 @@ export class Past {
       [monitors],
     );
     const rounds = Math.floor(HOUR_MS / this.#intervalMs);
-    await this.#sql.rows(
-      `with model as materialized (
-         select place, r.members, jsonb_build_array(r.votes->0) as votes, s.*
-           from unnest($1::text[]) with ordinality as m (id, place),
-           lateral (select * from round where monitor = m.id and verdict = 'up' order by id limit 1) as r,
-           lateral (select * from result where round = r.id limit 1) as s),
-       tick as materialized (
-         select n, place, at,
-                (left(uuid7_floor(at)::text, 14) || '7' || right(gen_random_uuid()::text, 21))::uuid as id
-           from generate_series(0, $3::int + ${NEWER_ROUNDS} - 1) as n, model,
-           lateral (select $2::timestamptz + (n * $4::int + place % $4) * interval '1 ms') as t (at)
-          order by at),
-       rounds as (
-         insert into round
-         select id, 'past-' || monitor, 1, at, at + random() * interval '1 s', 'up', 3, members, votes
-           from tick join model using (place))
-       insert into result
-       select id, agent, attempt, final, 'past-' || monitor, region, outcome, failure, duration_ms, true,
-              batch, batch_index, replace(leaf, round::text, id::text), at + random() * interval '1 s', total_us
-         from tick join model using (place) where n < $3`,
-      [monitors, this.#hour, rounds, this.#intervalMs],
-    );
+    await this.#addRounds(monitors, rounds);
     await this.#addMinutes(this.#monitors, this.#hour, rounds);
     await this.#sql.rows(
       `insert into verdict_minute
@@ -73,6 +64,29 @@ export class Past {
          from generate_series(0, 59) as n, unnest($1::text[]) as monitor`,
       [this.#monitors, this.#hour],
     );
+  }
+
+  async #addRounds(monitors: readonly string[], rounds: number): Promise<void> {
+    const models = await this.#sql.rows<Model>(
+      `select 'past-' || m.id as monitor, to_json(r) as round, to_json(s) as result
+         from unnest($1::text[]) as m (id),
+         lateral (select ${ROUND_COLUMNS} from round where monitor = m.id and verdict = 'up' order by id limit 1) as r,
+         lateral (select ${RESULT_COLUMNS} from result where round = r.id limit 1) as s`,
+      [monitors],
+    );
+    models.sort((a, b) => phaseMs(a.monitor) - phaseMs(b.monitor));
+    // The journal keeps an hour only while work on it is queued.
+    await this.#sql.rows("insert into block_due values ('', $1, 'infinity')", [this.#hour]);
+    for (let n = 0; n < rounds; n += 1) {
+      const atMs = this.#hour.getTime() + n * this.#intervalMs;
+      const repeated = models.map((one) =>
+        repeat(one, atMs + (phaseMs(one.monitor) % this.#intervalMs)),
+      );
+      await this.#sql.inSnapshot(async (tx) => {
+        while (repeated.length > 0) await appendToJournal(tx, repeated.splice(0, PER_COMMIT));
+        await tx.query("delete from rollup_dirty where monitors[1] like 'past-%'");
+      });
+    }
   }
 
   /** Hands the hour to the coordinator, and reports how long it took. */
@@ -83,7 +97,10 @@ export class Past {
       this.#monitors,
       this.#hour,
     ]);
-    const isPacked = async () => (await sql.count('round_block')) >= this.#monitors.length || null;
+    await sql.rows("delete from block_due where monitor = ''");
+    const end = new Date(this.#hour.getTime() + HOUR_MS);
+    const isPacked = async () =>
+      (await sql.count('journal', 'id < uuid7_floor($1)', [end])) === 0 || null;
     await until('the hour to be packed', isPacked, HOUR_MS, 1_000);
     const seconds = Math.round((performance.now() - startedAt) / 1_000);
     const [packed] = await sql.rows<{ n: string }>(
@@ -103,4 +120,20 @@ export class Past {
       [monitors, from, this.#regions, rounds, this.#intervalMs],
     );
   }
+}
+
+interface Model {
+  readonly monitor: string;
+  readonly round: StoredRound;
+  readonly result: UnpackedResult;
+}
+
+function repeat({ monitor, round, result }: Model, openedAtMs: number): WholeRound {
+  const id = newRoundId(openedAtMs);
+  const closedAtMs = openedAtMs + Math.floor(Math.random() * 1_000);
+  const leaf = result.leaf.replace(round.id, id);
+  return {
+    round: { ...round, id, monitor, openedAtMs, closedAtMs, votes: round.votes.slice(0, 1) },
+    results: [{ ...result, round: id, leaf, counted: true, receivedAtMs: closedAtMs }],
+  };
 }

@@ -63,7 +63,7 @@ async function diskOf(database) {
   const bytes = total(await sizesOf(database, [...RAW_TABLES, 'log_archive_index']));
   const kept = await valueOf(
     database,
-    '(select sum(cardinality(marks)) from round_block) + (select count(*) from round)',
+    '(select sum(cardinality(marks)) from round_block) + (select coalesce(sum(cardinality(marks)), 0) from journal)',
   );
   return [kept, (bytes / 1e6).toFixed(1), (bytes / Number(kept)).toFixed(0)];
 }

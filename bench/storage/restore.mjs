@@ -23,7 +23,7 @@ import { printTable } from './table.mjs';
 
 const CLI = join(import.meta.dirname, '../../packages/cli/bin/trustmonitor.js');
 const GROWING =
-  /^(round|round_block|rollup_block|result|batch|checkpoint|log_(entry|leaves|tile)|(rollup|verdict)_(minute|hour|day))$/;
+  /^(journal|round_block|rollup_block|batch|checkpoint|log_(entry|leaves|tile)|(rollup|verdict)_(minute|hour|day))$/;
 
 const { values } = parseArgs({
   options: {

@@ -20,16 +20,13 @@ import {
   updateCosigned,
 } from '../../packages/coordinator/dist/platform/store/checkpoints.js';
 import { selectLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
-import {
-  insertBatches,
-  insertResults,
-} from '../../packages/coordinator/dist/platform/store/results.js';
-import { insertRounds } from '../../packages/coordinator/dist/platform/store/rounds.js';
+import { insertBatches } from '../../packages/coordinator/dist/platform/store/results.js';
+import { appendToJournal } from '../../packages/coordinator/dist/platform/store/journal/journal-table.js';
 import { REGIONS, check, some, targetOf } from './checks.mjs';
 import { DAY_MS } from './database.mjs';
 
 export const MONITORS = 1_000;
-export const INTERVAL_MS = 30_000;
+const INTERVAL_MS = 30_000;
 export const ROUNDS_A_DAY = (MONITORS * DAY_MS) / INTERVAL_MS;
 /** A network of this size gathers its checks in slots of five seconds, and an agent sends one batch for each. */
 const BATCH_EVERY_MS = 5_000;
@@ -53,32 +50,28 @@ export class Sample {
     this.#isChanging = isChanging;
   }
 
-  /** Stores all rounds of that time. Results that do not fill a batch wait for the next call. */
+  /** Stores all rounds of that time. Those that do not fill a batch wait for the next call. */
   async run(fromMs, toMs) {
     await this.#database.query(
       'insert into monitor (id, shard, revision, deleted_at) select unnest($1::text[]), 0, 1, now() on conflict do nothing',
       [this.#targets.map(({ id }) => id)],
     );
-    const rounds = [];
     for (let atMs = fromMs; atMs < toMs; atMs += INTERVAL_MS) {
       for (const [i, target] of this.#targets.entries()) {
         const agent = this.#agents[(atMs / INTERVAL_MS + i) % REGIONS.length];
         const offsetMs = Math.floor((i * INTERVAL_MS) / this.#targets.length) + some(0, 8);
-        const { round, result } = check(target, atMs + offsetMs, agent, this.#isChanging);
-        rounds.push(round);
-        agent.waiting.push(result);
+        agent.waiting.push(check(target, atMs + offsetMs, agent, this.#isChanging));
+        this.rounds += 1;
       }
-      const isDue =
-        this.#checkpoints < ((this.rounds + rounds.length) * CHECKPOINTS_A_DAY) / ROUNDS_A_DAY;
+      const isDue = this.#checkpoints < (this.rounds * CHECKPOINTS_A_DAY) / ROUNDS_A_DAY;
       if (!isDue) continue;
-      await this.#commit(rounds.splice(0), atMs);
+      await this.#commit(atMs);
       await this.#checkpoint(atMs);
     }
-    await this.#commit(rounds, toMs);
+    await this.#commit(toMs);
   }
 
-  async #commit(rounds, atMs) {
-    this.rounds += rounds.length;
+  async #commit(atMs) {
     const batches = [];
     for (const agent of this.#agents) {
       while (agent.waiting.length >= BATCH_RESULTS) batches.push(seal(agent, this.#seen));
@@ -91,11 +84,7 @@ export class Sample {
       await tx.query('update batch set received_at = $1 where received_at = now()', [
         new Date(atMs),
       ]);
-      await insertResults(
-        tx,
-        batches.flatMap(({ results }) => results),
-      );
-      await insertRounds(tx, rounds);
+      for (const { rounds } of batches) await appendToJournal(tx, rounds);
       await appendToLog(
         tx,
         batches.map(({ head }) => head),
@@ -141,7 +130,8 @@ function agentOf(region, i) {
 }
 
 function seal(agent, seen) {
-  const results = agent.waiting.splice(0, BATCH_RESULTS);
+  const checks = agent.waiting.splice(0, BATCH_RESULTS);
+  const results = checks.map(({ result }) => result);
   agent.seq += 1;
   const { name, seq, prev, signer } = agent;
   const header = {
@@ -159,12 +149,10 @@ function seal(agent, seen) {
   return {
     row: { digest, agent: name, seq, envelope: JSON.stringify(envelope), leafHashes },
     head: { kind: 'batch', digest, envelope, publicKeys: [signer.publicKey] },
-    results: leaves.map(({ result, text, index }) => ({
-      result,
-      leaf: text,
-      batch: digest,
-      index,
-      counted: true,
-    })),
+    rounds: leaves.map(({ text: leaf, index }) => {
+      const { round } = checks[index];
+      const arrival = { batch: digest, index, counted: true, receivedAtMs: round.closedAtMs };
+      return { round, results: [{ round: round.id, leaf, ...arrival }] };
+    }),
   };
 }

@@ -2,15 +2,12 @@
 import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
-import { insertRounds } from '../../packages/coordinator/dist/platform/store/rounds.js';
-import { check, targetOf } from './checks.mjs';
 import { DAY_MS, HOUR_MS, RETENTION, sizesOf, total, withDatabase } from './database.mjs';
-import { INTERVAL_MS, Sample } from './sample.mjs';
+import { Sample } from './sample.mjs';
 import { printTable } from './table.mjs';
 
 export const RAW_TABLES = [
-  'round',
-  'result',
+  'journal',
   'round_block',
   'batch',
   'log_entry',
@@ -51,14 +48,7 @@ async function measure(database, isChanging) {
     return Object.fromEntries(sizes.map(([table, bytes]) => [table, bytes / sample.rounds]));
   };
   const fresh = await perRound();
-  // An hour is packed only when 64 newer rounds follow it. These are not measured.
-  for (let i = 0; i < SAMPLED; i += 1) {
-    const [target, agent] = [targetOf(i), { name: 'eu-1', region: 'eu' }];
-    const newer = (_, n) => check(target, endMs + n * INTERVAL_MS, agent, false).round;
-    await insertRounds(database, Array.from({ length: 64 }, newer));
-  }
   await rollUp(database, RETENTION, endMs + 3 * HOUR_MS);
   await packDue(database, endMs + 3 * HOUR_MS);
-  await database.query('delete from round where id >= uuid7_floor($1)', [new Date(endMs)]);
   return { fresh, packed: await perRound() };
 }

@@ -24,12 +24,11 @@ function pastRetention(packed, rollups) {
 }
 
 /** A past partition keeps its size until it is rewritten, while the next one fills. */
-function emptied(raw, rollups) {
+function emptied(rollups) {
   const rewrittenAfterMs = Object.fromEntries(PACKED_AFTER_MS);
   const mean = (table, bytesADay, inRows, partitionDays) =>
     (bytesADay * inRows * (rewrittenAfterMs[table] / DAY_MS - inRows / 2)) / partitionDays;
   return (
-    mean('result', raw.rows, UNPACKED_DAYS, 1) +
     mean('rollup_minute', rollups.minute.rows, MINUTE_ROWS_DAYS, 1) +
     mean('rollup_hour', rollups.hour.rows, HOUR_ROWS_DAYS, 30)
   );
@@ -51,7 +50,7 @@ export function sumYear({ steady: { fresh, packed }, permanent, rollups }) {
     day: ['daily rollups', rollups.day.rows * 365],
     log: ['the rest of the log', log * (365 - rawDays - 1.5)],
     expired: ['expired, not yet dropped (mean)', pastRetention(packed, rollups)],
-    emptied: ['emptied partitions (mean)', emptied(raw, rollups)],
+    emptied: ['emptied partitions (mean)', emptied(rollups)],
   };
   const rows = Object.values(parts);
   const all = total(rows.map(([, bytes]) => bytes));

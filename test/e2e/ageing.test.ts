@@ -71,7 +71,7 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('an ageing serv
         const isNew = `monitor = 'shop' and verdict = 'up' and opened_at > '${since}'`;
         await until(
           'a round of this era',
-          async () => (await sql.count('round', isNew)) > 0 || null,
+          async () => (await sql.count('any_round', isNew)) > 0 || null,
         );
       }
       for (const incident of incidents) await expectEvidence(incident);
@@ -86,7 +86,7 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('an ageing serv
       await world.restart(['coordinator']);
       await none('round', `opened_at < '${today}'`);
 
-      expect(await sql.count('round', 'true')).toBeGreaterThan(0);
+      expect(await sql.count('any_round', 'true')).toBeGreaterThan(0);
       expect(await sql.count('incident', 'resolved_at is not null')).toBe(eras + 1);
       expect(await sql.count('sla', `saved_until > '${dayOf(server.trueMs)}'`)).toBe(0);
       const days = await sql.rows<{ at: Date }>(

@@ -88,7 +88,7 @@ const incidentThat = (api: Replica['api'], monitor: string, state: string): Prom
     async () => (await api.incidents(monitor)).data.find((one) => one.state === state)?.id,
   );
 
-const roundsOf = (monitor: string) => sql.count('round', 'monitor = $1', [monitor]);
+const roundsOf = (monitor: string) => sql.count('any_round', 'monitor = $1', [monitor]);
 
 async function takenOver(monitor: string, by: Replica): Promise<void> {
   await until(
@@ -140,7 +140,7 @@ const overlapping = (monitor: string) =>
   sql.rows(
     `select * from (
        select id, opened_at, lag(closed_at) over (order by opened_at) as before
-         from round where monitor = $1) r
+         from any_round where monitor = $1) r
       where opened_at < before`,
     [monitor],
   );

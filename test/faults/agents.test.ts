@@ -55,10 +55,10 @@ test(
     truth.set('steady', UP);
     await pause(scaled('fault 6', SLEEP) * 1_000);
     const late = "agent = 'eu-west-1' and not counted";
-    const then = await sql.count('result', late);
+    const then = await sql.count('any_result', late);
     asleep.signal('SIGCONT');
     await until('its late results, stored and not counted', async () =>
-      (await sql.count('result', late)) > then ? true : null,
+      (await sql.count('any_result', late)) > then ? true : null,
     );
     expect(await votesOf(world, 'steady', 'eu-west', since)).not.toContain('down');
     await expectInvariants(world, 'fault 6', before);
@@ -78,7 +78,7 @@ test(
     const failed = await sql.count('result', "monitor like 'lossy%' and outcome = 'down'");
     say(
       'fault 11',
-      `${failed} probes lost, of ${await sql.count('result', "monitor like 'lossy%'")}`,
+      `${failed} probes lost, of ${await sql.count('any_result', "monitor like 'lossy%'")}`,
     );
     for (const id of ['lossy', 'lossy-region']) {
       expect((await api.incidents(id)).data).toEqual([]);
@@ -104,9 +104,9 @@ test.skipIf(because('needs namespaces and name servers', names === null))(
       ? ['servfail', 'silence', '127.0.0.66']
       : ['servfail', '127.0.0.66']) {
       names!.set('eu-west', broken);
-      const rounds = await sql.count('round', "monitor = 'named'");
+      const rounds = await sql.count('any_round', "monitor = 'named'");
       await until('some rounds', async () =>
-        (await sql.count('round', "monitor = 'named'")) > rounds + 3 ? true : null,
+        (await sql.count('any_round', "monitor = 'named'")) > rounds + 3 ? true : null,
       );
     }
     await verdict(world, 'named', 'partial', 60_000);

@@ -50,11 +50,13 @@ test(
       // Alternates between killing while an incident opens and while it resolves.
       truth.set('failing', i % 2 === 0 ? DOWN : UP);
       await truth.nextRequest('failing');
-      const results = await sql.count('result');
+      const results = await sql.count('any_result');
       await postgres.kill();
       await postgres.startAgain();
       const began = performance.now();
-      expect(await sql.count('result'), 'results after the crash').toBeGreaterThanOrEqual(results);
+      expect(await sql.count('any_result'), 'results after the crash').toBeGreaterThanOrEqual(
+        results,
+      );
       await verdict(world, 'failing', i % 2 === 0 ? 'down' : 'up', 60_000);
       taken.push(performance.now() - began);
     }
@@ -71,13 +73,13 @@ test(
   'fault 20: PostgreSQL stalls, and its connections are exhausted',
   async () => {
     const seconds = scaled('fault 20', STALL);
-    const count = await sql.count('round', "monitor = 'steady'");
+    const count = await sql.count('any_round', "monitor = 'steady'");
     way.inject({ timeout: { timeoutMs: 0 } });
     await pause(seconds * 1_000);
     expect(await sql.count('incident', 'resolved_at is null')).toBe(0);
     way.heal();
     await until('rounds after the stall', async () =>
-      (await sql.count('round', "monitor = 'steady'")) > count + 1 ? true : null,
+      (await sql.count('any_round', "monitor = 'steady'")) > count + 1 ? true : null,
     );
     const metric = await metricsOf(api.url);
     const left =
@@ -179,10 +181,10 @@ test(
   async () => {
     const seconds = scaled('intake', GONE);
     const flood = await startFlood(world, 'steady', JOBS_PER_SECOND);
-    const results = await sql.count('result');
+    const results = await sql.count('any_result');
     await until(
       'a committed flood',
-      async () => ((await sql.count('result')) > results + JOBS_PER_SECOND ? true : null),
+      async () => ((await sql.count('any_result')) > results + JOBS_PER_SECOND ? true : null),
       PATIENCE_MS,
     );
     const running = await footprint(world);

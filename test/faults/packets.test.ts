@@ -101,7 +101,7 @@ test.skipIf(because('needs namespaces and nftables', there === null))(
       const counts = REGIONS.map((region) => internet.lostBy(region));
       return counts.includes(0) ? null : counts;
     });
-    const probes = await world.sql.count('result', "monitor = 'lossy'");
+    const probes = await world.sql.count('any_result', "monitor = 'lossy'");
     const failed = await world.sql.count('result', "monitor = 'lossy' and outcome = 'down'");
     say(
       'fault 11, of packets',

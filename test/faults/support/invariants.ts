@@ -103,7 +103,7 @@ async function expectStoredOnce({ sql, regions }: World): Promise<void> {
   // A test file must end within an hour: older results are packed into blocks, and would look lost.
   const missing = await sql.rows(
     `select b.agent, b.seq, octet_length(b.leaf_hashes) / 32 as sealed, count(r.*) as stored
-       from batch b left join result r on r.batch = b.digest
+       from batch b left join any_result r on r.batch = b.digest
       group by b.digest having count(r.*) <> octet_length(b.leaf_hashes) / 32`,
   );
   expect(missing, 'batches whose results are not all there').toEqual([]);
@@ -123,7 +123,7 @@ async function expectOneIncident({ sql }: World): Promise<void> {
 async function expectTruth({ sql, truth }: World): Promise<number> {
   const rounds = await sql.rows<{ monitor: string; verdict: string; from: number; to: number }>(
     `select monitor, verdict, (extract(epoch from opened_at) * 1000)::float8 as from,
-            (extract(epoch from closed_at) * 1000)::float8 as to from round`,
+            (extract(epoch from closed_at) * 1000)::float8 as to from any_round`,
   );
   const known = new Set(truth.monitors);
   const false_ = rounds.filter(
@@ -207,7 +207,7 @@ async function expectFenced({ sql }: World): Promise<void> {
   const overlapping = await sql.rows(
     `select * from (select monitor, id, opened_at,
                            lag(closed_at) over (partition by monitor order by opened_at) as before
-                      from round) r
+                      from any_round) r
       where opened_at < before`,
   );
   expect(overlapping, 'rounds of one monitor at once').toEqual([]);

@@ -129,7 +129,7 @@ export async function startPair() {
       `${monitor} to be decided about again`,
       async () =>
         (await sql.count(
-          'round',
+          'any_round',
           "monitor = $1 and verdict <> 'unknown' and opened_at > to_timestamp($2::float8 / 1000)",
           [monitor, since],
         )) > 0

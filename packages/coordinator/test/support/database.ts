@@ -8,6 +8,7 @@ import {
   type DatabaseOptions,
 } from '../../src/platform/store/database.ts';
 import { migrate } from '../../src/platform/store/migrate.ts';
+import { createJournalRows, readsJournal } from './journal-rows.ts';
 import { ensurePartitions } from '../../src/platform/store/partitions.ts';
 
 export const template: DatabaseTemplate = {
@@ -43,6 +44,8 @@ export async function testStore(): Promise<TestStore> {
   return { url, database: await open(), open };
 }
 
+const ignore = (): void => undefined;
+
 /** Direct SQL access, bypassing the system under test. */
 export class Sql {
   readonly #pool: pg.Pool;
@@ -55,14 +58,34 @@ export class Sql {
       // Opening a connection costs the server more than most statements.
       idleTimeoutMillis: 60_000,
     });
-    this.#pool.on('error', () => undefined);
+    this.#pool.on('error', ignore);
   }
 
+  /** May read `any_round` and `any_result`: see `journal-rows.ts`. */
   async rows<Row extends pg.QueryResultRow = Record<string, never>>(
     text: string,
     values: readonly unknown[] = [],
   ): Promise<Row[]> {
-    return (await this.#pool.query<Row>(text, [...values])).rows;
+    if (!readsJournal(text)) return (await this.#pool.query<Row>(text, [...values])).rows;
+    return this.inSnapshot(async (tx) => {
+      await createJournalRows(tx, text);
+      return (await tx.query<Row>(text, [...values])).rows;
+    });
+  }
+
+  async inSnapshot<T>(work: (tx: pg.PoolClient) => Promise<T>): Promise<T> {
+    const client = await this.#pool.connect();
+    let isBroken = true;
+    client.on('error', ignore);
+    try {
+      await client.query('begin isolation level repeatable read');
+      const value = await work(client);
+      await client.query('commit');
+      isBroken = false;
+      return value;
+    } finally {
+      client.off('error', ignore).release(isBroken);
+    }
   }
 
   /** For queries that run hundreds of times: planned once per connection. */

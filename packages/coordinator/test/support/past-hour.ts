@@ -7,26 +7,17 @@ import type { Sql } from './database.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from './rows.ts';
 
 export const ROUNDS_OF_HOUR = 3;
-/** An hour is packed only when so many newer rounds follow. */
-const NEWER_ROUNDS = 64;
 
 /** Paused monitors, with a few results in the hour. All of it appears at once. */
 export function writePastHour(database: Database, monitors: readonly string[], hourMs: number) {
   return database.transaction(async (tx) => {
-    const times = [
-      ...Array.from({ length: ROUNDS_OF_HOUR }, (_, i) => hourMs + i * MINUTE_MS),
-      ...Array.from({ length: NEWER_ROUNDS }, (_, i) => hourMs + HOUR_MS + i),
-    ];
+    const times = Array.from({ length: ROUNDS_OF_HOUR }, (_, i) => hourMs + i * MINUTE_MS);
     const results = [];
     for (const monitor of monitors) {
       await insertMonitor(tx, monitor, { enabled: false });
       const rounds = times.map((atMs) => roundRow({ id: newId(atMs), monitor, openedAtMs: atMs }));
       await insertRounds(tx, rounds);
-      results.push(
-        ...rounds
-          .slice(0, ROUNDS_OF_HOUR)
-          .map(({ id }) => resultOf({ monitor, round: id, outcome: 'up' })),
-      );
+      results.push(...rounds.map(({ id }) => resultOf({ monitor, round: id, outcome: 'up' })));
     }
     const { batch, rows } = batchOf(...results);
     await insertBatches(tx, [batch]);

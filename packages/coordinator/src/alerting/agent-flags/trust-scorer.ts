@@ -14,7 +14,7 @@ import type { Observation } from '../../core/votes/agent-conduct.ts';
 import { writeFlags } from '../messages/kinds/agent-flags.ts';
 import { agreementOf, doubtfulMonitors, rescore, unknownScore } from '../../fleet/trust/score.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { grouped } from '../../history/rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */

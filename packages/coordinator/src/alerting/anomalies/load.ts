@@ -10,7 +10,7 @@ import {
   quantile,
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, type Monitor } from '@trustmonitor/protocol';
-import { grouped } from '../../history/rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { StoredAnomaly } from '../../platform/store/anomalies.ts';
 import { selectHourLatencies, selectMinuteLatencies, type LatencyRow } from './baselines-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';

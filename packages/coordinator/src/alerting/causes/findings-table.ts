@@ -1,8 +1,8 @@
 /** The regions' diagnostic findings, and the start of a failure. */
-import { DAY_MS, resultParser, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import { selectPacked, selectPackedRounds } from '../../platform/store/blocks/blocks-table.ts';
+import { DAY_MS, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectRound, selectRoundPage } from '../../platform/store/rounds.ts';
+import { selectResults } from '../../platform/store/results.ts';
+import { selectPackedRounds, selectRound, selectRoundPage } from '../../platform/store/rounds.ts';
 
 /** Confirmation takes a few rounds, or more if regions disagree for long. */
 const ROUNDS_BACK = 32;
@@ -31,30 +31,18 @@ export async function selectWithFindings(
   first: Uuid7,
 ): Promise<Result[]> {
   const fromMs = uuid7Time(first);
-  const [inRows, inBlocks] = await Promise.all([
-    db.query<{ id: Uuid7 }>(
-      'select id from round where monitor = $1 and id >= $2 order by id limit $3',
-      [monitor, first, ROUNDS_BACK],
-    ),
-    selectPackedRounds(db, monitor, { fromMs, beforeMs: fromMs + DAY_MS }),
-  ]);
-  const ids = [...inRows.rows, ...inBlocks]
+  const { rows } = await db.query<{ id: Uuid7 }>(
+    'select id from round where monitor = $1 and id >= $2 order by id limit $3',
+    [monitor, first, ROUNDS_BACK],
+  );
+  const packed = await selectPackedRounds(db, monitor, { fromMs, beforeMs: fromMs + DAY_MS });
+  const ids = [...rows, ...packed]
     .flatMap(({ id }) => (id >= first ? id : []))
     .toSorted()
     .slice(0, ROUNDS_BACK);
-  const packed = new Set(inBlocks.map(({ id }) => id));
-  const { results } = await selectPacked(
-    db,
-    ids.filter((id) => packed.has(id)),
-  );
-  const { rows } = await db.query<{ leaf: string }>(
-    `select leaf from result
-      where round = any($2::uuid[]) and monitor = $1 and leaf ~ $4
-      order by round, agent, attempt limit $3`,
-    [monitor, ids.filter((id) => !packed.has(id)), MAX_RESULTS, HAS_FINDINGS.source],
-  );
-  return [...results.filter(({ leaf }) => HAS_FINDINGS.test(leaf)), ...rows]
-    .map(({ leaf }) => resultParser.parseJson(leaf, 'stored result'))
-    .toSorted((a, b) => (a.round < b.round ? -1 : a.round > b.round ? 1 : 0))
+  return (await selectResults(db, ids))
+    .flatMap(({ leaf, result }) =>
+      result.monitor === monitor && HAS_FINDINGS.test(leaf) ? result : [],
+    )
     .slice(0, MAX_RESULTS);
 }

@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/alerting';
 import { measuredOf, type Availability, type Span } from '@trustmonitor/evidence';
 import { MINUTE_MS, type ServiceLevel, type SliStatus } from '@trustmonitor/protocol';
-import { grouped } from '../../history/rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectAnswerSums,

@@ -13,7 +13,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectTraffic, selectTrafficStages, type TrafficRow } from './traffic-table.ts';
-import { grouped } from '../../history/rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 
 type Step = Traffic['step'];
 

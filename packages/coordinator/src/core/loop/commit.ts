@@ -4,14 +4,16 @@ import { lockOwnedShards, noteTurn, type Epochs } from '../../platform/leases/le
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockAndFindClosed } from '../../platform/store/incidents.ts';
+import { appendToJournal, isJournalEnabled } from '../../platform/store/journal/journal-table.ts';
 import { selectNewestVersion } from '../../platform/store/keyrings.ts';
 import type { Loggable } from '../../platform/store/log.ts';
-import { upsertStates } from '../../platform/store/monitor-states.ts';
+import { advanceStates, upsertStates } from '../../platform/store/monitor-states.ts';
 import { lockScheduledMonitors } from '../../platform/store/monitors.ts';
 import { insertBatches, insertResults } from '../../platform/store/results.ts';
 import { insertRounds } from '../../platform/store/rounds.ts';
 import { RingSuperseded } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
+import { findSteadyRounds } from '../rounds/steady.ts';
 import { expireAt, extendTimelines } from '../rounds/timeline.ts';
 import { appendToLog } from '../signing/log.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
@@ -41,8 +43,8 @@ export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps
     // A retry after the response to COMMIT was lost: everything is already stored.
     if (!(await noteTurn(tx, deps.owner, turn))) return;
     await requireOpenIncidents(tx, decisions);
-    const batches = await storeVotes(tx, decisions);
-    await storeRounds(tx, decisions);
+    const batches = await storeBatches(tx, decisions);
+    await storeRounds(tx, decisions, deps.clock());
     await requireSameMonitors(tx, decisions);
     const records = await recordIncidents(tx, decisions.incidents, deps);
     if (deps.isLogged)
@@ -81,16 +83,38 @@ async function requireSameMonitors(tx: Queryable, { incidents }: Decisions): Pro
 }
 
 /** Returns the log entries of the batches that were not stored before. */
-async function storeVotes(tx: Queryable, decisions: Decisions): Promise<Loggable[]> {
+async function storeBatches(tx: Queryable, decisions: Decisions): Promise<Loggable[]> {
   const inserted = await insertBatches(tx, decisions.batches);
-  await insertResults(tx, decisions.results);
   return decisions.batchHeads.filter(({ digest }) => inserted.has(digest));
 }
 
-async function storeRounds(tx: Queryable, decisions: Decisions): Promise<void> {
-  await insertRounds(tx, listRoundRows(decisions));
+/** Steady rounds go to the journal with their votes. Everything else is a row. */
+async function storeRounds(tx: Queryable, decisions: Decisions, nowMs: number): Promise<void> {
+  const steady = findSteadyRounds(decisions);
+  if (steady.size > 0 && !(await isJournalEnabled(tx))) steady.clear();
+  const rounds = listRoundRows(decisions);
+  const journalled = rounds.flatMap((round) => {
+    const results = steady.get(round.id)?.map(({ leaf, batch, index, counted }) => {
+      return { round: round.id, leaf, batch, index, counted, receivedAtMs: Math.floor(nowMs) };
+    });
+    return results === undefined ? [] : { round, results };
+  });
+  await appendToJournal(tx, journalled);
+  await insertResults(
+    tx,
+    decisions.results.filter(({ counted, result }) => !(counted && steady.has(result.round))),
+  );
+  await insertRounds(
+    tx,
+    rounds.filter(({ id }) => !steady.has(id)),
+  );
   await extendTimelines(tx, decisions);
-  await upsertStates(tx, listStateRows(decisions));
+  const states = listStateRows(decisions);
+  const missing = await advanceStates(
+    tx,
+    states.filter(({ lastRound }) => steady.has(lastRound)),
+  );
+  await upsertStates(tx, [...missing, ...states.filter(({ lastRound }) => !steady.has(lastRound))]);
 }
 
 /** Logging a key ring takes the log's lock too, so no vote is logged after the version that revokes its key. */
@@ -108,8 +132,8 @@ function listRoundRows({ rounds }: Decisions): Parameters<typeof insertRounds>[1
     id: round.id,
     monitor: scheduled.definition.id,
     revision: scheduled.revision,
-    openedAtMs: round.openedAt,
-    closedAtMs: round.closedAt,
+    openedAtMs: Math.trunc(round.openedAt),
+    closedAtMs: Math.trunc(round.closedAt),
     verdict: round.verdict,
     required: round.required,
     members: round.members,
@@ -124,6 +148,7 @@ function listStateRows({ rounds, states }: Decisions): Parameters<typeof upsertS
       scheduled.definition.id,
       {
         shard: scheduled.shard,
+        lastRound: effect.round.id,
         lastRoundAtMs: effect.round.closedAt,
         standsUntilMs: expireAt(uuid7Time(effect.round.id), scheduled.definition),
       },

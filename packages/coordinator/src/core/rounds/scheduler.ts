@@ -281,7 +281,13 @@ function findNextTick(
 }
 
 /** The verdict is `up` and no change is pending. */
-function isSteady({ verdict, incident, streak, unknown, wantsRoundAt }: MonitorState): boolean {
+export function isSteady({
+  verdict,
+  incident,
+  streak,
+  unknown,
+  wantsRoundAt,
+}: MonitorState): boolean {
   return (
     verdict === 'up' &&
     [incident, streak, unknown, wantsRoundAt].every((pending) => pending === null)

@@ -50,7 +50,7 @@ import { selectRecords, type StoredRecord } from '../../platform/store/records.t
 import { selectNotes } from '../../platform/store/checkpoints.ts';
 import { selectRevision } from '../../platform/store/revisions.ts';
 import { selectBatches, selectResults } from '../../platform/store/results.ts';
-import { grouped } from '../rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 
 const envelopeParser = parserOf(Envelope, 'internal');
 

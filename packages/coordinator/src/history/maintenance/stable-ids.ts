@@ -11,7 +11,7 @@ import {
   type PlanInput,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { grouped } from '../rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import { attempt, mayWrite, type Ownership } from '../../platform/resources/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectNumberedWindows } from './maintenance-table.ts';

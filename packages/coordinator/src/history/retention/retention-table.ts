@@ -2,7 +2,7 @@
 import { selectPacked } from '../../platform/store/blocks/blocks-table.ts';
 import type { PartitionedTable } from '../../platform/store/partitions.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { restoreRows } from '../rollups/packing-table.ts';
+import { keepAsRows } from '../rollups/packing-table.ts';
 import { LINK_DAYS } from '../../platform/settings-and-defaults.ts';
 
 /**
@@ -73,12 +73,16 @@ export async function keepPacked(
     tx,
     rounds.filter((id) => id < before),
   );
-  if (packed.rounds.length > 0) await restoreRows(tx, packed, 'kept_');
+  if (packed.rounds.length > 0) await keepAsRows(tx, packed);
 }
 
-/** Dequeues hours that expired unpacked because their monitors had too few newer rounds. */
+/** Drops hours that expired unpacked from the queue and the journal. */
 export async function deleteDueHours(tx: Queryable, beforeMs: number): Promise<void> {
-  await tx.query('delete from block_due where hour < $1', [new Date(beforeMs)]);
+  await tx.query(
+    `with dequeued as (delete from block_due where hour < $1)
+     delete from journal where id < uuid7_floor(greatest($1, 'epoch'))`,
+    [new Date(beforeMs)],
+  );
 }
 
 /**

@@ -4,7 +4,6 @@ import type { Queryable } from '../../platform/store/database.ts';
 import {
   DUE,
   LEVELS,
-  MINUTE_MS,
   boundsOf,
   columnsOf,
   partsOf,
@@ -14,7 +13,7 @@ import {
 
 const MEASURING = checkTypesWhere(({ hasMeasurements }) => hasMeasurements === true);
 
-/** Few monitors have measurements, and parsing the others' results would take most of the time. */
+/** Few monitors have measurements, and the others' parts need not be read again. */
 async function withMeasurements(
   tx: Queryable,
   buckets: readonly MonitorBucket[],
@@ -27,42 +26,6 @@ async function withMeasurements(
     [...columnsOf(buckets), MEASURING],
   );
   return rows;
-}
-
-/**
- * Reads the signed results of closed rounds, by index lookups as `rollMinutesByRegion` does. The rollup rows must
- * already exist.
- */
-export async function rollMinutesByMeasurement(
-  tx: Queryable,
-  all: readonly MonitorBucket[],
-): Promise<void> {
-  const minutes = await withMeasurements(tx, all);
-  if (minutes.length === 0) return;
-  await tx.query(
-    `with ${DUE},
-     seen as (
-       select d.monitor, d.at, s.region, f->>'name' as name, f->>'unit' as unit,
-              (f->>'value')::float8 as value
-         from due d,
-         lateral (select id from round where monitor = d.monitor and id >= uuid7_floor(d.at)
-                     and id < uuid7_floor(d.at + interval '1 minute') offset 0) as r,
-         lateral (select monitor, region, leaf from result where round = r.id and final
-                     and round >= uuid7_floor($3) and round < uuid7_floor($4) offset 0) as s,
-         json_array_elements(s.leaf::json->'measurements') as f
-        where s.monitor = d.monitor),
-     figure as (
-       select monitor, at, region, name, jsonb_build_object('unit', max(unit), 'n', count(*),
-                'sum', sum(value), 'min', min(value), 'max', max(value)) as stored
-         from seen group by 1, 2, 3, 4),
-     whole as (
-       select monitor, at, region, jsonb_object_agg(name, stored) as measurements
-         from figure group by 1, 2, 3)
-     update rollup_minute p set measurements = w.measurements
-       from whole w where p.monitor = w.monitor and p.at = w.at and p.region = w.region
-        and p.at >= $3 and p.at < $4`,
-    [...columnsOf(minutes), ...boundsOf(minutes, MINUTE_MS)],
-  );
 }
 
 /** Aggregates a coarse bucket's measurements from its parts. */

@@ -1,18 +1,13 @@
-/** Queries that move rounds and results into and out of blocks. */
-import type { Result, Uuid7 } from '@trustmonitor/protocol';
-import type { PackedResult } from '../../platform/store/blocks/block.ts';
-import type { MonitorHour, Unpacked } from '../../platform/store/blocks/blocks-table.ts';
+/** Queries that move rounds and results into blocks. */
+import type { Result } from '@trustmonitor/protocol';
+import type { MonitorHour } from '../../platform/store/blocks/blocks-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { plainArray } from '../../platform/store/arrays.ts';
-import { epochMs } from '../../platform/store/sql-time.ts';
-import { ROUND_COLUMNS } from '../../platform/store/rounds.ts';
-import type { StoredRound } from '../../platform/store/stored-round.ts';
+import { phaseMs } from '../../platform/store/journal/journal-table.ts';
+import type { StoredRound, UnpackedResult, WholeRound } from '../../platform/store/stored-round.ts';
+import { idsAndBounds, RESULT_COLUMNS } from '../../platform/store/whole-rounds.ts';
 import { isOwn, type Shards } from './share-table.ts';
 
-/**
- * This many of a monitor's newest rounds stay in rows, for readers that look back: rollups need the
- * preceding rounds, and incidents the last good results.
- */
+/** Earlier releases expect this many of a monitor's newest rounds in rows. */
 const ROUNDS_IN_ROWS = 64;
 
 const HOURS = 'unnest($1::text[], $2::timestamptz[]) as d (monitor, hour)';
@@ -21,36 +16,34 @@ const columnsOf = (hours: readonly MonitorHour[]): [string[], Date[]] => [
   hours.map(({ hour }) => hour),
 ];
 
-/**
- * Queues hours for packing from `dueAt` on. Null means at once, in the order of their first rounds: monitors
- * that are checked at the same moment share their pages on disk, so each page is rewritten once.
- */
-export async function insertDueHours(
-  tx: Queryable,
-  hours: readonly MonitorHour[],
-  dueAt: Date | null,
-): Promise<void> {
+/** Queues hours for packing, in the order of their monitors' phases. */
+export async function insertDueHours(tx: Queryable, hours: readonly MonitorHour[]): Promise<void> {
   await tx.query(
     `insert into block_due (monitor, hour, due_at)
-     select distinct monitor, hour, coalesce($3::timestamptz, (
-              select opened_at from round where monitor = d.monitor and id >= uuid7_floor(d.hour)
-                 and id < uuid7_floor(d.hour + interval '1 hour') order by id limit 1), hour)
-       from ${HOURS} on conflict do nothing`,
-    [...columnsOf(hours), dueAt],
+     select * from unnest($1::text[], $2::timestamptz[], $3::timestamptz[]) on conflict do nothing`,
+    [
+      ...columnsOf(hours),
+      hours.map(({ monitor, hour }) => new Date(hour.getTime() + phaseMs(monitor))),
+    ],
   );
 }
 
-/** At most `limit` hours that are due for packing, the longest due first. */
+/** The hours that have been due for longest. The last may exceed the limit of rounds. */
 export async function selectDueHours(
   db: Queryable,
   now: Date,
-  limit: number,
+  limit: { readonly hours: number; readonly rounds: number },
   shards: Shards,
 ): Promise<MonitorHour[]> {
   const { rows } = await db.query<MonitorHour>(
-    `select monitor, hour from block_due d where due_at <= $1 and ${isOwn('d.monitor', '$3')}
-      order by due_at, hour limit $2`,
-    [now, limit, shards],
+    `select monitor, hour
+       from (select monitor, hour, sum((select up + degraded + partial + down + unknown from verdict_hour
+                                         where monitor = due.monitor and at = due.hour))
+                      over (rows between unbounded preceding and 1 preceding) as earlier
+               from (select monitor, hour from block_due d where due_at <= $1 and ${isOwn('d.monitor', '$3')}
+                      order by due_at, hour limit $2) as due) as counted
+      where coalesce(earlier, 0) < $4`,
+    [now, limit.hours, shards, limit.rounds],
   );
   return rows;
 }
@@ -67,7 +60,7 @@ export async function takeDueHours(
   const { rows } = await tx.query<{ monitor: string; hour: Date; ready: boolean }>(
     `with due as materialized (
        select monitor, hour,
-              (select count(*) from (
+              exists (select from journal_enabled) or (select count(*) from (
                  select from round r
                   where r.monitor = d.monitor and r.id >= uuid7_floor(d.hour + interval '1 hour')
                   limit $4) as newer) = $4 as ready
@@ -84,41 +77,31 @@ export async function takeDueHours(
   return rows.filter(({ ready }) => ready);
 }
 
-/** Deletes and returns the closed rounds of these hours, in order. */
-export async function takeRounds(
+/** Deletes the rows of these rounds, and returns those of their results. */
+export async function takeRows(
   tx: Queryable,
-  hours: readonly MonitorHour[],
-): Promise<StoredRound[]> {
-  const times = hours.map(({ hour }) => hour.getTime());
-  const { rows } = await tx.query<StoredRound>(
-    `with taken as (
-       delete from round r using ${HOURS}
-        where r.monitor = d.monitor and r.id >= uuid7_floor(d.hour)
-          and r.id < uuid7_floor(d.hour + interval '1 hour')
-          -- Other partitions are not even planned for.
-          and r.id >= uuid7_floor($3) and r.id < uuid7_floor($4)
-       returning r.*)
-     select ${ROUND_COLUMNS} from taken order by id`,
-    [...columnsOf(hours), new Date(Math.min(...times)), new Date(Math.max(...times) + 3_600_000)],
+  rounds: readonly WholeRound[],
+): Promise<UnpackedResult[]> {
+  const { rows } = await tx.query<UnpackedResult>(
+    `with rounds as (delete from round where id = any ($1::uuid[]) and id between $2 and $3)
+     delete from result where round = any ($1::uuid[]) and round between $2 and $3
+     returning ${RESULT_COLUMNS}`,
+    idsAndBounds(rounds),
   );
   return rows;
 }
 
-/** Deletes and returns these rounds' results, ordered by round, agent and attempt. */
-export async function takeResults(
-  tx: Queryable,
-  rounds: readonly Uuid7[],
-): Promise<PackedResult[]> {
-  const { rows } = await tx.query<PackedResult>(
-    `with taken as (
-       delete from result where round = any($1::uuid[]) and round >= $2 and round <= $3 returning *)
-     select round, leaf, batch_index as index, counted, ${epochMs('received_at')} as "receivedAtMs",
-            coalesce(to_json(e.idx), to_json(encode(batch, 'hex'))) as batch
-       from taken left join log_entry e on e.digest = taken.batch
-      order by round, taken.agent, attempt`,
-    [plainArray(rounds), rounds[0], rounds.at(-1)],
+/** By hex digest. Unlike `selectLogIndexes`, it leaves out archived leaves, by which a block could not find its batches. */
+export async function selectBatchPlaces(
+  db: Queryable,
+  digests: readonly string[],
+): Promise<Map<string, number>> {
+  const { rows } = await db.query<{ digest: string; idx: number }>(
+    `select encode(digest, 'hex') as digest, idx::float8 from log_entry
+      where digest = any (array(select decode(d, 'hex') from unnest($1::text[]) as d))`,
+    [digests],
   );
-  return rows;
+  return new Map(rows.map(({ digest, idx }) => [digest, idx]));
 }
 
 const RESULT_VALUES = [
@@ -126,20 +109,19 @@ const RESULT_VALUES = [
   ...['batch_index', 'leaf', 'received_at', 'total_us'],
 ];
 
-/** Restores the original rows. The `kept_` tables are exempt from retention. */
-export async function restoreRows(
+/** Copies rounds from blocks to the tables that are exempt from retention. */
+export async function keepAsRows(
   tx: Queryable,
-  { rounds, results }: Pick<Unpacked, 'rounds' | 'results'>,
-  to: '' | 'kept_' = '',
+  { rounds, results }: { rounds: readonly StoredRound[]; results: readonly UnpackedResult[] },
 ): Promise<void> {
   await tx.query(
-    `insert into ${to}round select * from json_populate_recordset(null::${to}round, $1)
+    `insert into kept_round select * from json_populate_recordset(null::kept_round, $1)
      on conflict do nothing`,
     [JSON.stringify(rounds.map(roundRow))],
   );
   // A conflicting row arrived after packing: it was resent, or too late to count.
   await tx.query(
-    `insert into ${to}result select * from json_populate_recordset(null::${to}result, $1)
+    `insert into kept_result select * from json_populate_recordset(null::kept_result, $1)
      on conflict (round, agent, attempt) do update
        set ${RESULT_VALUES.map((column) => `${column} = excluded.${column}`).join(', ')}`,
     [JSON.stringify(results.map(resultRow))],
@@ -150,8 +132,8 @@ function roundRow({ openedAtMs, closedAtMs, ...same }: StoredRound): object {
   return { ...same, opened_at: new Date(openedAtMs), closed_at: new Date(closedAtMs) };
 }
 
-function resultRow(stored: Unpacked['results'][number]): object {
-  // Skip validation: it was verified on arrival, and must not block a rollup.
+function resultRow(stored: UnpackedResult): object {
+  // Skip validation: it was verified on arrival, and must not block retention.
   const result = JSON.parse(stored.leaf) as Result;
   const { agent, attempt, final, monitor, region, outcome } = result;
   return {
@@ -171,17 +153,4 @@ function resultRow(stored: Unpacked['results'][number]): object {
     leaf: stored.leaf,
     received_at: new Date(stored.receivedAtMs),
   };
-}
-
-/** Those of these hours that are packed. */
-export async function selectHoursToUnpack(
-  tx: Queryable,
-  hours: readonly MonitorHour[],
-): Promise<MonitorHour[]> {
-  const { rows } = await tx.query<MonitorHour>(
-    `select distinct monitor, hour
-       from unnest($1::text[], $2::timestamptz[]) as d (monitor, hour) join round_block using (monitor, hour)`,
-    columnsOf(hours),
-  );
-  return rows;
 }

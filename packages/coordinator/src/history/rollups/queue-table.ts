@@ -1,5 +1,6 @@
 /** The work queue of rollups: minutes that commits wrote to, and hours and days that are out of date. */
 import type { Queryable } from '../../platform/store/database.ts';
+import { phaseMs } from '../../platform/store/journal/journal-table.ts';
 import { isOwn, type Shards } from './share-table.ts';
 import { columnsOf, type CoarseLevel, type MonitorBucket } from './rollups-table.ts';
 
@@ -29,7 +30,7 @@ export async function selectDirtyMinutes(
        select ${NOTE_ID} as id, minute, monitors from rollup_dirty
         where (minute < $2 or minute > $3) and ${isOwn('monitors[1]', '$5')} limit $4),
      dirty as (
-       select minute, json_agg(monitor order by monitor collate "C") as monitors
+       select minute, json_agg(monitor) as monitors
          from (select distinct minute, unnest(monitors) as monitor from note
                 where minute >= $1 and minute < $2) as each_once group by minute)
      select (select json_agg(id) from note) as notes,
@@ -38,13 +39,29 @@ export async function selectDirtyMinutes(
   );
   const minutes = (rows[0]?.minutes ?? []).flatMap(([minute, monitors]) => {
     const at = new Date(minute);
-    return monitors.map((monitor) => ({ monitor, at }));
+    return monitors
+      .map((monitor) => ({ monitor, phase: phaseMs(monitor) }))
+      .toSorted((a, b) => a.phase - b.phase)
+      .map(({ monitor }) => ({ monitor, at }));
   });
   return { notes: rows[0]?.notes ?? [], minutes };
 }
 
-export async function deleteNotes(tx: Queryable, notes: readonly string[]): Promise<void> {
-  await tx.query(`delete from rollup_dirty where ${NOTE_ID} = any ($1::text[])`, [notes]);
+/** Minutes that were left out are queued for packing instead, if the journal has them: see `trim-journal.ts`. */
+export async function deleteNotes(
+  tx: Queryable,
+  notes: readonly string[],
+  { since, until }: { since: Date; until: Date },
+): Promise<void> {
+  await tx.query(
+    `with gone as (delete from rollup_dirty where ${NOTE_ID} = any ($1::text[]) returning *)
+     insert into block_due (monitor, hour, due_at)
+     select distinct unnest(monitors), date_bin('1 hour', minute, 'epoch'), minute + interval '3 hours' from gone
+      where case when minute not between $2 and $3 then exists (
+        select from journal where id >= uuid7_floor(minute) and id < uuid7_floor(minute + interval '1 minute')) end
+     on conflict do nothing`,
+    [notes, since, until],
+  );
 }
 
 /** Days wait for their hours. */

@@ -1,11 +1,11 @@
 /**
- * Raw rows -> minutes -> hours -> days.
+ * Rounds -> minutes -> hours -> days.
  *
  *     rollup_dirty (by the commit) -> minute written, its hour and day due
  *     hour due, and over           -> hour written from its minutes
  *     day due, over, no hour due   -> day written from its hours
  *
- * Once an hour is written, its raw rows are packed (`pack.ts`), and later its minutes
+ * Once an hour is written, its rounds are packed (`pack.ts`), and later its minutes
  * (`pack-rollups.ts`). Each coordinator does this for its shards (`share-table.ts`).
  *
  * A bucket is always rebuilt from all its parts, so rollups are idempotent and a late result only
@@ -17,17 +17,24 @@
  * delay.
  */
 import { insertDueHours } from './packing-table.ts';
-import { mayBePacked, unpackFor } from './pack.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
+import { hourOf, readBlocks } from '../../platform/store/blocks/blocks-table.ts';
+import {
+  bucketKey,
+  bucketKeyOf,
+  selectLooseRounds,
+  withResultRows,
+} from '../../platform/store/whole-rounds.ts';
+import { sumMinute } from './minutes.ts';
 import { selectDueBlocks, unpackParts } from './rollup-blocks-table.ts';
 import { lockMonitors, type Shards } from './share-table.ts';
 import { FULL_SPEED, repeatStep, runStep, type Pace } from './steps.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { DAY_MS, selectWholeSince } from '../../platform/store/partitions.ts';
-import { rollMinutesByMeasurement, rollUpByMeasurement } from './measurements-table.ts';
+import { rollUpByMeasurement } from './measurements-table.ts';
 import { deleteNotes, selectDirtyMinutes, selectDueBuckets, takeDue } from './queue-table.ts';
 import {
-  rollMinutesByRegion,
-  rollMinutesByVerdict,
+  upsertMinutes,
   rollUpByRegion,
   rollUpByVerdict,
   type CoarseLevel,
@@ -38,14 +45,15 @@ import type { Retention } from '../../platform/settings-and-defaults.ts';
 const MINUTE_MS = 60_000;
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */
 const MINUTE_SETTLES_MS = 15_000;
-/** The last hour stays in rows, and late results seldom make a bucket due again. */
+/** The last hour is not packed, and late results seldom make a bucket due again. */
 const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
+const NEVER_PACKED_MS = 10 * MINUTE_MS;
 const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
 
 /** Enough for a whole minute (two for each commit), so that no monitor's minute is built twice. */
 const NOTES_AT_ONCE = 5_000;
 /** Per transaction. An hour is built from sixty times as many rows as a minute. */
-const MINUTES_AT_ONCE = 1_000;
+const MINUTES_AT_ONCE = 500;
 const COARSE_AT_ONCE = 250;
 
 type RollupRetention = Pick<Retention, 'rawDays' | 'minuteDays'>;
@@ -86,7 +94,7 @@ export async function rollUpMinutes(
       written += count;
       if (count === 0 || !(await pace())) return written;
     }
-    await deleteNotes(database, notes);
+    await deleteNotes(database, notes, range);
   }
 }
 
@@ -107,11 +115,22 @@ async function rollMinutes(
 ): Promise<number> {
   const monitors = minutes.map(({ monitor }) => monitor);
   await lockMonitors(tx, monitors);
-  const late = minutes.filter((minute) => mayBePacked(minute, nowMs));
-  await unpackFor(tx, late, nowMs);
-  await rollMinutesByRegion(tx, minutes);
-  await rollMinutesByMeasurement(tx, minutes);
-  await rollMinutesByVerdict(tx, minutes);
+  const found = await selectLooseRounds(tx, minutes, MINUTE_MS);
+  const wanted = new Set(minutes.map(bucketKey));
+  const late = minutes
+    .filter(({ at }) => at.getTime() <= nowMs - NEVER_PACKED_MS)
+    .map(({ monitor, at }) => ({ monitor, hour: hourOf(at.getTime()) }));
+  for await (const packed of readBlocks(tx, late)) {
+    found.push(...packed.filter(({ round }) => wanted.has(bucketKeyOf(round, MINUTE_MS))));
+  }
+  const roundsOf = grouped(await withResultRows(tx, found), ({ round }) =>
+    bucketKeyOf(round, MINUTE_MS),
+  );
+  const sums = minutes.flatMap((minute) => {
+    const rounds = roundsOf.get(bucketKey(minute));
+    return rounds === undefined ? [] : { ...minute, ...sumMinute(rounds) };
+  });
+  await upsertMinutes(tx, sums);
   await unpackParts(tx, await selectDueBlocks(tx, monitors));
   return minutes.length;
 }
@@ -140,7 +159,7 @@ async function rollCoarse(
   await rollUpByVerdict(tx, level, buckets);
   if (level === 'hour') {
     const hours = buckets.map(({ monitor, at }) => ({ monitor, hour: at }));
-    await insertDueHours(tx, hours, null);
+    await insertDueHours(tx, hours);
   }
   return buckets.length;
 }

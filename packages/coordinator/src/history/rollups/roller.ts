@@ -10,6 +10,7 @@ import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { packRollups } from './pack-rollups.ts';
 import { packDue } from './pack.ts';
 import type { Database } from '../../platform/store/database.ts';
+import { enableJournal } from '../../platform/store/journal/journal-table.ts';
 import { selectShare, type Shards } from './share-table.ts';
 import type { Pace } from './steps.ts';
 import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
@@ -71,6 +72,7 @@ export class Roller {
       const pace = async () => (await this.#yield()) && performance.now() < endsAt;
       if (!isUpgraded) this.#probationFromMs = settled();
       const isLegacy = settled() < this.#probationFromMs + PROBATION_MS;
+      if (!isLegacy) await enableJournal(database);
       await rollUpCoarse(database, clock(), pace, shards);
       await packDue(database, clock(), { pace, shards, isLegacy });
       if (!isLegacy) await this.#packRollups(pace, shards);

@@ -1,24 +1,14 @@
 /** The statements that build each level of rollups. */
 import { textArray, timeArray } from '../../platform/store/arrays.ts';
-import { VERDICT_COLUMNS } from '../../platform/store/blocks/rollup-block.ts';
+import { VERDICT_COLUMNS, VERDICTS } from '../../platform/store/blocks/rollup-block.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { isAnswer } from '../../platform/store/latency.ts';
+import type { MonitorBucket } from '../../platform/store/whole-rounds.ts';
+import type { MinuteSums } from './minutes.ts';
 
-/** A bucket of one monitor, identified by its start time. */
-export interface MonitorBucket {
-  readonly monitor: string;
-  readonly at: Date;
-}
+export type { MonitorBucket };
 
 /** The buckets that `columnsOf` passes. */
 export const DUE = `due as (select * from unnest($1::text[], $2::timestamptz[]) as d (monitor, at))`;
-
-/** Marks the hours and days of the written minutes as outdated. */
-const MARK_DUE = `
-  insert into rollup_due (level, monitor, at)
-  select distinct level, monitor, date_bin(width, at, 'epoch')
-    from written, (values ('hour', interval '1 hour'), ('day', interval '1 day')) as l (level, width)
-  on conflict do nothing`;
 
 const REGION_COLUMNS =
   'monitor, region, at, up, down, abstain, slow, failures, total_us, buckets, counts';
@@ -29,84 +19,41 @@ const REPLACE_REGION = `
          slow = excluded.slow, failures = excluded.failures, total_us = excluded.total_us,
          buckets = excluded.buckets, counts = excluded.counts`;
 
-/**
- * Aggregates each region's final results in these minutes from the raw rows. Only results of closed
- * rounds count, so an agent cannot invent a round.
- *
- * Every step is an index lookup or a grouping, which `offset 0` enforces. The planner expects one
- * result where there are thousands, and would otherwise choose a quadratic join.
- */
-export async function rollMinutesByRegion(
-  tx: Queryable,
-  minutes: readonly MonitorBucket[],
-): Promise<void> {
-  await tx.query(
-    `with ${DUE},
-     seen as (
-       select d.monitor, d.at, s.region, s.outcome, s.failure,
-              coalesce(s.total_us, s.duration_ms * 1000) as total_us,
-              s.counted and r.votes @> '[{"slow": true}]' and r.votes @> jsonb_build_array(
-                jsonb_build_object('agent', s.agent, 'slow', true)) as slow
-         from (select monitor, at, uuid7_floor(at) as lo,
-                      uuid7_floor(at + interval '1 minute') as hi from due offset 0) as d,
-         lateral (select id, votes from round
-                   where monitor = d.monitor and id >= d.lo and id < d.hi offset 0) as r,
-         lateral (select monitor, region, agent, outcome, failure, total_us, duration_ms, counted
-                    from result where round = r.id and final
-                     and round >= uuid7_floor($3) and round < uuid7_floor($4) offset 0) as s
-        where s.monitor = d.monitor),
-     part as (
-       select monitor, at, region, null as failure,
-              case when ${isAnswer('seen')} then latency_bucket(total_us) end as bucket,
-              count(*)::int as n, count(*) filter (where outcome = 'up') as up,
-              count(*) filter (where outcome = 'down') as down,
-              count(*) filter (where outcome = 'abstain') as abstain,
-              count(*) filter (where slow)::int as slow, sum(total_us)::bigint as total_us
-         from seen group by 1, 2, 3, 5
-       union all
-       select monitor, at, region, failure, null, count(*)::int, 0, 0, 0, 0, 0
-         from seen where failure is not null group by 1, 2, 3, 4),
-     written as (
-       insert into rollup_minute (${REGION_COLUMNS})
-       select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
-              jsonb_object_agg(failure, n) filter (where failure is not null),
-              coalesce(sum(total_us) filter (where bucket is not null), 0),
-              coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
-              coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
-         from part group by monitor, at, region
-       ${REPLACE_REGION}
-       returning monitor, at)
-     ${MARK_DUE}`,
-    [...columnsOf(minutes), ...boundsOf(minutes, MINUTE_MS)],
-  );
-}
-
-const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'] as const;
-
 const replaceColumns = (columns: readonly string[]): string =>
   `on conflict (monitor, at) do update set ${columns.map((one) => `${one} = excluded.${one}`).join(', ')}`;
 
 const SUM_VERDICTS = VERDICT_COLUMNS.map((column) => `sum(${column})::int`).join(', ');
 
-/** Counts these minutes' rounds by verdict. Only earlier releases fill in the times, which the backfill reads. */
-export async function rollMinutesByVerdict(
+/** Also marks their hours and days as outdated. Only earlier releases fill in the verdicts' times, which the backfill reads. */
+export async function upsertMinutes(
   tx: Queryable,
-  minutes: readonly MonitorBucket[],
+  minutes: readonly (MonitorBucket & MinuteSums)[],
 ): Promise<void> {
   await tx.query(
-    `with ${DUE},
-     written as (
-       insert into verdict_minute (monitor, at, ${VERDICT_COLUMNS.join(', ')})
-       select monitor, at, ${VERDICTS.map((one) => `count(*) filter (where verdict = '${one}')`).join(', ')},
-              0, 0, 0, 0, 0
-         from (select monitor, at, uuid7_floor(at) as lo,
-                      uuid7_floor(at + interval '1 minute') as hi from due offset 0) as d,
-         lateral (select verdict from round where monitor = d.monitor and id >= d.lo and id < d.hi offset 0) as r
-        group by monitor, at
-       ${replaceColumns(VERDICTS)}
-       returning monitor, at)
-     ${MARK_DUE}`,
-    columnsOf(minutes),
+    `with minute as (
+       select * from unnest($1::text[], $2::timestamptz[], $3::text[]::json[], $4::text[]::json[])
+         as m (monitor, at, regions, verdicts)),
+     regions as (
+       insert into rollup_minute (${REGION_COLUMNS}, measurements)
+       select monitor, region, at, up, down, abstain, slow, failures, "totalUs", buckets, counts, measurements
+         from minute, json_to_recordset(regions) as r (
+           region text, up int, down int, abstain int, slow int, failures jsonb, "totalUs" bigint,
+           buckets smallint[], counts int[], measurements jsonb)
+       ${REPLACE_REGION}, measurements = excluded.measurements),
+     verdicts as (
+       insert into verdict_minute (monitor, at, ${VERDICT_COLUMNS.join()})
+       select monitor, at, v.*, 0, 0, 0, 0, 0
+         from minute, json_to_record(verdicts) as v (${VERDICTS.join(' int, ')} int)
+       ${replaceColumns(VERDICTS)})
+     insert into rollup_due (level, monitor, at)
+     select distinct level, monitor, date_bin(width, at, 'epoch')
+       from minute, (values ('hour', interval '1 hour'), ('day', interval '1 day')) as l (level, width)
+     on conflict do nothing`,
+    [
+      ...columnsOf(minutes),
+      textArray(minutes.map(({ regions }) => JSON.stringify(regions))),
+      textArray(minutes.map(({ verdicts }) => JSON.stringify(verdicts))),
+    ],
   );
 }
 
@@ -138,7 +85,7 @@ export async function rollUpByRegion(
        select p.monitor, d.at, p.region, p.up, p.down, p.abstain, p.slow, p.failures, p.total_us,
               p.buckets, p.counts
          from due d, ${partsOf('rollup', level)}),
-     -- Grouped, not joined: see rollMinutesByRegion.
+     -- Grouped, not joined: the planner expects one row where there are thousands.
      fact as (
        select monitor, at, region, null::smallint as bucket, null as class, null::int as n,
               sum(up) as up, sum(down) as down, sum(abstain) as abstain, sum(slow) as slow,
@@ -178,8 +125,6 @@ export async function rollUpByVerdict(
     [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
   );
 }
-
-export const MINUTE_MS = 60_000;
 
 export const columnsOf = (buckets: readonly MonitorBucket[]): [Buffer, Buffer] => [
   textArray(buckets.map(({ monitor }) => monitor)),

@@ -70,7 +70,7 @@ function measurementsOf(rows: readonly RegionRow[]): Pick<RegionHistory, 'measur
   for (const row of rows) {
     for (const [name, one] of Object.entries(row.measurements ?? {})) {
       const before = sums.get(name);
-      sums.set(name, before === undefined ? one : added(before, one));
+      sums.set(name, before === undefined ? one : addFigures(before, one));
     }
   }
   if (sums.size === 0) return {};
@@ -80,7 +80,7 @@ function measurementsOf(rows: readonly RegionRow[]): Pick<RegionHistory, 'measur
   return { measurements: Object.fromEntries(shown) };
 }
 
-function added(a: StoredFigure, b: StoredFigure): StoredFigure {
+export function addFigures(a: StoredFigure, b: StoredFigure): StoredFigure {
   return {
     unit: b.unit,
     n: a.n + b.n,
@@ -99,7 +99,7 @@ function latencyOf(rows: readonly RegionRow[]): LatencySummary | null {
   return { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) };
 }
 
-function byVerdict<T>(of: (verdict: Verdict) => T): Record<Verdict, T> {
+export function byVerdict<T>(of: (verdict: Verdict) => T): Record<Verdict, T> {
   return {
     up: of('up'),
     degraded: of('degraded'),
@@ -113,14 +113,3 @@ const shareOf = (part: number, whole: number): number | null => (whole === 0 ? n
 
 const sum = <T>(rows: readonly T[], of: (row: T) => number): number =>
   rows.reduce((total, row) => total + of(row), 0);
-
-/** Groups rows by key, preserving their order. */
-export function grouped<T, K>(rows: readonly T[], keyOf: (row: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const row of rows) {
-    const group = groups.get(keyOf(row));
-    if (group === undefined) groups.set(keyOf(row), [row]);
-    else group.push(row);
-  }
-  return groups;
-}

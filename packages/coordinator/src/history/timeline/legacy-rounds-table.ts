@@ -1,7 +1,7 @@
 /** What a monitor's rounds said and when, for the time in which no timeline was written. */
 import { UPTIME_POLICY, type Span, type VerdictSpan } from '@trustmonitor/evidence';
 import { HOUR_MS, type Uuid7, type Verdict } from '@trustmonitor/protocol';
-import { selectPackedRounds } from '../../platform/store/blocks/blocks-table.ts';
+import { selectPackedRounds } from '../../platform/store/rounds.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 

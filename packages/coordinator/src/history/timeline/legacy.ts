@@ -16,7 +16,7 @@ import {
 import { DAY_MS, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectExcludedTimes } from '../maintenance/occurrences-table.ts';
-import { grouped } from '../rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import {
   selectFirstRoundMs,
   selectLongestIntervalMs,

@@ -12,7 +12,7 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { endOpenSpan } from '../../platform/store/timeline.ts';
 import { selectExcludedTimes, type ExcludedTime } from '../maintenance/occurrences-table.ts';
 import { lockMonitors } from '../rollups/share-table.ts';
-import { grouped } from '../rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import { deriveSpans } from './legacy.ts';
 import { selectTimelines, unpackChanges, type StoredTimeline } from './timeline-table.ts';
 

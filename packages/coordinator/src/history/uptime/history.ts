@@ -11,7 +11,8 @@ import {
 import type { Database } from '../../platform/store/database.ts';
 import type { HistoryRows, HistorySubject, Level, RegionRow } from '../rollups/history-table.ts';
 import { WIDTH_MS, readRows } from '../rollups/read.ts';
-import { grouped, quorumHistory, regionHistory } from '../rollups/summary.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
+import { quorumHistory, regionHistory } from '../rollups/summary.ts';
 import { readTimelines } from '../timeline/timelines.ts';
 
 const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<

@@ -2,20 +2,19 @@
  * Which results have a latency. Every answer has one, also a wrong or slow one. A timeout is counted separately,
  * because its duration is a setting. A refused connection is neither.
  */
-import { FAILURE_CLASSES, type FailureClass } from '@trustmonitor/protocol';
+import { FAILURE_CLASSES, type FailureClass, type Result } from '@trustmonitor/protocol';
 
 const TIMEOUTS: readonly FailureClass[] = ['dns_timeout', 'connect_timeout', 'read_timeout'];
 
-const FAILED_ANSWERS = [
+const FAILED_ANSWERS = new Set([
   ...Object.entries(FAILURE_CLASSES)
     .filter(([name, { kind }]) => kind === 'application' && name !== 'heartbeat_missed')
     .map(([name]) => name),
   ...(['body_too_large', 'too_many_redirects'] satisfies FailureClass[]),
-];
+]);
 
-/** SQL: whether the row of `result` is an answer. */
-export const isAnswer = (row: string): string =>
-  `(${row}.outcome = 'up' or ${row}.outcome = 'down' and ${row}.failure = any ('{${FAILED_ANSWERS.join()}}'))`;
+export const isAnswer = ({ outcome, failure }: Result): boolean =>
+  outcome === 'up' || (outcome === 'down' && FAILED_ANSWERS.has(failure?.class ?? ''));
 
 /** SQL: the number of answers in a row of a rollup. Most rows need no sum. */
 export const answersIn = (row: string): string =>

@@ -1,12 +1,15 @@
+import type { Uuid7 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
-import { textArray, timeArray } from './arrays.ts';
+import { plainArray, textArray, timeArray } from './arrays.ts';
+import { epochMs } from './sql-time.ts';
 
 export interface StateRow {
   readonly monitor: string;
   /** The shard under whose lease it was decided. */
   readonly shard: number;
   readonly state: MonitorState;
+  readonly lastRound: Uuid7;
   readonly lastRoundAtMs: number;
   /** When that round's verdict expires. */
   readonly standsUntilMs: number;
@@ -30,7 +33,7 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
      on conflict (monitor) do update
        set state = excluded.state, verdict = excluded.verdict,
            last_round_at = excluded.last_round_at, traced_at = excluded.traced_at,
-           stands_until = excluded.stands_until, updated_at = now()`,
+           stands_until = excluded.stands_until, updated_at = now(), steady_round = null, rotation = null`,
     [
       textArray(rows.map((row) => row.monitor)),
       textArray(rows.map((row) => JSON.stringify(row.state))),
@@ -41,6 +44,48 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
     ],
   );
 }
+
+/**
+ * The same after steady rounds. Returns the rows that it did not write.
+ *
+ * What every round changes is kept out of `state`, in the last columns: PostgreSQL logs an update only from the
+ * first byte that differs.
+ */
+export async function advanceStates(tx: Queryable, rows: readonly StateRow[]): Promise<StateRow[]> {
+  if (rows.length === 0) return [];
+  const written = await tx.query<{ monitor: string }>(
+    `update monitor_state s
+        set state = decided.state, verdict = 'up', last_round_at = decided.at, traced_at = decided.at,
+            stands_until = decided.stands_until, steady_round = decided.round, rotation = decided.rotation
+       from unnest($1::text[], $2::text[]::jsonb[], $3::timestamptz[], $4::smallint[],
+                   $5::timestamptz[], $6::uuid[], $7::bigint[])
+         as decided (monitor, state, at, shard, stands_until, round, rotation)
+      -- The second condition keeps the join from reading all states.
+      where s.monitor = decided.monitor and s.monitor = any ($1)
+        and decided.shard = (select shard from monitor where id = decided.monitor)
+     returning s.monitor`,
+    [
+      textArray(rows.map((row) => row.monitor)),
+      textArray(
+        rows.map(({ state }) =>
+          JSON.stringify({ ...state, clock: 0, rotation: 0, pastRounds: [] }),
+        ),
+      ),
+      timeArray(rows.map((row) => row.lastRoundAtMs)),
+      plainArray(rows.map((row) => row.shard)),
+      timeArray(rows.map((row) => row.standsUntilMs)),
+      plainArray(rows.map((row) => row.lastRound)),
+      plainArray(rows.map((row) => row.state.rotation)),
+    ],
+  );
+  const done = new Set(written.rows.map(({ monitor }) => monitor));
+  return rows.filter(({ monitor }) => !done.has(monitor));
+}
+
+/** SQL on `monitor_state s`: the engine's state, with what `advanceStates` keeps out of it. */
+export const ENGINE_STATE = `(case when s.steady_round is null then s.state else s.state || jsonb_build_object(
+  'clock', greatest((s.state ->> 'clock')::float8, ${epochMs('s.last_round_at')}),
+  'rotation', s.rotation, 'pastRounds', array[s.steady_round]) end)`;
 
 /** Resets a monitor to the state of a newly created one. */
 export async function deleteState(tx: Queryable, monitor: string): Promise<void> {

@@ -3,6 +3,7 @@ import type { Monitor, OwnerName, Uuid7, Verdict } from '@trustmonitor/protocol'
 import type { MonitorState } from '@trustmonitor/quorum';
 import { lock, lockById, shareLock } from './advisory-locks.ts';
 import { OPEN_ANOMALIES, type ShownAnomaly } from './anomalies.ts';
+import { ENGINE_STATE } from './monitor-states.ts';
 import type { Queryable } from './database.ts';
 import { readDefinition, type DefinitionRow } from './revisions.ts';
 import { SELECTABLE, TEAMS, type TeamMonitor } from './selectable-table.ts';
@@ -59,9 +60,7 @@ export const SHOWN_VERDICT = `(case when ${IS_WAITING} then null else s.verdict 
 
 const SELECT = `
   select r.definition, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
-         r.judgements, r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
-         f.flapping_since, m.created_at, m.updated_at, m.owner,
-         r.sealed_secrets, s.state, s.verdict, s.last_round_at, i.id as open_incident,
+         r.judgements, r.sealed_secrets, ${ENGINE_STATE} as state, s.verdict, s.last_round_at, i.id as open_incident,
          f.flapping_since, m.created_at, m.updated_at, m.owner, ${TEAMS},
          ${IS_WAITING} is true as is_waiting,
          ${OPEN_ANOMALIES}

@@ -7,11 +7,14 @@ import {
   type Uuid7,
   type Warning,
 } from '@trustmonitor/protocol';
-import { selectPacked, type UnpackedResult } from './blocks/blocks-table.ts';
+import { selectPacked } from './blocks/blocks-table.ts';
 import { selectPackedBatches } from './blocks/log-tiles-table.ts';
 import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import type { Queryable } from './database.ts';
 import { plainArray, textArray } from './arrays.ts';
+import { selectJournalledById } from './journal/journal-table.ts';
+import { chooseResults, type UnpackedResult } from './stored-round.ts';
+import { RESULT_COLUMNS } from './whole-rounds.ts';
 import type { BatchRow } from './stored-batch.ts';
 
 export interface ResultRow {
@@ -79,75 +82,30 @@ export interface StoredResult extends ResultRow {
   readonly receivedAtMs: number;
 }
 
-interface Row {
-  leaf: string;
-  batch: string;
-  batch_index: number;
-  counted: boolean;
-  received_at: Date;
-}
-
-const READ = 'leaf, batch, batch_index, counted, received_at, round, agent, attempt';
-
 /** Every result of the given rounds, in order of round, agent and attempt. */
 export async function selectResults(
   db: Queryable,
   rounds: readonly Uuid7[],
 ): Promise<StoredResult[]> {
-  const { rows } = await db.query<Row>(
-    `select leaf, encode(batch, 'hex') as batch, batch_index, counted, received_at
-       from (select ${READ} from kept_result where round = any($1::uuid[])
-             union all
-             select ${READ} from result r where round = any($1::uuid[])
-                and not exists (select from kept_result k where k.round = r.round)) as known
-      order by round, agent, attempt`,
+  const { rows } = await db.query<UnpackedResult>(
+    `select ${RESULT_COLUMNS} from kept_result where round = any($1::uuid[])
+     union all
+     select ${RESULT_COLUMNS} from result r where round = any($1::uuid[])
+        and not exists (select from kept_result k where k.round = r.round)`,
     [rounds],
   );
-  const inRows = rows.map((row) =>
-    parsed({
-      leaf: row.leaf,
-      batch: row.batch,
-      index: row.batch_index,
-      counted: row.counted,
-      receivedAtMs: row.received_at.getTime(),
+  // A round's counted results are all in one place.
+  const inRows = new Set(rows.flatMap(({ round, counted }) => (counted ? round : [])));
+  const others = rounds.filter((round) => !inRows.has(round));
+  const journalled = (await selectJournalledById(db, others)).flatMap(({ results }) => results);
+  const packed = await selectPacked(db, others);
+  return chooseResults([...packed.results, ...journalled, ...rows]).map(
+    ({ round: _round, ...stored }) => ({
+      ...stored,
+      result: resultParser.parseJson(stored.leaf, 'stored result'),
     }),
   );
-  return withPacked(db, rounds, inRows);
 }
-
-const parsed = (stored: Omit<StoredResult, 'result'>): StoredResult => ({
-  ...stored,
-  result: resultParser.parseJson(stored.leaf, 'stored result'),
-});
-
-/**
- * A round is packed with all its results, so rounds with a counted row need no block lookup. A row
- * for an already packed round arrived later: it was resent, or too late to count.
- */
-async function withPacked(
-  db: Queryable,
-  rounds: readonly Uuid7[],
-  inRows: readonly StoredResult[],
-): Promise<StoredResult[]> {
-  const known = new Set(inRows.flatMap(({ result, counted }) => (counted ? [result.round] : [])));
-  const packed = await selectPacked(
-    db,
-    rounds.filter((round) => !known.has(round)),
-  );
-  if (packed.results.length === 0) return [...inRows];
-  const found = new Map<string, StoredResult>();
-  for (const stored of [...packed.results.map(fromBlock), ...inRows]) {
-    const { round, agent, attempt } = stored.result;
-    const key = `${round} ${agent} ${String(attempt).padStart(2, '0')}`;
-    if (!found.has(key)) found.set(key, stored);
-  }
-  return [...found.entries()].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, stored]) => stored);
-}
-
-const fromBlock = (stored: UnpackedResult): StoredResult => {
-  const { leaf, batch, index, counted, receivedAtMs } = stored;
-  return parsed({ leaf, batch, index, counted, receivedAtMs });
-};
 
 export interface StoredWarnings {
   readonly round: Uuid7;
@@ -160,7 +118,7 @@ export async function selectWarnings(
   db: Queryable,
   rounds: readonly Uuid7[],
 ): Promise<StoredWarnings[]> {
-  // Most results have no warnings, and filtering in SQL is cheaper than parsing them.
+  // Most results have no warnings, and filtering in SQL is cheaper than parsing them. The journal has none.
   const { rows } = await db.query<{ leaf: string }>(
     `select leaf from (
        select round, region, counted, final, leaf from kept_result

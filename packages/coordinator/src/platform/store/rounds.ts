@@ -1,6 +1,8 @@
-/** Closed rounds. A round that was open when a coordinator stopped has no row: it decided nothing. */
+/** Closed rounds. A round that was open when a coordinator stopped is not stored: it decided nothing. */
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
-import { packedHours, selectPacked } from './blocks/blocks-table.ts';
+import { unpackRounds } from './blocks/block.ts';
+import { packedHours, selectPacked, type TimeRange } from './blocks/blocks-table.ts';
+import { readJournal, selectJournalled, selectJournalledById } from './journal/journal-table.ts';
 import type { Queryable } from './database.ts';
 import { epochMs } from './sql-time.ts';
 import { plainArray, textArray, timeArray } from './arrays.ts';
@@ -46,7 +48,12 @@ export async function selectRound(db: Queryable, id: Uuid7): Promise<StoredRound
      union select ${ROUND_COLUMNS} from kept_round where id = $1`,
     [id],
   );
-  return rows[0] ?? (await selectPacked(db, [id])).rounds[0] ?? null;
+  return (
+    rows[0] ??
+    (await selectJournalledById(db, [id]))[0]?.round ??
+    (await selectPacked(db, [id])).rounds[0] ??
+    null
+  );
 }
 
 export interface RoundFilter {
@@ -79,7 +86,7 @@ export async function selectRoundPage(
   return withPacked(db, monitor, { filter, limit }, rows);
 }
 
-/** A past hour's rounds may be in rows, in its block, or split between the two. */
+/** Adds the rounds in the journal and in blocks, as far back as the page reaches. */
 async function withPacked(
   db: Queryable,
   monitor: string,
@@ -92,17 +99,45 @@ async function withPacked(
   const isWanted = ({ id }: StoredRound): boolean =>
     uuid7Time(id) >= fromMs && uuid7Time(id) < toMs && (before === null || id < before);
   let page = [...inRows];
-  for await (const { endMs, rounds } of packedHours(db, monitor, { fromMs, beforeMs })) {
+  const add = (rounds: readonly StoredRound[]): void => {
+    page = newestFirst([...page, ...rounds.filter(isWanted)]).slice(0, limit);
+  };
+  const reachMs = (): number => {
     const last = page[limit - 1];
-    if (last !== undefined && uuid7Time(last.id) >= endMs) break;
-    page = [...page, ...(await rounds()).filter(isWanted)]
-      .toSorted((a, b) => (a.id < b.id ? 1 : -1))
-      .slice(0, limit);
+    return last === undefined ? fromMs : uuid7Time(last.id);
+  };
+  const journal = readJournal(db, new Set([monitor]), { fromMs: reachMs(), beforeMs });
+  for await (const { endMs, rounds } of journal) {
+    if (endMs <= reachMs()) break;
+    add(rounds.map(({ round }) => round));
+  }
+  for await (const { endMs, block } of packedHours(db, monitor, { fromMs: reachMs(), beforeMs })) {
+    if (endMs <= reachMs()) break;
+    add(await unpackRounds(monitor, block.rounds));
   }
   return page;
 }
 
-/** When the rounds of a revision were opened between two times, in milliseconds, in order. */
+/** Each once: a round stays in the journal for a while after it is packed. */
+const newestFirst = (rounds: readonly StoredRound[]): StoredRound[] =>
+  [...new Map(rounds.map((round) => [round.id, round])).values()].toSorted((a, b) =>
+    a.id < b.id ? 1 : -1,
+  );
+
+/** A monitor's rounds in the range that are not rows. Some may lie just outside it. */
+export async function selectPackedRounds(
+  db: Queryable,
+  monitor: string,
+  range: TimeRange,
+): Promise<StoredRound[]> {
+  const found = (await selectJournalled(db, [monitor], range)).map(({ round }) => round);
+  for await (const { block } of packedHours(db, monitor, range)) {
+    found.push(...(await unpackRounds(monitor, block.rounds)));
+  }
+  return newestFirst(found);
+}
+
+/** When the rounds of a revision were opened between two times of the last hour, in milliseconds, in order. */
 export async function selectOpenings(
   db: Queryable,
   { monitor, revision }: { readonly monitor: string; readonly revision: number },
@@ -114,5 +149,9 @@ export async function selectOpenings(
       order by id`,
     [monitor, revision, new Date(fromMs), new Date(toMs)],
   );
-  return rows.map((row) => row.opened_at.getTime());
+  const journalled = await selectJournalled(db, [monitor], { fromMs, beforeMs: toMs });
+  return [
+    ...rows.map((row) => row.opened_at.getTime()),
+    ...journalled.flatMap(({ round }) => (round.revision === revision ? round.openedAtMs : [])),
+  ].toSorted((a, b) => a - b);
 }

@@ -13,7 +13,8 @@ import {
 } from '@trustmonitor/protocol';
 import { selectHeldFleets } from '../../fleet/brake/brake-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
+import { selectGateView, type GateViewMonitor } from './gate-table.ts';
+import { selectLatencyDelta } from './latency-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import { hasTraffic, selectTraffic } from '../../alerting/traffic/traffic-table.ts';

@@ -10,9 +10,7 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
-import { allRows } from '../../platform/store/blocks/rollup-block.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { isAnswer } from '../../platform/store/latency.ts';
 
 export interface GateViewMonitor {
   readonly monitor: Slug;
@@ -85,59 +83,6 @@ export async function selectGateView(
         return [{ ...row, monitor: id, incident: open }];
       },
     ),
-  };
-}
-
-export interface LatencyDelta {
-  /** Buckets ascend. */
-  readonly counts: readonly { readonly bucket: number; readonly count: number }[];
-  /** The monitors with samples. */
-  readonly monitors: ReadonlySet<string>;
-}
-
-/**
- * The latency histogram of the answers in rounds that closed within the window. Packed hours
- * are read from minute rollups.
- *
- * Rounds are stored by their opening time, and last less than an hour.
- */
-export async function selectLatencyDelta(
-  db: Queryable,
-  monitors: readonly string[],
-  windowMs: number,
-): Promise<LatencyDelta> {
-  const { rows } = await db.query<{ monitor: string; bucket: number; count: number }>(
-    `with packed as materialized (
-       select monitor, hour from round_block
-        where monitor = any($1::text[])
-          and hour > now() - $2 * interval '1 millisecond' - interval '1 hour')
-     select r.monitor, latency_bucket(coalesce(s.total_us, s.duration_ms * 1000)) as bucket,
-            count(*)::int as count
-       from round r
-       join result s on s.round = r.id and s.monitor = r.monitor
-      where r.monitor = any($1::text[]) and r.closed_at > now() - $2 * interval '1 millisecond'
-        and r.id >= uuid7_floor(now() - $2 * interval '1 millisecond' - interval '1 hour')
-        and s.round >= uuid7_floor(now() - $2 * interval '1 millisecond' - interval '1 hour')
-        and s.final and ${isAnswer('s')}
-        and (r.monitor, date_bin('1 hour', uuid7_time(r.id), 'epoch')) not in (select * from packed)
-      group by 1, 2
-     union all
-     select m.monitor, bucket, sum(n)::int
-       from packed p, lateral ${allRows('rollup', 'minute', {
-         monitor: 'p.monitor',
-         from: "greatest(p.hour, now() - $2 * interval '1 millisecond')",
-         to: "p.hour + interval '1 hour'",
-       })} m,
-            unnest(m.buckets, m.counts) as b (bucket, n)
-      group by 1, 2
-      order by 2`,
-    [monitors, windowMs],
-  );
-  const counts = new Map<number, number>();
-  for (const { bucket, count } of rows) counts.set(bucket, (counts.get(bucket) ?? 0) + count);
-  return {
-    counts: [...counts].map(([bucket, count]) => ({ bucket, count })),
-    monitors: new Set(rows.map(({ monitor }) => monitor)),
   };
 }
 

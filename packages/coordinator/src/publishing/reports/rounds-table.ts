@@ -1,7 +1,7 @@
 /** How often a monitor was checked in a report's period. */
 import type { Span } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS, TrustMonitorError } from '@trustmonitor/protocol';
-import { selectPackedRounds } from '../../platform/store/blocks/blocks-table.ts';
+import { selectPackedRounds } from '../../platform/store/rounds.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 

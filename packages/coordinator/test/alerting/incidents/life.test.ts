@@ -167,7 +167,7 @@ describe('an edit', () => {
     const sealed = eu.send(eu.resultOf(next, { check: job.check.digest, outcome: 'down' }));
     await eu.receiptOf(sealed);
     const rows = await sql.rows<{ counted: boolean }>(
-      "select counted from result where batch = decode($1, 'hex')",
+      "select counted from any_result where batch = decode($1, 'hex')",
       [sealed.digest],
     );
     expect(rows).toEqual([{ counted: false }]);

@@ -101,7 +101,13 @@ async function advanceTo(untilMs: number, verdicts: Record<string, Verdict> = {}
       rounds.map(({ id }) => {
         const result = resultOf({ monitor, round: id, outcome: 'up', failure: null });
         const phases = { ...result.phases, totalUs: slowMs * 1_000 };
-        return { result: { ...result, phases }, leaf: '{}', batch: 'ab', index: 0, counted: true };
+        return {
+          result: { ...result, phases },
+          leaf: JSON.stringify({ ...result, phases }),
+          batch: 'ab',
+          index: 0,
+          counted: true,
+        };
       }),
     );
   }

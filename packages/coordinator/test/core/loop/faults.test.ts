@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver } from '../../support/receiver.ts';
+import { newId } from '../../support/rows.ts';
 import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
@@ -84,6 +85,23 @@ describe('the response to a COMMIT is lost', () => {
     await expectReceiptedIsStored();
     expect(network.logs.filter(({ msg }) => msg.includes('given up'))).toEqual([]);
   });
+});
+
+test('a steady round is stored once and is no row, even if the response to its COMMIT is lost', async () => {
+  await upOnce('steady');
+  const swallowed = proxy.swallowed;
+  proxy.loseCommitAnswerAfter('insert into journal');
+  await until('the answer to be lost', () => proxy.swallowed > swallowed);
+  const later = newId();
+  const { id } = await until('a later steady round', async () => {
+    const steady =
+      "select id from any_round where monitor = 'steady' and id > $1 except select id from round";
+    return (await sql.rows<{ id: string }>(steady, [later]))[0] ?? null;
+  });
+  expect(await sql.rows('select id from any_round group by id having count(*) > 1')).toEqual([]);
+  expect(await sql.count('result', 'round = $1 and counted', [id])).toBe(0);
+  expect((await api.call('GET', `/v1/rounds/${id}`)).body).toMatchObject({ id, verdict: 'up' });
+  await expectReceiptedIsStored();
 });
 
 test('repeatedly killed connections lose and duplicate nothing', async () => {
@@ -183,7 +201,7 @@ describe('input that the database refuses', () => {
         const sealed = agent.send(...jobs.map((job) => agent.resultOf(job)));
         expect(await agent.receiptOf(sealed)).toMatchObject({ status: 'committed' });
         const rows = await sql.rows<{ monitor: string; counted: boolean }>(
-          "select monitor, counted from result where batch = decode($1, 'hex') order by monitor",
+          "select monitor, counted from any_result where batch = decode($1, 'hex') order by monitor",
           [sealed.digest],
         );
         // The vote is refused, so the result is stored without one.
@@ -205,7 +223,7 @@ describe('input that the database refuses', () => {
       status: 'refused',
       reason: 'internal: cannot be stored',
     });
-    expect(await sql.count('result', "batch = decode($1, 'hex')", [sealed.digest])).toBe(1);
+    expect(await sql.count('any_result', "batch = decode($1, 'hex')", [sealed.digest])).toBe(1);
     await sql.rows('alter table result drop constraint no_poison');
   });
 

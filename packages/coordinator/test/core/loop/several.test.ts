@@ -80,7 +80,7 @@ const freeShard = (shard: number) =>
 
 /** A round of the monitor that was opened after now, with the votes of this region. */
 async function nextRoundBy(id: string, region: string): Promise<void> {
-  const [last] = await sql.rows<{ id: string }>('select max(id::text) as id from round');
+  const [last] = await sql.rows<{ id: string }>('select max(id::text) as id from any_round');
   await until(`${id} to be voted on by ${region}`, async () => {
     const { data } = await secondApi.rounds(id);
     return data.some((r) => r.id > (last?.id ?? '') && r.votes.some((v) => v.region === region));
@@ -158,11 +158,11 @@ test('a coordinator that loses a shard stops writing for it, and continues with 
        from locked where shard.id = locked.id`,
     [shard],
   );
-  const rounds = () => sql.count('round', "monitor = 'lost'");
+  const rounds = () => sql.count('any_round', "monitor = 'lost'");
   const before = await rounds();
-  const kept = await sql.count('round', "monitor = 'kept'");
+  const kept = await sql.count('any_round', "monitor = 'kept'");
   await until('three rounds of the other', async () => {
-    return (await sql.count('round', "monitor = 'kept'")) >= kept + 3;
+    return (await sql.count('any_round', "monitor = 'kept'")) >= kept + 3;
   });
   expect(await rounds()).toBe(before);
   await until('it to be shed', () =>

@@ -32,7 +32,7 @@ const roundsOf = async (id: string) => (await api.rounds(id)).data;
 const storedResult = (round: string, agent: string) =>
   until(`a result of ${agent} in ${round}`, async () => {
     const [row] = await sql.rows<{ counted: boolean; n: number }>(
-      `select bool_or(counted) as counted, count(*)::int as n from result
+      `select bool_or(counted) as counted, count(*)::int as n from any_result
         where round = $1 and agent = $2 having count(*) > 0`,
       [round, agent],
     );
@@ -233,9 +233,9 @@ describe.concurrent('a vote that does not count is still stored', () => {
     ];
     const sealed = eu.send(...other);
     expect(await eu.receiptOf(sealed)).toMatchObject({ status: 'committed' });
-    expect(await sql.count('result', "batch = decode($1, 'hex')", [sealed.digest])).toBe(4);
+    expect(await sql.count('any_result', "batch = decode($1, 'hex')", [sealed.digest])).toBe(4);
     expect(
-      await sql.count('result', "batch = decode($1, 'hex') and counted", [sealed.digest]),
+      await sql.count('any_result', "batch = decode($1, 'hex') and counted", [sealed.digest]),
     ).toBe(0);
     // Its place in the round is still its own.
     await eu.receiptOf(eu.answer(job, 'up'));
@@ -294,7 +294,7 @@ describe.concurrent('a vote that does not count is still stored', () => {
     eu.send(eu.resultOf(job, { outcome: 'up' }), eu.resultOf(job, { outcome: 'down', attempt: 2 }));
     const rows = await until('both to be stored', async () => {
       const found = await sql.rows<{ attempt: number; counted: boolean }>(
-        `select attempt, counted from result
+        `select attempt, counted from any_result
           where round = $1 and agent = 'eu-1' order by attempt`,
         [job.round],
       );

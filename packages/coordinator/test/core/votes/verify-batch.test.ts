@@ -26,7 +26,7 @@ async function jobOf(id: string) {
 }
 
 const batches = (digest: string) => sql.count('batch', "digest = decode($1, 'hex')", [digest]);
-const results = (digest: string) => sql.count('result', "batch = decode($1, 'hex')", [digest]);
+const results = (digest: string) => sql.count('any_result', "batch = decode($1, 'hex')", [digest]);
 
 describe('a receipt', () => {
   test('comes only after COMMIT', async () => {
@@ -66,7 +66,7 @@ describe('a receipt', () => {
     }
     await eu.receiptOf(sealed, 4);
     expect(await batches(sealed.digest)).toBe(1);
-    expect(await sql.count('result', 'round = $1 and counted', [job.round])).toBe(1);
+    expect(await sql.count('any_result', 'round = $1 and counted', [job.round])).toBe(1);
   });
 
   test('covers results of many monitors', async () => {
@@ -236,7 +236,7 @@ test(
 
     async function state() {
       const [result, batch, incident] = await Promise.all(
-        ['result', 'batch', 'incident'].map((table) => sql.count(table)),
+        ['any_result', 'batch', 'incident'].map((table) => sql.count(table)),
       );
       return { result: result!, batch: batch!, incident: incident! };
     }

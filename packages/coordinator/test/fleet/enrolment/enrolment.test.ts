@@ -96,7 +96,7 @@ describe('an agent with a join token', () => {
     await network.api.create('joined', { quorum: 'all' });
     await until('a vote of the newcomer that counts', async () => {
       const rows = await network.sql.rows<{ count: number }>(
-        `select count(*)::int as count from result where agent = 'eu-2' and counted`,
+        `select count(*)::int as count from any_result where agent = 'eu-2' and counted`,
       );
       return (rows[0]?.count ?? 0) > 0;
     });

@@ -53,8 +53,8 @@ test('a region without a network is quarantined in two rounds, proves itself, an
   expect(asked.members.map(({ region }) => region)).toEqual(['ap', 'eu', 'us']);
   const shadow = await until('a result of probation', async () => {
     const [row] = await sql.rows<{ round: string; counted: boolean }>(
-      `select round, counted from result where region = 'eu'
-        and round not in (select id from round) order by round desc limit 1`,
+      `select round, counted from any_result where region = 'eu'
+        and round not in (select id from any_round) order by round desc limit 1`,
     );
     return row;
   });

@@ -73,7 +73,7 @@ describe('an incident', () => {
     await applyRetention(database, KEEP, Date.now() + 20 * DAY_MS);
     await database.close();
 
-    expect(await network.sql.count('round')).toBe(0);
+    expect(await network.sql.count('any_round')).toBe(0);
     expect(await network.sql.count('result')).toBe(0);
     expect(await network.sql.count('kept_round', "monitor = 'steady'")).toBe(0);
     expect(await network.sql.count('batch')).toBeLessThan(before);

@@ -1,4 +1,4 @@
-/** Every reader returns the same data for packed rounds as for rows. */
+/** Every reader returns the same data for rounds in the journal or in blocks as for rows. */
 import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
@@ -16,19 +16,30 @@ import { appendToLog } from '../../../src/core/signing/log.ts';
 import { selectVerdictSpans } from '../../../src/history/timeline/legacy-rounds-table.ts';
 import { selectRoundsWithin } from '../../../src/publishing/reports/rounds-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
-import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/gate-table.ts';
+import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency-table.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
 import { packDue } from '../../../src/history/rollups/pack.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { selectLastGood } from '../../../src/platform/store/last-good.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
+import {
+  appendToJournal,
+  isJournalEnabled,
+} from '../../../src/platform/store/journal/journal-table.ts';
+import { mergeRounds } from '../../../src/platform/store/whole-rounds.ts';
+import { takeRows } from '../../../src/history/rollups/packing-table.ts';
 import { selectKeyRings } from '../../../src/platform/store/keyrings.ts';
 import { selectLogEntries, selectLoggedEnvelope } from '../../../src/platform/store/log.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitionsBetween, rewriteSparse } from '../../../src/platform/store/partitions.ts';
 import { insertBatches, insertResults } from '../../../src/platform/store/results.ts';
 import { selectResults, selectWarnings } from '../../../src/platform/store/results.ts';
-import { insertRounds, selectRound, selectRoundPage } from '../../../src/platform/store/rounds.ts';
+import {
+  insertRounds,
+  selectOpenings,
+  selectRound,
+  selectRoundPage,
+} from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { until } from '../../support/until.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
@@ -131,57 +142,118 @@ async function answers(): Promise<object> {
   };
 }
 
-test('blocks read the same as rows, and are unpacked for late results', async () => {
-  await rollUp(database, KEEP, UNTIL + 3 * HOUR);
-  const inRows = await answers();
-  const before = await sql.count('round');
-  await packDue(database, UNTIL + 3 * HOUR);
-  // The newest rounds stay.
-  expect(await sql.count('round_block')).toBe(2 * 3);
-  expect(await sql.count('round')).toBe(before - 2 * 3 * 60);
-  expect(await sql.count('result', 'round < $1', [newId(T0 + 3 * HOUR - 1)])).toBe(0);
-  expect(await answers()).toEqual(inRows);
+/** Moves the plain rounds to where a commit would have put them. */
+async function moveToJournal(): Promise<void> {
+  const plain = rounds
+    .filter(({ verdict }, i) => verdict === 'up' && i % 11 !== 1)
+    .map((round) => ({ round, results: [] }));
+  await appendToJournal(database, mergeRounds(plain, await takeRows(database, plain)));
+}
 
-  const rolled = 'select * from verdict_minute order by monitor, at';
-  const minutes = await sql.rows(rolled);
-  const again = batchOf(resultOf({ round: rounds[88]!.id }));
+const rolled = async () => [
+  await sql.rows('select * from verdict_minute order by monitor, at'),
+  await sql.rows('select * from rollup_minute order by monitor, at, region'),
+];
+
+async function sendLate(changes: Parameters<typeof resultOf>[0]): Promise<void> {
+  const { rows } = batchOf(resultOf(changes));
   await insertResults(
     database,
-    again.rows.map((row) => ({ ...row, counted: false })),
+    rows.map((row) => ({ ...row, counted: false })),
   );
+}
+
+test('the journal and blocks read the same as rows, also after a result was sent again', async () => {
+  const openings = () =>
+    selectOpenings(
+      database,
+      { monitor: 'cart', revision: 1 },
+      { fromMs: UNTIL - HOUR, toMs: UNTIL },
+    );
+  await rollUp(database, KEEP, UNTIL + MINUTE);
+  const [inRows, minutes, opened] = [await answers(), await rolled(), await openings()];
+
+  await moveToJournal();
+  await sendLate({ round: rounds[88]!.id, outcome: 'abstain' });
+  await sql.rows(
+    'delete from verdict_minute where (monitor, at) in (select unnest(monitors), minute from rollup_dirty)',
+  );
+  await rollUp(database, KEEP, UNTIL + MINUTE);
+  expect([await answers(), await rolled(), await openings()]).toEqual([inRows, minutes, opened]);
+
+  // While a backup reads the journal, packed rounds are in both.
+  const release = await sql.hold('select from journal');
+  await packDue(database, UNTIL + MINUTE);
+  await release();
+  const packed = ['id < uuid7_floor($1)', [new Date(T0 + 3 * HOUR)]] as const;
+  expect(await sql.count('round_block')).toBe(2 * 3);
+  expect(await sql.count('journal', ...packed)).toBeGreaterThan(0);
+  expect(await answers()).toEqual(inRows);
+  await until('packed hours to leave the journal', async () => {
+    await packDue(database, UNTIL + MINUTE);
+    return (await sql.count('journal', ...packed)) === 0;
+  });
+  expect(await sql.count('round', ...packed)).toBe(0);
+  expect(await answers()).toEqual(inRows);
+
+  await sendLate({ round: rounds[88]!.id });
   expect(await answers()).toEqual(inRows);
   await rollUp(database, KEEP, UNTIL + 3 * HOUR);
-  expect(await sql.count('round_block')).toBeLessThan(2 * 3);
-  expect(await sql.rows(rolled)).toEqual(minutes);
-  expect(await answers()).toEqual(inRows);
-  await packDue(database, UNTIL + 4 * HOUR);
-  expect(await sql.count('round_block')).toBe(2 * 3);
-  expect(await answers()).toEqual(inRows);
+  await packDue(database, UNTIL + 3 * HOUR);
+  expect([await sql.count('round_block'), await sql.count('result')]).toEqual([2 * 5, 0]);
+  expect([await answers(), await rolled()]).toEqual([inRows, minutes]);
 });
 
-test('every reader of round and result rows accounts for blocks', async () => {
+test('a late result joins its round’s block and its minute', async () => {
+  const { id, openedAtMs } = rounds[88]!;
+  await sendLate({ round: id, attempt: 2, outcome: 'abstain' });
+  await rollUp(database, KEEP, UNTIL + 3 * HOUR);
+  await packDue(database, UNTIL + 3 * HOUR);
+  expect(await sql.count('result')).toBe(0);
+  expect((await selectResults(database, [id])).map(({ counted }) => counted)).toEqual([
+    true,
+    false,
+  ]);
+  expect(
+    await sql.rows("select up, abstain from rollup_minute where monitor = 'checkout' and at = $1", [
+      new Date(openedAtMs),
+    ]),
+  ).toEqual([{ up: 1, abstain: 1 }]);
+});
+
+test.each([-10, 10])(
+  'a round that a wrong clock dated %i days away is not dropped unpacked',
+  async (days) => {
+    const round = roundRow({ id: newId(T0 + days * DAY), verdict: 'up' });
+    await appendToJournal(database, [{ round, results: [] }]);
+    await rollUp(database, KEEP, UNTIL + 3 * HOUR);
+    await packDue(database, UNTIL + 3 * HOUR);
+    expect(await sql.count('rollup_dirty')).toBe(0);
+    expect(await selectRound(database, round.id)).toEqual(round);
+  },
+);
+
+test('every reader of round and result rows accounts for the journal and blocks', async () => {
   const source = new URL('../../../src/', import.meta.url);
   const files = (await readdir(source, { recursive: true })).filter((name) => name.endsWith('.ts'));
   const readers = files.filter((name) =>
     /\b(?:from|join) (?:round|result)\b/.test(readFileSync(new URL(name, source), 'utf8')),
   );
-  // Before adding a file: data older than a few hours is in `round_block` (docs/storage.md). The
-  // file must also use `selectPacked`, `packedHours` or `selectPackedRounds`, or read only a
-  // monitor's newest rounds.
+  // Before adding a file: steady rounds are in the journal, and all older ones in `round_block`. Use the
+  // readers of `rounds.ts`, `results.ts` or `whole-rounds.ts`.
   expect(readers.map((name) => name.replaceAll('\\', '/')).toSorted()).toEqual([
     'alerting/causes/findings-table.ts',
     'alerting/self-monitoring/notices/unknown-table.ts',
     'alerting/self-monitoring/notices/unrecorded-table.ts',
     'fleet/second-opinions/borrowed-table.ts',
     'history/retention/retention-table.ts',
-    'history/rollups/measurements-table.ts',
     'history/rollups/packing-table.ts',
-    'history/rollups/rollups-table.ts',
     'history/timeline/legacy-rounds-table.ts',
     'platform/store/last-good.ts',
     'platform/store/results.ts',
     'platform/store/rounds.ts',
-    'publishing/deploy-gate/gate-table.ts',
+    'platform/store/whole-rounds.ts',
+    'publishing/deploy-gate/latency-table.ts',
     'publishing/reports/rounds-table.ts',
   ]);
 });
@@ -202,6 +274,7 @@ test('incidents in the release’s database verify after packing and retention',
   const db = await openDatabase({ url: target.url });
   const now = new Sql(target.url);
   await migrate(db);
+  expect(await isJournalEnabled(db)).toBe(false);
   const envelopes = (await selectKeyRings(db, 0)).map(({ envelope }) => envelope);
   const keyRings = new KeyRings(root, verifyKeyRings(envelopes, root, nodeVerifier), envelopes);
   const incidents = (await now.rows<{ id: string }>('select id from incident')).map(({ id }) => id);

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { DAY_MS, HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { isJournalEnabled } from '../../../src/platform/store/journal/journal-table.ts';
 import { Roller } from '../../../src/history/rollups/roller.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
@@ -79,7 +80,7 @@ test('each part is written once, by the holder of its shard', async () => {
   expect(await writes('rollup_minute')).toEqual(byOwners(ROUNDS_OF_HOUR));
   expect(await writes('rollup_hour')).toEqual(byOwners(1));
   expect(await writes('round_block')).toEqual(byOwners(1));
-  expect(await writes('rollup_block')).toEqual(byOwners(2));
+  expect(await writes('rollup_block')).toEqual(byOwners(1));
   expect(await legacyBlocks()).toBe(0);
 });
 
@@ -128,4 +129,19 @@ test('nor in the hour after it last saw an earlier release, which may return', a
   await sql.rows("update coordinator set expires_at = '2000-01-01' where not shares_history");
   await work();
   expect(await writes('rollup_block')).toEqual([]);
+});
+
+test('after an upgrade, the journal waits until no earlier release can return', async () => {
+  await sql.rows('delete from journal_enabled');
+  const worksWithJournal = async (name: string, startedMs?: number) => {
+    await (
+      await coordinator(name, ALL, startedMs)
+    )();
+    return isJournalEnabled(database);
+  };
+  expect(await worksWithJournal('in its first hour', NOW - HOUR_MS / 2)).toBe(false);
+  await sql.rows('update coordinator set reads_journal = false');
+  expect(await worksWithJournal('beside an earlier one')).toBe(false);
+  await sql.rows('delete from coordinator');
+  expect(await worksWithJournal('alone')).toBe(true);
 });

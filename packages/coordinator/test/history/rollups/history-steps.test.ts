@@ -3,15 +3,12 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { applyRetention } from '../../../src/history/retention/retention.ts';
 import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
-import {
-  rollMinutesByRegion,
-  rollMinutesByVerdict,
-} from '../../../src/history/rollups/rollups-table.ts';
 import { runStep } from '../../../src/history/rollups/steps.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/results.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { selectLooseRounds } from '../../../src/platform/store/whole-rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { newId, resultOf, roundRow } from '../../support/rows.ts';
 
@@ -33,7 +30,13 @@ async function check(monitors: readonly string[], atMs: number): Promise<void> {
   await insertRounds(database, rounds);
   await insertResults(
     database,
-    results.map((result) => ({ result, leaf: '{}', batch: 'ab', index: 0, counted: true })),
+    results.map((result) => ({
+      result,
+      leaf: JSON.stringify(result),
+      batch: 'ab',
+      index: 0,
+      counted: true,
+    })),
   );
 }
 
@@ -73,8 +76,7 @@ function rowsRead(atMs: number): Promise<number[]> {
         return { rows: [], rowCount: 0 };
       },
     };
-    await rollMinutesByRegion(explaining, minutes);
-    await rollMinutesByVerdict(explaining, minutes);
+    await selectLooseRounds(explaining, minutes, MINUTE_MS);
     return read;
   });
 }

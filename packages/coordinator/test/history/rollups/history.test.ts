@@ -67,7 +67,13 @@ beforeAll(async () => {
   await insertTimedRounds(database, rounds);
   await insertResults(
     database,
-    results.map((result) => ({ result, leaf: '{}', batch: 'ab', index: 0, counted: true })),
+    results.map((result) => ({
+      result,
+      leaf: JSON.stringify(result),
+      batch: 'ab',
+      index: 0,
+      counted: true,
+    })),
   );
   await rollUp(database, KEEP, ROLLED);
 });

@@ -172,5 +172,8 @@ test('every reader of minute and hour rollups accounts for blocks', () => {
     if (reads && !text.includes('blocks/rollup-block.ts')) readers.push(name.replaceAll('\\', '/'));
   }
   // Use `allRows`, unless the file reads only due buckets or times within `IN_ROWS_MS`, or unpacks first.
-  expect(readers.toSorted()).toEqual(['publishing/status-pages/tables/response-times-table.ts']);
+  expect(readers.toSorted()).toEqual([
+    'history/rollups/packing-table.ts',
+    'publishing/status-pages/tables/response-times-table.ts',
+  ]);
 });

@@ -204,7 +204,13 @@ async function store(monitor: string, seen: readonly Seen[]): Promise<void> {
   );
   await insertResults(
     database,
-    results.map((result) => ({ result, leaf: '{}', batch: 'ab', index: 0, counted: true })),
+    results.map((result) => ({
+      result,
+      leaf: JSON.stringify(result),
+      batch: 'ab',
+      index: 0,
+      counted: true,
+    })),
   );
 }
 

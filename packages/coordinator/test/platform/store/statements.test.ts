@@ -12,7 +12,6 @@ const TABLE = { table: 'Object.keys(PARTITIONED)', cutoffDay: '[20000]' };
 
 /** The values of parameters that other files pass, by file and function. */
 const GIVEN: Readonly<Record<string, Given>> = {
-  'history/rollups/packing-table.ts restoreRows': { to: "['']" },
   'history/rollups/rollup-blocks-table.ts packParts': PACKED,
   'history/rollups/rollup-blocks-table.ts selectOldestInRows': PACKED,
   'history/rollups/measurements-table.ts rollUpByMeasurement': LEVEL,

@@ -23,10 +23,8 @@ import { PromiseCache } from '../../../src/platform/runtime/promise-cache.ts';
 import { objectivesAbout } from '../../../src/alerting/slo/objectives.ts';
 import { GateStats } from '../../../src/publishing/deploy-gate/stats.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
-import {
-  selectGateView,
-  selectLatencyDelta,
-} from '../../../src/publishing/deploy-gate/gate-table.ts';
+import { selectGateView } from '../../../src/publishing/deploy-gate/gate-table.ts';
+import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency-table.ts';
 import { selectLevelledMonitors } from '../../../src/alerting/slo/slos-table.ts';
 import {
   selectLogEntries,

@@ -1,6 +1,12 @@
 /** Monitors without a verdict, across all coordinators. */
 import type { Queryable } from '../../../platform/store/database.ts';
 import { UNKNOWN_MONITORS, type Notice } from './notices.ts';
+import { selectResults } from '../../../platform/store/results.ts';
+import {
+  ROUND_COLUMNS,
+  selectRoundPage,
+  type StoredRound,
+} from '../../../platform/store/rounds.ts';
 import { hasRows } from '../../../platform/store/has-rows.ts';
 
 /** How many monitors are searched for regions that did not answer. */
@@ -38,26 +44,50 @@ export async function selectUnknown(db: Queryable): Promise<Unknown> {
 
 /** The first of them, and regions whose vote was missing in their latest rounds, or whose guard refused. */
 export async function selectUnknownDetail(db: Queryable): Promise<UnknownDetail> {
-  const { rows } = await db.query<{ monitor: string; silent: string[]; forbidden: string[] }>(
-    `select u.monitor, array(
-              select member ->> 'region' from jsonb_array_elements(last.members) as member
-               where not exists (
-                 select 1 from jsonb_array_elements(last.votes) as vote
-                  where vote ->> 'region' = member ->> 'region')) as silent,
-            array(select region from result
-                   where round = last.id and counted and failure = 'blocked_target') as forbidden
-       from (select s.monitor ${UNKNOWN} order by s.monitor limit $1) as u
-       cross join lateral (
-         select id, members, votes from round
-          where monitor = u.monitor order by id desc limit 1) as last
-      order by u.monitor`,
+  const { rows } = await db.query<{ monitor: string }>(
+    `select s.monitor ${UNKNOWN} order by s.monitor limit $1`,
     [SAMPLE_SIZE],
   );
+  const rounds = await selectLastRounds(
+    db,
+    rows.map(({ monitor }) => monitor),
+  );
+  const silent = rounds.flatMap(({ members, votes }) =>
+    members.flatMap(({ region }) => (votes.some((vote) => vote.region === region) ? [] : region)),
+  );
+  const voted = rounds.flatMap(({ id, votes }) => (votes.length > 0 ? id : []));
+  const blocked = (await selectResults(db, voted)).flatMap(({ counted, result }) =>
+    counted && result.failure?.class === 'blocked_target' ? result : [],
+  );
   return {
-    monitors: rows.map(({ monitor }) => monitor),
-    silentRegions: [...new Set(rows.flatMap(({ silent }) => silent))].toSorted(),
-    forbidden: rows.map(({ forbidden }) => forbidden).filter((regions) => regions.length > 0),
+    monitors: rounds.map(({ monitor }) => monitor),
+    silentRegions: [...new Set(silent)].toSorted(),
+    forbidden: voted
+      .map((id) => blocked.flatMap(({ round, region }) => (round === id ? region : [])))
+      .filter((regions) => regions.length > 0),
   };
+}
+
+/** An undecided round is a row until its hour is packed. */
+async function selectLastRounds(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<StoredRound[]> {
+  const { rows } = await db.query<StoredRound>(
+    `select last.* from unnest($1::text[]) as u (monitor),
+       lateral (select ${ROUND_COLUMNS} from round where monitor = u.monitor order by id desc limit 1) as last`,
+    [monitors],
+  );
+  const rounds: StoredRound[] = [];
+  for (const monitor of monitors) {
+    const row = rows.find((one) => one.monitor === monitor);
+    if (row !== undefined) rounds.push(row);
+    else
+      rounds.push(
+        ...(await selectRoundPage(db, monitor, { from: null, to: null, before: null }, 1)),
+      );
+  }
+  return rounds;
 }
 
 export async function hasUnknown(db: Queryable): Promise<boolean> {

@@ -16,8 +16,12 @@ export async function findLastingOutages(
     `select m.id from unnest($1::text[], $2::timestamptz[]) as outage (monitor, since)
        join monitor m on m.id = outage.monitor and m.deleted_at is null
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-       left join lateral (select verdict, opened_at from round where monitor = m.id
-                           order by id desc limit 1) as last on true
+       left join lateral (
+         (select id, verdict, opened_at from round where monitor = m.id order by id desc limit 1)
+         union all
+         select steady_round, 'up', uuid7_time(steady_round) from monitor_state
+          where monitor = m.id and steady_round is not null
+         order by id desc limit 1) as last on true
       where (r.definition ->> 'enabled')::boolean
         and (last.opened_at is null or last.opened_at <= outage.since
              or last.verdict in ('down', 'unknown')

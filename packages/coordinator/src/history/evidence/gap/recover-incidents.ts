@@ -16,7 +16,7 @@ import {
   insertIncidentNote,
   selectIncidentNotes,
 } from '../../../platform/store/incident-notes-table.ts';
-import { grouped } from '../../rollups/summary.ts';
+import { grouped } from '../../../platform/runtime/grouped.ts';
 import { lock } from '../../../platform/store/advisory-locks.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';

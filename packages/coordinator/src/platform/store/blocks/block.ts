@@ -10,20 +10,14 @@
  * Each of the two is a frame (`frame.ts`) with the bits of its coded columns.
  */
 import { formatTimestamp, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
-import type { StoredRound } from '../stored-round.ts';
+import type { StoredRound, UnpackedResult } from '../stored-round.ts';
 import type { BitWriter } from './bits.ts';
 import { fromColumns, toColumns, type Shorthand } from './columns.ts';
 import { packColumns, unpackColumns } from './frame.ts';
 
-export interface PackedResult {
-  readonly round: Uuid7;
-  /** The signed canonical text. */
-  readonly leaf: string;
+export interface PackedResult extends Omit<UnpackedResult, 'batch'> {
   /** The batch's log index, or its hex digest if there is no log. */
   readonly batch: number | string;
-  readonly index: number;
-  readonly counted: boolean;
-  readonly receivedAtMs: number;
 }
 
 export interface PackedHour {

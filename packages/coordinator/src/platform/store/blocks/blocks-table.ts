@@ -1,7 +1,8 @@
 /** Blocks of packed rounds: written and deleted whole, read by monitor and time or by round. */
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import { grouped } from '../../runtime/grouped.ts';
 import type { Queryable } from '../database.ts';
-import type { StoredRound } from '../stored-round.ts';
+import type { StoredRound, UnpackedResult, WholeRound } from '../stored-round.ts';
 import { unpackResults, unpackRounds, type PackedHour, type PackedResult } from './block.ts';
 
 export interface MonitorHour {
@@ -9,17 +10,7 @@ export interface MonitorHour {
   readonly hour: Date;
 }
 
-export interface Block extends MonitorHour, PackedHour {}
-
-/** A block's contents. Each result names its batch by hex digest. */
-export interface Unpacked extends MonitorHour {
-  readonly rounds: readonly StoredRound[];
-  readonly results: readonly UnpackedResult[];
-}
-
-export interface UnpackedResult extends PackedResult {
-  readonly batch: string;
-}
+interface Block extends MonitorHour, PackedHour {}
 
 const HOUR_MS = 3_600_000;
 const COLUMNS = 'monitor, hour, rounds, results';
@@ -27,19 +18,22 @@ const COLUMNS = 'monitor, hour, rounds, results';
 export const hourOf = (atMs: number): Date => new Date(Math.floor(atMs / HOUR_MS) * HOUR_MS);
 
 /** The last 16 bits of the id, as PostgreSQL's smallint. */
-const markOf = (round: Uuid7): number => Number.parseInt(round.slice(-4), 16) - 0x8000;
+export const markOf = (round: Uuid7): number => Number.parseInt(round.slice(-4), 16) - 0x8000;
 
 export interface NewBlock extends MonitorHour, PackedHour {
   readonly ids: readonly Uuid7[];
   readonly warned: boolean;
 }
 
-export async function insertBlocks(tx: Queryable, blocks: readonly NewBlock[]): Promise<void> {
+/** Replaces those that exist. */
+export async function upsertBlocks(tx: Queryable, blocks: readonly NewBlock[]): Promise<void> {
   await tx.query(
     `insert into round_block (monitor, hour, marks, warned, rounds, results)
      select monitor, hour, marks::smallint[], warned, rounds, results
        from unnest($1::text[], $2::timestamptz[], $3::text[], $4::bool[], $5::bytea[], $6::bytea[])
-         as b (monitor, hour, marks, warned, rounds, results)`,
+         as b (monitor, hour, marks, warned, rounds, results)
+     on conflict (monitor, hour) do update
+       set marks = excluded.marks, warned = excluded.warned, rounds = excluded.rounds, results = excluded.results`,
     [
       blocks.map(({ monitor }) => monitor),
       blocks.map(({ hour }) => hour),
@@ -64,7 +58,7 @@ export async function* packedHours(
   db: Queryable,
   monitor: string,
   { fromMs, beforeMs }: TimeRange,
-): AsyncGenerator<{ endMs: number; rounds: () => Promise<StoredRound[]> }> {
+): AsyncGenerator<{ endMs: number; block: Block }> {
   let before = Number.isFinite(beforeMs) ? new Date(beforeMs) : 'infinity';
   for (;;) {
     const { rows } = await db.query<Block>(
@@ -72,41 +66,33 @@ export async function* packedHours(
         where monitor = $1 and hour >= $2 and hour < $3 order by hour desc limit $4`,
       [monitor, hourOf(fromMs), before, BLOCKS_AT_ONCE],
     );
-    for (const { hour, rounds } of rows) {
-      yield { endMs: hour.getTime() + HOUR_MS, rounds: () => unpackRounds(monitor, rounds) };
-      before = hour;
+    for (const block of rows) {
+      yield { endMs: block.hour.getTime() + HOUR_MS, block };
+      before = block.hour;
     }
     if (rows.length < BLOCKS_AT_ONCE) return;
   }
 }
 
-/** A monitor's packed rounds in the range, unordered. Some may lie just outside it. */
-export async function selectPackedRounds(
+/** The contents of those of these hours that are packed, a block at a time. */
+export async function* readBlocks(
   db: Queryable,
-  monitor: string,
-  range: TimeRange,
-): Promise<StoredRound[]> {
-  const found: StoredRound[] = [];
-  for await (const { rounds } of packedHours(db, monitor, range)) found.push(...(await rounds()));
-  return found;
-}
-
-/** Deletes and returns blocks, so that their rows can be restored. */
-export async function deleteBlocks(tx: Queryable, hours: readonly MonitorHour[]): Promise<Block[]> {
-  const { rows } = await tx.query<Block>(
-    `delete from round_block b using unnest($1::text[], $2::timestamptz[]) as d (monitor, hour)
-      where b.monitor = d.monitor and b.hour = d.hour
-     returning b.monitor, b.hour, b.rounds, b.results`,
+  hours: readonly MonitorHour[],
+): AsyncGenerator<WholeRound[]> {
+  if (hours.length === 0) return;
+  const { rows } = await db.query<Block>(
+    `select b.* from (select distinct * from unnest($1::text[], $2::timestamptz[])) as d (monitor, hour),
+       lateral (select ${COLUMNS} from round_block where monitor = d.monitor and hour = d.hour offset 0) as b`,
     [hours.map(({ monitor }) => monitor), hours.map(({ hour }) => hour)],
   );
-  return rows;
+  for (const block of rows) yield await unpackBlock(db, block);
 }
 
-export async function unpackBlock(db: Queryable, block: Block): Promise<Unpacked> {
-  const { monitor, hour } = block;
-  const rounds = await unpackRounds(monitor, block.rounds);
-  const results = await unpackResults(rounds, block.results);
-  return { monitor, hour, rounds, results: await withDigests(db, results) };
+export async function unpackBlock(db: Queryable, block: Block): Promise<WholeRound[]> {
+  const rounds = await unpackRounds(block.monitor, block.rounds);
+  const results = await withDigests(db, await unpackResults(rounds, block.results));
+  const resultsOf = grouped(results, ({ round }) => round);
+  return rounds.map((round) => ({ round, results: resultsOf.get(round.id) ?? [] }));
 }
 
 /** The packed rounds with these ids, and their results. `warned` skips blocks without warnings. */
@@ -146,13 +132,11 @@ async function withDigests(
   results: readonly PackedResult[],
 ): Promise<UnpackedResult[]> {
   const places = new Set(results.map(({ batch }) => batch).filter((b) => typeof b === 'number'));
-  const { rows } =
-    places.size === 0
-      ? { rows: [] }
-      : await db.query<{ idx: string; digest: string }>(
-          `select idx, encode(digest, 'hex') as digest from log_entry where idx = any($1::bigint[])`,
-          [[...places]],
-        );
+  // Even if there are none: a transaction that unpacks many blocks must not look idle.
+  const { rows } = await db.query<{ idx: string; digest: string }>(
+    `select idx, encode(digest, 'hex') as digest from log_entry where idx = any($1::bigint[])`,
+    [[...places]],
+  );
   const digests = new Map(rows.map(({ idx, digest }) => [Number(idx), digest]));
   return results.map((result) => {
     const { batch } = result;

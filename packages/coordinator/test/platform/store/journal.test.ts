@@ -1,0 +1,96 @@
+/** The journal gives back what it was given, across rows, pages, minutes and partitions. */
+import { HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import { initialState } from '@trustmonitor/quorum';
+import { expect, test } from 'vitest';
+import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
+import {
+  appendToJournal,
+  selectJournalled,
+  selectJournalledById,
+} from '../../../src/platform/store/journal/journal-table.ts';
+import { selectLastGood } from '../../../src/platform/store/last-good.ts';
+import { advanceStates, upsertStates } from '../../../src/platform/store/monitor-states.ts';
+import { selectMonitor } from '../../../src/platform/store/monitors.ts';
+import type { WholeRound } from '../../../src/platform/store/stored-round.ts';
+import { testStore } from '../../support/database.ts';
+import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
+import { MEMBERS } from '../../support/scheduled.ts';
+
+const { database } = await testStore();
+const T0 = Date.UTC(2026, 2, 10) - 3 * MINUTE_MS - 100;
+const MONITORS = Array.from({ length: 300 }, (_, i) => `m-${i}`);
+const MODEL = resultOf({ outcome: 'up' });
+
+const turns = Array.from({ length: 14 }, (_, turn) =>
+  MONITORS.map((monitor, index): WholeRound => {
+    const openedAtMs = T0 + turn * 30_000 + index;
+    const round = roundRow({ id: newId(openedAtMs), monitor, openedAtMs, verdict: 'up' });
+    const { region } = MEMBERS[turn % MEMBERS.length]!;
+    const leaf = JSON.stringify({ ...MODEL, round: round.id, monitor, region });
+    return {
+      round,
+      results: [{ round: round.id, leaf, batch: 'ab', index, counted: true, receivedAtMs: T0 }],
+    };
+  }),
+);
+for (const turn of turns) await appendToJournal(database, turn);
+
+const inOrder = (all: WholeRound[]) =>
+  all.toSorted((a, b) => a.round.openedAtMs - b.round.openedAtMs);
+
+test.each([1, 8, 9, 300])(
+  'the rounds of %i monitors are found by time, and by id',
+  async (count) => {
+    const monitors = MONITORS.slice(0, count);
+    for (const [fromMs, beforeMs] of [
+      [0, Infinity],
+      [T0 + 30_000, T0 + 90_004],
+    ] as const) {
+      const wanted = turns
+        .flatMap((turn) => turn.slice(0, count))
+        .filter(({ round }) => round.openedAtMs >= fromMs && round.openedAtMs < beforeMs);
+      expect(inOrder(await selectJournalled(database, monitors, { fromMs, beforeMs }))).toEqual(
+        wanted,
+      );
+      const ids = [newId(T0), ...wanted.map(({ round }) => round.id)];
+      expect(inOrder(await selectJournalledById(database, ids))).toEqual(wanted);
+    }
+  },
+);
+
+test('a total outage finds every monitor’s last good result of each region', async () => {
+  const round = newId(T0 + HOUR_MS);
+  const good = await selectLastGood(
+    database,
+    MONITORS.map((monitor) => ({ monitor, round })),
+  );
+  expect(
+    MONITORS.map((monitor) =>
+      good
+        .get(monitor)
+        ?.map((one) => one.round)
+        .toSorted(),
+    ),
+  ).toEqual(MONITORS.map((_, i) => turns.slice(-MEMBERS.length).map((turn) => turn[i]!.round.id)));
+});
+
+test('a state reads the same after a steady round as after any other', async () => {
+  await insertMonitor(database, 'shop');
+  const { definition, shard } = (await selectMonitor(database, 'shop'))!;
+  const rowAt = (rotation: number) => {
+    const [clock, lastRound] = [T0 + rotation, newId(T0)];
+    const state = {
+      ...initialState(1, buildEngineConfig(definition)),
+      clock,
+      rotation,
+      pastRounds: [lastRound],
+    };
+    return { monitor: 'shop', shard, state, lastRound, lastRoundAtMs: clock, standsUntilMs: clock };
+  };
+  expect(await advanceStates(database, [rowAt(0)]), 'without a stored state').toHaveLength(1);
+  for (const [i, write] of [upsertStates, advanceStates, upsertStates].entries()) {
+    const row = rowAt(i + 1);
+    await write(database, [row]);
+    expect((await selectMonitor(database, 'shop'))?.state).toEqual(row.state);
+  }
+});
