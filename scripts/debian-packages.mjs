@@ -37,6 +37,7 @@ export const JUDGES = {
   pgbouncer: 'pgbouncer',
   prometheus: 'promtool',
   python3: 'python3',
+  'python3-recurring-ical-events': '../share/doc/python3-recurring-ical-events',
   'redis-tools': 'redis-cli',
   snmp: 'snmpget',
   snmpd: 'snmpd',

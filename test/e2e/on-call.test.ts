@@ -11,7 +11,7 @@ import type { UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import type { Page } from 'playwright-core';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
@@ -206,12 +206,62 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
 
   test('the command line says who it is, overrides it, and exports what it can apply', async () => {
     await cli('on-call', 'override', 'primary', 'cy@example.com', '--for', '2h');
-    expect(await cli('on-call')).toMatch(/primary +Cy \(override\) .* Ada/);
+    expect(await cli('on-call')).toMatch(/primary +Cy \(override\) .* Ben/);
     const file = join(dirname(adminTokenFile), 'on-call.yaml');
     const exported = await cli('export', '--all');
     expect(exported).toContain('rotations:');
     await writeFile(file, exported);
     await cli('apply', file);
     expect(await cli('on-call', 'schedule', 'primary')).toContain('cy@example.com');
+  });
+
+  test('an acknowledgement gets an end and is taken back, and a calendar becomes turns', async () => {
+    const data = { email: 'ada@example.com', password: 'a long enough password' };
+    const headers = { 'x-trustmonitor-console': '1', origin: api.url };
+    expect((await ada.request.post('/v1/session/password', { data, headers })).ok()).toBe(true);
+    const { id } = JSON.parse(await cli('incidents', 'unack', 'search', '--json')) as {
+      id: string;
+    };
+    await cli('incidents', 'ack', id, '--for', '2h');
+    expect(await cli('incidents', 'show', id)).toMatch(/Acknowledged.* by .* until/);
+    await ada.goto(`/incidents/${id}`);
+    await ada.getByLabel('Notify again in').selectOption('4h');
+    await shows(ada, 'Acknowledged by ada@example.com for 4');
+    await review(ada, 'on-call-until');
+    await press(ada, 'Unacknowledge');
+    await shows(ada, 'Unacknowledged by ada@example.com');
+
+    const events = Array.from({ length: 9 }, (_, i) => {
+      const day = new Date(Date.now() + (7 * i - 2) * 86_400_000)
+        .toISOString()
+        .slice(0, 10)
+        .replaceAll('-', '');
+      return `SUMMARY:On call: ${i % 2 === 0 ? 'Ben' : 'Cy'}\nDTSTART:${day}\nDURATION:P7D`;
+    });
+    const body = [...events, 'SUMMARY:Team day'].map((one) => `BEGIN:VEVENT\n${one}\nEND:VEVENT\n`);
+    const feed = createServer((_, response) =>
+      response.end(`BEGIN:VCALENDAR\n${body.join('')}END:VCALENDAR`),
+    );
+    const port = await freePort();
+    await once(feed.listen(port, '127.0.0.1'), 'listening');
+    onTestFinished(() => void feed.close());
+    await api.call('PUT', '/v1/rotations/old', {
+      id: 'old',
+      timezone: 'UTC',
+      ical: `http://127.0.0.1:${port}/`,
+    });
+    expect(await cli('on-call', 'convert', 'old')).toMatch(/- ben@example.com\n +- cy@example.com/);
+    await ada.goto('/on-call');
+    await shows(ada, '"Team day" in line 47');
+    await ada.getByLabel('Notify me when my shift starts').check();
+    await press(ada, 'Convert to turns');
+    await shows(ada, 'Turns of 7d');
+    await review(ada, 'on-call-convert');
+    await press(ada, 'Save turns');
+    await ada.getByText('Team day').waitFor({ state: 'detached' });
+    expect(await (await ada.request.get('/v1/on-call/me', { headers })).json()).toMatchObject({
+      notifyAtShiftStart: true,
+    });
+    expect(faults).toEqual([]);
   });
 });

@@ -148,4 +148,5 @@ export {
   type Span,
 } from './rota/shifts.ts';
 export type { Callee, ChannelFacts, Responder } from './routing/types.ts';
-export { instantOf } from './wall-time.ts';
+export { findTurns, type Irregular } from './rota/regular.ts';
+export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';

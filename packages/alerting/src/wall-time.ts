@@ -34,8 +34,13 @@ function formatOf(timeZone: string): Intl.DateTimeFormat {
  * occurrence, and a skipped time takes the offset from before the change.
  */
 export function instantOf(wallMs: number, timeZone: string): number {
-  const byOffsetAt = (nearMs: number): number => wallMs - (wallTimeOf(nearMs, timeZone) - nearMs);
+  return instantOn((atMs) => wallTimeOf(atMs, timeZone), wallMs);
+}
+
+/** The same for any clock, which gives the wall time at an instant. */
+export function instantOn(clock: (atMs: number) => number, wallMs: number): number {
+  const byOffsetAt = (nearMs: number): number => wallMs - (clock(nearMs) - nearMs);
   const [before, after] = [byOffsetAt(wallMs - DAY_MS), byOffsetAt(wallMs + DAY_MS)];
-  if (before === after || wallTimeOf(before, timeZone) === wallMs) return before;
-  return wallTimeOf(after, timeZone) === wallMs ? after : before;
+  if (before === after || clock(before) === wallMs) return before;
+  return clock(after) === wallMs ? after : before;
 }

@@ -67,6 +67,7 @@ import { Registrar } from './history/evidence/rules/registrar.ts';
 import { Timestamper } from './history/evidence/timestamps/timestamper.ts';
 import type { TaskDeps } from './platform/leases/periodic-task.ts';
 import { CalendarReader } from './alerting/on-call/calendar-reader.ts';
+import { ShiftAnnouncer } from './alerting/delivery/shift-announcer.ts';
 import { Claimer } from './platform/teams/claimer.ts';
 
 export interface RunningCoordinator {
@@ -324,6 +325,7 @@ function notifyingTasks(
     new NoticeWatch({ ...deps, timestampUrls, channelsFile }),
     new SloWatch(deps),
     new CalendarReader(deps),
+    new ShiftAnnouncer(deps),
     new TrafficWatch(deps),
     new WarningReview(deps),
     new DomainWatch({ ...deps, rdapBootstrapUrl }),

@@ -177,7 +177,7 @@ export {
   routingInputParser,
   writtenRouting,
 } from './resources/routing.ts';
-export { parseTurn } from './api/turn.ts';
+export { isTurnLength, parseTurn } from './api/turn.ts';
 export { parseRecipient } from './resources/recipient.ts';
 export {
   Base64,

@@ -9,6 +9,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { Caveats, OverrideForm, Overrides } from '../recipients/overrides.tsx';
+import { Conversion } from './conversion.tsx';
 import { OwnOnCallSections } from './own.tsx';
 import { EditRotation, RotationForm } from './rotation-form.tsx';
 import { OWN_ZONE, shiftTime } from '../recipients/times.ts';
@@ -60,15 +61,15 @@ interface Props {
 }
 
 function RotationSection({ rotation, reload }: Props) {
-  const { id, name, warning, routed } = rotation;
+  const { id, name, warning, routed, calendar } = rotation;
   const [mayWrite, mayRespond] = [useMay('channels:write'), useMay('incidents:write')];
-  const [opened, setOpened] = useState<'edit' | 'override' | null>(null);
+  const [opened, setOpened] = useState<'edit' | 'override' | 'convert' | null>(null);
   const path = route('/v1/rotations/{id}', { id });
   const close = (): void => {
     setOpened(null);
     reload();
   };
-  const opener = (form: 'edit' | 'override', words: string) => (
+  const opener = (form: typeof opened, words: string) => (
     <button type="button" aria-expanded={opened === form} onClick={() => setOpened(form)}>
       {words}
     </button>
@@ -77,12 +78,18 @@ function RotationSection({ rotation, reload }: Props) {
     <Section title={name} aside={<code>rotation:{id}</code>}>
       {warning !== null && <p className="duty-warning">{warning}.</p>}
       {!routed && <p className="duty-warning">No routing rule names it, so it gets no alerts.</p>}
+      {calendar?.skipped.map((event) => (
+        <p key={event} className="warn">
+          Skipped in its calendar: <bdi>{event}</bdi>.
+        </p>
+      ))}
       <Caveats emails={rotation.shifts.flatMap(({ people }) => people.map(({ email }) => email))} />
       <Duty rotation={rotation} />
       <Overrides rotation={rotation} reload={reload} />
       <div className="actions on-call-tools">
         {mayRespond && opener('override', 'Add override')}
         {mayWrite && opener('edit', 'Edit rotation')}
+        {mayWrite && calendar && opener('convert', 'Convert to turns')}
         {mayWrite && (
           <ActionButton
             className="danger"
@@ -94,6 +101,7 @@ function RotationSection({ rotation, reload }: Props) {
         )}
       </div>
       {opened === 'override' && <OverrideForm rotation={rotation} onDone={close} />}
+      {opened === 'convert' && <Conversion id={id} onDone={close} />}
       {opened === 'edit' && <EditRotation id={id} onDone={close} />}
       {mayWrite && <History path={path} mayRestore version={opened} onRestored={reload} />}
     </Section>

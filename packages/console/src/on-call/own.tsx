@@ -8,6 +8,7 @@ import { Unchecked, remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { ActionButton, useAction } from '../parts/act.tsx';
 import { Copyable, ErrorMessage, LoadState, Section } from '../parts/basics.tsx';
+import { ShiftNotice } from './shift-notice.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
@@ -61,6 +62,7 @@ export function OwnOnCallSections({ onChanged }: { readonly onChanged: () => voi
       </Section>
       <Section title="Your calendar">
         <div className="own-calendar">
+          <ShiftNotice isOn={own.data.notifyAtShiftStart} onSaved={own.reload} />
           <p className="muted">
             Subscribe to this address in your calendar. Anyone who has it sees your shifts.
           </p>

@@ -16,6 +16,7 @@ export async function onCallSamples(api: ApiClient) {
     'PUT /v1/rotations/{id}': () => ({ path: PATH, status: 200, body: rotation }),
     'GET /v1/rotations': () => ({ path: '/v1/rotations', status: 200 }),
     'GET /v1/rotations/{id}': () => ({ path: PATH, status: 200 }),
+    'GET /v1/rotations/{id}/conversion': () => ({ path: `${PATH}/conversion`, status: 200 }),
     'POST /v1/rotations/{id}/overrides': () => ({
       path: `${PATH}/overrides`,
       status: 201,

@@ -23,6 +23,8 @@ export const OverrideInput = Strict({
 });
 export type OverrideInput = Static<typeof OverrideInput>;
 
+export const MAX_FILED_OVERRIDES = 100;
+
 export const Rotation = Strict({
   id: Slug,
   name: Type.Optional(writtenText(Type.String({ minLength: 1, maxLength: 100 }))),
@@ -53,7 +55,7 @@ export const Rotation = Strict({
       examples: ['https://calendar.example/rota.ics'],
     }),
   ),
-  overrides: Type.Optional(Type.Array(OverrideInput, { maxItems: 100 })),
+  overrides: Type.Optional(Type.Array(OverrideInput, { maxItems: MAX_FILED_OVERRIDES })),
   fallback: Type.Optional(
     Type.Array(Slug, {
       minItems: 1,
@@ -67,6 +69,16 @@ export type Rotation = Static<typeof Rotation>;
 const owner = Nullable(Type.String({ description: 'The owner that applied it as code.' }));
 
 export const ListedRotation = Strict({ ...Rotation.properties, owner });
+
+export const RotationConversion = Strict({
+  /** With turns instead of its calendar, ready for PUT. */
+  rotation: Nullable(Rotation),
+  /** Until then, both put the same people on call. */
+  comparedUntil: Nullable(Timestamp),
+  owner,
+  problem: Nullable(Type.String({ description: 'Why it cannot be converted.' })),
+});
+export type RotationConversion = Static<typeof RotationConversion>;
 
 const OnCallPerson = Strict({
   name: Type.String(),
@@ -100,6 +112,12 @@ export const OnCallResource = Strict({
   overrides: Type.Array(OverrideResource, { description: 'Those made outside its definition.' }),
   routed: Type.Boolean({ description: 'Whether a routing rule names it.' }),
   warning: Nullable(Type.String({ description: 'A gap within a day, or a failing calendar.' })),
+  /** Present if it follows one. */
+  calendar: Type.Optional(
+    Strict({
+      skipped: Type.Array(Type.String(), { description: 'The events that cannot be read.' }),
+    }),
+  ),
 });
 export type OnCallResource = Static<typeof OnCallResource>;
 
@@ -136,7 +154,10 @@ export const PersonalOrderInput = Strict({
 });
 export type PersonalOrderInput = Static<typeof PersonalOrderInput>;
 
+export const OnCallPreferences = Strict({ notifyAtShiftStart: Type.Boolean() });
+
 export const OwnOnCall = Strict({
+  ...OnCallPreferences.properties,
   channels: Type.Array(
     Strict({
       id: Slug,

@@ -7,10 +7,13 @@ import { badField } from '../parsing/bad-field.ts';
 const SHORTEST_TURN_MS = 4 * HOUR_MS;
 const LONGEST_TURN_MS = 31 * DAY_MS;
 
+export const isTurnLength = (ms: number): boolean =>
+  ms >= SHORTEST_TURN_MS && ms <= LONGEST_TURN_MS && ms % HOUR_MS === 0;
+
 /** In ms. Throws `input.invalid` for the field `every`. */
 export function parseTurn(every: NonNullable<Rotation['every']>): number {
   const everyMs = parseDuration(every, '/every');
-  if (everyMs < SHORTEST_TURN_MS || everyMs > LONGEST_TURN_MS || everyMs % HOUR_MS !== 0) {
+  if (!isTurnLength(everyMs)) {
     throw badField('/every', 'must be whole hours from 4h to 31d, such as 12h or 7d');
   }
   return everyMs;

@@ -1,15 +1,18 @@
-/** `trustmonitor on-call [now|schedule|override|cancel]` */
+/** `trustmonitor on-call [now|schedule|override|cancel|convert]` */
 import { route } from '@trustmonitor/client';
 import {
   OnCallResource,
   OverrideResource,
   PageOf,
+  Rotation,
+  RotationConversion,
   TrustMonitorError,
   formatTimestamp,
   parseDuration,
   type ShiftResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
+import { stringify } from 'yaml';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
@@ -28,7 +31,8 @@ export function command(context: Context): Command {
     .addCommand(nowCommand(context), { isDefault: true })
     .addCommand(scheduleCommand(context))
     .addCommand(overrideCommand(context))
-    .addCommand(cancelCommand(context));
+    .addCommand(cancelCommand(context))
+    .addCommand(convertCommand(context));
 }
 
 async function readRotations(options: ApiDataOptions, { settings }: Context) {
@@ -51,10 +55,7 @@ function nowCommand(context: Context): Command {
         return;
       }
       terminal.table(all, ROTATIONS);
-      for (const { id, warning, routed } of all) {
-        if (warning !== null) terminal.say(`Warning: ${printable(warning)}.`);
-        if (!routed) terminal.say(`No routing rule names rotation:${id}, so it gets no alerts.`);
-      }
+      for (const rotation of all) printProblems(rotation, context);
     });
 }
 
@@ -74,6 +75,7 @@ function scheduleCommand(context: Context): Command {
         return;
       }
       terminal.table(rotation.shifts, SHIFTS);
+      printProblems(rotation, context);
       if (rotation.overrides.length === 0) return;
       terminal.print('');
       terminal.table(rotation.overrides, OVERRIDES);
@@ -126,6 +128,53 @@ function cancelCommand({ settings, terminal }: Context): Command {
       await api.delete(route('/v1/rotations/{id}/overrides/{override}', { id, override }));
       if (options.json !== true) terminal.print(`Removed override ${override}.`);
     });
+}
+
+function convertCommand({ settings, terminal }: Context): Command {
+  return withApiData(new Command('convert'))
+    .description("show the turns that a rotation's calendar follows, to replace that calendar")
+    .argument('<rotation>', 'its id')
+    .option('--save', 'replace the calendar with these turns')
+    .action(async (id: string, options: ApiDataOptions & { readonly save?: boolean }) => {
+      const api = await connectApi(options, settings);
+      const plan = await api.get(
+        route('/v1/rotations/{id}/conversion', { id }),
+        RotationConversion,
+      );
+      const { rotation, comparedUntil, owner, problem } = plan;
+      if (rotation === null) {
+        throw new TrustMonitorError(
+          'input.invalid',
+          `rotation ${id} cannot be converted: ${problem ?? ''}`,
+        );
+      }
+      const isSaved = options.save === true;
+      if (isSaved) await api.put(route('/v1/rotations/{id}', { id }), Rotation, rotation);
+      if (options.json === true) {
+        terminal.json(plan);
+        return;
+      }
+      for (const line of stringify({ rotations: [rotation] })
+        .trimEnd()
+        .split('\n'))
+        terminal.print(line);
+      terminal.say(`This matches the calendar until ${instant(comparedUntil)}.`);
+      terminal.say(isSaved ? 'Saved. The calendar is no longer read.' : 'To use it, add --save.');
+      if (owner !== null)
+        terminal.say(
+          'Put it into your monitors file too, or the next apply restores the calendar.',
+        );
+    });
+}
+
+function printProblems(
+  { id, warning, routed, calendar }: OnCallResource,
+  { terminal }: Context,
+): void {
+  if (warning !== null) terminal.say(`Warning: ${printable(warning)}.`);
+  for (const event of calendar?.skipped ?? [])
+    terminal.say(`Skipped in the calendar of ${id}: ${printable(event)}.`);
+  if (!routed) terminal.say(`No routing rule names rotation:${id}, so it gets no alerts.`);
 }
 
 function who(shift: ShiftResource | null): string {

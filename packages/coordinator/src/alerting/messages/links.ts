@@ -28,6 +28,7 @@ export function linksOf(
 /** The console pages that messages link to. They open after sign-in. */
 export const pagesOf = (publicUrl: string) => ({
   overview: `${publicUrl}/`,
+  onCall: `${publicUrl}/on-call`,
   regions: `${publicUrl}/regions`,
   incident: (id: string): string => `${publicUrl}/incidents/${id}`,
   proof: (id: string): string => `${publicUrl}/incidents/${id}/evidence`,

@@ -36,6 +36,7 @@ export const RUNBOOK_BY_TYPE = {
   'slo.recovered': 'slo.burning',
   'slo.exhausted': 'slo.burning',
   'alert.withheld': null,
+  'shift.started': null,
   'channel.test': null,
 } as const;
 

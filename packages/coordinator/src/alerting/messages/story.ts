@@ -11,6 +11,7 @@ import { FLAPPING } from './kinds/flapping.ts';
 import { MONITORING_GAP } from './kinds/gap.ts';
 import { INCIDENT } from './kinds/incident.ts';
 import { NOTICE } from './kinds/notice.ts';
+import { SHIFT } from './kinds/shift.ts';
 import { SLO } from './kinds/slo.ts';
 import { UNKNOWN } from './kinds/unknown.ts';
 import { WARNING } from './kinds/warning.ts';
@@ -26,6 +27,7 @@ const KINDS = [
   MONITORING_GAP,
   AGENT_FLAGS,
   WITHHELD,
+  SHIFT,
   CHANNEL_TEST,
 ] as const;
 

@@ -2,12 +2,15 @@
 import { OutboundError, type OutboundClient } from '@trustmonitor/outbound';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import { findPerson, loadPeople } from './people.ts';
 import { selectDueCalendars, updateCalendar, type CalendarSource } from './rotations-table.ts';
 import { outside } from '../../platform/runtime/outside.ts';
 
 const READ_EVERY_MS = 5 * MINUTE_MS;
 const TIMEOUT_MS = 10_000;
-const MAX_BYTES = 2 * 1024 * 1024;
+const MAX_MIB = 16;
+/** Outlook answers HTTP 500 unless it sees a browser: github.com/nextcloud/server/issues/54799. */
+const USER_AGENT = 'Mozilla/5.0 (X11; Linux x86_64) Chrome/139.0.0.0 TrustMonitor';
 /** The period of a rotation's calendar that is kept, and of a person's that is served. */
 export const CALENDAR = { backMs: 30 * DAY_MS, aheadMs: 120 * DAY_MS };
 
@@ -36,11 +39,13 @@ export async function readCalendar(
     untilMs: clock() + CALENDAR.aheadMs,
     timezone,
   };
+  const people = await loadPeople(database);
+  const hasAccount = (who: string): boolean => findPerson(people, who) !== null;
   const outcome = await download(
     isPublicOnly ? outside.editorsCalendar : outside.adminsCalendar,
     ical,
   )
-    .then(async (text) => ({ events: (await import('./ical.ts')).readEvents(text, period) }))
+    .then(async (file) => (await import('./ical/read.ts')).readShifts(file, period, hasAccount))
     .catch((error: unknown) => ({ error: wordsOf(error, isPublicOnly) }));
   await updateCalendar(database, rotation, outcome);
 }
@@ -56,9 +61,9 @@ function wordsOf(error: unknown, isPublicOnly: boolean): string {
   return error instanceof Error ? error.message : 'unknown error';
 }
 
-async function download(client: OutboundClient, url: string): Promise<string> {
+async function download(client: OutboundClient, url: string): Promise<Buffer> {
   const reply = await client.request(url.replace(/^webcal:/, 'https:'), {
-    headers: { accept: 'text/calendar, */*' },
+    headers: { accept: 'text/calendar, */*', 'user-agent': USER_AGENT },
     followRedirects: true,
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
@@ -66,7 +71,7 @@ async function download(client: OutboundClient, url: string): Promise<string> {
     reply.discard();
     throw new Error(`its server answers HTTP ${reply.status}`);
   }
-  const body = await reply.bytes(MAX_BYTES);
-  if (body === null) throw new Error('it is larger than 2 MiB');
-  return body.toString();
+  const body = await reply.bytes(MAX_MIB * 2 ** 20);
+  if (body === null) throw new Error(`it is larger than ${MAX_MIB} MiB`);
+  return body;
 }

@@ -27,5 +27,5 @@ export async function calendarAt(db: Queryable, box: SecretBox, secret: string, 
         untilMs,
       })),
   );
-  return (await import('./ical.ts')).writeCalendar(entries, nowMs);
+  return (await import('./ical/write.ts')).writeCalendar(entries, nowMs);
 }

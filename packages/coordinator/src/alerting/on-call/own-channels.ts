@@ -15,6 +15,7 @@ import {
   deletePersonalChannel,
   insertPersonalChannel,
   raiseCalendarVersion,
+  swapAnnounced,
   updatePersonalDelay,
 } from './people-table.ts';
 import { loadPeople, type Person } from './people.ts';
@@ -90,5 +91,12 @@ export function renewOwnCalendar(self: Self): Promise<Person> {
   return change(self, 'calendar.renewed', async (tx, { id }) => {
     await raiseCalendarVersion(tx, id);
     return {};
+  });
+}
+
+export function setShiftNotice(self: Self, notifyAtShiftStart: boolean): Promise<Person> {
+  return change(self, 'shift_notice.set', async (tx, { id, announced }) => {
+    await swapAnnounced(tx, id, announced, notifyAtShiftStart ? (announced ?? []) : null);
+    return { notifyAtShiftStart };
   });
 }

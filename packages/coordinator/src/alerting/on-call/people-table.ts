@@ -7,6 +7,7 @@ import {
   type TokenRow,
 } from '../../platform/accounts/permissions-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface PersonalRow {
   readonly id: string;
@@ -25,6 +26,8 @@ export interface PersonRow {
   readonly email: string | null;
   readonly token: StoredToken;
   readonly calendarVersion: number;
+  /** The rotations whose present shift they were notified of; null unless they ask for that. */
+  readonly announced: readonly string[] | null;
   /** In their order. */
   readonly rows: readonly PersonalRow[];
 }
@@ -38,7 +41,7 @@ export async function selectPeople(db: Queryable): Promise<PersonRow[]> {
   const { rows } = await db.query<TokenRow & { person: Omit<PersonRow, 'token'> }>(
     `select ${TOKEN_COLUMNS},
             jsonb_build_object('id', a.id, 'name', a.name, 'email', a.email,
-              'calendarVersion', a.calendar_version,
+              'calendarVersion', a.calendar_version, 'announced', a.announced_rotations,
               'rows', (select coalesce(jsonb_agg(jsonb_build_object('id', c.id, 'afterMs', after_ms,
                                 'definition', definition, 'sealedSecrets', sealed_secrets,
                                 'filed', case when filed_id is not null then
@@ -91,4 +94,23 @@ export async function updateFiledOwners(tx: Queryable, ids: readonly string[], o
     ids,
     owner,
   ]);
+}
+
+export function hasShiftNotices(db: Queryable): Promise<boolean> {
+  return hasRows(db, 'select from account where announced_rotations is not null');
+}
+
+/** False if it has changed since `before` was read. */
+export async function swapAnnounced(
+  tx: Queryable,
+  account: Uuid7,
+  before: PersonRow['announced'],
+  after: PersonRow['announced'],
+): Promise<boolean> {
+  const { rowCount } = await tx.query(
+    `update account set announced_rotations = $3
+      where id = $1 and announced_rotations is not distinct from $2`,
+    [account, before, after],
+  );
+  return rowCount === 1;
 }

@@ -82,11 +82,21 @@ function resolve(
   return { definition: addressed, sealedSecrets: sender.sealedSecrets, alias };
 }
 
-/** By email address or, for calendars, by a name that only one person has. */
+/** By email address or, for calendars, by a name or else the part before the @ that only one person has. */
 export function findPerson(people: readonly Person[], who: string): Person | null {
-  const named = people.filter(({ name }) => name.toLowerCase() === who.toLowerCase());
   if (who.includes('@')) return people.find(({ email }) => email === who.toLowerCase()) ?? null;
-  return named.length === 1 ? (named[0] ?? null) : null;
+  const plain = (name: string): string =>
+    name
+      .normalize()
+      .toLowerCase()
+      .replace(/[\s._]+/g, ' ');
+  const wanted = plain(who);
+  const named = people.filter(({ name }) => plain(name) === wanted);
+  const found =
+    named.length > 0
+      ? named
+      : people.filter(({ email }) => plain(email ?? '').startsWith(`${wanted}@`));
+  return found.length === 1 ? (found[0] ?? null) : null;
 }
 
 /**

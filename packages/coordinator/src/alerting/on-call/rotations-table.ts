@@ -7,6 +7,8 @@ export interface StoredRotation {
   readonly definition: Rotation;
   readonly owner: OwnerName | null;
   readonly events: readonly Span[];
+  /** The events that could not be read, in words. */
+  readonly skipped: readonly string[];
   /** Whether its calendar may only be on a public address, because no admin has written it. */
   readonly isPublicOnly: boolean;
   /** Why its calendar could not be read the last time. */
@@ -21,7 +23,7 @@ export async function selectRotations(
   ids: readonly string[] | null = null,
 ): Promise<StoredRotation[]> {
   const { rows } = await db.query<StoredRotation>(
-    `select definition, owner, events, error, is_public_only as "isPublicOnly",
+    `select definition, owner, events, skipped, error, is_public_only as "isPublicOnly",
             (select coalesce(jsonb_agg(jsonb_build_object('id', o.id, 'person', person,
                       'fromMs', (extract(epoch from from_at) * 1000)::bigint,
                       'untilMs', (extract(epoch from until_at) * 1000)::bigint) order by o.id), '[]')
@@ -57,7 +59,7 @@ export async function upsertRotation(
      on conflict (id) do update set definition = excluded.definition, owner = excluded.owner,
        events = case when r.definition -> 'ical' = excluded.definition -> 'ical'
                      then r.events else '[]' end,
-       is_public_only = excluded.is_public_only, tried_at = null, error = null`,
+       is_public_only = excluded.is_public_only, tried_at = null, error = null, skipped = '{}'`,
     [rotation.id, rotation, owner, isPublicOnly],
   );
 }
@@ -90,12 +92,19 @@ export async function selectDueCalendars(db: Queryable, before: Date): Promise<C
 export async function updateCalendar(
   db: Queryable,
   rotation: Rotation,
-  { events, error }: { readonly events?: readonly Span[]; readonly error?: string },
+  { events, skipped, error }: Partial<Pick<StoredRotation, 'events' | 'skipped' | 'error'>>,
 ): Promise<void> {
   await db.query(
-    `update rotation set events = coalesce($3::jsonb, events), error = $4, tried_at = now()
+    `update rotation set events = coalesce($3::jsonb, events), error = $4, tried_at = now(),
+            skipped = coalesce($5, skipped)
       where id = $1 and definition = $2::jsonb`,
-    [rotation.id, rotation, events === undefined ? null : JSON.stringify(events), error ?? null],
+    [
+      rotation.id,
+      rotation,
+      events === undefined ? null : JSON.stringify(events),
+      error ?? null,
+      skipped,
+    ],
   );
 }
 

@@ -67,6 +67,7 @@ export function warningOf(
     sentences.push(
       `${what} in ${nameOf(rotation)} ${when}${reasons && `: ${reasons}`}`,
       'Its alerts go to the team instead',
+      ...rotation.skipped.slice(0, 1).map((one) => `Skipped in its calendar: ${one}`),
     );
   }
   if (rotation.error !== null) {
@@ -75,7 +76,7 @@ export function warningOf(
   return sentences.length === 0 ? null : sentences.join('. ');
 }
 
-function localTime(atMs: number, { definition: { timezone } }: StoredRotation): string {
+export function localTime(atMs: number, { definition: { timezone } }: StoredRotation): string {
   const style = { timeZone: timezone, dateStyle: 'medium', timeStyle: 'short' } as const;
   return `${new Date(atMs).toLocaleString('en-GB', style)} (${timezone})`;
 }

@@ -142,5 +142,6 @@ function show(
     shifts: shifts.map(showShift),
     overrides: rotation.overrides.filter(({ untilMs }) => untilMs > nowMs).map(showOverride),
     warning: warningOf(rotation, people, nowMs, failing),
+    ...(rotation.definition.ical !== undefined && { calendar: { skipped: [...rotation.skipped] } }),
   };
 }

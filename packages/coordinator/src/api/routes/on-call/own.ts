@@ -1,6 +1,7 @@
 /** The caller's own channels and calendar. */
 import {
   DeliveryResource,
+  OnCallPreferences,
   OwnOnCall,
   PersonalChannelInput,
   PersonalOrderInput,
@@ -22,6 +23,7 @@ import {
   removeOwnChannel,
   renewOwnCalendar,
   requirePerson,
+  setShiftNotice,
   type Self,
 } from '../../../alerting/on-call/own-channels.ts';
 import type { Person } from '../../../alerting/on-call/people.ts';
@@ -60,6 +62,7 @@ async function show(
         default: isDefault,
         problem: stored === null ? NO_SENDER : failing.includes(id) ? FAILING : null,
       })),
+    notifyAtShiftStart: person.announced !== null,
     calendarUrl: calendarUrl(secretBox, settings.publicUrl, person),
   };
 }
@@ -81,6 +84,18 @@ export function ownOnCallRoutes(app: Router, context: ApiContext): void {
     summary: 'Replace the address of your calendar',
     response,
     handler: async (request) => show(context, await renewOwnCalendar(selfIn(context, request))),
+  });
+
+  api.put('/v1/on-call/me/preferences', {
+    ...ANYBODY,
+    summary: 'Choose whether you are notified when your shift starts',
+    body: OnCallPreferences,
+    response,
+    handler: async (request) =>
+      show(
+        context,
+        await setShiftNotice(selfIn(context, request), request.body.notifyAtShiftStart),
+      ),
   });
 
   api.post('/v1/on-call/me/channels', {

@@ -5,6 +5,7 @@ import {
   PageOf,
   PageQuery,
   Rotation,
+  RotationConversion,
   Slug,
   Strict,
   covers,
@@ -16,6 +17,8 @@ import { PreconditionHeaders, etagOfDigest, requireUnchanged } from '../../http/
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';
 import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import { readCalendar } from '../../../alerting/on-call/calendar-reader.ts';
+import { planConversion } from '../../../alerting/on-call/conversion.ts';
+import { loadPeople } from '../../../alerting/on-call/people.ts';
 import { selectRotations } from '../../../alerting/on-call/rotations-table.ts';
 import {
   HIDDEN_PATH,
@@ -57,6 +60,19 @@ export function rotationRoutes(app: Router, context: ApiContext): void {
       reply.header('etag', etagOf(definition));
       return shown(definition, token);
     },
+  });
+
+  api.get('/v1/rotations/:id/conversion', {
+    scope: 'channels:read',
+    summary: 'Show a rotation with the turns that its calendar follows, in place of that calendar',
+    params: Path,
+    response: { 200: RotationConversion },
+    handler: async ({ params: { id } }) =>
+      planConversion(
+        await requireRotation(database, id),
+        await loadPeople(database),
+        context.clock(),
+      ),
   });
 
   api.put('/v1/rotations/:id', {

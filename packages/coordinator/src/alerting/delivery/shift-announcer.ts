@@ -1,0 +1,61 @@
+/** Notifies the people who ask for it when they go on call. */
+import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { PAGING } from '../channels/paging.ts';
+import { writeShiftStart } from '../messages/kinds/shift.ts';
+import { hasShiftNotices, swapAnnounced } from '../on-call/people-table.ts';
+import { findPerson, loadPeople, type Person } from '../on-call/people.ts';
+import { selectRotations } from '../on-call/rotations-table.ts';
+import { AHEAD_MS, nameOf, shiftsOf, whoIsOn } from '../on-call/schedule.ts';
+import { enqueue } from './enqueue.ts';
+
+export class ShiftAnnouncer extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
+  protected readonly schedule = { everyMs: 20_000 };
+  protected readonly failure = 'cannot notify people of their shifts';
+
+  async run(): Promise<void> {
+    const { database, clock, apiUrl } = this.parts;
+    if (!(await hasShiftNotices(database))) return;
+    const [people, rotations, atMs] = [
+      await loadPeople(database),
+      await selectRotations(database),
+      clock(),
+    ];
+    for (const person of people) {
+      const { announced } = person;
+      if (announced === null) continue;
+      const isAmong = (names: readonly string[]) =>
+        names.some((who) => findPerson(people, who) === person);
+      const theirs = rotations.filter((one) => isAmong(whoIsOn(one, atMs)));
+      const ids = theirs.map(({ definition }) => definition.id);
+      if (ids.join() === announced.join()) continue;
+      await database.transaction(async (tx) => {
+        if (!(await swapAnnounced(tx, person.id, announced, ids))) return;
+        for (const one of theirs.filter(({ definition }) => !announced.includes(definition.id))) {
+          const relief = shiftsOf(one, atMs, atMs + AHEAD_MS).find(
+            (shift) => !isAmong(shift.people),
+          );
+          const rotation = { id: one.definition.id, name: nameOf(one) };
+          const message = writeShiftStart(
+            rotation,
+            { atMs, untilMs: relief?.fromMs ?? null },
+            apiUrl,
+          );
+          await enqueue(tx, await chooseChannel(tx, person), message);
+        }
+      });
+    }
+  }
+}
+
+/** Their first that works, and if possible one that wakes nobody. */
+async function chooseChannel(db: Queryable, { channels }: Person): Promise<string[]> {
+  const failing = await selectFailingChannels(db);
+  const usable = channels.flatMap(({ id, stored }) =>
+    stored ? [{ id, type: stored.definition.type }] : [],
+  );
+  const working = usable.filter(({ id }) => !failing.includes(id));
+  const chosen = working.find(({ type }) => !PAGING.includes(type)) ?? working[0] ?? usable[0];
+  return chosen === undefined ? [] : [chosen.id];
+}
