@@ -36,7 +36,7 @@ import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { loadCompletions } from './complete-incidents.ts';
 import { enqueue } from '../delivery/enqueue.ts';
 import { writeFlapping } from '../messages/kinds/flapping.ts';
-import { isIncident } from '../messages/kinds/incident.ts';
+import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import { messageOf, groupMessages } from '../messages/message.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { readLookbacksMs } from '../slo/lookback.ts';
@@ -217,7 +217,8 @@ async function writeMessages(
         const message = stored.get(item.news);
         if (message === undefined) return [];
         const ack = stored.get(findAck(item) ?? item.news) ?? message;
-        const by = 'acknowledged' in ack && { acknowledged: ack.acknowledged };
+        const { acknowledged } = ack as Pick<IncidentMessage, 'acknowledged'>;
+        const by = acknowledged && { acknowledged };
         return { item, message: messageOf(item, { ...message, ...by }, { atMs }) };
       }),
     }))
