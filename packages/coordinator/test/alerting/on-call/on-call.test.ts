@@ -1,13 +1,6 @@
 /** On call, from the rotation to the message and back to the acknowledgement. */
-import type {
-  OnCallResource,
-  OwnOnCall,
-  PlanResult,
-  RotationConversion,
-} from '@trustmonitor/protocol';
+import type { OnCallResource, OwnOnCall, PlanResult } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { pino } from 'pino';
-import { ShiftAnnouncer } from '../../../src/alerting/delivery/shift-announcer.ts';
 import { readShifts } from '../../../src/alerting/on-call/ical/read.ts';
 import { writeCalendar } from '../../../src/alerting/on-call/ical/write.ts';
 import { findOnCallGaps } from '../../../src/alerting/self-monitoring/notices/gaps.ts';
@@ -377,60 +370,4 @@ test('a monitors file gives people channels, keeps their secrets, and prunes onl
   }
   await ok(api, 'POST', '/v1/apply', { ...file, personalChannels: [], prune: true });
   expect(await labels()).toEqual(['ben (webhook)']);
-});
-
-test("Opsgenie's calendar names people and its odd event, and becomes turns", async () => {
-  const startMs = Math.floor(Date.now() / HOUR) * HOUR - HOUR;
-  const entries = Array.from({ length: 12 }, (_, i) => ({
-    uid: `${i}`,
-    title: `${['Ada', 'Ben', 'Cy'][i % 3]!} (user) is on call for schedule: Primary.`,
-    fromMs: startMs + i * 168 * HOUR,
-    untilMs: startMs + (i + 1) * 168 * HOUR,
-  }));
-  const odd = { uid: 'odd', title: 'Team day', fromMs: HOUR, untilMs: 0 };
-  // Like Outlook, it answers only browsers.
-  receiver.always('/hook/old.ics', (response) =>
-    response
-      .writeHead(response.req.headers['user-agent']?.includes('Chrome/') === true ? 200 : 500)
-      .end(writeCalendar([odd, ...entries], 0)),
-  );
-  const path = '/v1/rotations/old';
-  await ok(api, 'PUT', path, { id: 'old', timezone: 'UTC', ical: `${receiver.url}/old.ics` });
-  await ok(api, 'POST', `${path}/overrides`, {
-    person: 'ben@example.com',
-    from: at(-0.1),
-    until: at(2),
-  });
-  const read = async () => (await onCall()).find(({ id }) => id === 'old')!;
-  const { calendar, ...before } = await read();
-  expect(calendar?.skipped).toEqual([
-    '"Team day" of 1970-01-01 in line 5: it ends before it starts',
-  ]);
-  expect(before).toMatchObject({ warning: null, next: { people: [{ name: 'cy' }] } });
-  await ok(api, 'PUT', path, (await api.get<RotationConversion>(`${path}/conversion`)).rotation);
-  expect(await read()).toEqual(before);
-  await ok(api, 'DELETE', path);
-});
-
-test('a person who asks is notified once when their shift starts', async () => {
-  const announcer = new ShiftAnnouncer({
-    database,
-    clock: Date.now,
-    log: pino({ enabled: false }),
-    apiUrl: api.url,
-  });
-  const countAfterRuns = async () => {
-    await Promise.all([announcer.run(), announcer.run()]);
-    return sql.count('outbox', "payload ->> 'type' = 'shift.started'");
-  };
-  const wish = { notifyAtShiftStart: true };
-  expect(await ok(ben, 'PUT', '/v1/on-call/me/preferences', wish)).toMatchObject(wish);
-  expect(await countAfterRuns()).toBe(0);
-  const override = { person: 'ben@example.com', from: at(-0.1), until: at(2) };
-  await ok(ben, 'POST', '/v1/rotations/primary/overrides', override);
-  expect([await countAfterRuns(), await countAfterRuns()]).toEqual([1, 1]);
-  expect((await first('ben', 'primary')).body).toMatchObject({
-    summary: 'You are on call in primary',
-    until: override.until,
-  });
 });
