@@ -8,6 +8,7 @@ import { completeMonitor, monitorInputParser, type MonitorInput } from '@trustmo
 import type { Browser, Page, Route } from 'playwright-core';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
+import { unfold } from '../support/first-sight.ts';
 
 const executablePath = findChromium();
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -113,6 +114,7 @@ describe('a form', () => {
     });
     await go('/monitors/shop/edit');
     expect(await page.getByLabel('URL').inputValue()).toBe('https://two.example');
+    await unfold(page, 'Group, labels');
     await page.getByLabel('Group').fill('Web');
     await page.getByRole('button', { name: 'Save changes' }).click();
     await page.waitForURL('**/monitors/saved');
@@ -191,18 +193,17 @@ describe('a form', () => {
   test('schedules a recurring window, then resets', async () => {
     await go('/maintenance');
     const form = page.getByRole('region', { name: 'Schedule maintenance' });
-    await form.getByLabel('Name').fill('nightly');
     await form.getByLabel('Repeats').selectOption('cron');
     await form.getByLabel('Cron').fill('0 3 * * *');
     await form.getByLabel('Duration').fill('1h');
-    await form.getByLabel('Time zone').fill('Europe/Berlin');
+    await form.getByLabel('Time zone').selectOption('Europe/Berlin');
     await form.getByLabel('Public description').fill('backups');
     await form.getByLabel('Labels').fill('team=data');
     await form.getByRole('button', { name: 'Schedule maintenance' }).click();
     await form.getByLabel('From').waitFor();
-    expect(await form.getByLabel('Name').inputValue()).toBe('');
+    expect(await form.getByLabel('Public description').inputValue()).toBe('');
     expect(last().body).toEqual({
-      id: 'nightly',
+      id: 'backups',
       reason: 'backups',
       uptime: 'excluded',
       cron: '0 3 * * *',

@@ -20,6 +20,7 @@ import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { until } from '../support/until.ts';
+import { unfold } from '../support/first-sight.ts';
 
 const executablePath =
   process.env['TM_CONSOLE_TASKS'] === undefined ? null : findChromium({ fullBrowser: true });
@@ -198,6 +199,7 @@ describe('tasks in the console', async () => {
     await page.goto('/status-pages/new');
     await page.getByLabel('Visible to').selectOption('password');
     await page.getByLabel('Password', { exact: true }).fill('correct horse');
+    await unfold(page, 'Subscriptions');
     await page.getByLabel('Updates by email').selectOption('mail');
     await page.getByLabel('Updates by Slack').check();
     await page.getByLabel('Add a monitor to Services').selectOption('checkout');

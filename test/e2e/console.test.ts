@@ -244,7 +244,7 @@ describe('the console', async () => {
     await page.locator('.proof > summary').click();
     await page.getByRole('link', { name: 'View proof' }).click();
     await page.locator('[data-verdict="caution"]').waitFor();
-    await page.getByLabel('Root file (JSON)').fill(await readFile(network.rootFile, 'utf8'));
+    await page.getByLabel('Root file').fill(await readFile(network.rootFile, 'utf8'));
     await page.getByRole('button', { name: 'Trust this key' }).click();
     await page.locator('[data-verdict="good"]').waitFor();
     expect(await page.locator('.checks li.pass').count()).toBeGreaterThan(18);

@@ -9,6 +9,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
+import { unfold } from '../support/first-sight.ts';
 
 const chromium = findChromium();
 
@@ -46,7 +47,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
   const shows = (text: string | RegExp) => page.getByText(text).first().waitFor();
   const field = (label: string) => page.getByLabel(label, { exact: true });
-  const unfold = (title: string) => page.locator('summary', { hasText: title }).click();
   const read = async (path: string) => (await api.call<Record<string, unknown>>('GET', path)).body;
   const stored = () => page.evaluate<string>('JSON.stringify([sessionStorage, localStorage])');
 
@@ -98,10 +98,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await review(page, 'forms-monitor-new');
     await field('URL or host').fill(`http://127.0.0.1:${port}/`);
     await field('Name').fill('Checkout (EU)');
+    await unfold(page, 'Group, labels');
     await field('Group').fill('Payments');
     await page.getByRole('checkbox', { name: 'ops-slack' }).check();
     for (const title of ['Headers', 'Retries', 'Slow threshold', 'TLS', 'Reminders'])
-      await unfold(title);
+      await unfold(page, title);
     await field('Retries').fill('3');
     await field('Failed checks').fill('4');
     await field('Slow threshold').fill('800ms');
@@ -110,7 +111,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await field('Remind every').fill('1h');
     await page.reload();
     await shows('Your unsaved draft is restored.');
-    await unfold('Headers');
+    await unfold(page, 'Headers');
     await field('Authentication').selectOption('bearer');
     await field('Token').fill('hunter2');
     expect(await stored()).not.toContain('hunter2');
@@ -152,12 +153,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await press('Discard draft');
     await press('Add rule');
     const rule = page.getByRole('group', { name: 'Rule 1' });
-    await rule.getByLabel('Groups').pressSequentially('Payments, Web');
+    await rule.getByLabel('Groups').pressSequentially('Payments\nWeb');
     await rule.getByRole('button', { name: 'Add escalation' }).click();
     await shows(/^Rule 1, escalate/);
     await rule.getByRole('group', { name: 'Escalate to' }).getByLabel('ops-slack').check();
     await field('If the monitor').selectOption('Refunds');
     await shows('after 10 min, unless acknowledged');
+    await unfold(page, 'Grouping and quiet hours');
     await page.getByLabel('Quiet hours').first().check();
     await review(page, 'forms-routing');
     await press('Save routing rules');
@@ -195,8 +197,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     });
 
     await page.goto('/maintenance');
-    await field('Name').fill('Database upgrade');
-    await field('Public description').fill('We upgrade the database.');
+    await field('Public description').fill('Database upgrade');
     await field('Repeats').selectOption('weekly');
     await review(page, 'forms-maintenance');
     await field('Repeats').selectOption('monthly');

@@ -124,10 +124,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     await press(ada, 'Add channel');
     await ada.getByLabel('Notify me by').selectOption('channel');
     await ada.getByLabel('Type').selectOption('ntfy');
-    await ada.getByLabel('Name').fill('phone');
     await ada.getByLabel(/^URL/i).fill(`http://127.0.0.1:${ntfyPort}`);
     await ada.getByLabel('Topic').fill('ada');
-    await press(ada, 'Add channel');
+    await press(ada, 'Test and add');
     await press(ada, 'Send test');
     await shows(ada, 'Test sent.');
     await press(ada, 'Add override');

@@ -8,6 +8,7 @@ import { testNetwork } from '../../packages/coordinator/test/support/network.ts'
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
 import { TaskMeter } from '../support/task-meter.ts';
+import { unfold } from '../support/first-sight.ts';
 
 const executablePath = findChromium();
 
@@ -63,9 +64,12 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await shows('This is a draft');
       expect(await page.locator('.page-group li').count()).toBe(0);
       await page.getByLabel('Add a monitor to Services').selectOption('checkout');
+      await unfold(page, 'Components');
       await page.getByLabel('Add a component without a monitor').fill('Refunds');
       await page.keyboard.press('Enter');
+      await unfold(page, 'Appearance');
       await page.getByLabel('Show response times').check();
+      await unfold(page, 'Subscriptions');
       await page.getByLabel('Updates by Slack').check();
       await shows('Publishing shows visitors these monitors, with their past incidents: Checkout.');
       await review(page, 'customers-editor');
@@ -191,6 +195,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await api.call('PUT', '/v1/status-pages/ar', { body });
       await page.goto('/monitors/new');
       await page.getByLabel('Name', { exact: true }).fill('Partner feed (internal)');
+      await unfold(page, 'Group, labels');
       await page.getByLabel('Group', { exact: true }).fill('API');
       await shows(/Public on the status page.*once saved\. Subscribers are notified/);
       await page.goto('/monitors/search');

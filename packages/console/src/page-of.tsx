@@ -11,6 +11,7 @@ import { IncidentsPage } from './incidents/incidents.tsx';
 import { MaintenancePage } from './maintenance/maintenance.tsx';
 import { NotificationsPage } from './alerts/notifications.tsx';
 import { OverviewPage } from './overview/overview.tsx';
+import { ProofsPage } from './reports/proofs.tsx';
 import { RegionsPage } from './fleet/regions.tsx';
 import { SloPage, SlosPage } from './slo/slos.tsx';
 import { PrivatePage } from './status-pages/private.tsx';
@@ -106,6 +107,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   slos: SlosPage,
   slo: SloPage,
   reports: ReportsPage,
+  proofs: ProofsPage,
   deployments: DeploymentsPage,
   notifications: NotificationsPage,
   maintenance: MaintenancePage,

@@ -18,6 +18,7 @@ const PAGES = {
   slos: { path: '/slos', title: 'SLOs' },
   slo: { path: '/slos/:id', title: 'SLO' },
   reports: { path: '/reports', title: 'Reports' },
+  proofs: { path: '/proofs', title: 'Proofs' },
   deployments: { path: '/deployments', title: 'Deployments' },
   notifications: { path: '/notifications', title: 'Channels' },
   maintenance: { path: '/maintenance', title: 'Maintenance' },
@@ -56,15 +57,14 @@ export function routeOf(path: string): Route {
   return { page: 'nowhere', id: '' };
 }
 
-/** The document title. Opaque ids are abbreviated. */
+/** The document title. Opaque ids are left out. */
 export function titleOf({ page, id }: Route): string {
   if (page === 'nowhere') return 'Page not found';
   const { title } = PAGES[page];
-  return id === '' ? title : `${title} ${shortId(id)}`;
+  return id === '' || UUID.test(id) ? title : `${title} ${id}`;
 }
 
-const shortId = (id: string): string => (UUID.test(id) ? `${id.slice(0, 13)}…` : id);
-const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
+export const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
 /** A malformed path segment matches nothing. */
 function decoded(part: string): string {
@@ -92,6 +92,7 @@ export const paths = {
   regions: '/regions',
   slos: '/slos',
   reports: '/reports',
+  proofs: '/proofs',
   deployments: '/deployments',
   slo: (id: string) => `/slos/${encodeURIComponent(id)}`,
   notifications: '/notifications',
@@ -126,6 +127,7 @@ export const TEAM_PAGES: readonly Route['page'][] = [
   'check',
   'maintenance',
   'reports',
+  'proofs',
   'status-pages',
   'new-status-page',
   'status-page',

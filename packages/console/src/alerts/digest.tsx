@@ -3,13 +3,14 @@ import type { Channel, WeeklyDigestInput } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
-import { listOf } from '../model/selector.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
-import { Field, Select } from '../parts/field.tsx';
+import { Select } from '../parts/field.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
+import { faultsOf } from '../parts/written-fields.tsx';
+import { Picker } from '../parts/picker.tsx';
 
 export function DigestSection({ channels }: { readonly channels: readonly Channel[] }) {
   const mayWrite = useMay('channels:write');
@@ -51,26 +52,23 @@ interface FormProps {
 }
 
 function DigestForm({ spec, senders, onSaved }: FormProps) {
-  const [text, setText] = useState(spec?.to.join(', ') ?? '');
+  const [to, setTo] = useState(spec?.to ?? []);
   const [chosen, choose] = useState(spec?.channel);
   const channel = senders.find((id) => id === chosen) ?? senders[0] ?? '';
   const act = useAction();
   const submit = act.onSubmit(async () => {
-    const to = listOf(text);
     await (to.length === 0 ? remove('/v1/digest') : write('PUT', '/v1/digest', { channel, to }));
     showToast(to.length === 0 ? 'Weekly digest turned off.' : 'Weekly digest saved.');
     onSaved();
   });
   return (
     <form className="form-row" onSubmit={submit} onInput={act.clear}>
-      <Field
+      <Picker
         label="Recipients"
-        type="email"
-        multiple
-        hint="Separate with commas; leave empty to turn it off"
-        value={text}
-        onValue={setText}
-        fault={act.error?.message ?? null}
+        hint="Press Enter to add another. Leave empty to turn it off."
+        value={to}
+        onValue={setTo}
+        fault={faultsOf(act.error)('/to') ?? act.error?.message ?? null}
       />
       <Select
         label="Sent by"

@@ -19,6 +19,7 @@ import { More, useList } from '../parts/more.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { Approval } from '../channels/approval.tsx';
 import { History } from '../changes/history.tsx';
+import { eventWords } from '../model/words.ts';
 
 const RoutingSection = lazyPart(
   async () => (await import('./routing.tsx')).RoutingSection,
@@ -139,7 +140,11 @@ function Deliveries({ deliveries }: { readonly deliveries: readonly DeliveryReso
         <li key={id}>
           <Mark tone={TONES[state]} label={state.replace('_', ' ')} size={14} />
           <div className="grow">
-            {type} {incident !== null && <Link to={paths.incident(incident)}>incident</Link>}
+            {incident === null ? (
+              eventWords(type)
+            ) : (
+              <Link to={paths.incident(incident)}>{eventWords(type)}</Link>
+            )}
             {state !== 'delivered' && lastError !== null && <p className="muted">{lastError}</p>}
           </div>
           <span className="muted">

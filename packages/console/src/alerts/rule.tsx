@@ -1,6 +1,6 @@
 /** The routing tree as a form. Each input changes its own field, so nothing else in the tree changes. */
 import { SelectorFields } from '../editor/selector-fields.tsx';
-import { asList, unlessEmpty } from '../model/fields.ts';
+import { asList, fieldText, unlessEmpty } from '../model/fields.ts';
 import { moved } from '../model/steps.ts';
 import { OWN_ZONE } from '../recipients/times.ts';
 import { Checkbox } from '../parts/field.tsx';
@@ -17,6 +17,7 @@ import {
 import { WEEKDAYS } from '../maintenance/recurrence.ts';
 import { useRecipients } from '../recipients/recipients.ts';
 import { ruleName } from './rule-name.ts';
+import { Picker } from '../parts/picker.tsx';
 
 /** The schema's limits. */
 const MAX_DEPTH = 3;
@@ -129,13 +130,14 @@ function Actions(props: RuleProps) {
         places={['/groupBy', '/groupWait', '/groupInterval', '/quietHours', '/sendExplained']}
       >
         <div className="pair">
-          <TextAt
-            of={of}
-            at="/groupBy"
+          <Picker
             label="Group by"
-            syntax="list"
+            options={['monitor', 'group', 'severity'].map((one) => [one, one])}
             placeholder={unset('nothing')}
-            hint="monitor, group, severity, labels.team"
+            hint="For a label, type labels.team"
+            value={asList(of.written['groupBy']).map(fieldText)}
+            onValue={(names) => of.onWrite({ groupBy: unlessEmpty(names) })}
+            fault={of.errorAt('/groupBy')}
           />
           <TextAt
             of={of}

@@ -29,6 +29,12 @@ export function useMonitorList(range: RangeName): Resource<readonly MonitorUptim
   return { ...read, data: last?.data ?? null };
 }
 
+/** Looks up a monitor's name. A pattern, and the id of a deleted monitor, stay as they are. */
+export function useMonitorNames(): (id: string) => string {
+  const names = new Map(useMonitorList('1h').data?.map(({ monitor, name }) => [monitor, name]));
+  return (id) => names.get(id) ?? id;
+}
+
 const MAX_OPEN = 1_000;
 
 export function useOpenIncidents(): Resource<readonly IncidentResource[]> {

@@ -8,7 +8,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Ago } from '../parts/time.tsx';
-import { fieldWords, valueWords } from './words.ts';
+import { fieldWords, valueWords } from '../model/field-words.ts';
 import { showToast } from '../model/toast.ts';
 
 /** The resources that have a history. */

@@ -1,13 +1,13 @@
 /** The form to add or edit a channel, which tests the settings before it saves them. */
 import type { Channel, ChannelType } from '@trustmonitor/protocol';
-import { useState } from 'react';
-import { Unchecked, write } from '../api/client.ts';
+import { type ReactNode, useState } from 'react';
+import { getAll, Unchecked, write } from '../api/client.ts';
 import { isSame } from '../model/fields.ts';
 import { toggled } from '../model/sets.ts';
-import { newIdOf } from '../model/new-id.ts';
+import { freeIdOf, newIdOf } from '../model/new-id.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
-import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
+import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Cancel } from '../parts/form.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
@@ -22,6 +22,10 @@ import {
   type ChannelText,
 } from './channels.ts';
 import { showToast } from '../model/toast.ts';
+import { Folded } from '../parts/fold.tsx';
+import { ChannelInput } from './channel-input.tsx';
+import { FIRST_TEMPLATE } from './template-body.ts';
+import { useRead } from '../api/resource.ts';
 
 export interface ChannelFormProps {
   /** Null for a new one. */
@@ -47,10 +51,13 @@ interface Values {
 
 function useChannel({ stored, version, only, isPersonal = false }: ChannelFormProps) {
   const initial: Values = {
-    name: only ?? '',
-    type: stored?.type ?? only ?? 'webhook',
+    name: '',
+    type: stored?.type ?? only ?? (isPersonal ? 'ntfy' : 'webhook'),
     forgotten: [],
-    texts: stored === null ? {} : { [stored.type]: textOfChannel(stored) },
+    texts:
+      stored === null
+        ? { template: { body: FIRST_TEMPLATE } }
+        : { [stored.type]: textOfChannel(stored) },
   };
   const form = useUnsaved(`channel ${JSON.stringify([stored?.id, only, isPersonal])}`, initial, {
     version: version ?? null,
@@ -58,19 +65,25 @@ function useChannel({ stored, version, only, isPersonal = false }: ChannelFormPr
   });
   const { name, type, forgotten, texts } = form.values;
   const text = texts[type] ?? {};
-  const id = stored?.id ?? newIdOf(name);
+  // Until it has a name, a channel is named after its type.
+  const others = useRead(
+    stored === null && !isPersonal ? `channels ${form.resets}` : null,
+    (signal) => getAll('/v1/channels', 500, signal),
+  );
+  const unnamed = freeIdOf(type, others.data?.map((one) => one.id) ?? []);
+  const id = stored?.id ?? (name.trim() === '' ? unnamed : newIdOf(name));
   const before = stored && { channel: stored, forgotten: new Set(forgotten) };
   const inputOf = (field: ChannelField) => ({
     field,
     value: text[field.name] ?? '',
-    onValue: (value: string) =>
+    onValue: (value: unknown) =>
       form.change({ texts: { ...texts, [type]: { ...text, [field.name]: value } } }),
     isStored: stored !== null && field.name in stored,
     isForgotten: forgotten.includes(field.name),
     onToggleForgotten: () =>
       form.change({ forgotten: [...toggled(new Set(forgotten), field.name)] }),
   });
-  return { ...form, id, inputOf, channel: () => channelOf(type, id, text, before) };
+  return { ...form, id, text, inputOf, channel: () => channelOf(type, id, text, before) };
 }
 
 /** An outcome counts only while the form has the values that were tested. */
@@ -86,9 +99,8 @@ function useTest(form: ReturnType<typeof useChannel>) {
 }
 
 export function ChannelFields(props: ChannelFormProps) {
-  const { stored, only, isPersonal = false, save, onCancel } = props;
+  const { stored, isPersonal = false, save, onCancel } = props;
   const form = useChannel(props);
-  const { name, type } = form.values;
   const act = useAction();
   const [testsFirst, setTestsFirst] = useState(!isPersonal);
   const { tested, test } = useTest(form);
@@ -96,48 +108,22 @@ export function ChannelFields(props: ChannelFormProps) {
     form.reset();
     onCancel?.();
   };
-  const submit = act.onSubmit(async () => {
+  const store = async (mayTest: boolean): Promise<void> => {
     form.requireCurrent();
-    const needsTest = testsFirst && form.isChanged && tested?.error !== null;
+    const needsTest = mayTest && form.isChanged && tested?.error !== null;
     if (needsTest && !(await test())) return;
     await save(form.channel());
     if (needsTest) showToast(`Test delivered, and ${form.id} saved.`);
     form.reset();
-  });
-  const errorAt = faultsOf(act.error);
+  };
   return (
-    <form className="editor-form" onSubmit={submit} onInput={act.clear}>
+    <form
+      className="editor-form"
+      onSubmit={act.onSubmit(() => store(testsFirst))}
+      onInput={act.clear}
+    >
       {form.notice}
-      <div className="form-grid">
-        {stored === null && only === undefined && (
-          <>
-            <Select label="Type" options={kinds} {...form.field('type')} />
-            <Field
-              label="Name"
-              {...form.field('name')}
-              required
-              placeholder="Ops Slack"
-              hint={name.trim() === '' || name === form.id ? '' : `Saved as ${form.id}`}
-              fault={errorAt('/id')}
-            />
-          </>
-        )}
-        {fieldsOf(type).map((one) => (
-          <ChannelInput
-            key={`${type} ${one.name}`}
-            {...form.inputOf(one)}
-            fault={errorAt(`/${one.name}`)}
-          />
-        ))}
-      </div>
-      {tested !== null && <Tested error={tested.error} />}
-      <ErrorMessage error={act.error} />
-      <div className="actions">
-        <button type="submit" className="primary" disabled={act.isBusy}>
-          {stored === null ? 'Add channel' : 'Save'}
-        </button>
-        {!isPersonal && <TestButton act={act} test={test} />}
-        <Cancel onClick={onCancel && cancel} />
+      <Inputs {...props} key={form.resets} form={form} errorAt={faultsOf(act.error)}>
         {!isPersonal && (
           <Checkbox
             label="Send a test before saving"
@@ -145,8 +131,86 @@ export function ChannelFields(props: ChannelFormProps) {
             onCheck={setTestsFirst}
           />
         )}
+      </Inputs>
+      {tested !== null && <Tested error={tested.error} />}
+      <ErrorMessage error={act.error} />
+      <div className="actions">
+        <button type="submit" className="primary" disabled={act.isBusy}>
+          {stored !== null ? 'Save' : isPersonal ? 'Test and add' : 'Add channel'}
+        </button>
+        {!isPersonal && <TestButton act={act} test={test} />}
+        {tested !== null && tested.error !== null && (
+          <button type="button" disabled={act.isBusy} onClick={() => act.run(() => store(false))}>
+            Save anyway
+          </button>
+        )}
+        <Cancel onClick={onCancel && cancel} />
       </div>
     </form>
+  );
+}
+
+interface InputsProps extends ChannelFormProps {
+  readonly form: ReturnType<typeof useChannel>;
+  readonly errorAt: ReturnType<typeof faultsOf>;
+  /** Further folded options. */
+  readonly children: ReactNode;
+}
+
+/** Mail and SMS reach a person through the team's channels. */
+const TEAM_ONLY: readonly ChannelType[] = ['email', 'twilio', 'template'];
+/** With the type and the name, a form opens with at most seven fields. */
+const MAX_BESIDE_NAME = 5;
+
+function Inputs({ stored, only, isPersonal = false, form, errorAt, children }: InputsProps) {
+  const { name, type } = form.values;
+  const fields = fieldsOf(type, form.text).filter(({ shape }) => !isPersonal || shape !== 'agents');
+  const folded = fields.filter(({ isBasic }) => !isBasic);
+  const isNameFolded = fieldsOf(type, {}).filter(({ isBasic }) => isBasic).length > MAX_BESIDE_NAME;
+  const asksType = stored === null && only === undefined;
+  const types = kinds.filter(([one]) => !isPersonal || !TEAM_ONLY.includes(one));
+  const input = (one: ChannelField) => (
+    <ChannelInput
+      key={`${type} ${one.name}`}
+      {...form.inputOf(one)}
+      fault={errorAt(`/${one.name}`)}
+    />
+  );
+  const nameField = asksType && !isPersonal && (
+    <Field
+      label="Name"
+      {...form.field('name')}
+      placeholder={form.id}
+      hint={name.trim() === '' || name === form.id ? '' : `Saved as ${form.id}`}
+      fault={errorAt('/id')}
+    />
+  );
+  return (
+    <>
+      <div className="form-grid channel-fields">
+        {asksType && (
+          <div className="pair">
+            <Select label="Type" options={types} {...form.field('type')} />
+            {!isNameFolded && nameField}
+          </div>
+        )}
+        {fields.filter(({ isBasic }) => isBasic).map(input)}
+      </div>
+      <Folded
+        title={nameField && isNameFolded ? 'Name and more options' : 'More options'}
+        note={
+          folded.map(form.inputOf).some(({ value, isStored }) => isStored || value !== '') &&
+          'customised'
+        }
+        hasFault={folded.some((one) => errorAt(`/${one.name}`) !== null)}
+      >
+        <div className="form-grid channel-fields">
+          {isNameFolded && nameField}
+          {folded.map(input)}
+        </div>
+        {children}
+      </Folded>
+    </>
   );
 }
 
@@ -178,98 +242,5 @@ function Tested({ error }: { readonly error: string | null }) {
       <Mark tone={error === null ? 'up' : 'down'} label="" size={14} />{' '}
       {error === null ? 'Test delivered.' : `Test not delivered: ${error}.`} Nothing is saved yet.
     </p>
-  );
-}
-
-interface InputProps {
-  readonly field: ChannelField;
-  readonly value: string;
-  readonly onValue: (text: string) => void;
-  readonly fault: string | null;
-  readonly isStored: boolean;
-  readonly isForgotten: boolean;
-  readonly onToggleForgotten: () => void;
-}
-
-function ChannelInput({ field, value, onValue, ...secret }: InputProps) {
-  const { fault } = secret;
-  const { shape, isRequired, hint, options } = field;
-  const label = isRequired ? field.label : `${field.label} (optional)`;
-  switch (shape) {
-    case 'secret':
-    case 'secrets':
-      return (
-        <SecretInput field={field} label={label} value={value} onValue={onValue} {...secret} />
-      );
-    case 'choice': {
-      const choices = [['', 'Default'], ...options.map((one) => [one, one] as const)] as const;
-      return (
-        <Select<string>
-          label={label}
-          value={value}
-          options={choices}
-          onValue={onValue}
-          fault={fault}
-        />
-      );
-    }
-    case 'long':
-      return (
-        <TextArea
-          label={label}
-          value={value}
-          onValue={onValue}
-          hint={hint}
-          required={isRequired}
-          fault={fault}
-        />
-      );
-    default:
-      return (
-        <Field
-          label={label}
-          value={value}
-          onValue={onValue}
-          hint={hint}
-          required={isRequired}
-          fault={fault}
-          inputMode={shape === 'number' ? 'numeric' : 'text'}
-          {...(field.name.toLowerCase().endsWith('url')
-            ? { type: 'url', placeholder: 'https://' }
-            : {})}
-        />
-      );
-  }
-}
-
-/** Masked, and never shown after saving. */
-function SecretInput({
-  field: { isRequired, hint },
-  label,
-  value,
-  onValue,
-  fault,
-  isStored,
-  isForgotten,
-  onToggleForgotten,
-}: InputProps & { readonly label: string }) {
-  return (
-    <div>
-      <Field
-        label={label}
-        value={value}
-        onValue={onValue}
-        hint={hint}
-        fault={fault}
-        type="password"
-        autoComplete="new-password"
-        required={isRequired && !isStored}
-        disabled={isForgotten}
-        placeholder={isStored && !isForgotten ? 'saved; type to replace' : ''}
-      />
-      {isStored && !isRequired && (
-        <Checkbox label="Clear saved value" checked={isForgotten} onCheck={onToggleForgotten} />
-      )}
-    </div>
   );
 }

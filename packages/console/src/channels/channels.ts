@@ -1,10 +1,7 @@
-/**
- * Channel forms, derived from each type's schema and loaded lazily with the schemas. Every field is a
- * string: lists are separated by commas, secrets by spaces.
- */
+/** Channel forms, derived from each type's description and loaded lazily with the schemas. */
 import { CHANNEL_KINDS, type Channel, type ChannelType } from '@trustmonitor/protocol';
-import { listOf, pairsOf } from '../model/selector.ts';
 import { capitalised } from '../model/words.ts';
+import { fieldText, isSame, type Fields } from '../model/fields.ts';
 
 /** The selectable types. Browser push is set up by a button instead, since it cannot be typed in. */
 export const kinds: readonly (readonly [ChannelType, string])[] = CHANNEL_KINDS.filter(
@@ -16,13 +13,26 @@ export interface ChannelField {
   readonly label: string;
   readonly hint: string;
   readonly isRequired: boolean;
-  /** `long`: multi-line. `choice`: one of `options`. */
-  readonly shape: 'text' | 'long' | 'number' | 'list' | 'pairs' | 'choice' | 'secret' | 'secrets';
-  readonly options: readonly string[];
+  /** Shown when the form opens. */
+  readonly isBasic: boolean;
+  /** `long`: multi-line. `choice`: one of `options`. `secrets` are separated by spaces. */
+  readonly shape:
+    | 'text'
+    | 'long'
+    | 'number'
+    | 'list'
+    | 'pairs'
+    | 'choice'
+    | 'secret'
+    | 'secrets'
+    | 'template'
+    | 'zone'
+    | 'agents';
+  readonly options: readonly (readonly [value: string, words: string])[];
 }
 
-/** By field name; missing fields are empty. */
-export type ChannelText = Readonly<Record<string, string>>;
+/** By field name: text, a list or pairs. Missing fields are empty. */
+export type ChannelText = Fields;
 
 /** The JSON Schema keywords that forms use. */
 interface FieldSchema {
@@ -30,29 +40,36 @@ interface FieldSchema {
   readonly enum?: readonly string[];
   readonly description?: string;
   readonly maxLength?: number;
+  readonly items?: FieldSchema;
   readonly anyOf?: readonly unknown[];
 }
 
-/** All fields except id and type, required ones first. */
-export function fieldsOf(type: ChannelType): ChannelField[] {
+/** The fields that apply to these values, except id and type. */
+export function fieldsOf(type: ChannelType, values: Fields): ChannelField[] {
   const kind = CHANNEL_KINDS.find((one) => one.type === type);
   if (kind === undefined) throw new Error(`there is no kind ${type}`);
-  const { input, secrets } = kind;
+  const { input, secrets, form } = kind;
   const required: readonly string[] = input.required;
-  const fields = Object.entries<FieldSchema>(input.properties)
-    .filter(([name]) => name !== 'id' && name !== 'type')
-    .map(([name, schema]): ChannelField => {
-      const shape = shapeOf(schema, secrets.includes(name));
-      return {
-        name,
-        shape,
-        label: labelOf(name),
-        options: schema.enum ?? [],
-        hint: schema.description ?? HINTS[shape] ?? '',
-        isRequired: required.includes(name),
-      };
-    });
-  return fields.toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired));
+  const schemas = new Map(Object.entries<FieldSchema>(input.properties));
+  return [...new Set([...Object.keys(form), ...schemas.keys()])].flatMap((name) => {
+    const { when, choices, ...described } = form[name] ?? {};
+    if (name === 'id' || name === 'type') return [];
+    if (when?.includes(fieldText(values[when[0]]), 1) === false) return [];
+    const schema = schemas.get(name) ?? {};
+    const shape = shapeOf(schema, secrets.includes(name));
+    return {
+      name,
+      shape,
+      label: labelOf(name),
+      options: ['', ...(schema.enum ?? [])].map(
+        (one) => [one, choices?.[one] ?? (one || 'Default')] as const,
+      ),
+      hint: schema.description ?? [schema.items?.description, HINTS[shape]].join(' ').trim(),
+      isRequired: required.includes(name),
+      isBasic: required.includes(name),
+      ...described,
+    };
+  });
 }
 
 /** Also addresses, templates and headers: a webhook's path is a credential, and the others may hold one. */
@@ -62,8 +79,7 @@ export function isSecretField(type: string, name: string): boolean {
 }
 
 const HINTS: Partial<Record<ChannelField['shape'], string>> = {
-  list: 'Separate with commas',
-  pairs: 'name=value, separate with commas',
+  list: 'Press Enter to add another.',
   secrets: 'Separate with spaces',
 };
 
@@ -81,6 +97,7 @@ const ACRONYMS: Readonly<Record<string, string>> = {
   urls: 'URLs',
   api: 'API',
   id: 'ID',
+  sid: 'SID',
   ca: 'CA (PEM)',
 };
 
@@ -93,20 +110,12 @@ function labelOf(name: string): string {
 /** The form values of a stored channel. Secrets are never shown, so their fields are empty. */
 export function textOfChannel(channel: Channel): ChannelText {
   const values: Readonly<Record<string, unknown>> = channel;
-  const texts = fieldsOf(channel.type).map(({ name, shape }) => {
+  const texts = fieldsOf(channel.type, values).map(({ name, shape }) => {
     const value = values[name];
     const isShown = value !== undefined && shape !== 'secret' && shape !== 'secrets';
-    return [name, isShown ? textOf(value) : ''] as const;
+    return [name, isShown ? value : ''] as const;
   });
   return Object.fromEntries(texts);
-}
-
-function textOf(value: unknown): string {
-  if (Array.isArray(value)) return value.join(', ');
-  if (typeof value !== 'object' || value === null) return String(value);
-  return Object.entries(value)
-    .map(([name, member]) => `${name}=${String(member)}`)
-    .join(', ');
 }
 
 /** The stored channel, and the secrets to clear. */
@@ -124,10 +133,12 @@ export function channelOf(
 ): Readonly<Record<string, unknown>> {
   const stored: Readonly<Record<string, unknown>> = before?.channel ?? {};
   const shown = before === null ? {} : textOfChannel(before.channel);
-  const fields = fieldsOf(type).flatMap(({ name, shape }) => {
+  const fields = fieldsOf(type, text).flatMap(({ name, shape }) => {
     if (before?.forgotten.has(name) === true) return [];
-    const given = (text[name] ?? '').trim();
-    if (name in stored && given === shown[name]?.trim()) return [[name, stored[name]] as const];
+    const value = text[name] ?? '';
+    if (name in stored && isSame(value, shown[name])) return [[name, stored[name]] as const];
+    if (typeof value !== 'string') return [[name, value] as const];
+    const given = value.trim();
     return given === '' ? [] : [[name, valueOf(given, shape)] as const];
   });
   return { id, type, ...Object.fromEntries(fields) };
@@ -137,10 +148,6 @@ function valueOf(given: string, shape: ChannelField['shape']): unknown {
   switch (shape) {
     case 'number':
       return Number(given);
-    case 'list':
-      return listOf(given);
-    case 'pairs':
-      return pairsOf(given);
     case 'secrets':
       return given.split(/\s+/);
     default:

@@ -12,6 +12,8 @@ import {
   isHeartbeat,
   type Draft,
 } from '../model/draft.ts';
+import { fieldWords } from '../model/field-words.ts';
+import { MonitorLink } from '../parts/monitor-link.tsx';
 import { withFields, type Fields } from '../model/fields.ts';
 import { asideOfRestored, leftBehind } from '../model/type-change.ts';
 import { Link, navigate, useQuery } from '../navigation.tsx';
@@ -65,13 +67,7 @@ export function EditorPage({ id }: { readonly id: string | null }) {
   return (
     <>
       <PageHead
-        over={
-          id === null ? (
-            <Link to={paths.overview}>Monitors</Link>
-          ) : (
-            <Link to={paths.monitor(id)}>{id}</Link>
-          )
-        }
+        over={id === null ? <Link to={paths.overview}>Monitors</Link> : <MonitorLink id={id} />}
         title={id === null ? 'Add monitor' : 'Edit'}
         lead={id === null ? 'An address is enough.' : 'Every save is kept as a version.'}
       />
@@ -170,7 +166,8 @@ function Editor(props: EditorProps) {
         )}
         {form.dropped.length > 0 && (
           <p className="restored needs-care">
-            Saving it as this type removes these settings: {form.dropped.join(', ')}.
+            Saving it as this type removes these settings: {form.dropped.map(fieldWords).join(', ')}
+            .
           </p>
         )}
         <ErrorMessage error={yamlFault} />

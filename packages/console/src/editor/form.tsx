@@ -1,5 +1,5 @@
 /** The monitor form. Less common options are collapsed; the rest is available as YAML. */
-import { useState } from 'react';
+import { useId, useState } from 'react';
 import { addressOf, suggestedType } from '../model/address.ts';
 import { keepsObjects, kindOf, type Draft } from '../model/draft.ts';
 import { asFields } from '../model/fields.ts';
@@ -19,6 +19,10 @@ import {
 } from './settings.tsx';
 import { StepsEditor } from './steps.tsx';
 import { AddressField, TargetDetails, TypeTiles } from './target.tsx';
+import { useMonitorList } from '../api/overview.ts';
+import { useRegions } from '../api/regions.ts';
+import { Pairs, Suggestions } from '../parts/entries.tsx';
+import { Picker } from '../parts/picker.tsx';
 
 const STEP_EDITORS = { requests: StepsEditor, actions: BrowserEditor };
 
@@ -71,12 +75,14 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       <TypeFields of={of} kind={kind} />
       {isProbed ? <Interval {...props} /> : <HeartbeatFields {...props} />}
       <ChannelBoxes {...of} />
-      <Grouping {...props} />
       {Steps && <Steps {...of} />}
       <div>
+        <Grouping {...props} />
         {request !== undefined && <HttpOptions of={of} block={request} />}
         {isProbed && <VotingFields {...props} />}
-        <Confirmation of={of} kind={kind} />
+        <Confirmation of={of} kind={kind}>
+          {isProbed && <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />}
+        </Confirmation>
         {isProbed && <WarningFields {...props} of={of} kind={kind} />}
         <TlsSettings key={kind.type} of={of} kind={kind} />
         <Reminders {...of} />
@@ -107,14 +113,11 @@ const PERIODS = [
 
 function Interval(props: PartProps) {
   return (
-    <div className="pair">
-      <Select
-        label="Check interval"
-        {...bind(props, 'interval')}
-        options={withCurrent(INTERVALS, props.draft.interval)}
-      />
-      <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />
-    </div>
+    <Select
+      label="Check interval"
+      {...bind(props, 'interval')}
+      options={withCurrent(INTERVALS, props.draft.interval)}
+    />
   );
 }
 
@@ -137,6 +140,15 @@ function HeartbeatFields(props: FormProps) {
   );
 }
 
+const QUORUMS = [
+  ['majority', 'a majority'],
+  ['2/3', 'two thirds'],
+  ['all', 'all'],
+  ['any', 'any one'],
+  ['2', 'at least 2'],
+  ['3', 'at least 3'],
+] as const;
+
 function VotingFields(props: FormProps) {
   return (
     <Fold
@@ -151,10 +163,10 @@ function VotingFields(props: FormProps) {
       )}
       <Select label="Check from" {...bind(props, 'mode')} options={MODES} />
       <div className="pair">
-        <Field
+        <Select
           label="Regions that must agree"
           {...bind(props, 'quorum')}
-          hint="majority, 2/3, 60%, all, any or a number"
+          options={withCurrent(QUORUMS, props.draft.quorum)}
         />
         <Regions {...props} />
       </div>
@@ -195,27 +207,48 @@ function WarningFields({ of, kind, ...props }: FormProps & KindProps) {
   );
 }
 
-function Grouping(props: PartProps) {
+function Grouping(props: FormProps) {
+  const { written, onWrite, errorAt } = props;
+  const monitors = useMonitorList('1h').data ?? [];
+  const groups = useId();
   return (
-    <div className="pair">
-      <Field label="Group" {...bind(props, 'group')} />
-      <Field
-        label="Uptime target (SLO), %"
-        {...bind(props, 'slo')}
-        placeholder="none"
-        hint="such as 99.9, over 30 days"
+    <Fold of={props} title="Group, labels and SLO" places={['/group', '/labels', '/slo']}>
+      <div className="pair">
+        <Field
+          label="Group"
+          list={groups}
+          {...bind(props, 'group')}
+          hint="Choose one, or type a new one"
+        />
+        <Field
+          label="Uptime target (SLO), %"
+          {...bind(props, 'slo')}
+          placeholder="none"
+          hint="such as 99.9, over 30 days"
+        />
+      </div>
+      <Suggestions id={groups} values={monitors.flatMap(({ group }) => group ?? [])} />
+      <Pairs
+        label="Labels"
+        value={written['labels']}
+        onValue={(labels) => onWrite({ labels })}
+        known={monitors.flatMap(({ labels }) => Object.entries(labels))}
+        fault={errorAt('/labels')}
       />
-    </div>
+    </Fold>
   );
 }
 
 export function Regions(props: PartProps) {
+  const { value, onValue, fault } = bind(props, 'regions');
   return (
-    <Field
+    <Picker
       label="Regions"
-      {...bind(props, 'regions')}
       placeholder="all regions"
-      hint="comma-separated; * allowed"
+      options={useRegions().map(({ region }) => [region, region])}
+      value={value.split(', ').filter(Boolean)}
+      onValue={(regions) => onValue(regions.join(', '))}
+      fault={fault}
     />
   );
 }

@@ -10,15 +10,6 @@ export const isStoredSecret = (value: unknown): boolean =>
 const textOf = (value: unknown): Text =>
   typeof value === 'object' && value !== null ? (value as Fields) : fieldText(value);
 
-export interface Header {
-  readonly name: string;
-  readonly value: Text;
-}
-
-export function headersOf({ headers }: Fields): Header[] {
-  return Object.entries(asFields(headers)).map(([name, value]) => ({ name, value: textOf(value) }));
-}
-
 export const AUTH_KINDS = [
   ['none', 'None'],
   ['basic', 'Basic (username and password)'],

@@ -4,16 +4,15 @@ import { fieldText, withFields, type Fields } from '../model/fields.ts';
 import {
   AUTH_KINDS,
   authOf,
-  headersOf,
   httpWith,
   isStoredSecret,
   writtenAuth,
   type Auth,
   type AuthKind,
-  type Header,
 } from './http-options.ts';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Fold, type WrittenProps } from '../parts/written-fields.tsx';
+import { Pairs } from '../parts/entries.tsx';
 
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'].map(
   (method) => [method, method] as const,
@@ -58,49 +57,13 @@ export function Idempotent({ method, written, onWrite }: IdempotentProps) {
 }
 
 export function Headers({ written, onWrite, errorAt }: WrittenProps) {
-  const headers = headersOf(written);
-  const fault = errorAt('/headers');
-  const onChange = (next: readonly Header[]): void => {
-    const pairs = next.map(({ name, value }) => [name, value] as const);
-    onWrite({ headers: pairs.length === 0 ? undefined : Object.fromEntries(pairs) });
-  };
-  const change = (i: number, changes: Partial<Header>): void =>
-    onChange(headers.map((header, at) => (at === i ? { ...header, ...changes } : header)));
   return (
-    <fieldset className="headers">
-      <legend>Headers</legend>
-      {headers.map(({ name, value }, i) => (
-        <div key={i}>
-          <input
-            aria-label={`Header ${i + 1}, name`}
-            placeholder="Accept"
-            value={name}
-            onChange={({ target }) => change(i, { name: target.value })}
-          />
-          <input
-            aria-label={`Header ${i + 1}, value`}
-            placeholder={isStoredSecret(value) ? 'saved; type to replace' : 'application/json'}
-            value={typeof value === 'string' ? value : ''}
-            onChange={({ target }) => change(i, { value: target.value })}
-          />
-          <button
-            type="button"
-            aria-label={`Remove header ${i + 1}`}
-            onClick={() => onChange(headers.toSpliced(i, 1))}
-          >
-            ×
-          </button>
-        </div>
-      ))}
-      {fault !== null && <p className="hint faulty">{fault}</p>}
-      <button
-        type="button"
-        disabled={headers.some(({ name }) => name === '')}
-        onClick={() => onChange([...headers, { name: '', value: '' }])}
-      >
-        Add header
-      </button>
-    </fieldset>
+    <Pairs
+      label="Headers"
+      value={written['headers']}
+      onValue={(headers) => onWrite({ headers })}
+      fault={errorAt('/headers')}
+    />
   );
 }
 

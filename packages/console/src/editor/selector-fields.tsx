@@ -1,7 +1,7 @@
 /** The fields of a selector, with the monitors that it matches. */
-import { MatchingSelector } from '../maintenance/matching.tsx';
 import { asFields, asList, fieldText, unlessEmpty, valueAt } from '../model/fields.ts';
-import { TextAt, type WrittenProps } from '../parts/written-fields.tsx';
+import { writeAt, type WrittenProps } from '../parts/written-fields.tsx';
+import { SelectorPicker } from '../parts/selector-picker.tsx';
 
 export function SelectorFields({ of, at }: { readonly of: WrittenProps; readonly at: string }) {
   // YAML may have put anything there.
@@ -16,35 +16,15 @@ export function SelectorFields({ of, at }: { readonly of: WrittenProps; readonly
   const selector = {
     ...patterns('monitors'),
     ...patterns('groups'),
-    labels: Object.fromEntries(labels),
+    ...(labels.length > 0 && { labels: Object.fromEntries(labels) }),
   };
-  const common = { of, placeholder: 'any' };
   return (
-    <>
-      <div className="pair">
-        <TextAt
-          {...common}
-          at={`${at}/monitors`}
-          label="Monitors"
-          syntax="list"
-          hint="names or ids; * allowed"
-        />
-        <TextAt
-          {...common}
-          at={`${at}/groups`}
-          label="Groups"
-          syntax="list"
-          hint="comma-separated"
-        />
-        <TextAt
-          {...common}
-          at={`${at}/labels`}
-          label="Labels"
-          syntax="pairs"
-          hint="team=payments"
-        />
-      </div>
-      <MatchingSelector selector={selector} />
-    </>
+    <div className="pair">
+      <SelectorPicker
+        value={selector}
+        onValue={(next) => writeAt(of, at, Object.keys(next).length === 0 ? undefined : next)}
+        errorAt={(pointer) => of.errorAt(at + pointer)}
+      />
+    </div>
   );
 }

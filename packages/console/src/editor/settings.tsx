@@ -6,6 +6,7 @@ import {
   type WarningName,
   warningKindsFor,
 } from '@trustmonitor/protocol';
+import type { ReactNode } from 'react';
 import { fieldText, valueAt } from '../model/fields.ts';
 import { Checkbox } from '../parts/field.tsx';
 import {
@@ -71,16 +72,17 @@ const PARTIAL = [
   ['incident', 'open an incident'],
 ] as const;
 
-export function Confirmation(props: KindProps) {
+export function Confirmation({ children, ...props }: KindProps & { readonly children: ReactNode }) {
   const { of, kind } = props;
   const isProbed = kind.isPushed !== true;
   return (
     <Fold
       of={of}
-      title="Retries and confirmation"
-      places={['/retries', '/confirm', '/recover', '/partial']}
+      title="Timeout, retries and confirmation"
+      places={['/timeout', '/retries', '/confirm', '/recover', '/partial']}
     >
       <div className="pair">
+        {children}
         {isProbed && (
           <Setting {...props} at="/retries" label="Retries" hint="after a network error, 0 to 5" />
         )}

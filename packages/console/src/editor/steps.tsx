@@ -1,6 +1,6 @@
 /** The steps of a journey: requests in order, with what each checks and saves. */
 import { useState } from 'react';
-import { withFields, type Fields } from '../model/fields.ts';
+import { isSame, withFields, type Fields } from '../model/fields.ts';
 import {
   bodyOf,
   linesOf,
@@ -14,8 +14,9 @@ import {
 } from '../model/steps.ts';
 import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { Headers, Idempotent, METHODS } from './http.tsx';
-import type { WrittenProps } from '../parts/written-fields.tsx';
+import { Fold, type WrittenProps } from '../parts/written-fields.tsx';
 import { StepList, type StepProps } from './step-list.tsx';
+import { BodyField, SECRET } from '../parts/body-field.tsx';
 
 export function StepsEditor(props: WrittenProps) {
   return (
@@ -39,6 +40,12 @@ function StepFields({ step, number, onReplace, errorAt }: StepProps) {
   const onChange = (changes: Fields): void => onReplace(withFields(step, changes));
   const request = requestOf(step);
   const send = (changes: Fields): void => onChange({ request: withFields(request, changes) });
+  const of = { written: step, onWrite: onChange, errorAt };
+  const sent = {
+    written: request,
+    onWrite: send,
+    errorAt: (at: string) => errorAt(`/request${at}`),
+  };
   return (
     <>
       <Field
@@ -50,28 +57,44 @@ function StepFields({ step, number, onReplace, errorAt }: StepProps) {
         fault={errorAt('/name')}
       />
       <StepTarget written={request} onWrite={send} errorAt={errorAt} />
-      <StepChecks step={step} onChange={onChange} errorAt={errorAt} />
-      <Idempotent method={methodOf(request)} written={request} onWrite={send} />
-      <details open={request['json'] !== undefined || request['headers'] !== undefined}>
-        <summary>Headers and body</summary>
-        <Headers written={request} onWrite={send} errorAt={(at) => errorAt(`/request${at}`)} />
-        {request['form'] === undefined ? (
-          <Typed
-            label="Body"
-            text={bodyOf(request)}
-            onValue={(body) => send(writtenBody(body))}
-            fault={errorAt('/request/json') ?? errorAt('/request/body')}
-            hint={
-              <>
-                JSON or text. In JSON, write a secret as <code>{'{"secret": "…"}'}</code>
-              </>
-            }
-          />
-        ) : (
-          <p className="muted">This form can only be edited as YAML.</p>
-        )}
-      </details>
+      <div>
+        <Fold of={of} title="Checks and saved values" places={['/assertions', '/save', '/always']}>
+          <StepChecks step={step} onChange={onChange} errorAt={errorAt} />
+        </Fold>
+        <Fold
+          of={of}
+          title="Headers and body"
+          places={['headers', 'json', 'body', 'form'].map((name) => `/request/${name}`)}
+        >
+          <Headers {...sent} />
+          {request['form'] === undefined ? (
+            <Body {...sent} />
+          ) : (
+            <p className="muted">This form can only be edited as YAML.</p>
+          )}
+          <Idempotent method={methodOf(request)} written={request} onWrite={send} />
+        </Fold>
+      </div>
     </>
+  );
+}
+
+function Body({ written, onWrite, errorAt }: WrittenProps) {
+  const { json = {}, body } = written;
+  return (
+    <BodyField
+      fields={body === undefined && typeof json === 'object' ? (json as Fields | null) : null}
+      onFields={(fields) => onWrite({ json: isSame(fields, {}) ? undefined : fields })}
+      kinds={[SECRET]}
+      fault={errorAt('/json') ?? errorAt('/body')}
+    >
+      <Typed
+        label="Text to send"
+        text={bodyOf(written)}
+        onValue={(typed) => onWrite(writtenBody(typed))}
+        hint="Pasted JSON becomes fields."
+      />
+    </BodyField>
   );
 }
 

@@ -51,10 +51,10 @@ export function TrustChoice({ network, trust, verifier, onPinned }: TrustProps) 
         <>
           <p>
             The root comes from this server.{' '}
-            <b>That proves that the file is consistent, and no more.</b> Paste the root file that
-            the operator gave you through a separate channel.
+            <b>That proves that the file is consistent, and no more.</b> Choose or paste the root
+            file that the operator gave you through a separate channel.
           </p>
-          <TextArea label="Root file (JSON)" value={text} onValue={setText} rows={3} />
+          <TextArea label="Root file" value={text} onValue={setText} rows={3} />
           <div className="actions">
             <button type="button" disabled={text.trim() === ''} onClick={() => pin(text)}>
               Trust this key

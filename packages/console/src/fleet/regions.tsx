@@ -27,7 +27,7 @@ export function RegionsPage() {
     <>
       <PageHead
         title="Regions and agents"
-        lead="Each voting group counts once, however many agents it has. Places are your own statement."
+        lead="Your checks run from here. Regions at the same provider count as one when they confirm an outage."
       />
       <LoadState of={agents} />
       <SharedMachines regions={regions.data ?? []} />
@@ -55,15 +55,16 @@ function RegionCard({ region, reload }: RegionProps) {
       <h2>
         <Mark tone={tone} label={alive > 0 ? 'alive' : 'no agents'} /> {region.region}
       </h2>
-      <p className="muted">voting group {group}</p>
+      {group !== region.region && <p className="muted">Provider: {group}</p>}
       <p>
-        {alive} of {plural(agents, 'agent')} online · agreement {percent(agreement)}
+        {alive < agents && `${alive} of `}
+        {plural(agents, 'agent')} online · agreement {percent(agreement)}
       </p>
       {flagged > 0 && <p className="warn">{plural(flagged, 'agent')} unreliable</p>}
       {quarantine !== null && (
         <p className="warn">
           in quarantine ({quarantine.reason}) since <Moment at={quarantine.since} show="clock" />:{' '}
-          {quarantine.agreeing} of {quarantine.needed} answers agree again
+          {quarantine.agreeing} of {quarantine.needed} results agree again
         </p>
       )}
       <RegionDrain region={region} reload={reload} />

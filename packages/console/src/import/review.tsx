@@ -16,6 +16,8 @@ import { Checkbox } from '../parts/field.tsx';
 import { paths } from '../routes.ts';
 import { ImportTable, SKIPPED } from './table.tsx';
 import { showToast } from '../model/toast.ts';
+import { fieldWords } from '../model/field-words.ts';
+import { Folded } from '../parts/fold.tsx';
 
 interface ReviewProps {
   readonly source: Source;
@@ -128,26 +130,35 @@ interface MissingProps {
   readonly onValue: (label: string, value: string) => void;
 }
 
+const MAX_ASKED = 5;
+
 /** Values apply on blur, so that a partial password is never sent to a target. */
 export function MissingValues({ labels, aside, onValue }: MissingProps) {
   if (labels.length === 0) return null;
+  const inputs = (some: readonly string[]) => (
+    <div className="form-grid">
+      {some.map((label) => (
+        <label key={label} className="field">
+          {label}
+          <input
+            type="password"
+            autoComplete="new-password"
+            onBlur={({ target }) => onValue(label, target.value)}
+            onKeyDown={({ key, currentTarget }) =>
+              key === 'Enter' && onValue(label, currentTarget.value)
+            }
+          />
+        </label>
+      ))}
+    </div>
+  );
+  const rest = labels.slice(MAX_ASKED);
   return (
     <Section title="Missing values" aside={aside}>
-      <div className="form-grid">
-        {labels.map((label) => (
-          <label key={label} className="field">
-            {label}
-            <input
-              type="password"
-              autoComplete="new-password"
-              onBlur={({ target }) => onValue(label, target.value)}
-              onKeyDown={({ key, currentTarget }) =>
-                key === 'Enter' && onValue(label, currentTarget.value)
-              }
-            />
-          </label>
-        ))}
-      </div>
+      {inputs(labels.slice(0, MAX_ASKED))}
+      {rest.length > 0 && (
+        <Folded title={plural(rest.length, 'more missing value')}>{inputs(rest)}</Folded>
+      )}
     </Section>
   );
 }
@@ -195,7 +206,7 @@ function withNames(problem: ApiProblem, { monitors, channels = [] }: PlanInput):
         : list === 'channels'
           ? channels[Number(index)]?.id
           : list;
-    return { pointer: `${name ?? ''}: ${field.join('.')}`, detail };
+    return { pointer: `${name ?? ''}: ${fieldWords(field.join('.'))}`, detail };
   });
   return new ApiProblem(problem.status, {
     detail: 'Nothing was imported. Fix or deselect these:',

@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { IncidentResource } from '@trustmonitor/protocol';
 import { shortReason } from '../model/reason.ts';
-import { duration, plural } from '../model/words.ts';
+import { regionShare, duration } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Choice, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
@@ -10,6 +10,7 @@ import { Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
 import { More, useList } from '../parts/more.tsx';
+import { MonitorLink } from '../parts/monitor-link.tsx';
 
 const PAGE_SIZE = 100;
 
@@ -31,12 +32,11 @@ export function IncidentsPage() {
         title="Incidents"
         lead={
           <p>
-            Measured incidents are confirmed from several regions, with signed evidence.
+            Outages that your checks confirmed, with signed evidence.
             {monitor !== null && (
               <>
                 {' '}
-                Of <Link to={paths.monitor(monitor)}>{monitor}</Link> alone;{' '}
-                <Link to={paths.incidents}>show all</Link>.
+                Of <MonitorLink id={monitor} /> alone; <Link to={paths.incidents}>show all</Link>.
               </>
             )}
           </p>
@@ -65,7 +65,12 @@ export function IncidentsPage() {
   );
 }
 
-export function IncidentList({ incidents }: { readonly incidents: readonly IncidentResource[] }) {
+interface ListProps {
+  readonly incidents: readonly IncidentResource[];
+  readonly hasProofLinks?: boolean;
+}
+
+export function IncidentList({ incidents, hasProofLinks = false }: ListProps) {
   if (incidents.length === 0) return <Empty>No incidents</Empty>;
   return (
     <ul className="rows">
@@ -78,8 +83,8 @@ export function IncidentList({ incidents }: { readonly incidents: readonly Incid
             </Link>{' '}
             <span className="reason">{shortReason(incident.reason)}</span>
             <p className="muted">
-              <Moment at={incident.openedAt} /> · {incident.regionsDown.length} of{' '}
-              {plural(incident.regions.length, 'region')}
+              <Moment at={incident.openedAt} /> ·{' '}
+              {regionShare(incident.regionsDown.length, incident.regions.length)}
               {incident.acknowledged !== null && (
                 <>
                   {' '}
@@ -100,6 +105,11 @@ export function IncidentList({ incidents }: { readonly incidents: readonly Incid
               )
             )}
           </span>
+          {hasProofLinks && (
+            <Link to={paths.evidence(incident.id)} className="button">
+              View proof
+            </Link>
+          )}
         </li>
       ))}
     </ul>

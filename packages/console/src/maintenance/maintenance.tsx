@@ -11,12 +11,14 @@ import { In, Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { History } from '../changes/history.tsx';
+import { useMonitorNames } from '../api/overview.ts';
 
 const forms = () => import('./new-quiet-time.tsx');
 const NewMaintenance = lazyPart(async () => (await forms()).NewMaintenance, <Loading />);
 const NewSilence = lazyPart(async () => (await forms()).NewSilence, <Loading />);
 
 export function MaintenancePage() {
+  const nameOf = useMonitorNames();
   return (
     <>
       <PageHead
@@ -24,14 +26,18 @@ export function MaintenancePage() {
         lead="Maintenance is published on status pages and can be excluded from uptime. A silence only stops notifications."
       />
       <div className="columns">
-        <Windows />
-        <Silences />
+        <Windows nameOf={nameOf} />
+        <Silences nameOf={nameOf} />
       </div>
     </>
   );
 }
 
-function Windows() {
+interface Named {
+  readonly nameOf: (monitor: string) => string;
+}
+
+function Windows({ nameOf }: Named) {
   const mayWrite = useMay('maintenance:write');
   const windows = useAll('/v1/maintenance', 500, { everyMs: 15_000 });
   const { data, reload } = windows;
@@ -43,7 +49,7 @@ function Windows() {
         {data !== null && data.length > 0 && (
           <ul className="rows">
             {data.map((one) => (
-              <WindowRow key={one.id} {...one} reload={reload} />
+              <WindowRow key={one.id} {...one} nameOf={nameOf} reload={reload} />
             ))}
           </ul>
         )}
@@ -53,17 +59,23 @@ function Windows() {
   );
 }
 
-function WindowRow({ reload, ...window }: MaintenanceResource & { readonly reload: () => void }) {
+function WindowRow({
+  reload,
+  nameOf,
+  ...window
+}: MaintenanceResource & Named & { readonly reload: () => void }) {
   const mayWrite = useMay('maintenance:write');
   const { id, state, reason, selector, schedule, uptime } = window;
   return (
     <li>
       <div className="grow">
-        <b>{id}</b> <span className="tag">{state}</span>
-        <p dir="auto">{reason}</p>
+        <b>
+          <bdi>{reason}</bdi>
+        </b>{' '}
+        <span className="tag">{state}</span>
         {schedule.type === 'cron' && <p>{recurrenceOf({ schedule })}</p>}
         <p className="muted">
-          <When {...window} /> · {namesOf(selector)} · uptime{' '}
+          <When {...window} /> · {namesOf(selector, nameOf)} · uptime{' '}
           {uptime === 'excluded' ? 'excluded' : 'included'}
         </p>
       </div>
@@ -119,7 +131,7 @@ function When({ state, nextAt, occurrences }: MaintenanceResource) {
   );
 }
 
-function Silences() {
+function Silences({ nameOf }: Named) {
   const mayWrite = useMay('incidents:write');
   const silences = useAll('/v1/silences', 200, { everyMs: 15_000 });
   const { data, reload } = silences;
@@ -133,7 +145,7 @@ function Silences() {
             {data.map(({ id, match, state, from, until, reason, createdBy }) => (
               <li key={id}>
                 <div className="grow">
-                  <b>{namesOf(match)}</b> <span className="tag">{state}</span>
+                  <b>{namesOf(match, nameOf)}</b> <span className="tag">{state}</span>
                   <p>
                     <bdi>{reason}</bdi>{' '}
                     <span className="muted">

@@ -2,15 +2,16 @@
 import { isEverything } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { noWindow, windowOf, type WindowText } from './quiet-time.ts';
-import { ALL_MONITORS, selectorOf, type SelectorText } from '../model/selector.ts';
 import { toggled } from '../model/sets.ts';
 import { Section } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit, type Bind } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { MONTH_DAYS, WEEKDAYS, cronDay } from './recurrence.ts';
-import { Matching } from './matching.tsx';
 import { showToast } from '../model/toast.ts';
+import { SelectorPicker } from '../parts/selector-picker.tsx';
+import { Folded } from '../parts/fold.tsx';
+import { ZoneSelect } from '../parts/zone-select.tsx';
 
 interface FormProps {
   readonly onCreated: () => void;
@@ -44,18 +45,25 @@ export function NewMaintenance({
     <Section title="Schedule maintenance" aside="published immediately; locked once started">
       <ActionForm className="form-grid" work={submit} hasErrorBelow>
         {notice}
-        <Field label="Name" {...field('name')} required placeholder="Database upgrade" />
-        <Which whenEmpty="all monitors" field={field} text={values} />
-        <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
-        {values.schedule === 'once' ? <Once field={field} /> : <Recurring field={field} />}
         <Field
           label="Public description"
           {...field('reason')}
           required
+          placeholder="Database upgrade"
           hint="Shown on status pages."
         />
-        <Select label="Uptime during maintenance" {...field('uptime')} options={EFFECTS} />
-        <Submit>Schedule maintenance</Submit>
+        <SelectorPicker {...field('selector')} />
+        <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
+        {values.schedule === 'once' ? <Once field={field} /> : <Recurring field={field} />}
+        <Folded
+          title="Effect on uptime"
+          note={values.uptime === 'excluded' ? 'excluded' : 'included'}
+        >
+          <Select label="Uptime during maintenance" {...field('uptime')} options={EFFECTS} />
+        </Folded>
+        <div className="actions">
+          <Submit>Schedule maintenance</Submit>
+        </div>
       </ActionForm>
     </Section>
   );
@@ -94,7 +102,7 @@ function Recurring({ field }: FieldsProps) {
         <Field label="Starts at" type="time" {...field('time')} required />
       )}
       <Field label="Duration" {...field('duration')} required placeholder="2h" />
-      <Field label="Time zone" {...field('timezone')} required placeholder="Europe/Berlin" />
+      <ZoneSelect {...field('timezone')} />
     </>
   );
 }
@@ -120,34 +128,6 @@ function Weekdays({ value, onValue }: WeekdaysProps) {
   );
 }
 
-interface WhichProps {
-  /** The meaning of an empty selection. */
-  readonly whenEmpty: string;
-  readonly text: SelectorText;
-  readonly field: (name: keyof SelectorText) => ReturnType<Bind<SelectorText>>;
-}
-
-function Which({ whenEmpty, field, text }: WhichProps) {
-  return (
-    <>
-      <Field
-        label="Monitors"
-        {...field('monitors')}
-        placeholder={whenEmpty}
-        hint="names or ids, comma-separated; * allowed"
-      />
-      <Field label="Groups" {...field('groups')} placeholder="any" hint="comma-separated" />
-      <Field
-        label="Labels"
-        {...field('labels')}
-        placeholder="any"
-        hint="team=payments, comma-separated"
-      />
-      <Matching text={text} />
-    </>
-  );
-}
-
 const LENGTHS = [
   ['30', 'half an hour'],
   ['60', 'an hour'],
@@ -160,16 +140,16 @@ const SCOPES = [
   ['all', 'All monitors'],
 ] as const;
 
-const NO_SILENCE = { ...ALL_MONITORS, scope: 'some', reason: '', minutes: '60' };
+const NO_SILENCE = { match: {}, scope: 'some', reason: '', minutes: '60' };
 
 export function NewSilence({ onCreated }: FormProps) {
   const { values, field, reset, notice } = useUnsaved('silence', NO_SILENCE);
   const submit = async (): Promise<void> => {
-    const { scope, reason, minutes, ...which } = values;
+    const { scope, reason, minutes, match } = values;
     const until = new Date(Date.now() + Number(minutes) * 60_000).toISOString();
-    const meant = scope === 'all' ? { match: {}, all: true } : { match: selectorOf(which) };
+    const meant = scope === 'all' ? { match: {}, all: true } : { match };
     if (scope === 'some' && isEverything(meant.match)) {
-      throw new Error('This matches every monitor. Name some, or choose "All monitors".');
+      throw new Error('This matches every monitor. Pick some, or choose "All monitors".');
     }
     const body = { ...meant, until, reason };
     const { warnings } = await write('POST', '/v1/silences', body);
@@ -182,7 +162,7 @@ export function NewSilence({ onCreated }: FormProps) {
       <ActionForm className="form-grid" work={submit} hasErrorBelow>
         {notice}
         <Select label="Silence" {...field('scope')} options={SCOPES} />
-        {values.scope === 'some' && <Which whenEmpty="any" field={field} text={values} />}
+        {values.scope === 'some' && <SelectorPicker {...field('match')} />}
         <Select label="For" {...field('minutes')} options={LENGTHS} />
         <Field label="Reason" {...field('reason')} required />
         <Submit>Silence alerts</Submit>

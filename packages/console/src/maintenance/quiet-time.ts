@@ -1,11 +1,11 @@
 /** Form values for a maintenance window. */
-import { slugOf, type MaintenanceInput, type MaintenanceResource } from '@trustmonitor/protocol';
-import { ALL_MONITORS, selectorOf, type SelectorText } from '../model/selector.ts';
+import type { MaintenanceInput, MaintenanceResource, Selector } from '@trustmonitor/protocol';
 import { duration } from '../model/words.ts';
 import { cronOf, describeCron, type Recurrence } from './recurrence.ts';
+import { freeIdOf } from '../model/new-id.ts';
 
-export interface WindowText extends SelectorText, Omit<Recurrence, 'schedule'> {
-  readonly name: string;
+export interface WindowText extends Omit<Recurrence, 'schedule'> {
+  readonly selector: Selector;
   readonly reason: string;
   readonly uptime: 'excluded' | 'counted';
   readonly schedule: 'once' | Recurrence['schedule'] | 'cron';
@@ -18,8 +18,7 @@ export interface WindowText extends SelectorText, Omit<Recurrence, 'schedule'> {
 }
 
 export const noWindow = (timezone: string): WindowText => ({
-  ...ALL_MONITORS,
-  name: '',
+  selector: {},
   reason: '',
   uptime: 'excluded',
   schedule: 'once',
@@ -33,16 +32,10 @@ export const noWindow = (timezone: string): WindowText => ({
   timezone,
 });
 
-/** `taken`: the ids of the other windows, past ones included, since a name may come up again. */
+/** `taken`: the ids of the other windows, past ones included, since a reason may come up again. */
 export function windowOf(text: WindowText, taken: readonly string[] = []): MaintenanceInput {
-  const { name, reason, uptime } = text;
-  return { id: freeId(name, taken), selector: selectorOf(text), ...whenOf(text), reason, uptime };
-}
-
-function freeId(name: string, taken: readonly string[]): string {
-  let id = slugOf(name);
-  for (let n = 2; taken.includes(id); n += 1) id = slugOf(`${slugOf(name).slice(0, 56)} ${n}`);
-  return id;
+  const { selector, reason, uptime } = text;
+  return { id: freeIdOf(reason, taken), selector, ...whenOf(text), reason, uptime };
 }
 
 function whenOf({ schedule, ...text }: WindowText) {

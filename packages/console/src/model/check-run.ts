@@ -52,6 +52,8 @@ function inRegion(run: CheckRun, region: string, change: (r: RegionRun) => Regio
 
 /** Summarises the verdict and the vote count. */
 export function outcomeOf({ verdict, up, down, required }: VerdictStep): string {
+  if (required === 1 && up.length + down.length === 1)
+    return `${up.length === 1 ? 'Up' : 'Down'} from 1 region`;
   const total = plural(up.length + down.length, 'region');
   const counted = verdict === 'down' ? `Down from ${down.length}` : `Up from ${up.length}`;
   return `${counted} of ${total} that answered; ${required} must agree`;

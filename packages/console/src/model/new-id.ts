@@ -12,3 +12,10 @@ export const newIdOf = (name: string): string =>
       .replaceAll('ß', 'ss')
       .normalize('NFC'),
   );
+
+/** Numbered if `taken` has the name's id. */
+export function freeIdOf(name: string, taken: readonly string[]): string {
+  let id = newIdOf(name);
+  for (let n = 2; taken.includes(id); n += 1) id = slugOf(`${newIdOf(name).slice(0, 56)} ${n}`);
+  return id;
+}

@@ -5,7 +5,7 @@
 import type { IncidentDetail, RoundDetail, TimelineEntry, Verdict } from '@trustmonitor/protocol';
 import { channelNameOf } from './channel-name.ts';
 import type { ReadRecord } from './statement.ts';
-import { capitalised, duration, plural } from './words.ts';
+import { capitalised, duration, plural, regionShare } from './words.ts';
 
 type EventKind = (typeof ORDER)[number];
 
@@ -97,7 +97,7 @@ function roundEvents(records: readonly ReadRecord[]): Bare[] {
           kind: 'round',
           tone: round.verdict,
           title: `${capitalised(round.verdict)} in one check`,
-          detail: `${parts.join('; ')} · quorum ${predicate.policy.quorum} of ${plural(predicate.members.length, 'region')}`,
+          detail: parts.join('; '),
         },
       ];
     }),
@@ -108,8 +108,7 @@ const RECORD_TITLES: Readonly<Record<ReadRecord['step'], (record: ReadRecord) =>
   open: ({ predicate }) => {
     const last = predicate.rounds.at(-1)?.round;
     const down = predicate.votes.filter(({ round, vote }) => round === last && vote === 'down');
-    const regions = plural(predicate.members.length, 'region');
-    return `${capitalised(predicate.verdict)} confirmed by ${down.length} of ${regions}`;
+    return `${capitalised(predicate.verdict)} confirmed by ${regionShare(down.length, predicate.members.length)}`;
   },
   update: ({ predicate }) => `Changed to ${predicate.verdict}`,
   resolve: () => 'Recovered',

@@ -40,6 +40,9 @@ export function percent(ratio: number | null): string {
 
 export const capitalised = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
+/** `incident.opened` is "Incident opened". */
+export const eventWords = (type: string): string => capitalised(type.replace(/[._-]/g, ' '));
+
 const SIZES = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'];
 
 export function bytes(count: number): string {
@@ -50,6 +53,10 @@ export function bytes(count: number): string {
 
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
+
+/** `2 of 3 regions`. A single region is no share. */
+export const regionShare = (count: number, all: number): string =>
+  all === 1 ? plural(count, 'region') : `${count} of ${all} regions`;
 
 /** Abbreviates a digest, visibly, to a length that still identifies it. */
 export const shortDigest = (hex: string): string => `${hex.slice(0, 12)}…`;

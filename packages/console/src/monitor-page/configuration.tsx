@@ -1,8 +1,9 @@
 /** How a monitor is checked and who is notified. */
 import { checkKindOf, type MonitorResource } from '@trustmonitor/protocol';
-import { duration, shortDigest } from '../model/words.ts';
+import { plural, duration } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
 import { heartbeatFacts } from './heartbeat.tsx';
+import { useOnCallRecipients } from '../recipients/recipients.ts';
 
 function roundFacts({ intervalMs, mode, regions, policy }: MonitorResource) {
   const from =
@@ -15,8 +16,9 @@ function roundFacts({ intervalMs, mode, regions, policy }: MonitorResource) {
 }
 
 export function Configuration({ monitor }: { readonly monitor: MonitorResource }) {
-  const { policy, check, owner, labels, runbook, checkDigest } = monitor;
+  const { policy, check, owner, labels, runbook } = monitor;
   const { label, hint } = checkKindOf(check);
+  const names = new Map(useOnCallRecipients());
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   return (
     <Facts
@@ -25,24 +27,20 @@ export function Configuration({ monitor }: { readonly monitor: MonitorResource }
         ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor)),
         {
           name: 'Confirmation',
-          value: `${policy.confirmRounds} rounds, at least ${duration(policy.confirmAfterMs)} apart`,
+          value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
         },
-        { name: 'Notifies', value: notified(monitor) },
+        { name: 'Notifies', value: notified(monitor, names) },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },
         owner !== null && { name: 'Applied by', value: owner },
         runbook !== null && { name: 'Runbook', value: runbook },
-        {
-          name: 'Definition',
-          value: <code title={checkDigest}>sha256 {shortDigest(checkDigest)}</code>,
-        },
       ]}
     />
   );
 }
 
-function notified({ alerts }: MonitorResource): string {
+function notified({ alerts }: MonitorResource, names: ReadonlyMap<string, string>): string {
   if (alerts === null) return 'by the routing rules';
   return alerts.length === 0
     ? 'nobody'
-    : [...new Set(alerts.map(({ notify }) => notify))].join(', ');
+    : [...new Set(alerts.map(({ notify }) => names.get(notify) ?? notify))].join(', ');
 }

@@ -23,6 +23,7 @@ import { useMay } from '../session.tsx';
 import { PublicPlaces } from '../status-pages/public-places.tsx';
 import { expectation } from './heartbeat.tsx';
 import { MonitorTeam } from './team.tsx';
+import { OutageReason } from './reason.tsx';
 
 interface HeadProps {
   readonly monitor: MonitorResource;
@@ -66,6 +67,7 @@ function Situation({ monitor, silence }: SituationProps) {
   const { check, inMaintenance, openIncident, openAnomalies } = monitor;
   return (
     <>
+      {openIncident !== null && <OutageReason incident={openIncident} />}
       <p>
         {'heartbeat' in check ? `Expected ${expectation(check)}` : <code>{targetOf(check)}</code>}
         {isProbed(check) && monitor.lastRoundAt !== null && (
@@ -84,11 +86,6 @@ function Situation({ monitor, silence }: SituationProps) {
       {silence !== null && <Silenced silence={silence} />}
       <MonitorTeam monitor={monitor} />
       <PublicPlaces monitor={monitor} />
-      {openIncident !== null && (
-        <p>
-          <Link to={paths.incident(openIncident)}>Ongoing incident</Link>
-        </p>
-      )}
       {inMaintenance !== null && (
         <p>
           In maintenance until <Moment at={inMaintenance.until} /> (

@@ -5,7 +5,7 @@ import { useUptime } from '../api/history.ts';
 import type { RangeName } from '../model/bars.ts';
 import { latencySeries, latencyTable, type Quantile } from '../model/latency.ts';
 import { latency } from '../model/words.ts';
-import { Choice, Empty, Loading, Section, Table, numeric, scrollable } from '../parts/basics.tsx';
+import { Choice, Loading, Section, Table, numeric, scrollable } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
 
 interface LatencyProps {
@@ -28,6 +28,8 @@ export function MonitorLatency({ id, range, history, children }: LatencyProps) {
   const uptime = useUptime(id, range);
   const table = uptime === null ? null : latencyTable(uptime);
   const series = useMemo(() => history && latencySeries(history, quantile), [history, quantile]);
+  // The latest results show the first checks, and the history below offers other periods.
+  if (table?.length === 0) return null;
   return (
     <Section
       title="Response time"
@@ -40,8 +42,6 @@ export function MonitorLatency({ id, range, history, children }: LatencyProps) {
     >
       {series === null || table === null ? (
         <Loading />
-      ) : table.length === 0 ? (
-        <Empty>No response times in this period. New results appear here within two minutes.</Empty>
       ) : (
         <>
           <Chart

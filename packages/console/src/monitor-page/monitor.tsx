@@ -95,11 +95,11 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
         </>
       ) : (
         <>
+          <MonitorNow id={monitor.id} asked={asked} round={round} recent={recent} />
           <MonitorLatency id={monitor.id} range={range} history={past.history}>
             <RangeChoice label="Time charted" range={range} />
           </MonitorLatency>
           <MonitorAssertions monitor={monitor} />
-          <MonitorNow id={monitor.id} asked={asked} round={round} recent={recent} />
           <SharedMachines regions={regions.filter(({ region }) => asked.includes(region))} />
           {history}
         </>

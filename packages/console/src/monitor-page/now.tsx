@@ -34,8 +34,8 @@ export function MonitorNow({ id, asked, round, recent }: NowProps) {
           'waiting for the first check'
         ) : (
           <>
-            Checked <Ago at={round.closedAt} /> · {round.required} of{' '}
-            {new Set(round.members.map(({ group }) => group)).size} voting groups must agree
+            Checked <Ago at={round.closedAt} />
+            {quorumWords(round)}
           </>
         )
       }
@@ -53,6 +53,14 @@ export function MonitorNow({ id, asked, round, recent }: NowProps) {
       </ul>
     </Section>
   );
+}
+
+/** Regions at one provider count once. */
+function quorumWords({ required, members }: RoundDetail): string {
+  const { size } = new Set(members.map(({ group }) => group));
+  return size < 2
+    ? ''
+    : ` · ${required} of ${size} ${size === members.length ? 'regions' : 'providers'} must agree`;
 }
 
 interface RegionNowProps {

@@ -14,7 +14,9 @@ import { useAll, useRead } from '../api/resource.ts';
 import { newIdOf } from '../model/new-id.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
-import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { Folded } from '../parts/fold.tsx';
+import { ZoneSelect } from '../parts/zone-select.tsx';
+import { ActionForm, Cancel, Submit, type Bind } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { bypassing } from '../recipients/consequences.ts';
 import { Caveats, usePeople } from '../recipients/overrides.tsx';
@@ -98,7 +100,6 @@ export function RotationForm({ stored, onDone }: Props) {
       <div className="form-grid">
         <Field label="Name" required autoFocus {...field('name')} />
         <Select<string> label="Schedule" options={SOURCES} {...field('source')} />
-        <Field label="Time zone" required list="zones" {...field('timezone')} />
         {source === 'ical' ? (
           <Field
             label="Calendar address"
@@ -107,13 +108,10 @@ export function RotationForm({ stored, onDone }: Props) {
             {...field('ical')}
           />
         ) : (
-          <>
-            <Select<string> label="Hand over" options={lengthsWith(every)} {...field('every')} />
-            <Field label="First turn begins" type="datetime-local" required {...field('start')} />
-          </>
+          <Select<string> label="Hand over" options={lengthsWith(every)} {...field('every')} />
         )}
       </div>
-      <Zones />
+      <FirstTurn field={field} />
       {source === 'turns' && (
         <>
           <Turns people={people} onPeople={field('people').onValue} />
@@ -129,18 +127,35 @@ export function RotationForm({ stored, onDone }: Props) {
   );
 }
 
-const lengthsWith = (every: string) =>
-  EVERY.some(([one]) => one === every) ? EVERY : [...EVERY, [every, `Every ${every}`] as const];
-
-function Zones() {
+function FirstTurn({
+  field,
+}: {
+  readonly field: (
+    name: 'source' | 'start' | 'timezone',
+  ) => ReturnType<Bind<Record<string, string>>>;
+}) {
+  const [source, start, timezone] = [
+    field('source').value,
+    field('start').value,
+    field('timezone').value,
+  ];
   return (
-    <datalist id="zones">
-      {Intl.supportedValuesOf('timeZone').map((zone) => (
-        <option key={zone}>{zone}</option>
-      ))}
-    </datalist>
+    <Folded
+      title="First turn and time zone"
+      note={source === 'ical' ? timezone : `${start.replace('T', ' ')}, ${timezone}`}
+    >
+      <div className="form-grid">
+        {source === 'turns' && (
+          <Field label="First turn begins" type="datetime-local" required {...field('start')} />
+        )}
+        <ZoneSelect {...field('timezone')} />
+      </div>
+    </Folded>
   );
 }
+
+const lengthsWith = (every: string) =>
+  EVERY.some(([one]) => one === every) ? EVERY : [...EVERY, [every, `Every ${every}`] as const];
 
 interface TurnsProps {
   readonly people: string[];

@@ -5,7 +5,7 @@ import { subjectOf } from '../api/actions.ts';
 import { write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { groupsOf } from '../model/monitor-filter-and-sort.ts';
-import { pairsOf } from '../model/selector.ts';
+import { Pairs } from '../parts/entries.tsx';
 import { toggled } from '../model/sets.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
@@ -96,21 +96,19 @@ function ChannelsEdit(props: EditProps) {
 }
 
 function LabelEdit(props: EditProps) {
-  const [text, setText] = useState('');
+  const [labels, setLabels] = useState<Readonly<Record<string, unknown>> | undefined>({ '': '' });
   return (
     <EditForm
       {...props}
-      change={() => ({ action: 'label', labels: pairsOf(text) })}
+      change={() => ({ action: 'label', labels: labels as Record<string, string> })}
       action={(words) => `Label ${words}`}
       done={(words) => `Labelled ${words}.`}
     >
-      <Field
+      <Pairs
         label="Labels"
-        placeholder="team=web"
-        required
-        autoFocus
-        value={text}
-        onValue={setText}
+        value={labels}
+        onValue={setLabels}
+        known={props.all.flatMap((one) => Object.entries(one.labels))}
       />
     </EditForm>
   );

@@ -3,7 +3,7 @@ import { HOUR_MS, type IncidentResource, type SilenceResource } from '@trustmoni
 import { useState } from 'react';
 import { acknowledge, silence } from '../api/actions.ts';
 import { shortReason } from '../model/reason.ts';
-import { clockOf, plural } from '../model/words.ts';
+import { regionShare, clockOf, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -70,8 +70,8 @@ function Outage({ incident, silence: silenced, onChange }: OutageProps) {
           </Link>
         </h2>
         <p>
-          <b>{shortReason(incident.reason)}</b> for <Since at={openedAt} />, {regionsDown.length} of{' '}
-          {plural(regions.length, 'region')}
+          <b>{shortReason(incident.reason)}</b> for <Since at={openedAt} />,{' '}
+          {regionShare(regionsDown.length, regions.length)}
           {acknowledged !== null && (
             <span>
               {' '}

@@ -13,7 +13,7 @@ import {
   type ShownState,
 } from '../model/monitor-filter-and-sort.ts';
 import { headlineOf } from './headline.ts';
-import { plural } from '../model/words.ts';
+import { regionShare, plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -164,9 +164,7 @@ function Head({ counts, held, regions, total, open }: HeadProps) {
           {regions.length > 0 && (
             <>
               {' · '}
-              <Link to={paths.regions}>
-                {online} of {plural(regions.length, 'region')} online
-              </Link>
+              <Link to={paths.regions}>{regionShare(online, regions.length)} online</Link>
             </>
           )}
         </p>

@@ -52,6 +52,7 @@ const PAGES: readonly Command[] = [
   { words: 'Regions and agents', to: paths.regions, icon: 'regions' },
   { words: 'SLOs', to: paths.slos, icon: 'slo', also: 'error budget' },
   { words: 'Reports', to: paths.reports, icon: 'report', also: 'uptime sla' },
+  { words: 'Proofs', to: paths.proofs, icon: 'seal', also: 'evidence verify' },
   { words: 'Deployments and gate', to: paths.deployments, icon: 'play' },
   { words: 'Status pages', to: paths.statusPages, icon: 'screen' },
   { words: 'Wall view', to: paths.wall, icon: 'screen' },

@@ -2,6 +2,7 @@
 import { useState, type HTMLAttributes, type ReactNode } from 'react';
 import { ApiProblem } from '../api/client.ts';
 import type { Resource } from '../api/resource.ts';
+import { refusalWords } from '../model/field-words.ts';
 
 interface HeadProps {
   readonly title: ReactNode;
@@ -53,18 +54,17 @@ export function ErrorMessage({ error, retry, words = 'Try again' }: ErrorProps) 
   if (error === null) return null;
   const known = error instanceof ApiProblem ? error : null;
   const hint = known?.hint ?? null;
+  const { headline, others } = refusalWords(error.message, known?.fields ?? []);
   return (
     <div className="fault" role="alert">
       <p>
-        <strong>{error.message}</strong>
+        <strong>{headline}</strong>
         {hint !== null && <> {hint}</>}
       </p>
-      {known !== null && known.fields.length > 0 && (
+      {others.length > 0 && (
         <ul>
-          {known.fields.map(({ pointer, detail }) => (
-            <li key={pointer + detail}>
-              <code>{pointer}</code> {detail}
-            </li>
+          {others.map((line) => (
+            <li key={line}>{line}</li>
           ))}
         </ul>
       )}

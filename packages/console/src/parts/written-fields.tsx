@@ -12,8 +12,8 @@ import {
   withFields,
   type Fields,
 } from '../model/fields.ts';
-import { listOf, listText } from '../model/selector.ts';
 import { Checkbox, Field, Select, TextArea } from './field.tsx';
+import { Folded } from './fold.tsx';
 
 export interface WrittenProps {
   readonly written: Fields;
@@ -49,26 +49,12 @@ interface PlaceProps {
   readonly label: string;
 }
 
-const joined = (value: unknown): string => listText(asList(value).map(fieldText));
-
 /** How each kind of value is shown and read. What cannot be read is left for the server to refuse. */
 const SYNTAX = {
   text: { show: fieldText, read: (text: string) => text },
   number: {
     show: fieldText,
     read: (text: string) => (Number.isFinite(Number(text)) ? Number(text) : text),
-  },
-  list: { show: joined, read: (text: string) => unlessEmpty(listOf(text)) },
-  pairs: {
-    show: (value: unknown) =>
-      joined(Object.entries(asFields(value)).map(([name, one]) => `${name}=${fieldText(one)}`)),
-    read: (text: string) =>
-      Object.fromEntries(
-        listOf(text).map((pair) => {
-          const [name = '', ...value] = pair.split('=');
-          return [name.trim(), value.join('=').trim()];
-        }),
-      ),
   },
 };
 
@@ -86,7 +72,7 @@ export function TextAt({ of, at, syntax = 'text', ...rest }: TextProps) {
   const { show, read } = SYNTAX[syntax];
   const parse = (text: string): unknown => (text.trim() === '' ? undefined : read(text.trim()));
   const value = valueAt(of.written, at);
-  // The value has no place for a final comma, point or space.
+  // The value has no place for a final point or space.
   const [typed, setTyped] = useState('');
   return (
     <Field
@@ -184,24 +170,20 @@ export function BoxesAt({ of, at, label, options, whenEmpty }: BoxesProps) {
 
 interface FoldProps {
   readonly title: string;
-  /** The places that it shows. It opens if one of them is set, or refused. */
+  /** The places that it shows. It says if one of them is set, and opens if one is refused. */
   readonly places: readonly string[];
   readonly of: WrittenProps;
   readonly children: ReactNode;
 }
 
 export function Fold({ title, places, of, children }: FoldProps) {
-  const [isOpen, setOpen] = useState(places.some((at) => valueAt(of.written, at) !== undefined));
-  if (!isOpen && places.some((at) => of.errorAt(at) !== null)) setOpen(true);
   return (
-    <details
-      className="fold"
-      open={isOpen}
-      onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
-      onInvalid={({ currentTarget }) => (currentTarget.open = true)}
+    <Folded
+      title={title}
+      note={places.some((at) => valueAt(of.written, at) !== undefined) && 'customised'}
+      hasFault={places.some((at) => of.errorAt(at) !== null)}
     >
-      <summary>{title}</summary>
-      <div className="editor-form">{children}</div>
-    </details>
+      {children}
+    </Folded>
   );
 }

@@ -4,8 +4,7 @@ import { slugOf, type TeamResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useAll, type Resource } from '../api/resource.ts';
-import { Matching } from '../maintenance/matching.tsx';
-import { listText, namesOf, selectorOf } from '../model/selector.ts';
+import { namesOf } from '../model/selector.ts';
 import { plural } from '../model/words.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState, Section } from '../parts/basics.tsx';
@@ -13,9 +12,12 @@ import { Checkbox, Field } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { useMay } from '../session.tsx';
+import { useMonitorNames } from '../api/overview.ts';
+import { SelectorPicker } from '../parts/selector-picker.tsx';
 
 export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource[] }> }) {
   const isAdmin = useMay('admin');
+  const nameOf = useMonitorNames();
   const [edited, setEdited] = useState<TeamResource | 'new' | null>(null);
   const all = teams.data?.data ?? [];
   const close = (): void => {
@@ -43,7 +45,7 @@ export function Teams({ teams }: { readonly teams: Resource<{ data: TeamResource
                 <bdi>{team.name}</bdi>
               </b>
               <p className="muted">
-                {plural(team.monitors, 'monitor')}: {namesOf(team.selector)}
+                {plural(team.monitors, 'monitor')}: {namesOf(team.selector, nameOf)}
                 {team.statusPages?.map((id) => ` · status page ${id}`)}
                 {team.channels.length > 0 && ` · notifies ${team.channels.join(', ')}`}
               </p>
@@ -84,12 +86,9 @@ interface FormProps {
 }
 
 function TeamForm({ team, all, onDone }: FormProps) {
-  const { monitors = [], groups = [], labels = {} } = team?.selector ?? {};
   const initial = {
     name: team?.name ?? '',
-    monitors: listText(monitors),
-    groups: listText(groups),
-    labels: listText(Object.entries(labels).map((pair) => pair.join('='))),
+    selector: team?.selector ?? {},
     channels: team?.channels ?? [],
   };
   const form = useUnsaved(`team ${team?.id ?? ''}`, initial, {
@@ -104,7 +103,7 @@ function TeamForm({ team, all, onDone }: FormProps) {
   const known = useAll('/v1/channels', 500).data ?? [];
   const submit = async (): Promise<void> => {
     form.requireCurrent();
-    const [id, selector] = [team?.id ?? slugOf(values.name), selectorOf(values)];
+    const [id, selector] = [team?.id ?? slugOf(values.name), values.selector];
     if (team === null && all.some((one) => one.id === id)) {
       throw new Error('A team with this name exists already. Choose another name.');
     }
@@ -116,10 +115,7 @@ function TeamForm({ team, all, onDone }: FormProps) {
       {form.notice}
       <div className="form-grid">
         <Field label="Name" required autoFocus placeholder="Payments" {...field('name')} />
-        <Field label="Groups" hint="Comma-separated; * allowed" {...field('groups')} />
-        <Field label="Labels" placeholder="team=payments" {...field('labels')} />
-        <Field label="Monitors" hint="Comma-separated; * allowed" {...field('monitors')} />
-        <Matching text={values} />
+        <SelectorPicker {...field('selector')} />
       </div>
       {known.length > 0 && (
         <div className="boxes" role="group" aria-label="Channels that it can notify">

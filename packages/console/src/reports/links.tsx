@@ -7,6 +7,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Copyable, ErrorMessage, Section } from '../parts/basics.tsx';
 import { useMay } from '../session.tsx';
 import { periodInWords } from './months.ts';
+import { useMonitorNames } from '../api/overview.ts';
 
 export function SharedLinks({
   links,
@@ -14,6 +15,7 @@ export function SharedLinks({
   readonly links: Resource<{ readonly data: readonly ReportLinkResource[] }>;
 }) {
   const mayWrite = useMay('incidents:write');
+  const nameOf = useMonitorNames();
   if (links.data === null || links.data.data.length === 0)
     return <ErrorMessage error={links.error} retry={links.reload} />;
   return (
@@ -23,7 +25,7 @@ export function SharedLinks({
     >
       <ul className="rows report-links">
         {links.data.data.map((link) => {
-          const title = `${link.group ?? link.monitors.join()}, ${periodInWords(link)}`;
+          const title = `${link.group ?? link.monitors.map(nameOf).join(', ')}, ${periodInWords(link)}`;
           const stop = () =>
             remove(route('/v1/report-links/{id}', { id: link.id })).then(links.reload);
           return (

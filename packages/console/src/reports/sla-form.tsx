@@ -3,7 +3,6 @@ import { route } from '@trustmonitor/client';
 import type { MonitorResource, Sla } from '@trustmonitor/protocol';
 import { remove, write } from '../api/client.ts';
 import { RevealedByMonitors } from '../evidence/revealed.tsx';
-import { listOf } from '../model/selector.ts';
 import { duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -12,12 +11,13 @@ import { ActionForm, Submit, useFields, type Bind } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
+import { Picker } from '../parts/picker.tsx';
 
 interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];
   readonly minCoverage: string;
   readonly agreed: readonly number[];
-  readonly to: string;
+  readonly to: string[];
   readonly channel: string;
 }
 
@@ -38,19 +38,18 @@ const draftOf = (spec: Sla | null): Draft => ({
   })) ?? [NO_CREDIT],
   minCoverage: String(spec?.minCoverage ?? ''),
   agreed: spec?.agreedRevisions ?? [],
-  to: spec?.email?.to.join(', ') ?? '',
+  to: spec?.email?.to ?? [],
   channel: spec?.email?.channel ?? '',
 });
 
 function specOf({ credits, minCoverage, agreed, to }: Draft, channel: string): Sla {
-  const recipients = [...new Set(listOf(to))];
   return {
     credits: credits
       .filter(({ below }) => below !== '')
       .map(({ below, credit }) => ({ below: Number(below), credit: Number(credit) })),
     ...(minCoverage === '' ? {} : { minCoverage: Number(minCoverage) }),
     ...(agreed.length === 0 ? {} : { agreedRevisions: [...agreed] }),
-    ...(recipients.length === 0 ? {} : { email: { channel, to: recipients } }),
+    ...(to.length === 0 ? {} : { email: { channel, to } }),
   };
 }
 
@@ -87,7 +86,7 @@ export function SlaForm({ monitor, spec, senders, onSaved }: Props) {
           <Agreed monitor={monitor} stored={spec?.agreedRevisions ?? []} {...field('agreed')} />
         </fieldset>
         <Recipients field={field} channel={channel} senders={senders} />
-        {spec?.email === undefined && values.to !== '' && (
+        {spec?.email === undefined && values.to.length > 0 && (
           <RevealedByMonitors monitors={[monitor]} />
         )}
         {mayWrite && (
@@ -202,13 +201,7 @@ function Recipients({
         </p>
       ) : (
         <>
-          <Field
-            label="Recipients"
-            type="email"
-            multiple
-            hint="Separate with commas."
-            {...field('to')}
-          />
+          <Picker label="Recipients" hint="Press Enter to add another." {...field('to')} />
           <Select
             label="Sent by"
             options={[...new Set([...senders, channel])].map((id) => [id, id])}

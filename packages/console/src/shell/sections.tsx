@@ -57,6 +57,7 @@ const SECTIONS: readonly Section[] = [
     tabs: [
       [paths.reports, 'Uptime'],
       [paths.slos, 'SLOs'],
+      [paths.proofs, 'Proofs'],
       [paths.transparency, 'Transparency log'],
     ],
     details: ['slo'],

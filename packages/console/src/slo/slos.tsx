@@ -23,6 +23,9 @@ import { budgetSeries, rateWords } from './budget-series.ts';
 import { Budget } from './monitor-slo.tsx';
 import { ChangeSlo, NewSlo } from './form.tsx';
 import { History } from '../changes/history.tsx';
+import { MonitorLink } from '../parts/monitor-link.tsx';
+import { useMonitorNames } from '../api/overview.ts';
+import { shortReason } from '../model/reason.ts';
 
 export function SlosPage() {
   const mayWrite = useMay('monitors:write');
@@ -31,12 +34,7 @@ export function SlosPage() {
     <>
       <PageHead title="SLOs" lead="Uptime and latency targets, and remaining error budget." />
       <LoadState of={slos} />
-      {slos.data?.length === 0 && (
-        <Empty>
-          No SLOs yet. Give a monitor <code>slo: {'{ target: 99.9 }'}</code> in the editor or in its
-          YAML, or create one for several monitors here.
-        </Empty>
-      )}
+      {slos.data?.length === 0 && <Empty>No SLOs yet. Create one below.</Empty>}
       <ul className="region-cards wide">
         {slos.data?.map((slo) => (
           <li key={slo.id} className="card">
@@ -73,11 +71,7 @@ export function SloPage({ id }: { readonly id: string }) {
         title={name}
         lead={
           <p>
-            {monitor === null ? (
-              plural(slo.data.monitors, 'monitor')
-            ) : (
-              <Link to={paths.monitor(monitor)}>{monitor}</Link>
-            )}{' '}
+            {monitor === null ? plural(slo.data.monitors, 'monitor') : <MonitorLink id={monitor} />}{' '}
             · over {duration(level.windowMs)}
           </p>
         }
@@ -125,6 +119,7 @@ function BudgetChart({ name, past, sli }: BudgetChartProps) {
 }
 
 function Spending({ spending }: Pick<SloDetail, 'spending'>) {
+  const nameOf = useMonitorNames();
   return (
     <Section title="Incidents that used the budget">
       {spending.incidents.length === 0 && spending.besideMs === 0 ? (
@@ -134,7 +129,8 @@ function Spending({ spending }: Pick<SloDetail, 'spending'>) {
           {spending.incidents.map((one) => (
             <li key={one.incident}>
               <div className="grow">
-                <Link to={paths.incident(one.incident)}>{one.monitor}</Link> {one.reason}
+                <Link to={paths.incident(one.incident)}>{nameOf(one.monitor)}</Link>{' '}
+                {shortReason(one.reason)}
                 <p className="muted">
                   <Moment at={one.from} />
                 </p>

@@ -1,7 +1,7 @@
 /** Edits the components of a group that no monitor covers. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { newIdOf } from '../model/new-id.ts';
+import { freeIdOf } from '../model/new-id.ts';
 
 type Components = NonNullable<StatusPage['groups'][number]['components']>;
 
@@ -38,13 +38,11 @@ export function AddComponent({
   components,
   onChange,
   taken,
-}: ComponentsProps & { readonly taken: ReadonlySet<string> }) {
+}: ComponentsProps & { readonly taken: readonly string[] }) {
   const [name, setName] = useState('');
   const add = (): void => {
     if (name.trim() === '') return;
-    const slug = newIdOf(name);
-    let id = slug;
-    for (let n = 2; taken.has(id); n++) id = `${slug.slice(0, 58)}-${n}`;
+    const id = freeIdOf(name, taken);
     onChange([...components, { id, name: name.trim() }]);
     setName('');
   };

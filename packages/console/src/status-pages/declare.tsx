@@ -1,6 +1,6 @@
 /** Declares an incident or an announcement on a status page. */
 import type { StatusPage, UpdatePhase } from '@trustmonitor/protocol';
-import { useState, type ComponentProps } from 'react';
+import type { ComponentProps } from 'react';
 import { write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
@@ -13,6 +13,7 @@ import { DeclaredFields, type Scope } from './declared-fields.tsx';
 import { PROGRESS } from './labels.ts';
 import { MarkdownArea } from './markdown.tsx';
 import { showToast } from '../model/toast.ts';
+import { Folded } from '../parts/fold.tsx';
 
 export function DeclarePage() {
   const pages = useAll('/v1/status-pages', 500);
@@ -121,15 +122,13 @@ function DeclareForm({ pages }: { readonly pages: readonly StatusPage[] }) {
 type Time = Pick<ComponentProps<typeof Field>, 'value' | 'onValue'>;
 
 function PastTimes({ began, ended }: { readonly began: Time; readonly ended: Time }) {
-  const [startsOpen] = useState(began.value !== '' || ended.value !== '');
   return (
-    <details className="fold" open={startsOpen}>
-      <summary>Set an earlier time</summary>
+    <Folded title="Set an earlier time" note={(began.value || ended.value).replace('T', ' ')}>
       <div className="form-grid">
         <Field label="Began" type="datetime-local" hint="In your time zone" {...began} />
         <Field label="Ended" type="datetime-local" hint="Leave empty if it is ongoing" {...ended} />
       </div>
-    </details>
+    </Folded>
   );
 }
 

@@ -13,6 +13,7 @@ import {
 import { AddComponent, ComponentRows } from './components.tsx';
 import { Checkbox } from '../parts/field.tsx';
 import { Mark } from '../parts/mark.tsx';
+import { Folded } from '../parts/fold.tsx';
 
 interface GroupsProps {
   readonly page: StatusPage;
@@ -87,15 +88,22 @@ function Group(props: GroupProps) {
             onDragStart={({ dataTransfer }) => dataTransfer.setData(DRAGGED, monitor)}
           >
             <Mark tone={state} size={15} />
-            <input
-              aria-label={`Public name of ${own}`}
-              placeholder={own}
-              value={names[monitor] ?? ''}
-              onChange={({ target }) => rename(monitor, target.value)}
-            />
-            {isListed && (
-              <MoveMenu {...props} label={`Move ${own}`} onMove={(to) => move(monitor, to)} />
-            )}
+            <details className="page-member">
+              <summary>
+                <bdi>{names[monitor] ?? own}</bdi>
+              </summary>
+              <div>
+                <input
+                  aria-label={`Public name of ${own}`}
+                  placeholder="Name for visitors"
+                  value={names[monitor] ?? ''}
+                  onChange={({ target }) => rename(monitor, target.value)}
+                />
+                {isListed && (
+                  <MoveMenu {...props} label={`Move ${own}`} onMove={(to) => move(monitor, to)} />
+                )}
+              </div>
+            </details>
           </li>
         ))}
         <ComponentRows {...componentsOf(props)} />
@@ -139,14 +147,18 @@ function GroupFoot(props: GroupProps) {
             onAdd={(monitor) => onChange({ groups: moveTo(groups, monitor, at) })}
           />
         )}
-        <AddComponent
-          {...componentsOf(props)}
-          taken={new Set([...ids, ...monitors.map(({ monitor }) => monitor)])}
-        />
-        <div className="boxes">
-          <Checkbox label="Start folded" checked={groups[at]?.folded === true} onCheck={fold} />
-        </div>
       </div>
+      <Folded title="Components and folding">
+        <div className="group-foot">
+          <AddComponent
+            {...componentsOf(props)}
+            taken={[...ids, ...monitors.map(({ monitor }) => monitor)]}
+          />
+          <div className="boxes">
+            <Checkbox label="Start folded" checked={groups[at]?.folded === true} onCheck={fold} />
+          </div>
+        </div>
+      </Folded>
     </>
   );
 }

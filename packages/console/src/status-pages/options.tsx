@@ -10,6 +10,7 @@ import { Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { served } from '../base.ts';
+import { Folded } from '../parts/fold.tsx';
 
 interface OptionsProps {
   readonly page: StatusPage;
@@ -32,17 +33,21 @@ const LANGUAGES: Readonly<Record<NonNullable<StatusPage['language']>, string>> =
 
 export function PageOptions(props: OptionsProps) {
   return (
-    <div>
-      <Appearance {...props} />
-      <Publishing {...props} />
-      <Updates {...props} />
-    </div>
+    <Section title="Publishing">
+      <Access {...props} />
+      <div>
+        <Updates {...props} />
+        <Appearance {...props} />
+        <Domain {...props} />
+        {(props.page.access ?? 'public') === 'public' && <Embedding {...props} />}
+      </div>
+    </Section>
   );
 }
 
 function Appearance({ page, accent, change }: OptionsProps) {
   return (
-    <Section title="Appearance">
+    <Folded title="Appearance and evidence" note={page.evidence === true && 'evidence is public'}>
       <div className="form-grid">
         <Field
           label="Accent colour"
@@ -81,42 +86,27 @@ function Appearance({ page, accent, change }: OptionsProps) {
           onCheck={(evidence) => change({ evidence })}
         />
       </div>
-    </Section>
+    </Folded>
   );
 }
 
-function Publishing(props: OptionsProps) {
-  const { page, stored, change } = props;
+function Domain({ page, stored, change }: OptionsProps) {
   return (
-    <Section title="Publishing">
-      <div className="form-grid">
-        <Field
-          label="Address"
-          required
-          disabled={stored !== null}
-          hint={served(`/status/${stored?.id ?? newIdOf(page.id)}/`)}
-          value={page.id}
-          onValue={(id) => change({ id })}
-        />
-        <Field
-          label="Custom domain"
-          placeholder="status.shop.example"
-          hint={
-            stored?.domain === undefined ||
-            stored.draft === true ||
-            stored.domain !== page.domain ? (
-              'Point its DNS record at this server'
-            ) : (
-              <Certificate page={page.id} />
-            )
-          }
-          value={page.domain ?? ''}
-          onValue={(text) => change({ domain: text.trim().toLowerCase() })}
-        />
-      </div>
-      <Access {...props} />
-      {(page.access ?? 'public') === 'public' && <Embedding {...props} />}
-    </Section>
+    <Folded title="Custom domain" note={page.domain ?? false}>
+      <Field
+        label="Custom domain"
+        placeholder="status.shop.example"
+        hint={
+          stored?.domain === undefined || stored.draft === true || stored.domain !== page.domain ? (
+            'Point its DNS record at this server'
+          ) : (
+            <Certificate page={page.id} />
+          )
+        }
+        value={page.domain ?? ''}
+        onValue={(text) => change({ domain: text.trim().toLowerCase() })}
+      />
+    </Folded>
   );
 }
 
@@ -133,8 +123,7 @@ function Embedding({ page, stored, change }: OptionsProps) {
     change({ embedOrigins: sites.length === 0 ? undefined : sites });
   };
   return (
-    <details className="fold" open={stored?.embedOrigins !== undefined}>
-      <summary>Embed in another site</summary>
+    <Folded title="Embed in another site" note={embedOrigins.length > 0 && 'on'}>
       <TextArea
         label="Sites that may embed this page"
         hint="One per line, such as https://shop.example"
@@ -148,7 +137,7 @@ function Embedding({ page, stored, change }: OptionsProps) {
           <code>{`<iframe src="${url}" title="Status" width="100%" height="600"></iframe>`}</code>
         </p>
       )}
-    </details>
+    </Folded>
   );
 }
 
@@ -179,12 +168,21 @@ const ACCESS = [
   ['sign-in', 'People who can sign in here'],
 ] as const;
 
-function Access({ page: { access = 'public', password }, stored, change }: OptionsProps) {
+function Access({ page: { id, access = 'public', password }, stored, change }: OptionsProps) {
   const hasPassword = stored?.access === 'password';
   const isRestricted = access !== 'public' && (access !== stored?.access || password !== undefined);
   return (
     <>
       <div className="form-grid">
+        {stored === null && (
+          <Field
+            label="Address"
+            required
+            hint={served(`/status/${newIdOf(id)}/`)}
+            value={id}
+            onValue={(text) => change({ id: text })}
+          />
+        )}
         <Select
           label="Visible to"
           value={access}
@@ -224,7 +222,7 @@ function Updates({ page, change }: OptionsProps) {
     change({ updates: by === '' && !hasWebhooks ? undefined : updates });
   };
   return (
-    <Section title="Subscriptions">
+    <Folded title="Subscriptions" note={page.updates === undefined ? 'off' : 'on'}>
       <Select<string>
         label="Updates by email"
         value={channel}
@@ -238,6 +236,6 @@ function Updates({ page, change }: OptionsProps) {
           onCheck={(isOn) => set(channel, isOn)}
         />
       </div>
-    </Section>
+    </Folded>
   );
 }

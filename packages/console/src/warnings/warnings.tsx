@@ -14,6 +14,7 @@ import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Domains } from './domains.tsx';
 import { AcknowledgeWarning, WARNINGS_REFRESH, WarningList } from './list.tsx';
+import { useMonitorNames } from '../api/overview.ts';
 
 const PAGE_SIZE = 100;
 
@@ -101,10 +102,11 @@ export function WarningPage({ id }: { readonly id: string }) {
 
 function Details({ warning }: { readonly warning: WarningResource }) {
   const { advice, monitors, monitorCount, regions, acknowledged, resolvedAt } = warning;
+  const nameOf = useMonitorNames();
   const links = monitors.map((id, i) => (
     <span key={id}>
       {i > 0 && ', '}
-      <Link to={paths.monitor(id)}>{id}</Link>
+      <Link to={paths.monitor(id)}>{nameOf(id)}</Link>
     </span>
   ));
   const more = monitorCount > monitors.length && ` and ${monitorCount - monitors.length} more`;

@@ -17,7 +17,7 @@ import {
 import { withFields } from '../../src/model/fields.ts';
 import { withChannel } from '../../src/model/alerts.ts';
 import { listed, moveGroup, moveTo, shownGroups } from '../../src/status-pages/page-draft.ts';
-import { authOf, headersOf, httpWith, writtenAuth } from '../../src/editor/http-options.ts';
+import { authOf, httpWith, writtenAuth } from '../../src/editor/http-options.ts';
 import { isTyping } from '../../src/model/keys.ts';
 import { stepTimes } from '../../src/monitor-page/step-times.ts';
 import {
@@ -156,10 +156,7 @@ test('headers and authentication keep stored secrets and omit empty blocks', () 
     auth: { basic: { username: 'ada', password: stored } },
   };
   const auth = authOf(http);
-  expect([auth, headersOf(http)]).toEqual([
-    { kind: 'basic', username: 'ada', secret: stored },
-    [{ name: 'accept', value: 'text/html' }],
-  ]);
+  expect(auth).toEqual({ kind: 'basic', username: 'ada', secret: stored });
   expect(httpWith(http, { auth: writtenAuth(auth) })).toEqual(http);
   const bearer = writtenAuth({ kind: 'bearer', username: '', secret: 'abc' });
   const written = { name: 'x', url: 'https://x.example', http: httpWith(http, { auth: bearer }) };

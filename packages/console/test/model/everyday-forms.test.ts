@@ -146,7 +146,7 @@ describe('a draft in the browser’s storage', () => {
 });
 
 describe('recurring maintenance', () => {
-  const text = { ...noWindow('UTC'), name: 'Database upgrade', time: '02:30' };
+  const text = { ...noWindow('UTC'), reason: 'Database upgrade', time: '02:30' };
   test.each([
     [{ schedule: 'daily' }, '30 2 * * *', 'Every day at 02:30'],
     [
@@ -164,7 +164,7 @@ describe('recurring maintenance', () => {
     expect([windowOf({ ...text, ...when }).cron, describeCron(cron)]).toEqual([cron, words]);
   });
 
-  test('needs a day, and gets a free id from its name', () => {
+  test('needs a day, and gets a free id from its description', () => {
     expect(() => windowOf({ ...text, schedule: 'weekly', weekdays: [] })).toThrow('one day');
     expect(windowOf({ ...text, schedule: 'daily' }, ['database-upgrade']).id).toBe(
       'database-upgrade-2',

@@ -20,7 +20,9 @@ import {
 } from '../../src/channels/channels.ts';
 import { writtenSloOf } from '../../src/model/written.ts';
 import { noWindow, recurrenceOf, windowOf } from '../../src/maintenance/quiet-time.ts';
-import { ALL_MONITORS, namesOf, selectorOf } from '../../src/model/selector.ts';
+import { namesOf } from '../../src/model/selector.ts';
+import { templateFields, templateOf } from '../../src/channels/template-body.ts';
+import { refusalWords } from '../../src/model/field-words.ts';
 
 describe('a channel', () => {
   const key = 'a'.repeat(32);
@@ -34,15 +36,15 @@ describe('a channel', () => {
       port: '2525',
       security: 'starttls',
       from: 'tm@x.example',
-      to: 'a@x.example, b@x.example',
+      to: ['a@x.example', 'b@x.example'],
       username: 'ursula',
       password: 'hunter2',
     },
     pagerduty: { routingKey: key },
     telegram: { botToken: `1:${key}`, chatId: '-100', threadId: '7' },
-    opsgenie: { apiKey: key, tags: 'a, b' },
+    opsgenie: { apiKey: key, tags: ['a', 'b'] },
     ntfy: { topic: 'alerts', token: 'tk_1' },
-    alertmanager: { url: 'http://am.example', labels: 'team=pay, tier=1', token: 'abc' },
+    alertmanager: { url: 'http://am.example', labels: { team: 'pay', tier: '1' }, token: 'abc' },
     apprise: { url: 'http://apprise.example', urls: 'json://one json://two' },
     googlechat: { url: 'https://chat.example/x?key=1&token=2' },
     matrix: { url: 'https://matrix.example', roomId: '!room:example.com', accessToken: 'syt_1' },
@@ -53,9 +55,9 @@ describe('a channel', () => {
       authToken: key,
       from: '+4930123456',
       by: 'call',
-      to: '+4930987654, +4930987655',
+      to: ['+4930987654', '+4930987655'],
     },
-    jsm: { apiKey: key, tags: 'a, b' },
+    jsm: { apiKey: key, tags: ['a', 'b'] },
     webpush: {
       url: 'https://push.example/1',
       site: 'https://tm.example',
@@ -67,7 +69,7 @@ describe('a channel', () => {
       url: 'https://any.example',
       token: 'abc',
       body: '{}',
-      headers: 'x-key={{ token }}',
+      headers: { 'x-key': '{{ token }}' },
     },
   };
 
@@ -81,9 +83,6 @@ describe('a channel', () => {
       const again = channelOf(type, 'ops', text, { channel, forgotten: new Set() });
       expect(again).toEqual(channel);
       channelParser.parse(again, 'it');
-      // Required fields come first.
-      const required = fieldsOf(type).map(({ isRequired }) => isRequired);
-      expect(required).toEqual(required.toSorted((a, b) => Number(b) - Number(a)));
     },
   );
 
@@ -102,38 +101,67 @@ describe('a channel', () => {
       url: 'https://ntfy.example',
       topic: 'other',
     });
-    const labels = Object.fromEntries(fieldsOf('email').map(({ name, label }) => [name, label]));
+    const labels = Object.fromEntries(
+      fieldsOf('email', {}).map(({ name, label }) => [name, label]),
+    );
     expect(labels).toMatchObject({ ca: 'CA (PEM)', from: 'From' });
-    expect(fieldsOf('opsgenie').map(({ label }) => label)).toEqual([
-      'API key',
-      'API URL',
-      'Tags',
-      'Timezone',
-      'Last resort',
-    ]);
+  });
+
+  test('leaves out what was typed into a field that no longer applies', () => {
+    const text = { ...typed.email, tenantId: 'example.com' };
+    expect(channelOf('email', 'ops', text)).not.toHaveProperty('tenantId');
+    expect(channelOf('email', 'ops', { ...text, oauth: 'microsoft' })).not.toHaveProperty(
+      'password',
+    );
   });
 });
 
-test('a selector is parsed and formatted, and a malformed label is rejected', () => {
-  expect(selectorOf(ALL_MONITORS)).toEqual({});
-  const text = { monitors: 'shop, api-*,', groups: 'Web', labels: 'team = pay,tier=1=2' };
-  const selector = selectorOf(text);
-  expect(selector).toEqual({
-    monitors: ['shop', 'api-*'],
-    groups: ['Web'],
-    labels: { team: 'pay', tier: '1=2' },
+test('a template becomes fields, and the same template again', () => {
+  const fields = templateFields(
+    '{"a": [{{title|json}}, 1.5, null], "b": {"c": "say \\"{{ status }}\\""}}',
+  );
+  expect(fields).toEqual({ a: ['{{ title | json }}', 1.5, null], b: { c: 'say "{{ status }}"' } });
+  expect(templateFields(templateOf(fields!))).toEqual(fields);
+});
+
+test.each([
+  'text={{ title }}',
+  '{"id": 12345678901234567890}',
+  '{"a": {% if x %}1{% endif %}}',
+  '{"a": "{{ title | json }}"}',
+  '7',
+])('the template %s stays text, since fields would change it', (template) => {
+  expect(templateFields(template)).toBeNull();
+});
+
+test('a refusal names its fields in words, and each fault once', () => {
+  const faults = [
+    { pointer: '/slo/target', detail: 'is too high' },
+    { pointer: '/url', detail: 'is required' },
+  ];
+  expect(refusalWords('body is not valid: /slo/target is too high', faults)).toEqual({
+    headline: 'SLO › target is too high',
+    others: ['URL is required'],
   });
-  expect(namesOf(selector)).toBe('shop, api-*, group Web, team=pay, tier=1=2');
+});
+
+test('a selector in words', () => {
+  const selector = { monitors: ['shop', 'api-*'], groups: ['Web'], labels: { team: 'pay' } };
+  expect(namesOf(selector)).toBe('shop, api-*, group Web, team=pay');
   expect(namesOf({})).toBe('all monitors');
-  expect(() => selectorOf({ ...text, labels: 'team' })).toThrow('“team” has no value');
 });
 
 describe('a maintenance window', () => {
-  const text = { ...noWindow('Europe/Berlin'), name: 'upgrade', reason: 'upgrade' };
+  const text = { ...noWindow('Europe/Berlin'), reason: 'upgrade' };
   const validated = (input: unknown) => completeMaintenance(maintenanceInputParser.parse(input));
 
   test('is one-off or recurring, and sets how it counts for uptime', () => {
-    const once = { ...text, from: '2026-11-21T10:00', until: '2026-11-21T12:00', groups: 'Web' };
+    const once = {
+      ...text,
+      from: '2026-11-21T10:00',
+      until: '2026-11-21T12:00',
+      selector: { groups: ['Web'] },
+    };
     expect(validated(windowOf({ ...once, cron: 'left over' }))).toMatchObject({
       selector: { groups: ['Web'] },
       uptime: 'excluded',

@@ -9,7 +9,7 @@ import {
 } from '../../src/recipients/consequences.ts';
 import { NEXT, withRotation } from '../../src/on-call/routing-rule.ts';
 import { keepingTurn, whoseTurn } from '../../src/on-call/turns.ts';
-import { valueWords } from '../../src/changes/words.ts';
+import { valueWords } from '../../src/model/field-words.ts';
 
 const RULE = { isOn: true, to: NEXT, minutes: '10' };
 const PAY = { labels: { team: 'pay' } };

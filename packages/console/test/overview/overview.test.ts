@@ -117,7 +117,7 @@ describe('paths', () => {
     // Cloning has the same title as adding.
     expect(new Set(titles).size).toBe(all.length - 1);
     expect(titleOf(routeOf('/incidents/01a1fb9d-1356-7795-9f3c-7659368e2423/evidence'))).toBe(
-      'Evidence 01a1fb9d-1356…',
+      'Evidence',
     );
   });
 });

@@ -22,6 +22,7 @@ export const ALERTMANAGER = channelKind('alertmanager', {
     /** Sent as a bearer token. */
     token: optionalSecret({ pattern: '^[\\x21-\\x7e]{1,2000}$' }),
   },
+  form: { username: {}, password: {}, token: { label: 'Bearer token' } },
   check(input) {
     requirePair(input, 'username', 'password');
     if (input.password !== undefined && input.token !== undefined) {

@@ -17,6 +17,11 @@ export const APPRISE = channelKind('apprise', {
     key: optionalSecret({ pattern: '^[\\w-]{1,128}$' }),
     urls: optionalSecrets(20),
   },
+  form: {
+    url: {},
+    key: { isBasic: true, hint: 'Of a configuration on the Apprise server.' },
+    urls: { isBasic: true, label: 'Service URLs', hint: 'Instead of a key. Separate with spaces.' },
+  },
   check({ key, urls }) {
     if ((key === undefined) === (urls === undefined)) {
       throw badField('/key', 'or urls is required, and not both');

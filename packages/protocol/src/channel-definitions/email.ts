@@ -39,6 +39,8 @@ function checkLogin(
   }
 }
 
+const WITH_OAUTH = { when: ['oauth', 'microsoft', 'google'] } as const;
+
 export const EMAIL = channelKind('email', {
   label: 'Email (SMTP)',
   fields: {
@@ -79,6 +81,24 @@ export const EMAIL = channelKind('email', {
     password: optionalSecret(),
     clientSecret: optionalSecret(),
     refreshToken: optionalSecret(),
+  },
+  form: {
+    host: { hint: 'Your mail server, such as smtp.example.com.' },
+    port: { isBasic: true, hint: 'Usually 587 or 465.' },
+    username: { isBasic: true },
+    password: { isBasic: true, when: ['oauth', ''] },
+    from: {},
+    to: {},
+    security: { choices: { '': 'Automatic', starttls: 'STARTTLS', tls: 'TLS', none: 'None' } },
+    oauth: {
+      label: 'Sign in with',
+      choices: { '': 'Password', microsoft: 'Microsoft (OAuth)', google: 'Google (OAuth)' },
+    },
+    tenantId: { when: ['oauth', 'microsoft'] },
+    clientId: WITH_OAUTH,
+    clientSecret: WITH_OAUTH,
+    refreshToken: { when: ['oauth', 'google'] },
+    apiUrl: { ...WITH_OAUTH, label: 'Token URL' },
   },
   check(input) {
     checkLogin(input, input.oauth);

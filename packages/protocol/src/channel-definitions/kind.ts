@@ -39,6 +39,19 @@ export const optionalSecrets = (maxItems: number, options: TStringOptions = {}) 
   shown: Type.Optional(Type.Array(SecretRef, { minItems: 1, maxItems })),
 });
 
+/** How a form shows a field. Its schema says the rest. */
+interface FieldForm {
+  readonly label?: string;
+  readonly hint?: string;
+  /** Shown although it is optional. Other optional fields are folded. */
+  readonly isBasic?: boolean;
+  /** It applies only while that field has one of these values; `''` stands for none. */
+  readonly when?: readonly [field: string, ...values: string[]];
+  /** The words for its values. */
+  readonly choices?: Readonly<Record<string, string>>;
+  readonly shape?: 'template' | 'zone' | 'agents';
+}
+
 interface Description<F extends TProperties, S extends SecretFields> {
   /** The service's own spelling of its name. */
   readonly label: string;
@@ -48,6 +61,8 @@ interface Description<F extends TProperties, S extends SecretFields> {
   readonly secrets: S;
   /** Those of `fields` that can hold a credential all the same. Plans and the audit log hide them. */
   readonly sensitive?: readonly (keyof F & string)[];
+  /** In the order of the form. Fields that are not listed follow. */
+  readonly form?: { readonly [K in keyof NoInfer<F & S>]?: FieldForm };
   /** Validates combinations of fields, which a schema cannot. */
   readonly check?: (input: Static<TObject<F & Written<S>>>) => void;
 }
@@ -88,12 +103,13 @@ export interface ChannelKind<
   /** Fields that are one secret, or a list of them. */
   readonly secrets: readonly string[];
   readonly sensitive: readonly string[];
+  readonly form: Readonly<Record<string, FieldForm | undefined>>;
   readonly check: (input: never) => void;
 }
 
 export function channelKind<const T extends string, F extends TProperties, S extends SecretFields>(
   type: T,
-  { label, fields, secrets, sensitive = [], check }: Description<F, S>,
+  { label, fields, secrets, sensitive = [], form, check }: Description<F, S>,
 ): ChannelKind<T, F, S> {
   const common: Common<T, F> = {
     id: Slug,
@@ -110,6 +126,7 @@ export function channelKind<const T extends string, F extends TProperties, S ext
     shown: Strict({ ...common, ...(inForm('shown') as Shown<S>) }),
     secrets: Object.keys(secrets),
     sensitive,
+    form: { ...form, timezone: { shape: 'zone' }, lastResort: { shape: 'agents' } },
     check: check ?? (() => undefined),
   };
 }

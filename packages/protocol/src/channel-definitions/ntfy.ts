@@ -15,4 +15,8 @@ export const NTFY = channelKind('ntfy', {
     }),
     token: optionalSecret({ pattern: '^[\\x21-\\x7e]{1,200}$' }),
   },
+  form: {
+    topic: { hint: 'The one that you subscribe to in the ntfy app.' },
+    url: { isBasic: true, hint: 'Of your own server. Default: ntfy.sh.' },
+  },
 });

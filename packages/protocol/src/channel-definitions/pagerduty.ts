@@ -13,4 +13,5 @@ export const PAGERDUTY = channelKind('pagerduty', {
       patternErrorMessage: 'must be the integration key of the service: 32 letters and digits',
     }),
   },
+  form: { routingKey: { hint: 'The integration key of the service (Events API v2).' } },
 });

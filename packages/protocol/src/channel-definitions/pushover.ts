@@ -19,4 +19,9 @@ export const PUSHOVER = channelKind('pushover', {
   },
   /** `token`: of the application; `user`: key of the user or group. */
   secrets: { token: secret(KEY), user: secret(KEY) },
+  form: {
+    user: { label: 'User key' },
+    token: { label: 'Application token' },
+    critical: { label: 'Priority of critical alerts' },
+  },
 });

@@ -22,4 +22,5 @@ export const TELEGRAM = channelKind('telegram', {
       patternErrorMessage: 'must be the token from @BotFather, such as 110201543:AAHdqTcv...',
     }),
   },
+  form: { botToken: { hint: 'From @BotFather.' } },
 });

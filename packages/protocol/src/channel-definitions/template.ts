@@ -24,4 +24,9 @@ export const TEMPLATE = channelKind('template', {
   sensitive: ['headers'],
   /** Templates can use `token`; no other field may hold credentials. */
   secrets: { url: secret(HTTP_URL), token: optionalSecret() },
+  form: {
+    url: {},
+    body: { shape: 'template' },
+    token: { hint: 'A secret for the body, or for a header as {{ token }}.' },
+  },
 });

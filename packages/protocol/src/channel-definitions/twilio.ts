@@ -36,4 +36,15 @@ export const TWILIO = channelKind('twilio', {
     apiUrl: Type.Optional(PublicUrl),
   },
   secrets: { authToken: secret({ pattern: '^[\\x21-\\x7e]{8,200}$' }) },
+  form: {
+    accountSid: {},
+    authToken: {},
+    from: {},
+    to: {},
+    by: {
+      isBasic: true,
+      label: 'Notify by',
+      choices: { '': 'Default (SMS)', sms: 'SMS', call: 'Phone call' },
+    },
+  },
 });

@@ -15,4 +15,5 @@ export const WEBHOOK = channelKind('webhook', {
   sensitive: ['url'],
   /** Several only during rotation; each one signs. */
   secrets: { secrets: optionalSecrets(5, SIGNING_SECRET) },
+  form: { secrets: { label: 'Signing secrets' } },
 });

@@ -23,6 +23,7 @@ export const CONSOLE_PATHS = [
   '/slos',
   '/slos/*',
   '/reports',
+  '/proofs',
   '/notifications',
   '/maintenance',
   '/transparency',

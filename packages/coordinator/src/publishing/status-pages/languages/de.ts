@@ -115,9 +115,9 @@ export const DE: Translation = {
     download:
       'Oder laden Sie {evidence|die Belege} herunter und ziehen Sie sie auf {verifier|die Prüfseite}, die keinen Server abfragt. Auf der Kommandozeile, mit dem Stammschlüssel des Betreibers:',
     toFollow:
-      'Jeder Eintrag oben ist signiert und protokolliert. Der neueste ist von den Zeugen noch nicht gegengezeichnet. Danach können Sie die Belege zur Störung {id} hier herunterladen.',
+      'Jeder Eintrag oben ist signiert und protokolliert. Der neueste ist von den Zeugen noch nicht gegengezeichnet. Danach können Sie die Belege zu dieser Störung hier herunterladen.',
     onRequest:
-      'Jeder Eintrag oben ist signiert und protokolliert. Zur Prüfung fragen Sie den Betreiber dieser Seite nach den Belegen zur Störung {id}.',
+      'Jeder Eintrag oben ist signiert und protokolliert. Zur Prüfung fragen Sie den Betreiber dieser Seite nach den Belegen zu dieser Störung.',
   },
   maintenance: {
     title: 'Wartung: {reason}',

@@ -112,9 +112,9 @@ export const EN = {
     download:
       'Or download {evidence|the evidence}, and drop it onto {verifier|the verifier}, a page that asks no server. On a command line, with the operator’s root key:',
     toFollow:
-      'Each record above is signed and logged. The newest one is not cosigned by the witnesses yet. The proof follows once it is: you can then download the evidence of incident {id} here.',
+      'Each record above is signed and logged. The newest one is not cosigned by the witnesses yet. The proof follows once it is: you can then download the evidence of this incident here.',
     onRequest:
-      'Each record above is signed and logged. To verify it, ask the operator of this page for the evidence of incident {id}.',
+      'Each record above is signed and logged. To verify it, ask the operator of this page for the evidence of this incident.',
   },
   maintenance: {
     title: 'Maintenance: {reason}',

@@ -114,9 +114,9 @@ export const ES: Translation = {
     download:
       'O descargue {evidence|las pruebas} y arrástrelas {verifier|al verificador}, una página que no consulta ningún servidor. En la línea de comandos, con la clave raíz del operador:',
     toFollow:
-      'Cada registro anterior está firmado y anotado. Los testigos aún no han refrendado el más reciente. Después podrá descargar aquí las pruebas del incidente {id}.',
+      'Cada registro anterior está firmado y anotado. Los testigos aún no han refrendado el más reciente. Después podrá descargar aquí las pruebas de este incidente.',
     onRequest:
-      'Cada registro anterior está firmado y anotado. Para verificarlo, pida al operador de esta página las pruebas del incidente {id}.',
+      'Cada registro anterior está firmado y anotado. Para verificarlo, pida al operador de esta página las pruebas de este incidente.',
   },
   maintenance: {
     title: 'Mantenimiento: {reason}',

@@ -114,9 +114,9 @@ export const FR: Translation = {
     download:
       'Ou téléchargez {evidence|les preuves} et déposez-les sur {verifier|le vérificateur}, une page qui n’interroge aucun serveur. En ligne de commande, avec la clé racine de l’opérateur :',
     toFollow:
-      'Chaque enregistrement ci-dessus est signé et journalisé. Le plus récent n’est pas encore contresigné par les témoins. Vous pourrez ensuite télécharger ici les preuves de l’incident {id}.',
+      'Chaque enregistrement ci-dessus est signé et journalisé. Le plus récent n’est pas encore contresigné par les témoins. Vous pourrez ensuite télécharger ici les preuves de cet incident.',
     onRequest:
-      'Chaque enregistrement ci-dessus est signé et journalisé. Pour le vérifier, demandez à l’opérateur de cette page les preuves de l’incident {id}.',
+      'Chaque enregistrement ci-dessus est signé et journalisé. Pour le vérifier, demandez à l’opérateur de cette page les preuves de cet incident.',
   },
   maintenance: {
     title: 'Maintenance : {reason}',

@@ -114,9 +114,9 @@ export const PT: Translation = {
     download:
       'Ou baixe {evidence|as evidências} e arraste-as para {verifier|o verificador}, uma página que não consulta nenhum servidor. Na linha de comando, com a chave raiz do operador:',
     toFollow:
-      'Cada registro acima está assinado e anotado. O mais recente ainda não foi assinado pelas testemunhas. Depois disso, você poderá baixar aqui as evidências do incidente {id}.',
+      'Cada registro acima está assinado e anotado. O mais recente ainda não foi assinado pelas testemunhas. Depois disso, você poderá baixar aqui as evidências deste incidente.',
     onRequest:
-      'Cada registro acima está assinado e anotado. Para verificar, peça ao operador desta página as evidências do incidente {id}.',
+      'Cada registro acima está assinado e anotado. Para verificar, peça ao operador desta página as evidências deste incidente.',
   },
   maintenance: {
     title: 'Manutenção: {reason}',

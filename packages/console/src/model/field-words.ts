@@ -2,7 +2,9 @@
 
 /** Only those whose form says something else than their key. */
 const LABELS: Readonly<Record<string, string>> = {
+  id: 'Name',
   url: 'URL',
+  degradedAfter: 'Slow threshold',
   interval: 'Check interval',
   enabled: 'Running',
   mode: 'Check from',
@@ -25,6 +27,22 @@ export function fieldWords(field: string): string {
   });
   const words = [...parts, ...(name === undefined ? [] : [name])].join(' › ');
   return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+/** A refusal with its fields by name, and the faults that its message does not include. */
+export function refusalWords(
+  message: string,
+  faults: readonly { readonly pointer: string; readonly detail: string }[],
+): { headline: string; others: string[] } {
+  const nameOf = (pointer: string): string =>
+    pointer.startsWith('/') ? fieldWords(pointer.slice(1).replaceAll('/', '.')) : pointer;
+  const headline = message
+    .replace(/^body is not valid: /, '')
+    .replace(/(?<!\S)\/[^\s:,;]+/g, (text) =>
+      faults.some(({ pointer }) => pointer === text) ? nameOf(text) : text,
+    );
+  const others = faults.map(({ pointer, detail }) => `${nameOf(pointer)} ${detail}`.trim());
+  return { headline, others: [...new Set(others)].filter((line) => !headline.includes(line)) };
 }
 
 const MAX_CHARACTERS = 400;

@@ -1,0 +1,91 @@
+/** Picks monitors by name, group or label, and says which ones match. */
+import { type MonitorUptime, isSelected, type Selector } from '@trustmonitor/protocol';
+import { useMonitorList } from '../api/overview.ts';
+import { plural } from '../model/words.ts';
+import { unlessEmpty, withFields, type Fields } from '../model/fields.ts';
+import { Picker } from './picker.tsx';
+
+const MAX_NAMED = 5;
+
+interface SelectorProps {
+  readonly value: Selector;
+  readonly onValue: (selector: Selector) => void;
+  readonly errorAt?: (pointer: string) => string | null;
+}
+
+const optionsOf = (values: readonly string[]) =>
+  [...new Set(values)].sort().map((one) => [one, one] as const);
+
+/** A name may have commas. */
+const readWhole = (text: string): string[] => (text.trim() === '' ? [] : [text.trim()]);
+
+const labelTexts = (labels: Selector['labels'] = {}): string[] =>
+  Object.entries(labels).map((pair) => pair.join('='));
+
+/** A name alone stands for any value. */
+function labelOf(text: string): [string, string] {
+  const [name = '', ...value] = text.split('=');
+  return [name.trim(), value.length === 0 ? '*' : value.join('=').trim()];
+}
+
+export function SelectorPicker({ value, onValue, errorAt = () => null }: SelectorProps) {
+  const { data } = useMonitorList('1h');
+  const all = data ?? [];
+  const set = (changes: Fields): void => onValue(withFields(value, changes));
+  return (
+    <>
+      <Picker
+        label="Monitors"
+        placeholder="any"
+        hint="Pick some, or type a pattern such as api-*"
+        options={all.map(({ monitor, name }) => [monitor, name])}
+        read={readWhole}
+        value={value.monitors ?? []}
+        onValue={(monitors) => set({ monitors: unlessEmpty(monitors) })}
+        fault={errorAt('/monitors')}
+      />
+      <Picker
+        label="Groups"
+        placeholder="any"
+        options={optionsOf(all.flatMap(({ group }) => group ?? []))}
+        read={readWhole}
+        value={value.groups ?? []}
+        onValue={(groups) => set({ groups: unlessEmpty(groups) })}
+        fault={errorAt('/groups')}
+      />
+      <Picker
+        label="Labels"
+        placeholder="any"
+        options={optionsOf(all.flatMap(({ labels }) => labelTexts(labels)))}
+        read={(text) => readWhole(text).map((one) => labelOf(one).join('='))}
+        value={labelTexts(value.labels)}
+        onValue={(texts) =>
+          set({ labels: unlessEmpty(texts) && Object.fromEntries(texts.map(labelOf)) })
+        }
+        fault={errorAt('/labels')}
+      />
+      {data !== null && <Matching selector={value} monitors={data} />}
+    </>
+  );
+}
+
+function Matching({
+  selector,
+  monitors,
+}: {
+  readonly selector: Selector;
+  readonly monitors: readonly MonitorUptime[];
+}) {
+  const found = monitors.filter(({ monitor: id, ...rest }) =>
+    isSelected({ id, ...rest }, selector),
+  );
+  const names = found.slice(0, MAX_NAMED).map(({ name }) => name);
+  const more = found.length - names.length;
+  return (
+    <p className={found.length === 0 ? 'matching hint faulty' : 'matching hint'} role="status">
+      {found.length === 0
+        ? `Matches no monitor.${Object.keys(selector).length > 1 ? ' A monitor must match each of these fields.' : ''}`
+        : `Matches ${plural(found.length, 'monitor')}: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`}
+    </p>
+  );
+}

@@ -1,0 +1,236 @@
+/** Walks every page and form of the console, with one region: the counts of entries and fields, and the words. */
+// @module-tag scenario
+import { readFile } from 'node:fs/promises';
+import { because } from '@trustmonitor/testkit';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { paths } from '../../packages/console/src/routes.ts';
+import { findChromium, startChromium } from '../support/chromium.ts';
+import { fillPages, pagesOf } from '../support/console-pages.ts';
+import { fieldsIn, jargonIn, unfold } from '../support/first-sight.ts';
+import { startNetwork } from '../support/network.ts';
+import { startReceiver } from '../support/receiver.ts';
+import { DESKTOP, PHONE, review } from '../support/review-page.ts';
+import { startTarget } from '../support/target.ts';
+import { until } from '../support/until.ts';
+
+const MAX_FIELDS = 7;
+const [UP, DOWN] = ['raw-id-1', 'raw-id-2'];
+const chromium = findChromium();
+
+describe.skipIf(because('it needs chromium', chromium === null))('at first sight', async () => {
+  if (chromium === null) return;
+  const { api, adminTokenFile } = await startNetwork({
+    members: [{ region: 'eu-west', group: 'one' }],
+  });
+  const servers = await Promise.all([
+    startTarget(),
+    startTarget(),
+    startReceiver(),
+    startChromium(chromium),
+  ]);
+  const [healthy, broken, receiver, browser] = servers;
+  afterAll(() => Promise.all(servers.map((one) => one.close())));
+  const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
+  page.setDefaultTimeout(40_000);
+  await page.request.post('/v1/session', {
+    data: { token: (await readFile(adminTokenFile, 'utf8')).trim() },
+    headers: { 'x-trustmonitor-console': '1', origin: api.url },
+  });
+
+  broken.fail('all');
+  const shop = { group: 'Shop', labels: { team: 'web' }, interval: '5s' };
+  await api.call('POST', '/v1/monitors', { id: DOWN, name: 'Checkout', url: broken.url, ...shop });
+  await fillPages(api, DOWN, receiver.url);
+  await api.call('POST', '/v1/users', { email: 'ada@example.com', roles: [{ role: 'admin' }] });
+  await api.call('PUT', '/v1/rotations/primary', {
+    id: 'primary',
+    people: ['ada@example.com'],
+    start: '2026-01-05T09:00',
+    every: '7d',
+    timezone: 'UTC',
+  });
+  await api.call('PUT', '/v1/status-pages/draft', {
+    id: 'draft',
+    title: 'Partners',
+    draft: true,
+    groups: [{ name: 'All', select: {} }],
+  });
+  const declared = await api.call<{ id: string }>('POST', '/v1/declared-incidents', {
+    page: 'shop',
+    title: 'Refunds are late',
+    text: 'We are on it.',
+  });
+  const { id: incident } = await until(
+    'an incident',
+    async () => (await api.incidents(DOWN)).data[0],
+  );
+  await api.evidence(incident);
+
+  const field = (label: string) => page.getByLabel(label, { exact: true });
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click();
+  // Counted in the page, where a request that follows from an answer is seen without delay.
+  await page.addInitScript(`{
+    const plain = fetch;
+    window.pending = 0;
+    window.fetch = (...args) => (pending++, plain(...args).finally(() => setTimeout(() => pending--, 50)));
+  }`);
+
+  async function judge(what: string): Promise<void> {
+    await page.waitForFunction(
+      `pending === 0 && document.querySelector('h1') && !document.querySelector('.loading')`,
+    );
+    const crowded = (await fieldsIn(page)).filter(({ length }) => length > MAX_FIELDS);
+    expect.soft(crowded, what).toEqual([]);
+    expect.soft(await jargonIn(page, /raw-id/), what).toEqual([]);
+  }
+
+  test('six entries lead everywhere, also to proofs', async () => {
+    await page.goto('/reports');
+    await page.getByRole('link', { name: 'Proofs' }).click();
+    const entries = await page
+      .getByRole('navigation', { name: 'Pages' })
+      .getByRole('link')
+      .allInnerTexts();
+    expect(entries.map((one) => one.trim())).toEqual([
+      'Monitors',
+      'Incidents',
+      'On call',
+      'Status pages',
+      'Reports',
+      'Settings',
+    ]);
+    await page.getByRole('link', { name: 'View proof' }).click();
+    await page.waitForURL(`**/${incident}/evidence`);
+  });
+
+  test('a phone’s first screen has the reason, or the first response time', async () => {
+    await api.call('POST', '/v1/monitors', { id: UP, name: 'Search', url: healthy.url });
+    await page.setViewportSize(PHONE);
+    onTestFinished(() => page.setViewportSize(DESKTOP));
+    for (const [id, text] of [
+      [UP, /^[\d.]+ m?s$/],
+      [DOWN, 'HTTP 503 Service Unavailable'],
+    ] as const) {
+      await page.goto(paths.monitor(id));
+      const box = (await page.getByText(text).first().boundingBox())!;
+      expect(box.y + box.height).toBeLessThan(PHONE.height);
+    }
+  });
+
+  const addresses = new Set([
+    ...Object.values(paths).filter((path) => typeof path === 'string'),
+    ...pagesOf({ monitor: DOWN, incident: 'INCIDENT' }).map(([, path]) => path),
+    paths.declared('DECLARED'),
+    '/status/shop/',
+    '/status/shop/incidents/INCIDENT.html',
+  ]);
+
+  test.each([...addresses])('%s, and what its buttons open', async (path) => {
+    await page.goto(path.replace('INCIDENT', incident).replace('DECLARED', declared.body.id));
+    await judge(path);
+    // So that any button can be pressed.
+    await page.route('**/v1/**', (route) =>
+      route.request().method() === 'GET' ? route.continue() : route.abort(),
+    );
+    onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+    for (const button of await page
+      .locator('main button:not(form *, .choice *):visible')
+      .elementHandles()) {
+      const name = String(await button.textContent());
+      if (/Download|PNG|CSV|YAML|passkey|this browser/.test(name)) continue;
+      await button.evaluate((element) => (element as unknown as { click(): void }).click());
+      await judge(`${path}: ${name}`);
+    }
+  });
+
+  test('every type of monitor and channel, a declaration and an import', async () => {
+    await page.goto(paths.newMonitor);
+    await field('Name').waitFor();
+    for (const type of await page.getByRole('radio').all()) {
+      await type.check({ force: true });
+      await judge(String(await type.getAttribute('aria-label')));
+    }
+    await page.goto(paths.notifications);
+    await field('Type').waitFor();
+    for (const label of await field('Type').locator('option').allInnerTexts()) {
+      await field('Type').selectOption({ label });
+      await judge(label);
+    }
+    await page.goto(paths.declare);
+    await field('Status page').selectOption('shop');
+    await judge('a declaration');
+    await page.goto(paths.import);
+    await page.getByLabel('Or paste').fill(healthy.url);
+    await press('Review list');
+    await page.getByRole('table').waitFor();
+    await judge('an import');
+  });
+
+  test('mail asks for an ordinary account, and for OAuth only when it is chosen', async () => {
+    await page.goto(paths.notifications);
+    await field('Type').selectOption('email');
+    expect(await fieldsIn(page)).toContainEqual([
+      'Type',
+      'Host',
+      'Port (optional)',
+      'Username (optional)',
+      'Password (optional)',
+      'From',
+      'To',
+    ]);
+    await field('Host').fill('127.0.0.1');
+    await field('From').fill('alerts@example.com');
+    await field('To').fill('nobody');
+    await press('Add channel');
+    await page
+      .getByRole('alert')
+      .getByText(/^To.* must be an address/)
+      .waitFor();
+    await judge('a refusal');
+    await unfold(page, 'Name and more options');
+    expect(await field('Tenant ID').count()).toBe(0);
+    await field('Sign in with').selectOption('microsoft');
+    await field('Tenant ID').waitFor();
+    expect(await page.getByLabel(/^Password|Refresh token/).count()).toBe(0);
+    await review(page, 'first-sight-mail');
+  });
+
+  test('a nested webhook body takes no JSON', async () => {
+    await page.goto(paths.notifications);
+    await field('Type').selectOption('template');
+    await field('URL').fill(receiver.url);
+    await press('Add field');
+    await field('Field 2, name').fill('meta');
+    await field('Field 2, content').selectOption('Nested fields');
+    await press('Add field');
+    await field('Field 1, name').last().fill('team');
+    await field('Field 1, value').fill('The "web" team');
+    await review(page, 'first-sight-template');
+    await press('Add channel');
+    await page.getByText('Test delivered').waitFor();
+    const { body } = await api.call<{ body: string }>('GET', '/v1/channels/template');
+    expect(body.body.replace(/\n */g, '')).toBe(
+      String.raw`{"text": {{ title | json }},"meta": {"team": "The \"web\" team"}}`,
+    );
+  });
+
+  test('monitors and labels are picked, by pointer or keyboard', async () => {
+    await page.goto(paths.maintenance);
+    const form = page.getByRole('region', { name: 'Silence alerts' });
+    await form.getByText('Matches 2 monitors').waitFor();
+    await form.getByLabel('Monitors', { exact: true }).pressSequentially('check');
+    await page.keyboard.press('Enter');
+    await form.getByRole('button', { name: 'Remove Checkout' }).waitFor();
+    await form.getByLabel('Labels').click();
+    await review(page, 'first-sight-picker');
+    await form.getByRole('option', { name: 'team=web' }).click();
+    await form.getByLabel('Reason').fill('Known');
+    await press('Silence alerts');
+    await page.getByText('Checkout, team=web').waitFor();
+    const { body } = await api.call<{ data: { match: unknown }[] }>('GET', '/v1/silences');
+    expect(body.data.map(({ match }) => match)).toContainEqual({
+      monitors: [DOWN],
+      labels: { team: 'web' },
+    });
+  });
+});
