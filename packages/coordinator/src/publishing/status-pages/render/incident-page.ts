@@ -87,7 +87,7 @@ function editsOf(edits: TimelineItem['edits'], words: Words): Markup[] {
 function howToVerify(id: string, proof: Proof, { proof: words }: Words): Markup {
   if (proof !== 'here') {
     const sentence = proof === 'to follow' ? words.toFollow : words.onRequest;
-    return markup`<p>${fillMarkup(sentence, { id: markup`<code>${id}</code>` })}</p>`;
+    return markup`<p>${sentence}</p>`;
   }
   const evidence = (label: string) =>
     markup`<a href="../evidence/${id}.json" download>${label}</a>`;
