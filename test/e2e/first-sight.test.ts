@@ -31,7 +31,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   const [healthy, broken, receiver, browser] = servers;
   afterAll(() => Promise.all(servers.map((one) => one.close())));
   const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
-  page.setDefaultTimeout(40_000);
+  page.setDefaultTimeout(15_000);
   await page.request.post('/v1/session', {
     data: { token: (await readFile(adminTokenFile, 'utf8')).trim() },
     headers: { 'x-trustmonitor-console': '1', origin: api.url },
@@ -76,9 +76,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   }`);
 
   async function judge(what: string): Promise<void> {
-    await page.waitForFunction(
-      `pending === 0 && document.querySelector('h1') && !document.querySelector('.loading')`,
-    );
+const isLoaded = `pending === 0 && !!document.querySelector('h1') && !document.querySelector('.loading')`;
+await expect.poll(() => page.evaluate(isLoaded), { interval: 30, message: what }).toBe(true);
     const crowded = (await fieldsIn(page)).filter(({ length }) => length > MAX_FIELDS);
     expect.soft(crowded, what).toEqual([]);
     expect.soft(await jargonIn(page, /raw-id/), what).toEqual([]);

@@ -69,7 +69,7 @@ export function Picker(props: PickerProps) {
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
-      <div className="picker">
+      <div className={options.length > 0 ? 'picker has-options' : 'picker'}>
         {picked.map((one, i) => (
           <button key={one} type="button" onClick={() => set(picked.toSpliced(i, 1), text)}>
             <span className="spoken">Remove</span>{' '}

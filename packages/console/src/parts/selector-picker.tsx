@@ -37,7 +37,7 @@ export function SelectorPicker({ value, onValue, errorAt = () => null }: Selecto
       <Picker
         label="Monitors"
         placeholder="any"
-        hint="Pick some, or type a pattern such as api-*"
+        hint="Or a pattern, such as api-*"
         options={all.map(({ monitor, name }) => [monitor, name])}
         read={readWhole}
         value={value.monitors ?? []}
