@@ -76,8 +76,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   }`);
 
   async function judge(what: string): Promise<void> {
-const isLoaded = `pending === 0 && !!document.querySelector('h1') && !document.querySelector('.loading')`;
-await expect.poll(() => page.evaluate(isLoaded), { interval: 30, message: what }).toBe(true);
+    const isLoaded = `pending === 0 && !!document.querySelector('h1') && !document.querySelector('.loading')`;
+    await expect.poll(() => page.evaluate(isLoaded), { interval: 30, message: what }).toBe(true);
     const crowded = (await fieldsIn(page)).filter(({ length }) => length > MAX_FIELDS);
     expect.soft(crowded, what).toEqual([]);
     expect.soft(await jargonIn(page, /raw-id/), what).toEqual([]);

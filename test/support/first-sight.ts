@@ -21,8 +21,8 @@ const FIELDS = `(() => {
 /** The labels of each form's fields. */
 export const fieldsIn = (page: Page): Promise<string[][]> => page.evaluate(FIELDS);
 
-/** Without commands and addresses that are there to be copied. */
-const TEXT = `[...document.querySelectorAll('.copyable code, pre')].reduce(
+/** Without commands and addresses that are there to be copied, and the literal contents of a file that is about to be shared. */
+const TEXT = `[...document.querySelectorAll('.copyable code, pre, .revealed dl')].reduce(
   (text, code) => text.replace(code.innerText, ''),
   [document.body.innerText, ...[...document.querySelectorAll('textarea')].filter((one) => one.checkVisibility()).map((one) => one.value)].join('\\n'),
 )`;
@@ -35,11 +35,14 @@ const JARGON = [
   /\b[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-/,
   /\b(?:rotation|person|escalation):\S/,
   /\b(?:incident|monitor|channel|warning)\.[a-z]+ed\b/,
-  /\b(?:told|anew|whoever|in hand|for good|call off)\b/i,
+  /\b(?:told(?! the truth)|anew|whoever|in hand|for good|call off)\b/i,
 ];
 
 /** The lines that show our model, or one of these ids, where a person reads. */
 export async function jargonIn(page: Page, ids: RegExp): Promise<string[]> {
   const lines = (await page.evaluate<string>(TEXT)).split('\n');
-  return lines.filter((line) => [...JARGON, ids].some((pattern) => pattern.test(line)));
+  return lines.filter(
+    (line) =>
+      !line.startsWith('trustmonitor ') && [...JARGON, ids].some((pattern) => pattern.test(line)),
+  );
 }

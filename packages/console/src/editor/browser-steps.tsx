@@ -12,10 +12,18 @@ import {
   withWay,
   type Way,
 } from '../model/browser-steps.ts';
-import { asFields, fieldText, withFields, type Fields } from '../model/fields.ts';
+import {
+  asList,
+  unlessEmpty,
+  asFields,
+  fieldText,
+  withFields,
+  type Fields,
+} from '../model/fields.ts';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
-import { Fold, SwitchAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
+import { writeAt, Fold, SwitchAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
 import { StepList, type StepProps } from './step-list.tsx';
+import { Picker } from '../parts/picker.tsx';
 
 const SCREENSHOTS = [
   ['private', 'Your team only'],
@@ -49,10 +57,10 @@ export function BrowserEditor(props: WrittenProps) {
             props.onWrite({ browser: withFields(browser, { device, viewport: undefined }) })
           }
         />
-        <TextAt
-          of={props}
-          at="/browser/block"
-          syntax="list"
+        <Picker
+          value={asList(browser['block']).map(fieldText)}
+          onValue={(hosts) => writeAt(props, '/browser/block', unlessEmpty(hosts))}
+          fault={props.errorAt('/browser/block')}
           label="Blocked third parties"
           placeholder="ads.example, cdn.example/tags/*"
         />

@@ -29,9 +29,7 @@ export function Verdict({ verified, trust, forgery }: VerdictProps) {
           {failed === undefined ? (
             <p>{summary.text}</p>
           ) : (
-            <p>
-              <code>{failed.code}</code> {failed.title.toLowerCase()}: no. {failed.detail}
-            </p>
+            <p>This check fails: “{failed.title}”.</p>
           )}
           {forgery !== null && (
             <p className="lie">

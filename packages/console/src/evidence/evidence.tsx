@@ -98,7 +98,10 @@ function Verification({ id, text }: VerificationProps) {
               title="Checks"
               aside={`in this browser, ${Math.max(1, Math.round(outcome.tookMs))} ms, no network`}
             >
-              <CheckList checks={outcome.checks} />
+              <details>
+                <summary>All {outcome.checks.length} checks in detail</summary>
+                <CheckList checks={outcome.checks} />
+              </details>
             </Section>
             {outcome.passed && (
               <Section title="Limits of this proof">

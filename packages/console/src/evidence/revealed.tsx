@@ -56,7 +56,7 @@ function IncidentValues({ id, monitor }: IncidentProps) {
   });
   if (evidence.data === null) {
     return hasStatus(evidence.error, 409) ? (
-      <RevealedByMonitors monitors={[{ id: monitor, name: monitor }]} />
+      <RevealedByMonitors monitors={[{ id: monitor, name: 'The check' }]} />
     ) : (
       <LoadState of={evidence} />
     );

@@ -75,7 +75,7 @@ function RotationSection({ rotation, reload }: Props) {
     </button>
   );
   return (
-    <Section title={name} aside={<code>rotation:{id}</code>}>
+    <Section title={name}>
       {warning !== null && <p className="duty-warning">{warning}.</p>}
       {!routed && <p className="duty-warning">No routing rule names it, so it gets no alerts.</p>}
       {calendar?.skipped.map((event) => (

@@ -144,7 +144,7 @@ export interface VerifyContext extends VerifyOptions {
 export const NOT_PROVEN: readonly string[] = [
   'that the agents told the truth about what they saw',
   'what happened before, between and after the checks in the file: only the ends of an outage are checked',
-  'that the operators of different regions or voting groups are different people',
+  'that the operators of different regions or providers are different people',
   'that the coordinator asked every region it has, and kept every answer',
   'that the key rings in the file are the newest: a later one may have revoked a key',
 ];
