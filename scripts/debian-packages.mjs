@@ -36,6 +36,7 @@ export const JUDGES = {
   pebble: 'pebble',
   pgbouncer: 'pgbouncer',
   prometheus: 'promtool',
+  'prometheus-alertmanager': 'prometheus-alertmanager',
   python3: 'python3',
   'python3-recurring-ical-events': '../share/doc/python3-recurring-ical-events',
   'redis-tools': 'redis-cli',

@@ -14,4 +14,4 @@ export { askArrival, deliver, whyUnreachable } from './registry.ts';
 export { blameRecipient, submitMail } from './smtp.ts';
 export { isRecovery, markOf, type Fact, type Link, type Story } from './story.ts';
 export { checkTemplate } from './senders/template.ts';
-export { cut, escapeHtml, escapeTags, oneLine } from './text.ts';
+export { cut, cutBytes, escapeHtml, escapeTags, oneLine } from './text.ts';

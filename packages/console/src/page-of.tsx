@@ -45,6 +45,10 @@ const MonitorPage = lazyPart(
 );
 const CheckPage = lazyPart(async () => (await import('./checks/check.tsx')).CheckPage, <Loading />);
 
+const SourcesPage = lazyPart(
+  async () => (await import('./sources/sources.tsx')).SourcesPage,
+  <Loading />,
+);
 const ImportPage = lazyPart(
   async () => (await import('./import/import.tsx')).ImportPage,
   <Loading />,
@@ -110,6 +114,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   proofs: ProofsPage,
   deployments: DeploymentsPage,
   notifications: NotificationsPage,
+  sources: SourcesPage,
   maintenance: MaintenancePage,
   transparency: TransparencyPage,
   'on-call': OnCallPage,

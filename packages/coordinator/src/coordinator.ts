@@ -54,6 +54,7 @@ import { takeTraffic } from './alerting/traffic/intake.ts';
 import { TrafficRoller } from './alerting/traffic/roller.ts';
 import { TrafficWatch } from './alerting/traffic/watch.ts';
 import { DomainWatch } from './alerting/domain-expiry/watch.ts';
+import { SourceWatch } from './alerting/sources/watch.ts';
 import { WarningReview } from './alerting/warnings/review.ts';
 import { selectAgentStatuses } from './platform/store/agents.ts';
 import { openReader } from './platform/store/read-replica.ts';
@@ -327,6 +328,7 @@ function notifyingTasks(
     new CalendarReader(deps),
     new ShiftAnnouncer(deps),
     new TrafficWatch(deps),
+    new SourceWatch(deps),
     new WarningReview(deps),
     new DomainWatch({ ...deps, rdapBootstrapUrl }),
     ...senders,

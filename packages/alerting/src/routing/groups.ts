@@ -8,6 +8,8 @@
  */
 import type { GroupState, Item, RoutingConfig, Send, Track } from './types.ts';
 
+const DEFAULT_MAX_ITEMS = 100;
+
 export function withItem(
   group: GroupState | undefined,
   track: Track,
@@ -22,8 +24,11 @@ export function withItem(
 }
 
 /** Splits the pending items into messages; one per item if grouping is off. */
-export function messagesOf(group: GroupState, maxItems: number): Send[] {
+export function messagesOf(group: GroupState, { channels }: RoutingConfig): Send[] {
   const { channel, pending, waitMs, intervalMs } = group;
+  const facts = channels.get(channel);
+  const maxItems =
+    (group.isInbound && facts?.maxInboundItems) ?? facts?.maxItems ?? DEFAULT_MAX_ITEMS;
   const size = waitMs + intervalMs === 0 ? 1 : Math.max(1, maxItems);
   const count = Math.ceil(pending.length / size);
   return Array.from({ length: count }, (_, i) => {

@@ -61,8 +61,6 @@ import type {
   Track,
 } from './types.ts';
 
-const DEFAULT_MAX_ITEMS = 100;
-
 export function route(state: RoutingState, moment: Moment, config: RoutingConfig): Routed {
   const turn = new Turn(state, moment.atMs, config);
   for (const news of moment.news) turn.apply(news);
@@ -325,7 +323,8 @@ class Turn {
       news: news ?? newest,
       ...this.#describeFlapping(facts, step),
     };
-    this.#groups.set(track.group, withItem(this.#groups.get(track.group), track, item, atMs));
+    const group = withItem(this.#groups.get(track.group), track, item, atMs);
+    this.#groups.set(track.group, facts.source ? { ...group, isInbound: true } : group);
     this.#noteLastWord(facts, track, item.verdict ?? (over === null ? facts.verdict : 'up'));
   }
 
@@ -354,8 +353,7 @@ class Turn {
     const channel = channelNow(group, config);
     if (channel === null) this.#groups.delete(key);
     else if (readyAtMs !== null && readyAtMs <= atMs) {
-      const maxItems = config.channels.get(channel)?.maxItems ?? DEFAULT_MAX_ITEMS;
-      this.#sends.push(...messagesOf({ ...group, channel }, maxItems));
+      this.#sends.push(...messagesOf({ ...group, channel }, config));
       this.#groups.set(key, { ...group, sentAtMs: atMs, readyAtMs: null, pending: [] });
     } else if (readyAtMs === null && (sentAtMs ?? 0) + intervalMs <= atMs) {
       this.#groups.delete(key);

@@ -128,6 +128,7 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   return leavesFor(facts, root).flatMap((found) => {
     const { route, path } = found;
     const values = (route.groupBy ?? []).map((field) => fieldOf(facts, field));
+    if (facts.source !== undefined) values.push(facts.source);
     const trackTo = (channel: string, afterMs: number): Track => ({
       ...NOT_NOTIFIED,
       group: groupKey(path, values, channel),

@@ -46,6 +46,8 @@ export interface AlertFacts {
   readonly key: string;
   /** `incident`: opened and resolved by decisions. Only these depend on others, and flap. */
   readonly kind: string;
+  /** The source that sent it. Its alerts share no message with others, so that none waits for a storm. */
+  readonly source?: string;
   /** Null if the alert is not about a monitor. */
   readonly monitor: Selectable | null;
   readonly severity: Severity;
@@ -200,6 +202,8 @@ export interface GroupState {
   readonly channel: string;
   /** See `Track`. */
   readonly receiver?: string | undefined;
+  /** It holds the alerts of a source. */
+  readonly isInbound?: true;
   readonly waitMs: number;
   readonly intervalMs: number;
   readonly sentAtMs: number | null;
@@ -256,6 +260,8 @@ export interface Mute {
 export interface ChannelFacts {
   /** The limit on alerts per message. */
   readonly maxItems: number;
+  /** The same for the alerts of a source, which come by the thousand. */
+  readonly maxInboundItems?: number;
   /** Equal for channels with the same destination; absent or null if unknown. */
   readonly receiver?: string | null;
   /** Whether it wakes people up. */

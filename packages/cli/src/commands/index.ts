@@ -123,6 +123,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'serve the Model Context Protocol to an assistant',
       () => import('./mcp/mcp.ts'),
     ],
+    ['sources', 'receive alerts from other tools', () => import('./alerts/sources.ts')],
     ['silences', 'manage silences', () => import('./alerts/silences.ts')],
     ['bans', 'list and lift bans of flooding clients', () => import('./agents/bans/bans.ts')],
     ['maintenance', 'manage maintenance windows', () => import('./alerts/maintenance.ts')],

@@ -1,6 +1,11 @@
 /** Actions on monitors and incidents that any page can offer, each with its undo. */
 import { route } from '@trustmonitor/client';
-import type { BulkInput, IncidentResource, SilenceResource } from '@trustmonitor/protocol';
+import type {
+  BulkInput,
+  IncidentResource,
+  Selector,
+  SilenceResource,
+} from '@trustmonitor/protocol';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
 import { remove, write } from './client.ts';
@@ -9,6 +14,8 @@ import { showToast } from '../model/toast.ts';
 /** The target of an action, and its label. */
 export interface Subject {
   readonly monitors: readonly string[];
+  /** Narrows a silence. */
+  readonly only?: Omit<Selector, 'monitors'>;
   /** `Shop front`, `3 monitors`. */
   readonly words: string;
 }
@@ -24,14 +31,14 @@ export async function acknowledge({ id, monitorName }: IncidentResource): Promis
 }
 
 export async function silence(
-  { monitors, words }: Subject,
+  { monitors, only, words }: Subject,
   until: Date,
   onChange: () => void,
 ): Promise<void> {
   const made: SilenceResource[] = [];
   for (const part of selectorBatches(monitors)) {
     const body = {
-      match: { monitors: part },
+      match: { ...only, monitors: part },
       until: until.toISOString(),
       reason: 'Silenced in the console',
     };

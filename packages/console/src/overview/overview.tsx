@@ -35,7 +35,14 @@ export function OverviewPage() {
   const welcome = useWelcome();
   const { data, error, reload } = monitors;
   if (data === null) return <LoadState of={monitors} />;
-  if (data.length === 0 || welcome !== null) return <FirstRun regions={regions} />;
+  if (data.length === 0 || welcome !== null) {
+    return (
+      <>
+        {data.length === 0 && <OpenWarnings />}
+        <FirstRun regions={regions} />
+      </>
+    );
+  }
   return (
     <>
       <ErrorMessage error={error} retry={reload} />

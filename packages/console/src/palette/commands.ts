@@ -48,6 +48,12 @@ const PAGES: readonly Command[] = [
     icon: 'bell',
     also: 'alerts notifications escalation',
   },
+  {
+    words: 'Alert sources',
+    to: paths.sources,
+    icon: 'bell',
+    also: 'prometheus grafana integrations',
+  },
   { words: 'Maintenance and silences', to: paths.maintenance, icon: 'maintenance' },
   { words: 'Regions and agents', to: paths.regions, icon: 'regions' },
   { words: 'SLOs', to: paths.slos, icon: 'slo', also: 'error budget' },

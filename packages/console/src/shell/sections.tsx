@@ -43,6 +43,7 @@ const SECTIONS: readonly Section[] = [
     tabs: [
       [paths.onCall, 'Rotations'],
       [paths.notifications, 'Channels'],
+      [paths.sources, 'Sources', 'channels:read'],
     ],
   },
   {

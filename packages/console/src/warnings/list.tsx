@@ -16,6 +16,9 @@ export const WARNINGS_REFRESH = { everyMs: 10_000 };
 const SHOWN = 5;
 const COUNTED = 50;
 
+const isUrgent = ({ inbound, severity }: WarningResource): boolean =>
+  inbound !== undefined && (severity === 'critical' || severity === 'error');
+
 export function OpenWarnings({ monitor }: { readonly monitor?: string }) {
   const path = useMay('incidents:read')
     ? route('/v1/warnings', { state: 'open', limit: COUNTED, monitor })
@@ -26,7 +29,11 @@ export function OpenWarnings({ monitor }: { readonly monitor?: string }) {
   const count = data.length === COUNTED ? `${COUNTED} or more` : data.length;
   // Those that nobody has acknowledged come first.
   const shown = data
-    .toSorted((a, b) => Number(a.acknowledged !== null) - Number(b.acknowledged !== null))
+    .toSorted(
+      (a, b) =>
+        Number(a.acknowledged !== null) - Number(b.acknowledged !== null) ||
+        Number(isUrgent(b)) - Number(isUrgent(a)),
+    )
     .slice(0, SHOWN);
   return (
     <Section
@@ -40,6 +47,9 @@ export function OpenWarnings({ monitor }: { readonly monitor?: string }) {
   );
 }
 
+export const describeWarning = ({ inbound, severity, reason }: WarningResource): string =>
+  inbound === undefined ? reason : `Alert from ${inbound.source} · ${severity}`;
+
 interface ListProps {
   readonly warnings: readonly WarningResource[];
   readonly onChange: () => void;
@@ -50,13 +60,16 @@ export function WarningList({ warnings, onChange }: ListProps) {
     <ul className="rows">
       {warnings.map((warning) => (
         <li key={warning.id} className="incident-row">
-          <Mark tone={warning.state === 'open' ? 'degraded' : 'up'} label={warning.state} />
+          <Mark
+            tone={warning.state === 'open' ? (isUrgent(warning) ? 'down' : 'degraded') : 'up'}
+            label={warning.state}
+          />
           <div className="grow">
             <Link to={paths.warning(warning.id)} className="name">
               <bdi>{warning.summary}</bdi>
             </Link>
             <p className="muted">
-              <Moment at={warning.openedAt} /> · <bdi>{warning.reason}</bdi>
+              <Moment at={warning.openedAt} /> · <bdi>{describeWarning(warning)}</bdi>
               {warning.monitorCount > 1 && ` · ${warning.monitorCount} monitors`}
               {warning.resolvedAt !== null && (
                 <>
@@ -89,11 +102,11 @@ export function AcknowledgeWarning({ warning, onChange }: AcknowledgeProps) {
   const acknowledge = async (): Promise<void> => {
     await write('POST', route('/v1/warnings/{id}/ack', { id: warning.id }), {});
     onChange();
-    showToast('Warning acknowledged. Reminders stop.');
+    showToast(`${warning.inbound ? 'Alert' : 'Warning'} acknowledged. Reminders stop.`);
   };
   return (
     <ActionButton work={acknowledge} autoFocus={window.location.hash === '#acknowledge'}>
-      Acknowledge warning
+      Acknowledge {warning.inbound ? 'alert' : 'warning'}
     </ActionButton>
   );
 }

@@ -13,8 +13,9 @@ import { Notified } from '../incidents/notified.tsx';
 import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Domains } from './domains.tsx';
-import { AcknowledgeWarning, WARNINGS_REFRESH, WarningList } from './list.tsx';
 import { useMonitorNames } from '../api/overview.ts';
+import { AcknowledgeWarning, WARNINGS_REFRESH, WarningList, describeWarning } from './list.tsx';
+import { InboundActions, listInboundFacts } from './inbound.tsx';
 
 const PAGE_SIZE = 100;
 
@@ -24,16 +25,21 @@ export function WarningsPage() {
   const asked = query.get('state');
   const state = asked === 'all' || asked === 'resolved' ? asked : 'open';
   const monitor = query.get('monitor');
+  const source = query.get('source');
+  const only = monitor ?? source;
   const filter = {
     state: state === 'all' ? undefined : state,
     monitor: monitor ?? undefined,
+    source: source ?? undefined,
   } as const;
   const warnings = useList(route('/v1/warnings', filter), PAGE_SIZE, WARNINGS_REFRESH);
   return (
     <>
       <PageHead
-        title={monitor === null ? 'Warnings' : `Warnings of ${monitor}`}
-        lead={<p>Problems that are not outages. They cost no uptime.</p>}
+        title={only === null ? 'Warnings' : `Warnings of ${only}`}
+        lead={
+          <p>Problems that are not outages, and alerts from other tools. They cost no uptime.</p>
+        }
         actions={
           <Choice
             label="Which warnings"
@@ -55,7 +61,7 @@ export function WarningsPage() {
         <WarningList warnings={warnings.data} onChange={warnings.reload} />
       )}
       <More list={warnings} what="warnings" />
-      {mayReadDomains && monitor === null && <Domains />}
+      {mayReadDomains && only === null && <Domains />}
     </>
   );
 }
@@ -75,14 +81,15 @@ export function WarningPage({ id }: { readonly id: string }) {
         title={<bdi>{warning.summary}</bdi>}
         lead={
           <p>
-            <bdi>{warning.reason}</bdi>
+            <bdi>{describeWarning(warning)}</bdi>
           </p>
         }
         actions={
           <>
             <AcknowledgeWarning warning={warning} onChange={reload} />
             {mayWrite && <AckControls kind="warnings" alert={warning} onChange={reload} />}
-            {mayWrite && warning.state === 'open' && (
+            {mayWrite && <InboundActions warning={warning} onChange={reload} />}
+            {mayWrite && warning.state === 'open' && !warning.inbound && (
               <SilenceButton className="" subject={subject} onChange={reload}>
                 Silence {subject.words}
               </SilenceButton>
@@ -119,8 +126,9 @@ function Details({ warning }: { readonly warning: WarningResource }) {
     <Facts
       facts={[
         advice !== null && { name: 'What to do', value: advice },
-        { name: 'Kind', value: warning.kind },
-        { name: 'Monitors', value: [links, more] },
+        ...listInboundFacts(warning),
+        !warning.inbound && { name: 'Kind', value: warning.kind },
+        !warning.inbound && { name: 'Monitors', value: [links, more] },
         regions.length > 0 && { name: 'Regions', value: regions.join(', ') },
         { name: 'Opened', value: <Moment at={warning.openedAt} /> },
         acknowledged !== null && {

@@ -36,6 +36,7 @@ export * from './silences.ts';
 export * from './report.ts';
 export * from './sla.ts';
 export * from './slos.ts';
+export * from './sources.ts';
 export * from './on-call.ts';
 export * from './status.ts';
 export * from './system.ts';

@@ -11,6 +11,7 @@ import { InMaintenanceResource } from './maintenance.ts';
 import { OwnerName } from './owner.ts';
 import { Problem } from './problem.ts';
 import { FiledPersonalChannel, Rotation } from './on-call.ts';
+import { Source } from './sources.ts';
 
 /** Used if an apply names no owner. */
 export const DEFAULT_OWNER: OwnerName = 'default';
@@ -44,6 +45,9 @@ export const PlanInput = Strict({
     Type.Array(Rotation, { description: 'On-call rotations. Omit to leave them unchanged.' }),
   ),
   routing: Type.Optional(RoutingInput),
+  sources: Type.Optional(
+    Type.Array(Source, { description: 'Sources of alerts. Omit to leave them unchanged.' }),
+  ),
   slos: Type.Optional(
     Type.Array(SloInput, {
       description: 'SLOs over several monitors. Omit to leave them unchanged.',

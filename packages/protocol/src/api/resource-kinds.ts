@@ -36,6 +36,7 @@ import {
   ListedRotation,
   Rotation,
 } from './on-call.ts';
+import { Source, SourceResource, parseSource } from './sources.ts';
 
 export interface ResourceKind<Definition = unknown, Shown extends TSchema = TSchema> {
   /** Its name in a plan's answer and in audit actions. */
@@ -145,6 +146,22 @@ export const ROUTING_KIND: ResourceKind<Routing, typeof RoutingResource> = {
   written: writtenRouting,
 };
 
+export const SOURCE_KIND: ResourceKind<Source, typeof SourceResource> = {
+  name: 'source',
+  singular: 'source',
+  plural: 'sources',
+  section: 'sources',
+  planKey: 'sources',
+  ownership: 'exclusive',
+  scopes: { read: 'channels:read', write: 'channels:write' },
+  input: Source,
+  validate: parseSource,
+  path: '/v1/sources',
+  shown: SourceResource,
+  exported: (shown) => pickBy(shown, (_value, name) => name in Source.properties) as Source,
+  written: (source) => source,
+};
+
 export const SLO_KIND: ResourceKind<Slo, typeof SloResource> = {
   name: 'slo',
   singular: 'objective',
@@ -226,6 +243,7 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   PERSONAL_CHANNEL_KIND,
   ROTATION_KIND,
   ROUTING_KIND,
+  SOURCE_KIND,
   SLO_KIND,
   MAINTENANCE_KIND,
   STATUS_PAGE_KIND,

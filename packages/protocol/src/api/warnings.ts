@@ -3,6 +3,15 @@ import { AlertSeverity } from '../resources/routing.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { IncidentAlert, IncidentResource } from './incidents.ts';
 
+/** What the alert of a source has in place of monitors. */
+export const InboundDetails = Strict({
+  source: Slug,
+  group: Nullable(Type.String()),
+  labels: Type.Record(Type.String(), Type.String()),
+  links: Type.Array(Strict({ label: Type.String(), url: Type.String() })),
+});
+export type InboundDetails = Static<typeof InboundDetails>;
+
 /** A problem that is not an outage. It costs no uptime and is not signed. */
 export const WarningResource = Strict({
   id: Uuid7,
@@ -17,6 +26,7 @@ export const WarningResource = Strict({
   monitors: Type.Array(Slug),
   monitorCount: Type.Integer({ minimum: 0 }),
   regions: Type.Array(Type.String()),
+  inbound: Type.Optional(InboundDetails),
   openedAt: Timestamp,
   resolvedAt: Nullable(Timestamp),
   /** Why it was resolved. */

@@ -1,6 +1,7 @@
-/** `trustmonitor warnings [list|show|ack|unack|domains]` */
+/** `trustmonitor warnings [list|show|ack|unack|resolve|domains]` */
 import { route } from '@trustmonitor/client';
 import {
+  selectableOfSource,
   describeRegistration,
   DomainResource,
   TrustMonitorError,
@@ -19,6 +20,7 @@ import { printAlerts } from './incidents.ts';
 interface ListOptions extends ApiDataOptions {
   readonly all?: boolean;
   readonly monitor?: string;
+  readonly source?: string;
   readonly kind?: string;
   readonly limit: number;
 }
@@ -29,6 +31,7 @@ export function command(context: Context): Command {
     .addCommand(showCommand(context))
     .addCommand(ackCommand(context))
     .addCommand(unackCommand(context))
+    .addCommand(resolveCommand(context))
     .addCommand(domainsCommand(context));
 }
 
@@ -37,12 +40,13 @@ function listCommand({ terminal, settings }: Context): Command {
     .description('list open warnings, newest first')
     .option('--all', 'include resolved ones')
     .option('--monitor <id>', 'only those of this monitor')
+    .option('--source <id>', 'only the alerts of this source')
     .option('--kind <kind>', 'only those of this kind, such as certificate')
     .option('-n, --limit <count>', 'how many', positiveInteger, 200)
     .action(async (options: ListOptions) => {
-      const { all = false, monitor, kind, limit } = options;
+      const { all = false, monitor, source, kind, limit } = options;
       const api = await connectApi(options, settings);
-      const query = { state: all ? undefined : 'open', monitor, kind, limit } as const;
+      const query = { state: all ? undefined : 'open', monitor, source, kind, limit } as const;
       const warnings = await api.list('/v1/warnings', WarningResource, query);
       if (options.json === true) terminal.json(warnings);
       else if (warnings.length > 0) terminal.table(warnings, COLUMNS);
@@ -111,6 +115,19 @@ function unackCommand({ terminal, settings }: Context): Command {
     });
 }
 
+function resolveCommand({ terminal, settings }: Context): Command {
+  return withApiData(new Command('resolve'))
+    .description('resolve the alert of a source; it opens again if the sender repeats it')
+    .argument('<id>', 'id of the warning, or "latest"')
+    .action(async (id: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, settings);
+      const path = route('/v1/warnings/{id}/resolve', { id: await idOf(api, id) });
+      const warning = await api.post(path, WarningResource, undefined);
+      if (options.json === true) terminal.json(warning);
+      else terminal.say(`Warning ${warning.id} is resolved.`);
+    });
+}
+
 function domainsCommand({ terminal, settings }: Context): Command {
   return withApiData(new Command('domains'))
     .description('list monitored domains, and when their registrations end')
@@ -135,14 +152,18 @@ function stateOf({ state, acknowledged }: WarningResource) {
   return { text: acknowledged === null ? state : 'acknowledged', colour: 'yellow' } as const;
 }
 
-function monitorsOf({ monitors, monitorCount }: WarningResource, limit: number): string {
+function monitorsOf({ monitors, monitorCount, inbound }: WarningResource, limit: number): string {
+  if (inbound !== undefined) return selectableOfSource(inbound).id;
   const more = monitorCount - limit;
   return monitors.slice(0, limit).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 const COLUMNS: Column<WarningResource>[] = [
   { title: 'WARNING', cell: ({ id }) => id },
-  { title: 'KIND', cell: ({ kind }) => kind },
+  {
+    title: 'KIND',
+    cell: ({ kind, inbound, severity }) => (inbound ? `${kind}, ${severity}` : kind),
+  },
   { title: 'STATE', cell: stateOf },
   { title: 'MONITORS', cell: (warning) => monitorsOf(warning, 2) },
   { title: 'OPENED', cell: ({ openedAt }) => instant(openedAt) },
@@ -159,7 +180,8 @@ const DOMAIN_COLUMNS: Column<DomainResource>[] = [
 ];
 
 function factsOf(warning: WarningResource): Fact[] {
-  const { acknowledged: ack, resolvedAt, resolution } = warning;
+  const { acknowledged: ack, resolvedAt, resolution, inbound } = warning;
+  const labels = Object.entries(inbound?.labels ?? {}).map((pair) => pair.join('='));
   const facts: Fact[] = [
     { name: 'Warning', text: `${warning.id} (${warning.kind})` },
     { name: 'State', ...stateOf(warning) },
@@ -167,6 +189,9 @@ function factsOf(warning: WarningResource): Fact[] {
     { name: 'Reason', text: warning.reason },
     { name: 'What to do', text: warning.advice ?? '' },
     { name: 'Monitors', text: monitorsOf(warning, 100) },
+    { name: 'Severity', text: inbound ? warning.severity : '' },
+    { name: 'Labels', text: labels.join(', ') },
+    ...(inbound?.links ?? []).map(({ label, url }) => ({ name: label, text: url })),
     { name: 'Regions', text: warning.regions.join(', ') },
     { name: 'Opened', text: instant(warning.openedAt) },
     {

@@ -129,7 +129,7 @@ const answer = ({ url }: Asked): FakeResponse => ({
 
 function listAt(url: string): readonly unknown[] {
   if (url.startsWith('/v1/slos')) return SLOS;
-  if (/^\/v1\/(?:rotations|personal-channels)/.test(url)) return [];
+  if (/^\/v1\/(?:rotations|sources|personal-channels)/.test(url)) return [];
   return url.startsWith('/v1/channels') ? [CHANNEL] : RESOURCES;
 }
 

@@ -62,6 +62,7 @@ const SECTIONS = {
     { notify: one(['ops']), remindEvery: one('1h', '60m', '2h') },
     { requiredKeys: [] },
   ),
+  sources: listOf({ type: one('grafana', 'pagerduty') }, { expectWithin: one('1h', '2h') }),
   slos: listOf(
     {
       name: one('All', 'Any'),

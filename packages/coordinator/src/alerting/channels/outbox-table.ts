@@ -16,20 +16,29 @@ export interface NewMessage {
   /** A channel's messages that share a key are delivered in order. */
   readonly keys: readonly string[];
   readonly payload: unknown;
+  /** The alerts of sources wait behind the channel's other messages. */
+  readonly isInbound?: boolean;
 }
 
 export async function insertOutbox(
   tx: Queryable,
-  { channels, incidents, keys, payload }: NewMessage,
+  { channels, incidents, keys, payload, isInbound = false }: NewMessage,
 ): Promise<void> {
   if (channels.length === 0) return;
   const [incident = null, ...others] = incidents;
   const isOne = others.length === 0;
   await tx.query(
-    `insert into outbox (channel, incident, incidents, keys, payload)
-     select channel, $2::uuid, $3::uuid[], $4::text[], $5::jsonb
+    `insert into outbox (channel, incident, incidents, keys, payload, is_inbound)
+     select channel, $2::uuid, $3::uuid[], $4::text[], $5::jsonb, $6
        from unnest($1::text[]) as channel`,
-    [channels, isOne ? incident : null, isOne ? null : incidents, keys, JSON.stringify(payload)],
+    [
+      channels,
+      isOne ? incident : null,
+      isOne ? null : incidents,
+      keys,
+      JSON.stringify(payload),
+      isInbound,
+    ],
   );
 }
 
@@ -69,7 +78,7 @@ export async function claimOutbox(
       where id = (
         select w.id from outbox w
          where w.channel = $1 and w.next_attempt_at <= now() and ${HAS_TURN}
-         order by w.next_attempt_at, w.number limit 1 for update of w skip locked)
+         order by w.is_inbound, w.next_attempt_at, w.number limit 1 for update of w skip locked)
       returning id, channel, payload, attempts, created_at as "createdAt", recipients`,
     [channel, claimSeconds],
   );
@@ -150,7 +159,8 @@ export async function selectLastDelivered(
 ): Promise<unknown[]> {
   const { rows } = await db.query<{ message: unknown }>(
     `select one.message
-       from (select number, payload from outbox where channel = $1 and delivered_at is not null
+       from (select number, payload from outbox
+              where channel = $1 and delivered_at is not null and not is_inbound
               order by number desc limit 1000) o,
             jsonb_array_elements(case when o.payload ->> 'type' = 'alerts.grouped'
                                       then o.payload -> 'alerts' else jsonb_build_array(o.payload) end)

@@ -7,7 +7,7 @@ import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
 import type { Message, AlertMessage } from '../messages/story.ts';
 import { isFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
-import { isWarning } from '../messages/kinds/warning.ts';
+import { isWarning, type WarningMessage } from '../messages/kinds/warning.ts';
 import { ACK_PURPOSE, alertsFor } from './personal-message.ts';
 import { isAcknowledgeable } from '../messages/message.ts';
 import { selectOutboxRow } from '../channels/outbox-table.ts';
@@ -17,7 +17,7 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
-import { acknowledgeWarning } from '../warnings/acknowledge.ts';
+import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import { findPersonalChannel, type Person } from '../on-call/people.ts';
 import { claimedId, isSigned } from '../../platform/runtime/signed-id.ts';
@@ -63,8 +63,9 @@ export async function openLink({ database, secretBox, clock }: Deps, secret: str
   const { person, stored } = found;
   const theirs = await alertsFor(database, row.payload as Message, person, 'incidents:write');
   const alerts: LinkedAlert[] = [];
-  for (const one of theirs.filter(isAcknowledgeable))
-    alerts.push(...(await stateOf(database, one)));
+  const asking = theirs.filter(isAcknowledgeable);
+  for (const one of asking) alerts.push(...(await linkIncident(database, one)));
+  alerts.push(...(await linkWarnings(database, asking.filter(isWarning))));
   if (alerts.length === 0) return null;
   const takesPost = POSTING.includes(stored.definition.type);
   return { person, alerts, takesPost, number: numberOf(secretBox, secret) } satisfies AckLink;
@@ -76,15 +77,24 @@ function numberOf(box: SecretBox, secret: string): string {
   return String(200 + (hash.readUInt32BE() % 700));
 }
 
-async function stateOf(db: Database, message: AlertMessage): Promise<LinkedAlert[]> {
-  if (isWarning(message)) {
-    return (await selectWarningPage(db, { id: message.warning }, 1)).map((warning) => ({
+async function linkWarnings(db: Database, messages: WarningMessage[]): Promise<LinkedAlert[]> {
+  const id = messages.map(({ warning }) => warning);
+  const stored = new Map(
+    (await selectWarningPage(db, { id }, id.length)).map((one) => [one.id, one]),
+  );
+  return messages.flatMap((message) => {
+    const warning = stored.get(message.warning);
+    if (warning === undefined) return [];
+    return {
       message,
       url: message.links.warning,
       isResolved: warning.resolvedAt !== null,
       acknowledgedBy: warning.acknowledged?.by ?? null,
-    }));
-  }
+    };
+  });
+}
+
+async function linkIncident(db: Database, message: AlertMessage): Promise<LinkedAlert[]> {
   if (!isIncident(message) && !isFlapping(message)) return [];
   const id = isIncident(message) ? message.incident : message.openIncident;
   const incident = id === undefined ? null : await selectIncident(db, id);
@@ -98,10 +108,11 @@ async function stateOf(db: Database, message: AlertMessage): Promise<LinkedAlert
 export async function acknowledgeLink(deps: Deps, { alerts }: AckLink, actor: Actor) {
   const { database, settings, clock } = deps;
   const ack = { note: null, actor, atMs: clock() };
-  for (const { message } of alerts.filter(isWaiting)) {
-    if (isWarning(message)) {
-      await acknowledgeWarning(database, { ...ack, id: message.warning }, settings.publicUrl);
-    } else if (isIncident(message)) {
+  const waiting = alerts.filter(isWaiting).map(({ message }) => message);
+  const ids = waiting.filter(isWarning).map(({ warning }) => warning);
+  if (ids.length > 0) await acknowledgeWarnings(database, { ...ack, ids }, settings.publicUrl);
+  for (const message of waiting) {
+    if (isIncident(message)) {
       await acknowledge(database, { ...ack, id: message.incident }, settings.publicUrl);
     } else if (isFlapping(message) && message.openIncident !== undefined) {
       await acknowledge(database, { ...ack, id: message.openIncident }, settings.publicUrl);

@@ -6,6 +6,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { insertOutbox } from '../channels/outbox-table.ts';
 import { readAwaitingChannels, readNoticeChannels } from '../on-call/notice-channels.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
+import { isInbound } from '../messages/kinds/inbound.ts';
 
 /**
  * Queues the message for each channel, in the transaction of its event. It waits only for earlier
@@ -18,7 +19,13 @@ export async function enqueue(
 ): Promise<void> {
   const { keys } = buildStory(message);
   const payload = withPlainTexts(message);
-  await insertOutbox(tx, { channels, incidents: incidentsOf(message), keys, payload });
+  await insertOutbox(tx, {
+    channels,
+    incidents: incidentsOf(message),
+    keys,
+    payload,
+    isInbound: ungroup(message).every(isInbound),
+  });
 }
 
 /** For messages about the monitoring itself, which are not routed. A recovery follows its notice. */
@@ -36,7 +43,9 @@ function withPlainTexts(message: Message): Message {
   ) as Message;
 }
 
+const ungroup = (message: Message): readonly Message[] =>
+  message.type === 'alerts.grouped' ? message.alerts : [message];
+
 function incidentsOf(message: Message): Uuid7[] {
-  const all = message.type === 'alerts.grouped' ? message.alerts : [message];
-  return [...new Set(all.flatMap((one) => (isIncident(one) ? [one.incident] : [])))];
+  return [...new Set(ungroup(message).flatMap((one) => (isIncident(one) ? [one.incident] : [])))];
 }

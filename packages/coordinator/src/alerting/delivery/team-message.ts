@@ -12,6 +12,7 @@ import { groupMessages } from '../messages/message.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { isWarning } from '../messages/kinds/warning.ts';
 import { withhold } from '../messages/withheld.ts';
+import { isInbound } from '../messages/kinds/inbound.ts';
 
 /** These are about what all teams rely on, and name no monitor, channel, page or person. */
 const COMMON_TOPICS: readonly NoticeTopic[] = [
@@ -49,11 +50,17 @@ export async function alertsAsSeen(
 ): Promise<{ readonly alert: AlertMessage; readonly isOwn: boolean }[]> {
   const among = await reach.ids(db);
   if (among === null) return alertsIn(message).map((alert) => ({ alert, isOwn: true }));
+  const id = alertsIn(message)
+    .filter(isWarning)
+    .map(({ warning }) => warning);
+  const warnings = await selectWarningPage(db, { id, among, teams: reach.teams }, id.length);
+  const own = new Set(warnings.flatMap((one) => (one.concernsOthers ? [] : [one.id])));
   const seen: { alert: AlertMessage; isOwn: boolean }[] = [];
   for (const one of alertsIn(message)) {
     // A cause may name a monitor that failed at the same time.
     const alert = isIncident(one) ? { ...one, cause: null } : one;
-    seen.push({ alert, isOwn: await isWithin(db, alert, reach, among) });
+    const isOthers = isWarning(alert) && !own.has(alert.warning);
+    seen.push({ alert, isOwn: !isOthers && (await isWithin(db, alert, reach, among)) });
   }
   return seen;
 }
@@ -66,10 +73,7 @@ async function isWithin(db: Queryable, alert: AlertMessage, reach: Reach, among:
     if (stored === null) return alert.objective === null;
     return reach.hasSelected(db, confine(stored.definition.selector, stored.claim));
   }
-  if (!among.includes(alert.monitor.id)) return false;
-  if (!isWarning(alert)) return true;
-  const [warning] = await selectWarningPage(db, { id: alert.warning, among }, 1);
-  return warning?.concernsOthers === false;
+  return isInbound(alert) || among.includes(alert.monitor.id);
 }
 
 /** Never drops anything: what is not theirs arrives without its details. */

@@ -42,16 +42,26 @@ export async function insertAlertEvents(
   );
 }
 
-/** Changes the words of the alert's latest news, without notifying. */
-export async function rewordAlert(
+/** Changes the words of each alert's latest news, without notifying. */
+export async function rewordAlerts(
   tx: Queryable,
-  key: string,
-  words: { summary: string; reason: string; regions: readonly string[] },
+  alerts: readonly {
+    alertKey: string;
+    summary: string;
+    reason: string;
+    regions: readonly string[];
+  }[],
 ): Promise<void> {
+  if (alerts.length === 0) return;
   await tx.query(
-    `update alert_event set message = message || $2::jsonb
-      where id = (select max(id) from alert_event where key = $1 and step in ('opened', 'updated'))`,
-    [key, JSON.stringify(words)],
+    `update alert_event e set message = e.message || given.words
+       from unnest($1::text[], $2::jsonb[]) as given (key, words)
+      where e.id = (select max(id) from alert_event
+                     where key = given.key and step in ('opened', 'updated'))`,
+    [
+      alerts.map(({ alertKey }) => alertKey),
+      alerts.map(({ summary, reason, regions }) => JSON.stringify({ summary, reason, regions })),
+    ],
   );
 }
 
@@ -68,10 +78,11 @@ export function hasAlertEvents(db: Queryable): Promise<boolean> {
   return hasRows(db, 'select from alert_event where routed_at is null');
 }
 
-/** Unrouted events, oldest first. */
+/** Unrouted events, oldest first, and those of sources last. */
 export async function selectAlertEvents(tx: Queryable, limit: number): Promise<AlertChange[]> {
   const { rows } = await tx.query<{ id: string; step: AlertChange['step']; facts: AlertFacts }>(
-    `select id, step, facts from alert_event where routed_at is null order by id limit $1`,
+    `select id, step, facts from alert_event where routed_at is null
+      order by facts ? 'source', id limit $1`,
     [limit],
   );
   return rows.map(({ id, step, facts }) => ({ id: Number(id), step, facts }));

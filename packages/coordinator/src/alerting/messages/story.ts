@@ -9,6 +9,7 @@ import { ANOMALY } from './kinds/anomaly.ts';
 import { CHANNEL_TEST } from './kinds/channel-test.ts';
 import { FLAPPING } from './kinds/flapping.ts';
 import { MONITORING_GAP } from './kinds/gap.ts';
+import { INBOUND, isInbound } from './kinds/inbound.ts';
 import { INCIDENT } from './kinds/incident.ts';
 import { NOTICE } from './kinds/notice.ts';
 import { SHIFT } from './kinds/shift.ts';
@@ -47,8 +48,9 @@ export interface GroupMessage {
 export type Message = SingleMessage | GroupMessage;
 
 /** A type of a newer coordinator has at least the fields of a test. */
-export function findKind({ type }: SingleMessage): MessageKind<SingleMessage> {
-  return (KINDS.find(({ types }) => type in types) ?? CHANNEL_TEST) as MessageKind<SingleMessage>;
+export function findKind(message: SingleMessage): MessageKind<SingleMessage> {
+  const kind = isInbound(message) ? INBOUND : KINDS.find(({ types }) => message.type in types);
+  return (kind ?? CHANNEL_TEST) as MessageKind<SingleMessage>;
 }
 
 /** Plain text with untrusted parts, which each format must escape. */

@@ -7,17 +7,32 @@ import { listCalleeTeams } from './callees.ts';
 import { loadPeople } from './people.ts';
 import { selectRotations } from './rotations-table.ts';
 
+interface Asked {
+  readonly atMs: number;
+  readonly forMs?: number | undefined;
+}
+
 /** After `forMs`, or else after the `ackTimeout` of the alert's routes; null without either. */
 export async function findAckEnd(
   db: Queryable,
   facts: AlertFacts,
-  { atMs, forMs }: { readonly atMs: number; readonly forMs?: number | undefined },
+  asked: Asked,
 ): Promise<Date | null> {
-  if (forMs !== undefined) return new Date(atMs + forMs);
+  return (await loadAckEnds(db, asked))(facts);
+}
+
+/** The same for many alerts. */
+export async function loadAckEnds(
+  db: Queryable,
+  { atMs, forMs }: Asked,
+): Promise<(facts: AlertFacts) => Date | null> {
+  if (forMs !== undefined) return () => new Date(atMs + forMs);
   const written = await selectRouting(db);
-  if (written === null) return null;
+  if (written === null) return () => null;
   const staff = { people: await loadPeople(db), rotations: await selectRotations(db) };
   const tree = await confineRoutes(db, written, (name) => listCalleeTeams(name, staff));
-  const timeoutMs = findAckTimeoutMs(facts, tree);
-  return timeoutMs === null ? null : new Date(atMs + timeoutMs);
+  return (facts) => {
+    const timeoutMs = findAckTimeoutMs(facts, tree);
+    return timeoutMs === null ? null : new Date(atMs + timeoutMs);
+  };
 }

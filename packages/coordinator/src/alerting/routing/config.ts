@@ -42,6 +42,7 @@ import { selectTeams, confineRoutes } from '../../platform/teams/index.ts';
 
 /** The most alerts in one message. */
 const MAX_ITEMS = 100;
+const MAX_INBOUND_ITEMS = 1_000;
 /** These need one request per alert, and all requests must finish within 10 s. */
 const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm'];
 const MAX_REQUESTS = 20;
@@ -171,6 +172,8 @@ function recipientsAt(tree: Routing, names: readonly string[], known: Known, atM
 }
 
 const factsOfType = (type: ChannelType): ChannelFacts => ({
-  maxItems: ONE_REQUEST_PER_ALERT.includes(type) ? MAX_REQUESTS : MAX_ITEMS,
+  ...(ONE_REQUEST_PER_ALERT.includes(type)
+    ? { maxItems: MAX_REQUESTS }
+    : { maxItems: MAX_ITEMS, maxInboundItems: MAX_INBOUND_ITEMS }),
   isPaging: PAGING.includes(type),
 });

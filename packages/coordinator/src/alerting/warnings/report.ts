@@ -10,7 +10,7 @@
  */
 import type { AlertChange } from '@trustmonitor/alerting';
 import { cleanText, type Monitor } from '@trustmonitor/protocol';
-import { insertAlertEvents, rewordAlert } from '../messages/alerts-table.ts';
+import { insertAlertEvents, rewordAlerts } from '../messages/alerts-table.ts';
 import { warningFacts } from '../messages/facts.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { warningMessage } from '../messages/kinds/warning.ts';
@@ -23,7 +23,7 @@ import {
   selectOpenWarning,
   selectSeenWarnings,
   upsertSighting,
-  upsertWarning,
+  upsertWarnings,
   type StoredWarning,
 } from './warnings-table.ts';
 import { selectEverSelectable } from '../../platform/teams/index.ts';
@@ -80,9 +80,8 @@ async function raise(
   }
   if (words.stage < known.stage) return known;
   // Reminders and held notifications carry the current words.
-  const { summary, reason, regions } = words;
-  await upsertWarning(tx, { ...known, ...words });
-  await rewordAlert(tx, known.alertKey, { summary, reason, regions });
+  await upsertWarnings(tx, [{ ...known, ...words }]);
+  await rewordAlerts(tx, [{ ...known, ...words }]);
   return known;
 }
 
@@ -109,6 +108,7 @@ function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Wri
     openedAt: new Date(atMs),
     resolvedAt: null,
     resolution: null,
+    inbound: null,
     acknowledged: null,
   } as const;
 }
@@ -128,7 +128,7 @@ export async function step(
   warning: StoredWarning,
   context: Pick<Writing, 'monitor' | 'atMs' | 'apiUrl' | 'alert'>,
 ): Promise<StoredWarning> {
-  await upsertWarning(tx, warning);
+  await upsertWarnings(tx, [warning]);
   const message = context.alert?.message ?? warningMessage(name, warning, context);
   const facts = warningFacts(context.monitor, warning);
   const ackUntil = warning.acknowledged?.until;

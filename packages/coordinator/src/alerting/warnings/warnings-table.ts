@@ -1,6 +1,12 @@
 /** Warnings, and the monitors that see them. */
 import type { Severity } from '@trustmonitor/alerting';
-import type { Monitor, Uuid7, WarningResource } from '@trustmonitor/protocol';
+import {
+  markUnsafe,
+  type InboundDetails,
+  type Monitor,
+  type Uuid7,
+  type WarningResource,
+} from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 
@@ -22,39 +28,81 @@ export interface StoredWarning {
   readonly resolvedAt: Date | null;
   readonly resolution: string | null;
   readonly acknowledged: WarningResource['acknowledged'];
+  /** For the alert of a source, which no monitor sees. */
+  readonly inbound: StoredInbound | null;
 }
+
+interface StoredInbound extends InboundDetails {
+  /** By the sender's clock. */
+  readonly startsAtMs: number | null;
+  /** When it was last sent. */
+  readonly firedAtMs: number;
+}
+
+export type InboundWarning = StoredWarning & { readonly inbound: StoredInbound };
+
+export const isFromSource = <T extends StoredWarning>(warning: T): warning is T & InboundWarning =>
+  warning.inbound !== null;
 
 const COLUMNS = `
   w.id, w.kind, w.subject, w.is_shared as "isShared", w.alert_key as "alertKey", w.severity, w.stage,
   w.summary, w.reason, w.advice, w.regions, w.opened_at as "openedAt", w.resolved_at as "resolvedAt",
-  w.resolution, w.teams,
+  w.resolution, w.inbound, w.teams,
   case when (w.acknowledged ->> 'until')::timestamptz <= coalesce(w.resolved_at, now()) then null
        else w.acknowledged end as acknowledged`;
 
-export async function upsertWarning(tx: Queryable, warning: StoredWarning): Promise<void> {
-  const { id, kind, subject, isShared, alertKey, severity, openedAt } = warning;
-  const { stage, summary, reason, advice, regions, resolvedAt, resolution, acknowledged } = warning;
+export async function upsertWarnings(tx: Queryable, warnings: readonly StoredWarning[]) {
+  if (warnings.length === 0) return;
   await tx.query(
-    `insert into warning (id, kind, subject, is_shared, alert_key, severity, opened_at,
-                          stage, summary, reason, advice, regions, resolved_at, resolution, acknowledged, teams)
-     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16)
+    `insert into warning (id, kind, subject, is_shared, alert_key, severity, opened_at, stage, summary,
+                          reason, advice, regions, resolved_at, resolution, acknowledged, teams, inbound)
+     select * from jsonb_to_recordset($1::jsonb) as given (
+              id uuid, kind text, subject text, "isShared" boolean, "alertKey" text, severity text,
+              "openedAt" timestamptz, stage integer, summary text, reason text, advice text, regions text[],
+              "resolvedAt" timestamptz, resolution text, acknowledged jsonb, teams text[], inbound jsonb)
      on conflict (id) do update
-       set stage = $8, summary = $9, reason = $10, advice = $11, regions = $12,
-           resolved_at = $13, resolution = $14, acknowledged = $15`,
+       set severity = excluded.severity, stage = excluded.stage, summary = excluded.summary,
+           reason = excluded.reason, advice = excluded.advice, regions = excluded.regions,
+           resolved_at = excluded.resolved_at, resolution = excluded.resolution,
+           acknowledged = excluded.acknowledged, teams = excluded.teams, inbound = excluded.inbound`,
     [
-      ...[id, kind, subject, isShared, alertKey, severity, openedAt],
-      ...[
-        stage,
-        summary,
-        reason,
-        advice,
-        regions,
-        resolvedAt,
-        resolution,
-        acknowledged,
-        warning.teams,
-      ],
+      JSON.stringify(warnings, (_, one: unknown) =>
+        typeof one === 'string' ? markUnsafe(one) : one,
+      ),
     ],
+  );
+}
+
+/** By subject. The limit keeps the planner on the index while a storm outdates its statistics. */
+export async function selectOpenInbound(db: Queryable, subjects: readonly string[]) {
+  const { rows } = await db.query<InboundWarning>(
+    `select ${COLUMNS} from unnest($1::text[]) as given (subject),
+            lateral (select * from warning
+                      where kind = 'inbound' and subject = given.subject and resolved_at is null
+                      order by teams limit 1) w`,
+    [subjects],
+  );
+  return new Map(rows.map((row) => [row.subject, row]));
+}
+
+/** A source's open alerts that were last sent before that time. */
+export async function selectInboundOf(db: Queryable, source: string, beforeMs = Infinity) {
+  const { rows } = await db.query<InboundWarning>(
+    `select ${COLUMNS} from warning w
+      where inbound is not null and resolved_at is null and inbound ->> 'source' = $1
+        and (inbound ->> 'firedAtMs')::float8 < $2`,
+    [source, beforeMs],
+  );
+  return rows;
+}
+
+/** Take these before the lock `warnings`, so that monitors' warnings never wait for a storm. */
+export async function lockSourcesOf(tx: Queryable, ids: readonly Uuid7[]): Promise<void> {
+  await tx.query(
+    `select from source
+      where id in (select inbound ->> 'source' from warning where id = any($1::uuid[]))
+      order by id for update`,
+    [ids],
   );
 }
 
@@ -159,7 +207,10 @@ export type ListedWarning = StoredWarning &
 export interface WarningFilter {
   /** The monitors that the caller may see. Default: all. */
   readonly among?: readonly string[] | null;
-  readonly id?: Uuid7;
+  /** With `among`: the teams whose sources' alerts the caller may see. */
+  readonly teams?: readonly { readonly id: string }[] | null;
+  readonly id?: Uuid7 | readonly Uuid7[];
+  readonly source?: string;
   readonly state?: WarningResource['state'];
   readonly kind?: string;
   readonly monitor?: string;
@@ -170,7 +221,7 @@ export interface WarningFilter {
 /** Newest first. */
 export async function selectWarningPage(
   db: Queryable,
-  { id, state, kind, monitor, before, among }: WarningFilter,
+  { id, state, kind, monitor, before, among, teams, source }: WarningFilter,
   limit: number,
 ): Promise<ListedWarning[]> {
   const { rows } = await db.query<ListedWarning>(
@@ -182,15 +233,27 @@ export async function selectWarningPage(
             lateral (select array_agg(monitor order by monitor) as ids from warning_monitor
                       where warning = w.id and (is_seen or w.resolved_at is not null)
                         and ($7::text[] is null or monitor = any($7))) seen
-      where ($1::uuid is null or w.id = $1)
-        and ($7::text[] is null or (seen.ids is not null and ($4::text is null or $4 = any($7))))
+      where ($1::uuid[] is null or w.id = any($1))
+        and ($7::text[] is null or (seen.ids is not null and ($4::text is null or $4 = any($7)))
+             or (w.inbound is not null and w.teams && $8::text[]))
+        and ($9::text is null or w.inbound ->> 'source' = $9)
         and ($2::text is null or (w.resolved_at is null) = ($2 = 'open'))
         and ($3::text is null or w.kind = $3)
         and ($4::text is null or w.id in (select warning from warning_monitor
                                            where monitor = $4 and (is_seen or w.resolved_at is not null)))
         and ($5::uuid is null or w.id < $5)
       order by w.id desc limit $6`,
-    [id, state, kind, monitor, before, limit, among],
+    [
+      id && [id].flat(),
+      state,
+      kind,
+      monitor,
+      before,
+      limit,
+      among,
+      teams?.map((team) => team.id),
+      source,
+    ],
   );
   return rows;
 }

@@ -21,7 +21,7 @@ const PROBLEM_RESPONSE = {
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const DOCS = 'https://trustmonitor.dev/errors';
 
-const isTooLarge = (error: unknown): boolean =>
+export const isTooLarge = (error: unknown): boolean =>
   (error as { code?: unknown }).code === 'FST_ERR_CTP_BODY_TOO_LARGE';
 
 function tooLarge({ routeOptions }: FastifyRequest, limits: ApiLimits): TrustMonitorError {
@@ -42,7 +42,7 @@ function hasRoute(app: FastifyInstance, method: string, url: string): boolean {
 export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLimits): void {
   app.setErrorHandler((error, request, reply) => {
     const problem = isTooLarge(error) ? tooLarge(request, limits) : asKnown(error);
-    if (ERROR_CATALOGUE[problem.code].http >= 500) {
+    if (ERROR_CATALOGUE[problem.code].http >= 500 && problem.code !== 'source.over_limit') {
       log.error({ err: error, requestId: request.id, url: loggedUrl(request) }, 'request failed');
     }
     return sendProblem(problem, reply);

@@ -47,6 +47,8 @@ import { sessionRoutes } from './sign-in/routes.ts';
 import { silenceRoutes } from './alerts/silences.ts';
 import { slaRoutes } from './evidence/sla.ts';
 import { sloRoutes } from './slo.ts';
+import { intakeRoutes } from './sources/intake.ts';
+import { sourceRoutes } from './sources/sources.ts';
 import { statusPageRoutes } from './status-pages/routes.ts';
 import { statusRoutes } from './self-monitoring/status.ts';
 import { systemRoutes } from './self-monitoring/system.ts';
@@ -107,6 +109,8 @@ export const ROUTES: readonly Routes[] = [
   filedChannelRoutes,
   signedLinkRoutes,
   silenceRoutes,
+  sourceRoutes,
+  intakeRoutes,
   networkRoutes,
   borrowedRoutes,
   noticeRoutes,

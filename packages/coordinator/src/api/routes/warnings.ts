@@ -18,7 +18,7 @@ import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/page.ts';
 import { showTrack } from './incidents/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
-import { acknowledgeWarning, unacknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
+import { acknowledgeWarnings, unacknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
 import {
   selectWarningPage,
   type ListedWarning,
@@ -29,6 +29,8 @@ import type { Reach } from '../../platform/teams/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { redactAlerts } from './incidents/limits.ts';
 import { withChannelNames } from '../../alerting/on-call/people.ts';
+import { showInbound } from '../../alerting/warnings/inbound.ts';
+import { resolveManually } from '../../alerting/sources/change.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -36,12 +38,13 @@ const ListQuery = Strict({
   state: Type.Optional(WarningResource.properties.state),
   kind: Type.Optional(Type.String({ pattern: '^[A-Za-z]{1,32}$', examples: ['certificate'] })),
   monitor: Type.Optional(Slug),
+  source: Type.Optional(Slug),
 });
 
 /** The words of a warning that other teams share may name their monitors and hosts. */
 async function selectWithin(db: Queryable, filter: WarningFilter, limit: number, reach: Reach) {
   const among = await reach.ids(db);
-  const rows = await selectWarningPage(db, { ...filter, among }, limit);
+  const rows = await selectWarningPage(db, { ...filter, among, teams: reach.teams }, limit);
   return rows.map((row): ListedWarning => {
     if (!row.concernsOthers) return row;
     const summary = `A ${row.kind} warning that monitors of other teams share`;
@@ -57,7 +60,8 @@ const ofWholeWarning: TeamGuard = async (request, reach, db) => {
   if (warning?.concernsOthers !== false) throw outOfReach('warning', idIn(request));
 };
 
-export function warningRoutes(app: Router, { database, clock, settings }: ApiContext): void {
+export function warningRoutes(app: Router, context: ApiContext): void {
+  const { database } = context;
   const api = endpoints(app, 'warnings');
   api.get('/v1/warnings', {
     scope: 'incidents:read',
@@ -97,6 +101,11 @@ export function warningRoutes(app: Router, { database, clock, settings }: ApiCon
     },
   });
 
+  actionRoutes(app, context);
+}
+
+function actionRoutes(app: Router, { database, clock, settings }: ApiContext): void {
+  const api = endpoints(app, 'warnings');
   api.post('/v1/warnings/:id/ack', {
     scope: 'incidents:write',
     teams: ofWholeWarning,
@@ -106,8 +115,8 @@ export function warningRoutes(app: Router, { database, clock, settings }: ApiCon
     body: IncidentAckInput,
     response: { 200: WarningResource },
     handler: async ({ params: { id }, body, actor }) => {
-      const acknowledgement = { id, ...readAckInput(body), actor, atMs: clock() };
-      const warning = await acknowledgeWarning(database, acknowledgement, settings.publicUrl);
+      const acknowledgement = { ids: [id], ...readAckInput(body), actor, atMs: clock() };
+      const [warning] = await acknowledgeWarnings(database, acknowledgement, settings.publicUrl);
       return showWarning(found(warning, `warning ${id}`));
     },
   });
@@ -118,6 +127,18 @@ export function warningRoutes(app: Router, { database, clock, settings }: ApiCon
     summary: 'Unacknowledge a warning, which starts its escalation again',
     params: Path,
     handler: ({ params, actor }) => unacknowledgeWarning(database, params.id, actor),
+  });
+
+  api.post('/v1/warnings/:id/resolve', {
+    scope: 'incidents:write',
+    teams: ofWholeWarning,
+    summary: 'Resolve the alert of a source; it opens again if the sender repeats it',
+    params: Path,
+    response: { 200: WarningResource },
+    handler: async ({ params, actor }) => {
+      const acting = { actor, atMs: clock(), apiUrl: settings.publicUrl };
+      return showWarning(await resolveManually(database, params.id, acting));
+    },
   });
 }
 
@@ -135,6 +156,7 @@ function showWarning(warning: ListedWarning): WarningResource {
     monitors,
     monitorCount,
     regions: [...regions],
+    ...(warning.inbound && { inbound: showInbound(warning.inbound) }),
     openedAt: openedAt.toISOString(),
     resolvedAt: resolvedAt?.toISOString() ?? null,
     resolution,

@@ -23,7 +23,11 @@ interface Applier extends Applying {
 export async function applyPlan(deps: ApplyDeps, plan: Plan, by: Applier): Promise<PlanResult> {
   const { actor, reach, requireScope, onWritten, confirm } = by;
   const result = await changeSigned(deps, actor, async (tx, change) => {
-    const applied = await plan.apply(tx, { ...change, requireScope }, onWritten);
+    const applied = await plan.apply(
+      tx,
+      { ...change, requireScope, apiUrl: deps.settings.publicUrl },
+      onWritten,
+    );
     const running = await runningAfter(tx, applied, change.nowMs, reach);
     await confirm();
     return { ...applied, ...running };

@@ -51,8 +51,9 @@ import {
 } from '../../publishing/status-pages/tables/status-pages-table.ts';
 import { placeMonitors } from '../../platform/teams/index.ts';
 import { claimPage } from '../../publishing/status-pages/definitions/teams.ts';
+import { SOURCES } from '../../alerting/sources/resource.ts';
 
-type By = Applying & Change & Writer;
+type By = Applying & Change & Writer & { readonly apiUrl: string };
 
 /** In the order of their locks, in which each also follows those that it may name. */
 export const RESOURCES: readonly AnyResource<By>[] = [
@@ -60,6 +61,7 @@ export const RESOURCES: readonly AnyResource<By>[] = [
   PERSONAL_CHANNELS,
   ROTATIONS,
   ROUTING,
+  SOURCES,
   MONITORS,
   WINDOWS,
   SLOS,

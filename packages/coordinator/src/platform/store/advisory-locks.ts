@@ -27,6 +27,8 @@ const LOCKS = {
   quarantine: 7_070_014,
   /** Monitors of different coordinators can share a warning. */
   warnings: 7_070_059,
+  /** Serialises writing sources. After `telling`, before their rows. */
+  sources: 7_070_145,
   /** Makes event rows visible in sequence order. */
   events: 7_070_004,
 } as const;

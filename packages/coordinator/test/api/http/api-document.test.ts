@@ -19,6 +19,7 @@ import { readDocument } from '../../support/openapi-document.ts';
 import { expectKept } from '../../support/replayed.ts';
 import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
+import { sourceSamples } from '../../support/sources.ts';
 
 const CLOSED_PORT = await closedPort();
 
@@ -161,6 +162,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'DELETE /v1/silences/{id}': () => ({ path: `/v1/silences/${silence}`, status: 204 }),
   ...MAINTENANCE_SAMPLES,
   ...(await warningSamples(network.sql)),
+  ...(await sourceSamples(api)),
   'GET /v1/tokens': () => ({ path: '/v1/tokens', status: 200 }),
   'POST /v1/tokens': at('/v1/tokens', 201, { name: 'sample', scopes: ['read'] }),
   'GET /v1/tokens/{id}': () => ({ path: `/v1/tokens/${token}`, status: 200 }),

@@ -14,12 +14,14 @@ import { quick, type Answer, type ApiClient } from '../../support/api-client.ts'
 import { Listener } from '../../support/listener.ts';
 import { testNetwork } from '../../support/network.ts';
 import { until } from '../../support/until.ts';
+import { addSource, firing } from '../../support/sources.ts';
 
 const CLOSED_PORT = await closedPort();
 
 const SMALL =
   'body-bytes=2000,apply-bytes=3000,apply-monitors=3,apply-channels=2,apply-slos=2,' +
   'apply-maintenance=2,apply-status-pages=2,apply-rotations=2,apply-personal-channels=2,' +
+  'apply-sources=2,source-bytes=2500,source-alerts=2,source-requests=2,' +
   'event-streams=2,checks=3,checks-per-token=2,check-seconds=2,requests=60';
 
 const network = await testNetwork();
@@ -45,6 +47,8 @@ const time = { from: '2999-01-01T00:00:00Z', until: '2999-01-01T01:00:00Z', reas
 const window = (i: number) => ({ id: `w${i}`, selector: {}, ...time });
 const many = <T>(count: number, of: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => of(i));
+
+const SENDER = { 'x-forwarded-for': '2001:db8::5' };
 
 type Use = (count: number) => Promise<Answer<unknown> | number>;
 const plan = (body: object) =>
@@ -77,6 +81,26 @@ const USES: Readonly<Record<LimitName, Use>> = {
     await api.call('POST', '/v1/users', { body: { email: person, roles: [{ role: 'viewer' }] } });
     const own = (i: number) => ({ id: `c${i}`, person, by: 'channel', channel: channel(i) });
     return plan({ personalChannels: many(count, own) });
+  },
+  'apply-sources': (count) =>
+    plan({ sources: many(count, (i) => ({ id: `s${i}`, type: 'grafana' })) }),
+  'source-bytes': async (bytes) => raw((await addSource(api, 'large')).path, bytes),
+  'source-alerts': async (count) => {
+    const { path } = await addSource(api, 'many');
+    return limited.call('POST', path, {
+      body: { alerts: [firing(`Alert${count}`)] },
+      headers: SENDER,
+    });
+  },
+  'source-requests': async (count) => {
+    const { path } = await addSource(api, 'busy');
+    const release = await sql.hold('select from source for update');
+    const sent = many(count, () =>
+      limited.call('POST', path, { body: { alerts: [] }, headers: SENDER }),
+    );
+    if (count > readLimits(SMALL)['source-requests']) await Promise.race(sent);
+    await release();
+    return lastOf(sent);
   },
   'event-streams': async (count) => {
     const headers = { authorization: `Bearer ${await network.token()}` };
@@ -127,7 +151,7 @@ async function checkTogether(callers: readonly ApiClient[], limit: LimitName) {
 /** The rejected response, or else the last one. */
 async function lastOf(asked: readonly Promise<Answer<unknown>>[]): Promise<Answer<unknown>> {
   const answers = await Promise.all(asked);
-  return answers.find(({ status }) => status === 429) ?? answers.at(-1)!;
+  return answers.find(({ status }) => status >= 429) ?? answers.at(-1)!;
 }
 
 test.each(Object.keys(LIMITS) as LimitName[])('%s', async (name) => {
@@ -143,7 +167,10 @@ test.each(Object.keys(LIMITS) as LimitName[])('%s', async (name) => {
     ]);
   }
   const { status, text } = (await USES[name](most + 1)) as Answer<unknown>;
-  expect([status, text]).toEqual([expect.toBeOneOf([413, 422, 429]), expect.stringMatching(named)]);
+  expect([status, text]).toEqual([
+    name.startsWith('source-') ? 503 : expect.toBeOneOf([413, 422, 429]),
+    expect.stringMatching(named),
+  ]);
 });
 
 test('the docs have the same table', async () => {

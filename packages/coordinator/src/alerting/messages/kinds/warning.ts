@@ -64,7 +64,22 @@ interface WarningNews extends Pick<
 export function warningMessage(
   step: Item['step'],
   warning: WarningNews,
-  { monitor, atMs, apiUrl }: { monitor: Monitor; atMs: number; apiUrl: string },
+  context: { monitor: Monitor; atMs: number; apiUrl: string },
+): WarningMessage {
+  const { id, name, check, runbook } = context.monitor;
+  const monitor = { id, name, target: targetOf(check) };
+  return writeWarning(step, warning, { ...context, monitor, runbook });
+}
+
+interface Context extends Pick<WarningMessage, 'monitor' | 'runbook'> {
+  readonly atMs: number;
+  readonly apiUrl: string;
+}
+
+export function writeWarning(
+  step: Item['step'],
+  warning: WarningNews,
+  { monitor, runbook, atMs, apiUrl }: Context,
 ): WarningMessage {
   const { id, alertKey, kind, severity, reason, advice, regions } = warning;
   return {
@@ -75,13 +90,13 @@ export function warningMessage(
     key: alertKey,
     kind,
     severity,
-    monitor: { id: monitor.id, name: monitor.name, target: targetOf(monitor.check) },
+    monitor,
     summary: summarise(step, warning),
     reason,
     advice,
     regions,
     ...(step === 'acknowledged' && warning.acknowledged && { acknowledged: warning.acknowledged }),
-    runbook: monitor.runbook,
+    runbook,
     links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning') },
   };
 }

@@ -17,6 +17,7 @@ import { keeping, paginate, BY_UUID } from '../../http/page.ts';
 import { createSilence, stopSilence, requireSilence } from '../../../alerting/routing/silences.ts';
 import { ofClaimed, reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';
+import { listSilenceable } from '../../../alerting/sources/silenceable.ts';
 
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
@@ -69,7 +70,8 @@ export function silenceRoutes(app: Router, { database, clock }: ApiContext): voi
       const written = await createSilence({ database, clock }, body, actor, reach);
       reply.status(201).header('location', `/v1/silences/${written.id}`);
       const monitors = (await selectSelectable(database)).filter((one) => reach.has(one));
-      const warnings = silenceWarnings(body.match, body.all ?? false, monitors);
+      const inbound = await listSilenceable(database, body.match, reach);
+      const warnings = silenceWarnings(body.match, body.all ?? false, [...monitors, ...inbound]);
       return { ...showSilence(written, clock()), ...(warnings.length > 0 && { warnings }) };
     },
   });

@@ -25,6 +25,7 @@ export const CONSOLE_PATHS = [
   '/reports',
   '/proofs',
   '/notifications',
+  '/sources',
   '/maintenance',
   '/transparency',
   '/settings',

@@ -1,0 +1,89 @@
+/** Adds or edits a source. */
+import { route } from '@trustmonitor/client';
+import { slugOf, type Source } from '@trustmonitor/protocol';
+import { write } from '../api/client.ts';
+import { listText, pairsOf } from '../model/selector.ts';
+import { Field, Select } from '../parts/field.tsx';
+import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
+
+export const TYPE_NAMES: Readonly<Record<Source['type'], string>> = {
+  alertmanager: 'Prometheus Alertmanager',
+  grafana: 'Grafana',
+  pagerduty: 'PagerDuty Events API v2',
+};
+const TYPES = Object.entries(TYPE_NAMES) as [Source['type'], string][];
+
+interface FormProps {
+  readonly source: Source | null;
+  /** With the id that was saved, if any. */
+  readonly onDone: (id?: string) => void;
+}
+
+export function SourceForm({ source, onDone }: FormProps) {
+  const initial = {
+    name: source?.id ?? '',
+    type: source?.type ?? 'alertmanager',
+    labels: listText(Object.entries(source?.labels ?? {}).map((pair) => pair.join('='))),
+    group: source?.group ?? '',
+    expectWithin: String(source?.expectWithin ?? ''),
+    resolveAfter: String(source?.resolveAfter ?? ''),
+  };
+  const form = useUnsaved(`source ${initial.name}`, initial, {
+    version: source && JSON.stringify(initial),
+  });
+  const { field } = form;
+  const close = (id?: string): void => {
+    form.reset();
+    onDone(id);
+  };
+  const submit = async (): Promise<void> => {
+    form.requireCurrent();
+    const { name, type, labels, ...texts } = form.values;
+    const id = source?.id ?? slugOf(name);
+    const body = {
+      ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text.trim() !== '')),
+      ...(labels.trim() !== '' && { labels: pairsOf(labels) }),
+      id,
+      type,
+    };
+    await write(
+      'PUT',
+      route('/v1/sources/{id}', { id }),
+      body,
+      source === null ? { 'if-none-match': '*' } : {},
+    );
+    close(id);
+  };
+  return (
+    <ActionForm className="opened" work={submit}>
+      {form.notice}
+      <div className="form-grid">
+        {source === null && (
+          <Field label="Name" required autoFocus placeholder="infra" {...field('name')} />
+        )}
+        <Select label="Type" options={TYPES} {...field('type')} />
+        <Field
+          label="Labels"
+          hint="Added to its alerts, such as team=payments"
+          {...field('labels')}
+        />
+        <Field label="Group" hint="For routing rules and teams" {...field('group')} />
+        <Field
+          label="Alert if silent for"
+          hint="Such as 5m. Needs an alert named Watchdog that always fires."
+          {...field('expectWithin')}
+        />
+        <Field
+          label="Resolve if not repeated for"
+          hint="Such as 12h. Empty: wait for the recovery."
+          {...field('resolveAfter')}
+        />
+      </div>
+      <div className="actions">
+        <Submit>{source === null ? 'Create source' : 'Save changes'}</Submit>
+        <Cancel onClick={() => close()} />
+      </div>
+    </ActionForm>
+  );
+}

@@ -1,0 +1,122 @@
+/** What people do with sources and their alerts. */
+import {
+  SOURCE_KIND,
+  parseSource,
+  type OwnerName,
+  type Source,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import { auditedFields } from '../../platform/resources/index.ts';
+import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
+import { lock } from '../../platform/store/advisory-locks.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { storeSteps, type StepContext } from '../warnings/inbound.ts';
+import {
+  isFromSource,
+  lockSourcesOf,
+  selectInboundOf,
+  selectWarningPage,
+  type ListedWarning,
+} from '../warnings/warnings-table.ts';
+import { newKeyId } from './keys.ts';
+import { resolve } from './life.ts';
+import {
+  deleteSource,
+  lockSource,
+  updateKeyId,
+  upsertSource,
+  type StoredSource,
+} from './sources-table.ts';
+
+interface Acting extends StepContext {
+  readonly actor: Actor;
+}
+
+export const requireFound = (source: StoredSource | null | undefined, id: string): StoredSource =>
+  found(source, `source ${id}`, '`trustmonitor sources` lists existing ones.');
+
+export async function writeSource(
+  tx: Queryable,
+  definition: Source,
+  stored: StoredSource | null,
+  owner: OwnerName | null,
+  actor: Actor,
+): Promise<void> {
+  const [before, after] = [stored && digestOfState(stored.definition), digestOfState(definition)];
+  if (before === after) return;
+  await upsertSource(tx, { definition, owner, keyId: newKeyId() });
+  const detail = auditedFields(SOURCE_KIND, stored, { definition });
+  const subject = definition.id;
+  await insertAudit(tx, { actor, action: 'source.written', subject, detail, before, after });
+}
+
+/** Resolves its open alerts, since nothing else would. */
+export async function dropSource(tx: Queryable, { definition }: StoredSource, acting: Acting) {
+  const [{ id }, { actor, atMs }] = [definition, acting];
+  await deleteSource(tx, id);
+  const open = await selectInboundOf(tx, id);
+  await storeSteps(
+    tx,
+    open.map((one) => resolve(one, `source ${id} was deleted`, atMs)),
+    acting,
+  );
+  const detail = auditedFields(SOURCE_KIND, { definition }, null);
+  const before = digestOfState(definition);
+  await insertAudit(tx, { actor, action: 'source.deleted', subject: id, detail, before });
+}
+
+/** `check` sees the stored one under its lock, and throws to refuse. */
+export function saveSource(
+  database: Database,
+  written: Source,
+  actor: Actor,
+  check: (stored: Source | null) => void,
+): Promise<void> {
+  const source = parseSource(written);
+  return database.transaction(async (tx) => {
+    await lock(tx, 'sources');
+    const stored = await lockSource(tx, { id: source.id });
+    check(stored?.definition ?? null);
+    await writeSource(tx, source, stored, stored?.owner ?? null, actor);
+  });
+}
+
+export function removeSource(database: Database, id: string, acting: Acting): Promise<void> {
+  return database.transaction(async (tx) => {
+    await lock(tx, 'sources');
+    await dropSource(tx, requireFound(await lockSource(tx, { id }), id), acting);
+  });
+}
+
+export function rotateKey(database: Database, id: string, actor: Actor): Promise<void> {
+  return database.transaction(async (tx) => {
+    requireFound(await lockSource(tx, { id }), id);
+    await updateKeyId(tx, id, newKeyId());
+    await insertAudit(tx, { actor, action: 'source.key_rotated', subject: id });
+  });
+}
+
+/** For an alert whose sender reports no recovery. It opens again if the sender repeats it. */
+export function resolveManually(
+  database: Database,
+  id: Uuid7,
+  acting: Acting,
+): Promise<ListedWarning> {
+  const { actor, atMs } = acting;
+  return database.transaction(async (tx) => {
+    await lockSourcesOf(tx, [id]);
+    const known = found((await selectWarningPage(tx, { id }, 1))[0], `warning ${id}`);
+    if (!isFromSource(known)) {
+      const hint =
+        "A monitor's warning resolves when its checks no longer see it. Acknowledge it instead.";
+      throw invalidInput('/id', 'only the alert of a source can be resolved manually', hint);
+    }
+    if (known.resolvedAt !== null) return known;
+    const step = resolve(known, `manually, by ${actor.name}`, atMs);
+    await storeSteps(tx, [step], acting);
+    await insertAudit(tx, { actor, action: 'warning.resolved', subject: id });
+    return { ...known, ...step.warning };
+  });
+}

@@ -1,0 +1,116 @@
+/**
+ * Stores what sources send, each request wholly or not at all. Requests take turns, so that a storm holds
+ * one database connection and leaves the others to the checks.
+ */
+import {
+  TrustMonitorError,
+  formatTimestamp,
+  isTrustMonitorError,
+  type Source,
+} from '@trustmonitor/protocol';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { cleanWithin } from './clean.ts';
+import type { Received } from './formats/format.ts';
+import { FORMATS } from './formats/index.ts';
+import { unknownKey } from './keys.ts';
+import { applySignals } from './life.ts';
+import { HEARD, absorbWatchdog, reportLoss } from './own-alerts.ts';
+import { countAlerts, lockSource, updateFiredAt, updateProblem } from './sources-table.ts';
+
+type Limit = 'source-alerts' | 'source-requests';
+
+/** The router clears this many events within seconds. */
+const MAX_UNROUTED = 20_000;
+
+interface Deps {
+  readonly database: Database;
+  readonly clock: () => number;
+  readonly apiUrl: string;
+  readonly limits: Readonly<Record<Limit, number>>;
+  readonly refuse: (limit: Limit) => TrustMonitorError;
+}
+
+export class Intake {
+  readonly #deps: Deps;
+  /** Requests by key id. */
+  readonly #waiting = new Map<string, number>();
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  /** Resolves after the commit. */
+  receive(keyId: string, body: unknown): Promise<Received> {
+    return this.#inTurn(keyId, async () => {
+      try {
+        return await this.#withSource(keyId, (tx, source) => this.#store(tx, source, body));
+      } catch (error) {
+        const isRefusal = isTrustMonitorError(error) && error.code.startsWith('input.');
+        if (isRefusal) await this.#withSource(keyId, (tx, one) => this.#note(tx, one, error));
+        throw error;
+      }
+    });
+  }
+
+  /** For a request whose body was not read. */
+  noteRefusal(keyId: string, error: TrustMonitorError): Promise<void> {
+    return this.#inTurn(keyId, () =>
+      this.#withSource(keyId, (tx, source) => this.#note(tx, source, error)),
+    );
+  }
+
+  async #inTurn<T>(keyId: string, work: () => Promise<T>): Promise<T> {
+    const { limits, refuse } = this.#deps;
+    const count = () => this.#waiting.get(keyId) ?? 0;
+    if (count() >= limits['source-requests']) throw refuse('source-requests');
+    this.#waiting.set(keyId, count() + 1);
+    const done = this.#last.then(work);
+    const leave = () => void this.#waiting.set(keyId, count() - 1);
+    this.#last = done.then(leave, leave);
+    return done;
+  }
+
+  #withSource<T>(keyId: string, work: (tx: Queryable, source: Source) => Promise<T>): Promise<T> {
+    return this.#deps.database.transaction(async (tx) => {
+      const stored = await lockSource(tx, { keyId });
+      if (stored === null) throw unknownKey();
+      return work(tx, stored.definition);
+    });
+  }
+
+  async #store(tx: Queryable, source: Source, body: unknown): Promise<Received> {
+    const { clock, apiUrl, limits, refuse } = this.#deps;
+    const received = FORMATS[source.type].read(body);
+    const signals = received.signals.map((signal) => absorbWatchdog(signal, source));
+    const firing = signals.filter(({ action }) => action === 'fire');
+    if (firing.length > limits['source-alerts']) throw refuse('source-alerts');
+    const { open, unrouted } = await countAlerts(tx, source.id);
+    if (unrouted > MAX_UNROUTED) {
+      throw new TrustMonitorError('rate.limited', `${unrouted} earlier alerts wait to be routed`);
+    }
+    const atMs = clock();
+    // A recovery is no sign of life: Alertmanager sends them when Prometheus has died.
+    if (received.signals.some(({ action }) => action === 'fire')) {
+      await updateFiredAt(tx, source.id, atMs);
+      signals.push(HEARD);
+    }
+    const growth = await applySignals(tx, source, signals, { atMs, apiUrl });
+    if (growth > 0 && open + growth > limits['source-alerts']) throw refuse('source-alerts');
+    if (received.truncated > 0) {
+      const message = `the sender left out ${received.truncated} alerts`;
+      const hint = 'Set max_alerts to 0 in its webhook.';
+      await this.#note(tx, source, new TrustMonitorError('input.too_large', message, { hint }));
+    }
+    return received;
+  }
+
+  /** What is too large stays so at each retry, so somebody has to act. */
+  async #note(tx: Queryable, source: Source, { code, message, hint }: TrustMonitorError) {
+    const { clock, apiUrl } = this.#deps;
+    const [atMs, detail] = [clock(), cleanWithin(`${message}. ${hint ?? ''}`, 500)];
+    await updateProblem(tx, source.id, { at: formatTimestamp(atMs), detail });
+    if (code !== 'input.too_large') return;
+    await applySignals(tx, source, [reportLoss(source, detail)], { atMs, apiUrl });
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * The life of a source's alert.
+ *
+ *     none -- it fires ----------------------------------> open       notified
+ *     open -- it is repeated ----------------------------> open       takes the new words
+ *     open -- it is worse, new, or another team's -------> open       notified, no longer acknowledged
+ *     open -- the sender or a person acknowledges it ----> open
+ *     open -- the sender, a person or time resolves it --> resolved   notified
+ */
+import { createHash } from 'node:crypto';
+import { isWorse } from '@trustmonitor/alerting';
+import {
+  formatTimestamp,
+  isSelected,
+  selectableOfSource,
+  type Source,
+  type Team,
+} from '@trustmonitor/protocol';
+import { newRoundId } from '../../core/rounds/round-id.ts';
+import { partsOf } from '../../platform/runtime/parts.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectTeams } from '../../platform/teams/index.ts';
+import { rewordAlerts } from '../messages/alerts-table.ts';
+import { storeSteps, type InboundStep, type StepContext } from '../warnings/inbound.ts';
+import {
+  selectOpenInbound,
+  upsertWarnings,
+  type InboundWarning,
+} from '../warnings/warnings-table.ts';
+import { cleanContent } from './clean.ts';
+import type { Signal } from './formats/format.ts';
+
+/** Prometheus repeats a recovery for this long, so it survives a shorter restart. */
+const LOST_RECOVERY_MS = 900_000;
+
+type Firing = Extract<Signal, { action: 'fire' }>;
+type Change = InboundStep | { readonly step: 'repeated'; readonly warning: InboundWarning };
+
+interface Scene {
+  readonly source: Source;
+  readonly teams: readonly Team[];
+  readonly atMs: number;
+}
+
+export const nameSubject = ({ id }: Source, key: string): string =>
+  `${id}/${createHash('sha256').update(key).digest('hex').slice(0, 32)}`;
+
+/** Call under the source's lock. Returns by how many its open alerts have grown. */
+export async function applySignals(
+  tx: Queryable,
+  source: Source,
+  signals: readonly Signal[],
+  context: StepContext,
+): Promise<number> {
+  const scene = { source, teams: await selectTeams(tx), atMs: context.atMs };
+  const latest = new Map(signals.map((signal) => [nameSubject(source, signal.key), signal]));
+  let growth = 0;
+  for (const part of partsOf([...latest])) {
+    const open = await selectOpenInbound(
+      tx,
+      part.map(([subject]) => subject),
+    );
+    const changes = part.flatMap(([subject, one]) => decide(one, open.get(subject), scene) ?? []);
+    const list = (step: Change['step']) =>
+      changes.filter((one) => one.step === step).map(({ warning }) => warning);
+    const reworded = list('repeated').filter(({ subject, summary, reason }) => {
+      const known = open.get(subject);
+      return known?.summary !== summary || known.reason !== reason;
+    });
+    await storeSteps(
+      tx,
+      changes.filter((one) => one.step !== 'repeated'),
+      context,
+    );
+    await upsertWarnings(tx, list('repeated'));
+    await rewordAlerts(tx, reworded);
+    growth += list('opened').length - list('resolved').length;
+  }
+  return growth;
+}
+
+export function resolve(warning: InboundWarning, resolution: string, atMs: number): InboundStep {
+  const resolvedAt = new Date(Math.max(atMs, warning.openedAt.getTime()));
+  return { step: 'resolved', warning: { ...warning, resolvedAt, resolution } };
+}
+
+function decide(signal: Signal, known: InboundWarning | undefined, scene: Scene): Change | null {
+  const { source, atMs } = scene;
+  if (signal.action === 'fire') {
+    const warning = newWarning(signal, scene);
+    return known === undefined ? { step: 'opened', warning } : fireAgain(known, warning);
+  }
+  if (known === undefined) return null;
+  if (signal.action === 'acknowledge') {
+    if (known.acknowledged !== null) return null;
+    const acknowledged = { by: `Source ${source.id}`, at: formatTimestamp(atMs), note: null };
+    return { step: 'acknowledged', warning: { ...known, acknowledged } };
+  }
+  const { startsAtMs = Infinity, endsAtMs = Infinity } = signal;
+  // A replica of the sender can be late with the recovery of an earlier firing.
+  if (Math.max(startsAtMs, endsAtMs) < (known.inbound.startsAtMs ?? 0)) return null;
+  return resolve(known, signal.resolution ?? `reported by ${source.id}`, atMs);
+}
+
+function fireAgain(known: InboundWarning, sent: InboundWarning): Change {
+  const { id, alertKey, openedAt, inbound } = known;
+  const { startsAtMs, firedAtMs, links } = sent.inbound;
+  const lastKnownMs = Math.max(inbound.startsAtMs ?? Infinity, inbound.firedAtMs);
+  const isNew = (startsAtMs ?? 0) > lastKnownMs + LOST_RECOVERY_MS;
+  if (isNew || isWorse(sent.severity, known.severity) || sent.teams.join() !== known.teams.join()) {
+    return { step: 'updated', warning: { ...sent, id, alertKey, openedAt } };
+  }
+  const { summary, reason } = sent;
+  const warning = { ...known, summary, reason, inbound: { ...inbound, firedAtMs, links } };
+  return { step: 'repeated', warning };
+}
+
+function newWarning({ key, content, startsAtMs }: Firing, scene: Scene): InboundWarning {
+  const { source, atMs } = scene;
+  const { summary, reason, labels, links } = cleanContent(content);
+  const own = { source: source.id, group: source.group ?? null, labels: source.labels ?? {} };
+  const labelled = { ...own, labels: { ...labels, ...own.labels } };
+  // The source of a team cannot label its way into another.
+  const teams = [own, labelled]
+    .map((one) =>
+      scene.teams.filter(({ selector }) => isSelected(selectableOfSource(one), selector)),
+    )
+    .find(({ length }) => length > 0);
+  const id = newRoundId(atMs);
+  return {
+    id,
+    kind: 'inbound',
+    subject: nameSubject(source, key),
+    isShared: false,
+    teams: teams?.map((team) => team.id) ?? [],
+    alertKey: `warning/${id}`,
+    severity: content.severity,
+    stage: 0,
+    summary,
+    reason,
+    advice: content.advice ?? null,
+    regions: [],
+    openedAt: new Date(atMs),
+    resolvedAt: null,
+    resolution: null,
+    acknowledged: null,
+    inbound: { ...labelled, links, startsAtMs: startsAtMs ?? null, firedAtMs: atMs },
+  };
+}

@@ -1,0 +1,46 @@
+/** The alerts that we raise about a source. They are routed like those that it sends. */
+import { formatSpan, type Source } from '@trustmonitor/protocol';
+import type { Signal } from './formats/format.ts';
+import type { StoredSource } from './sources-table.ts';
+
+export const SILENT_KEY = '\0silent';
+export const LOSING_KEY = '\0losing';
+
+export const HEARD: Signal = { action: 'resolve', key: SILENT_KEY, resolution: 'it sends again' };
+
+/** One that is still being set up wakes nobody. */
+export function reportSilence(
+  { definition: { id }, firedAt }: StoredSource,
+  withinMs: number,
+): Signal {
+  const content = {
+    severity: firedAt === null ? 'warning' : 'critical',
+    summary: `Source ${id} ${firedAt === null ? 'has sent nothing yet' : 'is silent'}`,
+    details: `Nothing has fired for ${formatSpan(withinMs)}. Alerts may be missing, and recent recoveries may be false.`,
+    advice: 'Check that the sender runs, can reach this server, and repeats its Watchdog alert.',
+    labels: { alertname: 'SourceSilent' },
+    links: [],
+  } as const;
+  return { action: 'fire', key: SILENT_KEY, content };
+}
+
+export function reportLoss({ id }: Source, details: string): Signal {
+  const content = {
+    severity: 'critical',
+    summary: `Alerts of source ${id} are not getting through`,
+    details,
+    labels: { alertname: 'SourceOverLimit' },
+    links: [],
+  } as const;
+  return { action: 'fire', key: LOSING_KEY, content };
+}
+
+/** Without `expectWithin` it stays an alert, which says what to set. */
+export function absorbWatchdog(signal: Signal, { id, expectWithin }: Source): Signal {
+  if (signal.action !== 'fire' || signal.isWatchdog !== true) return signal;
+  if (expectWithin !== undefined) {
+    return { action: 'resolve', key: signal.key, resolution: 'it now counts as a sign of life' };
+  }
+  const advice = `To be alerted when it stops instead: trustmonitor sources edit ${id} --expect-within 5m`;
+  return { ...signal, content: { ...signal.content, advice } };
+}

@@ -1,0 +1,123 @@
+/** Where sources send their alerts. No token is needed: the key is the credential. */
+import {
+  ERROR_CATALOGUE,
+  Strict,
+  TrustMonitorError,
+  isObject,
+  isTrustMonitorError,
+  parseJsonText,
+} from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
+import Type from 'typebox';
+import { WebhookBody } from '../../../alerting/sources/formats/alertmanager.ts';
+import { EventBody } from '../../../alerting/sources/formats/pagerduty.ts';
+import { Intake } from '../../../alerting/sources/intake.ts';
+import { readKeyId } from '../../../alerting/sources/keys.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { limitExceeded } from '../../http/limits.ts';
+import { isTooLarge } from '../../http/problems.ts';
+
+const Accepted = Strict({
+  status: Type.Literal('success'),
+  message: Type.String(),
+  dedup_key: Type.Optional(Type.String()),
+});
+
+const COMMON = {
+  scope: 'public',
+  description:
+    'Answers once the alerts are stored, and 503 past a limit. Long text is cut, and links other than http or https are left out. ' +
+    'Severity is `error` for high, major and p2; `warning` for warn, medium, minor, ticket and p3; `info` for informational, notice, low, none, p4 and p5; and `critical` if it is unknown.',
+  // The source's format validates the body, and cleans text that the API would refuse.
+  validatorCompiler: () => () => true,
+  response: { 202: Accepted },
+} as const;
+
+export function intakeRoutes(app: Router, context: ApiContext): void {
+  const { secretBox, settings } = context;
+  const limits = settings.apiLimits;
+  const intake = new Intake({
+    ...context,
+    apiUrl: settings.publicUrl,
+    limits,
+    refuse: (name) =>
+      limitExceeded(name, limits, name === 'source-alerts' ? 'input.too_large' : 'rate.limited'),
+  });
+  readBodies(app, context);
+  askForRetries(app, intake, context);
+  const accept = async (key: unknown, body: unknown) => {
+    const { dedupKey } = await intake.receive(readKeyId(secretBox, key), body);
+    const accepted = { status: 'success', message: 'Event processed' } as const;
+    return dedupKey === undefined ? accepted : { ...accepted, dedup_key: dedupKey };
+  };
+  const api = endpoints(app, 'sources');
+
+  api.post('/alerts/:secret', {
+    ...COMMON,
+    operationId: 'sendAlerts',
+    summary: 'Send alerts as the webhook of Alertmanager or Grafana',
+    params: Strict({ secret: Type.String() }),
+    body: WebhookBody,
+    bodyLimit: limits['source-bytes'],
+    handler: ({ params, body }, reply) => {
+      reply.status(202);
+      return accept(params.secret, body);
+    },
+  });
+
+  api.post('/v2/enqueue', {
+    ...COMMON,
+    operationId: 'enqueueEvent',
+    summary: "Trigger, acknowledge or resolve an alert, as in PagerDuty's Events API v2",
+    body: EventBody,
+    handler: ({ body, headers }, reply) => {
+      const event = { routing_key: headers['x-routing-key'], ...(isObject(body) && body) };
+      if (event.routing_key === undefined) {
+        throw new TrustMonitorError('input.malformed', '/routing_key is required', {
+          where: '/routing_key',
+          hint: 'Send an event of the Events API v2. The service_key of v1 is not supported.',
+        });
+      }
+      reply.status(202);
+      return accept(event.routing_key, event);
+    },
+  });
+}
+
+const findSecret = ({ params }: FastifyRequest) => (params as { secret?: string }).secret;
+
+/** As JSON, whatever content type a script sends, and only after the address is checked. */
+function readBodies(app: Router, { secretBox }: ApiContext): void {
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (findSecret(request) !== undefined) readKeyId(secretBox, findSecret(request));
+    done();
+  });
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (_request, bytes, done) => {
+    try {
+      done(null, parseJsonText(new TextDecoder().decode(bytes), 'the body'));
+    } catch (error) {
+      done(error as Error);
+    }
+  });
+}
+
+/** Alertmanager's webhook retries a 5xx, but neither 413 nor 429. */
+function askForRetries(app: Router, intake: Intake, { secretBox, settings }: ApiContext): void {
+  app.setErrorHandler(async (thrown, request, reply) => {
+    const secret = findSecret(request);
+    const limit = secret === undefined ? 'body-bytes' : 'source-bytes';
+    const error = isTooLarge(thrown)
+      ? limitExceeded(limit, settings.apiLimits, 'input.too_large')
+      : thrown;
+    if (!isTrustMonitorError(error)) throw error;
+    if (secret !== undefined && request.body === undefined && error.code.startsWith('input.')) {
+      // The sender must get this error, even if it cannot be recorded.
+      await intake.noteRefusal(readKeyId(secretBox, secret), error).catch(() => undefined);
+    }
+    if (![413, 429].includes(ERROR_CATALOGUE[error.code].http)) throw error;
+    if (!reply.hasHeader('retry-after')) reply.header('retry-after', 5);
+    throw new TrustMonitorError('source.over_limit', error.message, { hint: error.hint });
+  });
+}

@@ -1,0 +1,258 @@
+// @module-tag scenario
+/** The alerts of other tools, from the request to the channel. */
+import type { PlanResult, SourceResource, WarningDetail } from '@trustmonitor/protocol';
+import { afterAll, beforeEach, expect, test } from 'vitest';
+import { claimOutbox, insertOutbox } from '../../../src/alerting/channels/outbox-table.ts';
+import { buildStory, type Message } from '../../../src/alerting/messages/story.ts';
+import { openDatabase } from '../../../src/platform/store/database.ts';
+import { testNetwork } from '../../support/network.ts';
+import { joined } from '../../support/people.ts';
+import { startReceiver } from '../../support/receiver.ts';
+import { addSource, callOk, firing, resolved } from '../../support/sources.ts';
+import { until } from '../../support/until.ts';
+
+const network = await testNetwork();
+await network.start();
+const { api, sql } = network;
+const receiver = await startReceiver();
+const database = await openDatabase({ url: network.config.databaseUrl });
+afterAll(() => Promise.all([receiver.close(), database.close()]));
+
+const hook = (id: string) => ({ id, type: 'webhook', url: `${receiver.url}/${id}` });
+const got = (id: string, ...texts: string[]) =>
+  receiver
+    .of(`/hook/${id}`)
+    .filter(({ body }) => texts.every((one) => JSON.stringify(body).includes(one)));
+const first = (id: string, ...texts: string[]) =>
+  until(`${id} to get ${texts.join()}`, () => got(id, ...texts)[0]);
+const listSteps = (text: string) =>
+  got('ops', text).map(({ body }) => String(body['type']).slice('warning.'.length));
+const routing = (tree: object = {}) =>
+  callOk(api, 'PUT', '/v1/routing', { groupInterval: '0s', notify: ['ops'], ...tree });
+const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString();
+
+for (const id of ['ops', 'pay', 'boss']) await callOk(api, 'PUT', `/v1/channels/${id}`, hook(id));
+beforeEach(async () => {
+  network.showLogsOnFailure();
+  await routing();
+});
+
+test('repeats are one alert, which is stored before it is accepted, and is no incident', async () => {
+  const source = await addSource(api, 'infra');
+  const disk = firing('DiskFull', { instance: 'db-1' });
+  await Promise.all([source.send(disk, disk), source.send(disk)]);
+  await source.send({ ...disk, annotations: { summary: 'Disk at 99%' } });
+  expect(await source.listOpen()).toMatchObject([
+    { severity: 'critical', summary: 'Disk at 99% (db-1)' },
+  ]);
+  await source.send(resolved(disk), resolved(firing('NeverSeen')));
+  await first('ops', 'source:infra', 'warning.resolved');
+  expect(listSteps('source:infra')).toEqual(['opened', 'resolved']);
+  expect([await sql.count('incident', 'true'), await sql.count('record', 'true')]).toEqual([0, 0]);
+});
+
+test('labels and severity select routes, escalations and silences', async () => {
+  const escalate = [{ after: '1s', notify: ['boss'] }];
+  await routing({ routes: [{ match: { labels: { app: 'db' } }, severity: ['error'], escalate }] });
+  const source = await addSource(api, 'routed');
+  const match = { monitors: ['source:routed'], labels: { alertname: 'Muted' } };
+  const silence = await callOk(api, 'POST', '/v1/silences', {
+    match,
+    until: inHours(1),
+    reason: 'known',
+  });
+  expect(silence).not.toHaveProperty('warnings');
+  await source.send(firing('Muted'), firing('Lag', { app: 'db', severity: 'High' }));
+  await first('boss', 'Not acknowledged: Lag');
+  const muted = (await source.listOpen()).find(({ summary }) => summary === 'Muted');
+  const { alerts } = await api.get<WarningDetail>(`/v1/warnings/${muted?.id}`);
+  expect(alerts).toMatchObject([{ held: { kind: 'silence' } }]);
+});
+
+test('a new firing after a lost recovery pages again, and the late recovery does not end it', async () => {
+  const source = await addSource(api, 'forgetful');
+  const early = firing('Queue', {}, { startsAt: inHours(-1) });
+  await source.send(early);
+  await callOk(api, 'POST', `/v1/warnings/${(await source.listOpen())[0]?.id}/ack`, {});
+  await source.send({ ...early, startsAt: inHours(0) });
+  expect((await source.listOpen())[0]?.acknowledged).not.toBeNull();
+  await source.send({ ...early, startsAt: inHours(1) });
+  await source.send(resolved({ ...early, endsAt: inHours(0) }));
+  await first('ops', 'Queue', 'warning.updated');
+  const [open] = await source.listOpen();
+  expect(open?.acknowledged).toBeNull();
+  await callOk(api, 'POST', `/v1/warnings/${open?.id}/resolve`);
+  await first('ops', 'Queue', 'manually');
+});
+
+test('events trigger, acknowledge, worsen and resolve an alert', async () => {
+  const source = await addSource(api, 'jobs', { type: 'pagerduty' });
+  const send = (action: string, more: object) =>
+    source.post({ routing_key: source.key, event_action: action, ...more });
+  const payload = {
+    summary: 'Backup failed',
+    source: 'cron',
+    custom_details: { db: 'a', log: 'x\ny' },
+  };
+  const made = await send('trigger', { payload: { ...payload, severity: 'warning' } });
+  expect([made.status, made.body]).toMatchObject([202, { status: 'success' }]);
+  const same = { dedup_key: (JSON.parse(made.text) as { dedup_key: string }).dedup_key };
+  await send('acknowledge', same);
+  await send('trigger', { ...same, payload: { ...payload, severity: 'critical' } });
+  expect(await source.listOpen()).toMatchObject([
+    {
+      severity: 'critical',
+      acknowledged: null,
+      reason: 'log: x\ny',
+      inbound: { labels: { source: 'cron', db: 'a' } },
+    },
+  ]);
+  await send('resolve', same);
+  await first('ops', 'Resolved: Backup failed');
+  expect(listSteps('Backup failed')).toEqual(['opened', 'acknowledged', 'updated', 'resolved']);
+  for (const action of ['trigger', 'resolve', 'snooze'])
+    expect((await send(action, {})).status).toBe(400);
+});
+
+test("Grafana's text stays text, and only http links are kept", async () => {
+  const source = await addSource(api, 'grafana', { type: 'grafana' });
+  const labels = { long: '字'.repeat(5_000), 'a\0b': '\uD800' };
+  await source.send(
+    firing('Odd', labels, {
+      annotations: {
+        summary: '<b>hot</b>\0\u001B[31m\n\u202Ecpu',
+        runbook_url: 'javascript:alert(1)',
+      },
+      generatorURL: '/relative',
+      dashboardURL: 'https://grafana.example/d/a b',
+      panelURL: '',
+      values: null,
+    }),
+  );
+  const story = buildStory((await first('ops', 'source:grafana')).body as unknown as Message);
+  expect(story.title).toBe('<b>hot</b> cpu');
+  expect(story.links.slice(1)).toEqual([
+    { label: 'Dashboard', url: 'https://grafana.example/d/a%20b' },
+  ]);
+});
+
+test('a refused request stores nothing, and shows on its source; lost alerts are an alert', async () => {
+  const source = await addSource(api, 'broken');
+  for (const body of [
+    undefined,
+    null,
+    [],
+    {},
+    { alerts: [firing('Fine'), firing('Bad', { n: 1 })] },
+  ]) {
+    expect((await source.post(body)).status).toBe(400);
+  }
+  expect(await source.show()).toMatchObject({
+    openAlerts: 0,
+    lastProblem: { detail: expect.stringContaining('/alerts/1/labels') },
+  });
+  await source.post({ alerts: [], truncatedAlerts: 7 });
+  await first('ops', 'SourceOverLimit', 'left out 7 alerts');
+});
+
+test('only a writer sees the key, and rotating ends the old one', async () => {
+  const source = await addSource(api, 'keyed');
+  const reader = await api.withScopes('read');
+  expect(await reader.get('/v1/sources/keyed')).not.toHaveProperty('address');
+  const { address } = await callOk<SourceResource>(api, 'POST', '/v1/sources/keyed/rotate');
+  const post = async (key = '') =>
+    (await api.call('POST', `/alerts/${key}`, { body: { alerts: [] } })).status;
+  const keys = [address?.key, source.key, address?.key.slice(0, 10).padEnd(32, '0'), 'x'];
+  expect(await Promise.all(keys.map(post))).toEqual([202, 404, 404, 404]);
+});
+
+test('a file keeps the key, and pruning resolves the alerts', async () => {
+  const source = await addSource(api, 'filed');
+  const apply = async (...sources: object[]) => {
+    const file = { owner: 'repo', prune: true, monitors: [], sources };
+    return (await callOk<PlanResult>(api, 'POST', '/v1/apply', file)).resources?.[0]?.action;
+  };
+  const filed = { id: 'filed', type: 'alertmanager', group: 'Hosts' };
+  expect([await apply(filed), await apply(filed)]).toEqual(['update', 'unchanged']);
+  await source.send(firing('Filed'));
+  expect(await apply()).toBe('delete');
+  await first('ops', 'source filed was deleted');
+});
+
+test("a team sees only its alerts, and a team's source cannot reach another", async () => {
+  await callOk(api, 'PUT', '/v1/teams/pay', {
+    selector: { labels: { team: 'pay' } },
+    channels: ['pay'],
+  });
+  await callOk(api, 'PUT', '/v1/teams/web', { selector: { groups: ['Web'] } });
+  const member = await joined(api, 'pay@example.com', { role: 'editor', team: 'pay' });
+  await routing({ notify: ['ops', 'pay'] });
+  const [shared, web] = [
+    await addSource(api, 'shared'),
+    await addSource(api, 'web', { group: 'Web' }),
+  ];
+  await web.send(firing('Foreign', { team: 'pay' }));
+  await shared.send(firing('Unowned'), firing('Theirs', { team: 'pay' }));
+  const [[foreign], theirs] = [await web.listOpen(), await shared.listOpen(member)];
+  expect([theirs, await web.listOpen(member)]).toMatchObject([[{ summary: 'Theirs' }], []]);
+  await first('pay', 'Theirs');
+  await first('pay', 'alert.withheld', foreign!.id);
+  expect([...got('pay', 'Foreign'), ...got('pay', 'Unowned')]).toEqual([]);
+  for (const action of ['ack', 'resolve']) {
+    expect((await member.post(`/v1/warnings/${foreign?.id}/${action}`, {})).status).toBe(404);
+    await callOk(member, 'POST', `/v1/warnings/${theirs[0]?.id}/${action}`, {});
+  }
+});
+
+test('a silent source alerts until it fires again, and what is not repeated expires', async () => {
+  const source = await addSource(api, 'dog');
+  await source.send(firing('Watchdog'), firing('Stale'));
+  await addSource(api, 'dog', { expectWithin: '5s', resolveAfter: '5s' });
+  await first('ops', 'Source dog is silent', 'critical');
+  await first('ops', 'Resolved: Stale (not repeated');
+  await source.send(resolved(firing('Watchdog')));
+  expect(await source.listOpen()).toMatchObject([{ summary: 'Source dog is silent' }]);
+  await addSource(api, 'dog', { expectWithin: '1h' });
+  await source.send(firing('Watchdog'));
+  expect(await source.listOpen()).toEqual([]);
+});
+
+test("an outage's message passes the waiting ones of sources", async () => {
+  const claimed = await database.transaction(async (tx) => {
+    for (const isInbound of [true, false]) {
+      const message = { channels: ['gone'], incidents: [], keys: [], payload: { isInbound } };
+      await insertOutbox(tx, { ...message, isInbound });
+    }
+    return claimOutbox(tx, 'gone', 60);
+  });
+  expect(claimed?.payload).toEqual({ isInbound: false });
+});
+
+test('a storm of 5,000 is a few messages behind the page of a later outage', async () => {
+  const person = await joined(api, 'duty@example.com', { role: 'editor' });
+  await callOk(person, 'POST', '/v1/on-call/me/channels', { by: 'channel', channel: hook('duty') });
+  const match = { monitors: ['source:storm', 'shop'] };
+  await routing({ routes: [{ match, notify: ['person:duty@example.com'], groupInterval: '10s' }] });
+  const source = await addSource(api, 'storm');
+  // The router finds both at once.
+  const release = await sql.hold('select from alert_turn for update');
+  await source.send(
+    ...Array.from({ length: 5_000 }, (_, i) => firing('Storm', { instance: `h${i}` })),
+  );
+  network.voteAll('shop', 'down');
+  await api.create('shop');
+  await api.incidentOf('shop', 'open');
+  await release();
+  const listSizes = () =>
+    receiver
+      .of('/hook/duty')
+      .map(({ body }) => (body['alerts'] as unknown[] | undefined)?.length ?? 0);
+  await until('the whole storm', () => listSizes().reduce((a, b) => a + b, 0) >= 4_999);
+  const [page, ...storm] = receiver.of('/hook/duty');
+  expect(page?.body['type']).toBe('incident.opened');
+  expect(storm.length).toBeLessThanOrEqual(11);
+  await callOk(api.as(null), 'POST', new URL(String(storm[1]?.body['acknowledgeUrl'])).pathname);
+  expect(await sql.count('warning', "subject like 'storm/%' and acknowledged is not null")).toBe(
+    listSizes()[2],
+  );
+});
