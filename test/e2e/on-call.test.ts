@@ -225,10 +225,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     expect(await cli('incidents', 'show', id)).toMatch(/Acknowledged.* by .* until/);
     await ada.goto(`/incidents/${id}`);
     await ada.getByLabel('Notify again in').selectOption('4h');
-    await shows(ada, 'Acknowledged by ada@example.com for 4');
+    await ada
+      .locator('.incident-head')
+      .getByText(/by ada@example.com.*, until/)
+      .waitFor();
     await review(ada, 'on-call-until');
     await press(ada, 'Unacknowledge');
-    await shows(ada, 'Unacknowledged by ada@example.com');
+    await ada.getByRole('button', { name: 'Acknowledge', exact: true }).waitFor();
 
     const events = Array.from({ length: 9 }, (_, i) => {
       const day = new Date(Date.now() + (7 * i - 2) * 86_400_000)

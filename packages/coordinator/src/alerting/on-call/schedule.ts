@@ -67,7 +67,9 @@ export function warningOf(
     sentences.push(
       `${what} in ${nameOf(rotation)} ${when}${reasons && `: ${reasons}`}`,
       'Its alerts go to the team instead',
-      ...rotation.skipped.slice(0, 1).map((one) => `Skipped in its calendar: ${one}`),
+      ...rotation.skipped
+        .slice(0, gap.people.length === 0 ? 1 : 0)
+        .map((one) => `Skipped in its calendar: ${one}`),
     );
   }
   if (rotation.error !== null) {

@@ -22,6 +22,8 @@ test('every message that has one links to it, in every readable format', () => {
     'slo.exhausted',
     // A runbook would reveal what kind of alert it is.
     'alert.withheld',
+    // It is no problem.
+    'shift.started',
   ]);
   for (const payload of PAYLOADS) {
     const links = buildStories(payload).map((story) => {

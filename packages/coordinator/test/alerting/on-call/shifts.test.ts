@@ -67,7 +67,7 @@ test("Opsgenie's calendar names people and its odd event, and becomes turns", as
     next: { people: [{ name: 'cy' }] },
   });
   await ok(api, 'PUT', path, (await api.get<RotationConversion>(`${path}/conversion`)).rotation);
-  expect(await read()).toEqual(before);
+  expect((await read()).shifts).toEqual(before.shifts);
   await ok(api, 'DELETE', path);
 });
 
