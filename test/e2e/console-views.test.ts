@@ -140,7 +140,7 @@ describe('every day in the console', async () => {
       null,
     ]);
     await button('Set channels').click();
-    await page.getByLabel('ops').check();
+    await page.getByLabel('Or only these channels').fill('ops');
     await page.getByLabel('Change anyway').check();
     await review(page, 'views-channels');
     await button('Set channels for 4 monitors').click();

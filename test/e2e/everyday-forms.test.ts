@@ -100,7 +100,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await field('Name').fill('Checkout (EU)');
     await unfold(page, 'Group, labels');
     await field('Group').fill('Payments');
-    await page.getByRole('checkbox', { name: 'ops-slack' }).check();
+    await field('Notify').selectOption('own');
+    await field('Recipients').fill('ops-slack');
     for (const title of ['Headers', 'Retries', 'Slow threshold', 'TLS', 'Reminders'])
       await unfold(page, title);
     await field('Retries').fill('3');
@@ -154,9 +155,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await press('Add rule');
     const rule = page.getByRole('group', { name: 'Rule 1' });
     await rule.getByLabel('Groups').pressSequentially('Payments\nWeb');
-    await rule.getByRole('button', { name: 'Add escalation' }).click();
-    await shows(/^Rule 1, escalate/);
-    await rule.getByRole('group', { name: 'Escalate to' }).getByLabel('ops-slack').check();
+    await rule.getByRole('button', { name: 'Add step' }).click();
+    await shows('Rule 1: Pick who is notified');
+    await rule.getByLabel('Escalate to').fill('ops-slack');
     await field('If the monitor').selectOption('Refunds');
     await shows('after 10 min, unless acknowledged');
     await unfold(page, 'Grouping and quiet hours');

@@ -117,7 +117,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     });
     await shows(ada, 'Ada has no personal channel');
     await press(ada, 'Edit rotation');
-    await ada.getByLabel('Set up routing to this rotation').check();
+    await ada.getByLabel('Add it to the default escalation').check();
     await review(ada, 'on-call-form');
     await press(ada, 'Cancel');
 

@@ -100,7 +100,7 @@ export { DEFAULT_STAGE, DEFAULT_STAGES } from './gate/stages.ts';
 export { flappingChanges, LASTS_AFTER_MS } from './routing/flapping.ts';
 export { maySee } from './routing/callees.ts';
 export { route } from './routing/route.ts';
-export { findAckTimeoutMs, ruleOf } from './routing/tracks.ts';
+export { findAckTimeoutMs, listNamed, ruleOf } from './routing/tracks.ts';
 export {
   NO_ALERTS,
   type AlertFacts,

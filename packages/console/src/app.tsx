@@ -1,6 +1,6 @@
 /** The root component: the session and the current page. */
 import type { SessionResource } from '@trustmonitor/protocol';
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo, useState, type ReactNode } from 'react';
 import { SIGNED_OUT, get, hasStatus } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
@@ -20,6 +20,8 @@ import {
   signOut,
   takeCode,
   takeFailure,
+  useMay,
+  useSession,
 } from './session.tsx';
 
 type State =
@@ -30,17 +32,23 @@ type State =
 
 const SignIn = lazyPart(async () => (await import('./sign-in/sign-in.tsx')).SignIn, <Loading />);
 const Join = lazyPart(async () => (await import('./sign-in/join.tsx')).Join, <Loading />);
+const OwnChannels = lazyPart(
+  async () => (await import('./on-call/own-channels.tsx')).OwnChannels,
+  null,
+);
 
 /** An invitation or a reset link comes before the session: it may be for somebody else. */
 export function App() {
   const [link, setLink] = useState(linkInUrl);
+  const [isNew, setNew] = useState(false);
   useEffect(() => {
     const read = (): void => setLink(linkInUrl());
     window.addEventListener('hashchange', read);
     return () => window.removeEventListener('hashchange', read);
   }, []);
-  if (link === null) return <Console />;
-  const leave = (): void => {
+  if (link === null) return <Console welcome={isNew && <Welcome onDone={() => setNew(false)} />} />;
+  const leave = (hasJoined: boolean): void => {
+    setNew(hasJoined);
     forgetSession();
     pending = null;
     navigate(paths.overview, { replace: true });
@@ -53,7 +61,16 @@ export function App() {
   );
 }
 
-function Console() {
+function Welcome({ onDone }: { readonly onDone: () => void }) {
+  const [path, { user }, mayRespond] = [usePath(), useSession(), useMay('incidents:write')];
+  return (
+    path === paths.overview &&
+    user !== undefined &&
+    mayRespond && <OwnChannels onDismiss={onDone} />
+  );
+}
+
+function Console({ welcome }: { readonly welcome: ReactNode }) {
   const [state, setState] = useState<State>({ is: 'asking' });
   const path = usePath();
   const route = useMemo(() => routeOf(path), [path]);
@@ -97,6 +114,7 @@ function Console() {
             }}
           >
             <Boundary key={path}>
+              {welcome}
               <PageOf route={route} />
             </Boundary>
           </Shell>

@@ -180,6 +180,8 @@ export {
   writtenRouting,
 } from './resources/routing.ts';
 export { isTurnLength, parseTurn } from './api/turn.ts';
+export { ESCALATION_LABEL, EVERYBODY, escalationIdOf } from './resources/escalation.ts';
+export { completeAlert } from './monitors/monitor-alerts.ts';
 export { parseRecipient } from './resources/recipient.ts';
 export {
   Base64,

@@ -228,3 +228,11 @@ export function ruleOf({ group }: Track): string | null {
   const [path] = JSON.parse(group) as [string];
   return path === 'own' ? null : path;
 }
+
+/** The channels, people and rotations that the alert's routes name, whether or not they are reached. */
+export function listNamed(facts: AlertFacts, { tree }: RoutingConfig): string[] {
+  if (facts.alerts !== null) return facts.alerts.map(({ notify }) => notify);
+  return leavesFor(facts, { route: tree, path: '', forWarnings: [] })
+    .flatMap(({ route }) => [route, ...(route.escalate ?? [])])
+    .flatMap(({ notify = [] }) => notify);
+}

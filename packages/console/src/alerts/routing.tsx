@@ -26,7 +26,7 @@ export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
           yamlLabel="Routes (YAML)"
           action="Save routing rules"
           fields={RoutingFields}
-          aside={(routing) => <WhoIsNotified routing={routing} />}
+          aside={(routing) => <WhoIsNotified version={data.etag} routing={routing} />}
           save={async (routing) => {
             // After a conflict too: the form then offers the other version.
             await putVersioned('/v1/routing', routing, data.etag).finally(reload);
@@ -39,7 +39,7 @@ export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
           <pre tabIndex={0}>
             {Object.keys(spec).length === 0 ? 'All alerts go to all channels.' : yamlOf(spec)}
           </pre>
-          <WhoIsNotified routing={spec} />
+          <WhoIsNotified version={data.etag} routing={spec} />
         </div>
       )}
       <History path="/v1/routing" mayRestore={mayWrite} version={data?.etag} onRestored={reload} />

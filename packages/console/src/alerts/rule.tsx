@@ -1,6 +1,14 @@
 /** The routing tree as a form. Each input changes its own field, so nothing else in the tree changes. */
+import { escalationIdOf } from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { Link } from '../navigation.tsx';
+import { StepFields } from '../recipients/steps.tsx';
+import { paths } from '../routes.ts';
 import { SelectorFields } from '../editor/selector-fields.tsx';
-import { asList, fieldText, unlessEmpty } from '../model/fields.ts';
+import { useMonitorList } from '../api/overview.ts';
+import { ZoneSelect } from '../parts/zone-select.tsx';
+import { plural } from '../model/words.ts';
+import { asFields, asList, fieldText, valueAt, unlessEmpty } from '../model/fields.ts';
 import { moved } from '../model/steps.ts';
 import { OWN_ZONE } from '../recipients/times.ts';
 import { Checkbox } from '../parts/field.tsx';
@@ -11,17 +19,17 @@ import {
   SwitchAt,
   TextAt,
   itemOf,
+  writeAt,
   type Choices,
   type WrittenProps,
 } from '../parts/written-fields.tsx';
 import { WEEKDAYS } from '../maintenance/recurrence.ts';
-import { useRecipients } from '../recipients/recipients.ts';
+import { recipientName, useRoutedRecipients } from '../recipients/recipients.ts';
 import { ruleName } from './rule-name.ts';
 import { Picker } from '../parts/picker.tsx';
 
-/** The schema's limits. */
+/** The schema's limit. */
 const MAX_DEPTH = 3;
-const MAX_STEPS = 8;
 
 const SEVERITIES: Choices = [
   ['critical', 'critical (down)'],
@@ -38,11 +46,11 @@ interface RuleProps {
 }
 
 export function RoutingFields(of: WrittenProps) {
-  const props = { of, at: '', recipients: useRecipients() };
+  const props = { of, at: '', recipients: useRoutedRecipients() };
   return (
     <>
       <fieldset className="rule">
-        <legend>{ruleName('')}</legend>
+        <legend>{ruleName('', of.written)}</legend>
         <p className="muted">For alerts that match no rule. Rules inherit what they leave empty.</p>
         <Actions {...props} />
       </fieldset>
@@ -54,8 +62,15 @@ export function RoutingFields(of: WrittenProps) {
 function Rules({ of, at, recipients }: RuleProps) {
   const rules = asList(of.written['routes']);
   const depth = at.split('/routes').length - 1;
-  const button = (label: string, next: () => readonly unknown[]) => (
-    <button type="button" onClick={() => of.onWrite({ routes: unlessEmpty(next()) })}>
+  const [opened, setOpened] = useState<number | null>(null);
+  const button = (label: string, next: () => readonly unknown[], opens: number | null) => (
+    <button
+      type="button"
+      onClick={() => {
+        of.onWrite({ routes: unlessEmpty(next()) });
+        setOpened(opens);
+      }}
+    >
       {label}
     </button>
   );
@@ -63,9 +78,12 @@ function Rules({ of, at, recipients }: RuleProps) {
     <>
       {rules.map((_, i) => {
         const rule = { of: itemOf(of, 'routes', i), at: `${at}/routes/${i}`, recipients };
+        if (at === '' && escalationIdOf(rule.of.written) !== null)
+          return <Named key={i} {...rule} />;
+        if (i !== opened) return <Closed key={i} {...rule} onOpen={() => setOpened(i)} />;
         return (
           <fieldset key={i} className="rule">
-            <legend>{ruleName(rule.at)}</legend>
+            <legend>{ruleName(rule.at, rule.of.written)}</legend>
             <SelectorFields of={rule.of} at="/match" />
             <BoxesAt
               of={rule.of}
@@ -78,16 +96,16 @@ function Rules({ of, at, recipients }: RuleProps) {
             <Rules {...rule} />
             <div className="actions rule-foot">
               <SwitchAt of={rule.of} at="/continue" label="Also try the next rules" usual={false} />
-              {i > 0 && button('Move up', () => moved(rules, i, i - 1))}
-              {i < rules.length - 1 && button('Move down', () => moved(rules, i, i + 1))}
-              {button('Remove rule', () => rules.toSpliced(i, 1))}
+              {i > 0 && button('Move up', () => moved(rules, i, i - 1), i - 1)}
+              {i < rules.length - 1 && button('Move down', () => moved(rules, i, i + 1), i + 1)}
+              {button('Remove rule', () => rules.toSpliced(i, 1), null)}
             </div>
           </fieldset>
         );
       })}
       {depth < MAX_DEPTH && (
         <div className="actions">
-          {button(depth === 0 ? 'Add rule' : 'Add nested rule', () => [...rules, {}])}
+          {button(depth === 0 ? 'Add rule' : 'Add nested rule', () => [...rules, {}], rules.length)}
         </div>
       )}
     </>
@@ -100,14 +118,16 @@ function Actions(props: RuleProps) {
   const unset = (words: string): string => (at === '' ? words : 'inherited');
   return (
     <>
-      <BoxesAt
-        of={of}
-        at="/notify"
-        label="Notify"
-        options={recipients}
-        whenEmpty={unset('all channels')}
-      />
-      <Escalation {...props} />
+      <StepFields of={of} recipients={recipients} whenEmpty={unset('all shared channels')} />
+      {at !== '' && asList(of.written['escalate']).length === 0 && (
+        <div className="boxes">
+          <Checkbox
+            label="Inherit the later steps"
+            checked={of.written['escalate'] === undefined}
+            onCheck={(isOn) => of.onWrite({ escalate: isOn ? undefined : [] })}
+          />
+        </div>
+      )}
       <div className="pair">
         <TextAt
           of={of}
@@ -130,15 +150,7 @@ function Actions(props: RuleProps) {
         places={['/groupBy', '/groupWait', '/groupInterval', '/quietHours', '/sendExplained']}
       >
         <div className="pair">
-          <Picker
-            label="Group by"
-            options={['monitor', 'group', 'severity'].map((one) => [one, one])}
-            placeholder={unset('nothing')}
-            hint="For a label, type labels.team"
-            value={asList(of.written['groupBy']).map(fieldText)}
-            onValue={(names) => of.onWrite({ groupBy: unlessEmpty(names) })}
-            fault={of.errorAt('/groupBy')}
-          />
+          <GroupBy {...props} />
           <TextAt
             of={of}
             at="/groupWait"
@@ -166,51 +178,67 @@ function Actions(props: RuleProps) {
   );
 }
 
-function Escalation({ of, at, recipients }: RuleProps) {
-  const steps = asList(of.written['escalate']);
-  const write = (next: readonly unknown[]): void => of.onWrite({ escalate: unlessEmpty(next) });
+function Closed({ of, at, recipients, onOpen }: RuleProps & { readonly onOpen: () => void }) {
+  const listAt = (pointer: string) => asList(valueAt(of.written, pointer)).map(fieldText);
+  const monitors = useMonitorList('1h').data ?? [];
+  const matches = [
+    listAt('/match/monitors').map(
+      (id) => monitors.find(({ monitor }) => monitor === id)?.name ?? id,
+    ),
+    listAt('/match/groups'),
+    ...Object.entries(asFields(valueAt(of.written, '/match/labels'))).map(([name, value]) => [
+      `${name}=${fieldText(value)}`,
+    ]),
+    listAt('/severity'),
+  ].flatMap((some) => some.join(' or ') || []);
+  const names = listAt('/notify').map((id) => recipientName(recipients, id));
+  const [steps, nested, fault] = [
+    listAt('/escalate').length,
+    listAt('/routes').length,
+    of.errorAt(''),
+  ];
   return (
-    <>
-      {steps.map((_, i) => {
-        const step = itemOf(of, 'escalate', i);
-        return (
-          <div key={i} className="escalation" role="group" aria-label={`Escalation ${i + 1}`}>
-            <TextAt of={step} at="/after" label="Unacknowledged for" placeholder="10m" required />
-            <BoxesAt
-              of={step}
-              at="/notify"
-              label="Escalate to"
-              options={recipients}
-              whenEmpty="choose at least one"
-            />
-            <button
-              type="button"
-              aria-label={`Remove escalation ${i + 1}`}
-              onClick={() => write(steps.toSpliced(i, 1))}
-            >
-              Remove
-            </button>
-          </div>
-        );
-      })}
-      {at === '' && steps.length > 0 && of.written['notify'] === undefined && (
-        <p className="warn">
-          All channels are notified at once. To escalate to one later, select the first ones under
-          “Notify”.
-        </p>
-      )}
-      {steps.length < MAX_STEPS && (
-        <div className="actions">
-          <button
-            type="button"
-            onClick={() => write([...steps, { after: `${10 * (steps.length + 1)}m` }])}
-          >
-            Add escalation
-          </button>
-          {at !== '' && steps.length === 0 && <span className="muted">inherited</span>}
-        </div>
-      )}
-    </>
+    <fieldset className="rule">
+      <legend>{ruleName(at, of.written)}</legend>
+      <p>
+        {matches.join(', ') || 'All alerts'} → <b>{names.join(', ') || 'inherited recipients'}</b>
+        {steps > 0 && ` · ${plural(steps, 'later step')}`}
+        {nested > 0 && ` · ${plural(nested, 'nested rule')}`}
+      </p>
+      {fault !== null && <p className="hint faulty">{fault}</p>}
+      <div className="actions">
+        <button type="button" onClick={onOpen}>
+          Edit rule
+        </button>
+      </div>
+    </fieldset>
+  );
+}
+
+function Named({ of, at }: RuleProps) {
+  return (
+    <p>
+      The escalation <Link to={paths.onCall}>{ruleName(at, of.written)}</Link> takes the monitors
+      that choose it.
+    </p>
+  );
+}
+
+function GroupBy({ of, at }: RuleProps) {
+  const labels = new Set(useMonitorList('1h').data?.flatMap((one) => Object.keys(one.labels)));
+  const options: Choices = [
+    ...['monitor', 'group', 'severity'].map((one) => [one, one] as const),
+    ...[...labels].map((name) => [`labels.${name}`, `label ${name}`] as const),
+  ];
+  return (
+    <Picker
+      label="Group by"
+      options={options}
+      value={asList(of.written['groupBy']).map(fieldText)}
+      onValue={(keys) => of.onWrite({ groupBy: unlessEmpty(keys) })}
+      placeholder={at === '' ? 'nothing' : 'inherited'}
+      fault={of.errorAt('/groupBy')}
+    />
   );
 }
 
@@ -239,7 +267,10 @@ function QuietHours({ of }: RuleProps) {
           <div className="pair">
             <TextAt of={of} at="/quietHours/from" label="From" type="time" required />
             <TextAt of={of} at="/quietHours/to" label="To" type="time" required />
-            <TextAt of={of} at="/quietHours/timezone" label="Time zone" required />
+            <ZoneSelect
+              value={fieldText(valueAt(of.written, '/quietHours/timezone'))}
+              onValue={(zone) => writeAt(of, '/quietHours/timezone', zone)}
+            />
             <SelectAt
               of={of}
               at="/quietHours/minSeverity"

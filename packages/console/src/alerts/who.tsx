@@ -1,14 +1,9 @@
-/** Asks the server's router who would be notified. */
-import type { RoutingPreview } from '@trustmonitor/protocol';
+/** Tries unsaved routing rules on a monitor. */
 import { useState } from 'react';
-import { ApiProblem, Unchecked, write } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
-import { useLastSeen, useRead } from '../api/resource.ts';
-import type { Fields } from '../model/fields.ts';
-import { duration } from '../model/words.ts';
+import { valueAt, type Fields } from '../model/fields.ts';
 import { Field, Select } from '../parts/field.tsx';
-import { useSettled } from '../parts/settled.ts';
-import { Moment } from '../parts/time.tsx';
+import { Preview } from '../recipients/preview.tsx';
 import { ruleName } from './rule-name.ts';
 
 const ALERTS = [
@@ -18,7 +13,13 @@ const ALERTS = [
 ] as const;
 const MAX_OFFERED = 100;
 
-export function WhoIsNotified({ routing }: { readonly routing: Fields }) {
+interface Props {
+  readonly routing: Fields;
+  /** Of the stored rules, with which it compares. */
+  readonly version: string;
+}
+
+export function WhoIsNotified({ routing, version }: Props) {
   const all = useMonitorList('1h').data;
   const [search, setSearch] = useState('');
   const [chosen, setChosen] = useState('');
@@ -45,78 +46,16 @@ export function WhoIsNotified({ routing }: { readonly routing: Fields }) {
             onValue={setChosen}
           />
           <Select<string> label="State" value={alert} options={ALERTS} onValue={setAlert} />
-          <Answer question={JSON.stringify({ monitor, alert, routing })} />
+          <Preview
+            key={version}
+            question={{ monitor, alert, routing }}
+            before={{ monitor, alert }}
+            nameRule={(at) =>
+              at === null ? 'Set on the monitor' : ruleName(at, valueAt(routing, at))
+            }
+          />
         </>
       )}
     </section>
   );
 }
-
-function Answer({ question }: { readonly question: string }) {
-  const asked = useSettled(question);
-  const read = useRead(
-    `who ${asked}`,
-    () => write('POST', '/v1/routing/preview', new Unchecked(JSON.parse(asked))),
-    { isCached: false },
-  );
-  const answer = useLastSeen(read);
-  const isOutdated = asked !== question || (read.data === null && read.error === null);
-  return (
-    <div aria-live="polite" aria-busy={isOutdated}>
-      {read.error === null ? (
-        answer !== null && <Recipients {...answer} />
-      ) : (
-        <p className="warn">{problemOf(read.error)}</p>
-      )}
-    </div>
-  );
-}
-
-function problemOf(error: Error): string {
-  const [fault] = error instanceof ApiProblem ? error.fields : [];
-  if (fault === undefined) return error.message;
-  const [, rule = '', field = ''] =
-    /^(?:\/routing)?((?:\/routes\/\d+)*)(.*)$/.exec(fault.pointer) ?? [];
-  const names = field.split('/').filter((name) => /^\D/.test(name));
-  return `${ruleName(rule)}, ${names.join(' ')}: ${fault.detail}`;
-}
-
-function Recipients({ notRaised, recipients }: RoutingPreview) {
-  if (recipients.length === 0) {
-    return <p className="warn">Nobody. {notRaised ?? 'No channel gets this alert.'}</p>;
-  }
-  return (
-    <ol className="rows">
-      {recipients.map(({ channel, person, rule, afterMs, remindEveryMs, held }) => (
-        <li key={channel}>
-          <div className="grow">
-            <b>{person ?? channel}</b>{' '}
-            {afterMs === 0
-              ? held === null && 'at once'
-              : `after ${duration(afterMs)}, unless acknowledged`}
-            {held !== null && (
-              <p className="warn">
-                Held back by {HOLDS[held.kind] ?? held.kind.replace('_', ' ')}
-                {held.until !== null && (
-                  <>
-                    {' '}
-                    until <Moment at={held.until} />
-                  </>
-                )}
-              </p>
-            )}
-            <p className="muted">
-              {rule === null ? 'Set on the monitor' : ruleName(rule)}
-              {remindEveryMs !== null && ` · reminded every ${duration(remindEveryMs)}`}
-            </p>
-          </div>
-        </li>
-      ))}
-    </ol>
-  );
-}
-
-const HOLDS: Readonly<Record<string, string>> = {
-  silence: 'a silence',
-  inhibition: 'a dependency',
-};

@@ -2,7 +2,7 @@
 import type { Address, Path } from '@trustmonitor/client';
 import type { ChangeResource, FieldChange } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
-import { useOnCallRecipients } from '../recipients/recipients.ts';
+import { useRoutedRecipients } from '../recipients/recipients.ts';
 import { send } from '../api/client.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState } from '../parts/basics.tsx';
@@ -98,7 +98,7 @@ export function Difference({ fields }: DifferenceProps) {
 }
 
 function NamedFields({ fields }: DifferenceProps) {
-  return <Fields fields={fields} names={new Map(useOnCallRecipients())} />;
+  return <Fields fields={fields} names={new Map(useRoutedRecipients())} />;
 }
 
 function Fields({ fields, names }: DifferenceProps & { readonly names?: Map<string, string> }) {

@@ -1,62 +1,122 @@
-/** Selects whom a monitor or an SLO notifies. Without a selection, routing rules apply. */
-import { useOnCallRecipients } from '../recipients/recipients.ts';
-import { useAll } from '../api/resource.ts';
-import { asAlerts, withChannel } from '../model/alerts.ts';
-import { fieldText } from '../model/fields.ts';
+/** Selects whom a monitor or an SLO notifies, and says who that is. */
+import { ESCALATION_LABEL, type EscalationResource } from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { asAlerts, withRecipients } from '../model/alerts.ts';
+import { changeAt, fieldText, valueAt, type Fields } from '../model/fields.ts';
 import { Link } from '../navigation.tsx';
-import { Fold, SwitchAt, TextAt, itemOf, type WrittenProps } from '../parts/written-fields.tsx';
+import { Select } from '../parts/field.tsx';
+import { Picker } from '../parts/picker.tsx';
+import {
+  Fold,
+  SwitchAt,
+  TextAt,
+  itemOf,
+  type Choices,
+  type WrittenProps,
+} from '../parts/written-fields.tsx';
+import { Preview } from '../recipients/preview.tsx';
+import {
+  recipientName,
+  useEscalations,
+  useMayList,
+  useRecipients,
+} from '../recipients/recipients.ts';
 import { paths } from '../routes.ts';
+import { selectableOf } from './selectable.ts';
 
-export function ChannelBoxes({ written, onWrite, errorAt }: WrittenProps) {
-  const { data } = useAll('/v1/channels', 500);
-  const alerts = asAlerts(written);
-  const isMuted = Array.isArray(written['alerts']) && alerts.length === 0;
-  const fault = errorAt('/alerts');
-  const known = [
-    ...(data ?? []).map(({ id, type }) => ({ id, name: id, type })),
-    ...useOnCallRecipients().map(([id, name]) => ({ id, name, type: '' })),
+const LABEL_AT = `/labels/${ESCALATION_LABEL}`;
+
+export function MonitorNotify(of: WrittenProps) {
+  return <NotifySelect {...of} escalations={useEscalations()} />;
+}
+
+export function NotifySelect({
+  escalations = [],
+  ...of
+}: WrittenProps & { readonly escalations?: readonly EscalationResource[] }) {
+  const { written, onWrite, errorAt } = of;
+  // An empty list means nobody, unless it is being filled.
+  const [isPicking, setPicking] = useState(asAlerts(written).length > 0);
+  const chosen = escalations.find(({ id }) => id === fieldText(valueAt(written, LABEL_AT)));
+  const own = isPicking ? 'own' : 'nobody';
+  const routed = chosen === undefined ? 'default' : `named ${chosen.id}`;
+  const options: Choices = [
+    ['default', 'Default escalation and routing rules'],
+    ...escalations.map(({ id, name }) => [`named ${id}`, name] as const),
+    ['own', 'Only the recipients that I pick'],
+    ['nobody', 'Nobody'],
   ];
-  // Also those that this person cannot list, so that nobody is notified unseen.
-  const others = [...new Set(alerts.map(({ notify }) => fieldText(notify)))]
-    .filter((id) => data !== null && known.every((one) => one.id !== id))
-    .map((id) => ({ id, name: id, type: '' }));
-  const offered = [...known, ...others];
+  const choose = (value: string): void => {
+    const id = /^named (.*)/.exec(value)?.[1];
+    setPicking(value === 'own');
+    onWrite({
+      // A label that names no escalation may serve other rules.
+      ...((id ?? chosen) !== undefined && changeAt(written, LABEL_AT, id)),
+      alerts: value === 'own' || value === 'nobody' ? [] : undefined,
+    });
+  };
   return (
-    <fieldset className="boxes">
-      <legend>Notify</legend>
-      {data?.length === 0 && (
-        <p className="muted">
-          No notification channels yet. <Link to={paths.notifications}>Add a channel</Link>
-        </p>
-      )}
-      {offered.map(({ id, name, type }) => (
-        <label key={id}>
-          <input
-            type="checkbox"
-            checked={alerts.some(({ notify }) => notify === id)}
-            onChange={({ target }) => onWrite({ alerts: withChannel(alerts, id, target.checked) })}
-          />{' '}
-          {name} <span className="muted">{type}</span>
-        </label>
-      ))}
-      {isMuted && (
-        <p className="warn">
-          It sends no notifications.{' '}
-          <button type="button" onClick={() => onWrite({ alerts: undefined })}>
-            Use routing rules
-          </button>
-        </p>
-      )}
-      {data !== null && data.length > 0 && alerts.length === 0 && !isMuted && (
-        <p className="muted">None selected: routing rules decide.</p>
-      )}
-      {fault !== null && <p className="hint faulty">{fault}</p>}
-    </fieldset>
+    <>
+      <Select<string>
+        label="Notify"
+        value={Array.isArray(written['alerts']) ? own : routed}
+        options={options}
+        onValue={choose}
+        fault={errorAt(LABEL_AT)}
+      />
+      {isPicking && <OwnRecipients {...of} />}
+    </>
+  );
+}
+
+function OwnRecipients({ written, onWrite, errorAt }: WrittenProps) {
+  const alerts = asAlerts(written);
+  const known = useRecipients();
+  const names = [...new Set(alerts.map(({ notify }) => fieldText(notify)))];
+  return (
+    <Picker
+      label="Recipients"
+      options={known}
+      value={names}
+      onValue={(next) => onWrite({ alerts: withRecipients(alerts, next) })}
+      placeholder="rotations, people or channels"
+      hint="No escalation or routing rule applies: if they do not answer, nobody else is paged."
+      required
+      fault={errorAt('/alerts')}
+    />
+  );
+}
+
+/** Compares with the stored monitor or, for a new one with its own recipients, with the routing. */
+export function WhoIsPaged({
+  id,
+  written,
+}: {
+  readonly id: string | null;
+  readonly written: Fields;
+}) {
+  if (!useMayList()) return null;
+  const unsaved = selectableOf(id, written);
+  const alerts = written['alerts'] ?? undefined;
+  const routed = alerts === undefined ? null : { unsaved };
+  return (
+    <div className="paged" role="group" aria-label="Who is paged">
+      <p>An outage now would notify:</p>
+      <Preview
+        question={{ monitor: id ?? undefined, unsaved: { ...unsaved, alerts } }}
+        before={id === null ? routed : { monitor: id }}
+      />
+      <p>
+        <Link to={paths.onCall}>Escalations</Link> ·{' '}
+        <Link to={paths.notifications}>Add a channel</Link>
+      </p>
+    </div>
   );
 }
 
 export function Reminders(props: WrittenProps) {
   const alerts = asAlerts(props.written);
+  const known = useRecipients();
   const places = alerts.flatMap((_, i) =>
     ['after', 'remindEvery', 'onResolve'].map((name) => `/alerts/${i}/${name}`),
   );
@@ -65,14 +125,14 @@ export function Reminders(props: WrittenProps) {
       {alerts.length === 0 && (
         <p className="muted">
           The <Link to={paths.notifications}>routing rules</Link> set them. To set them for this
-          monitor, select its channels above.
+          monitor, pick its recipients under Notify.
         </p>
       )}
       {alerts.map(({ notify }, i) => {
         const of = itemOf(props, 'alerts', i);
         return (
           <fieldset key={`${i} ${fieldText(notify)}`} className="editor-form">
-            <legend>{fieldText(notify)}</legend>
+            <legend>{recipientName(known, fieldText(notify))}</legend>
             <div className="pair">
               <TextAt
                 of={of}

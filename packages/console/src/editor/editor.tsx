@@ -30,6 +30,7 @@ import { CheckResult, useCheck } from '../parts/check-result.tsx';
 import { YamlEditor } from './yaml-editor.tsx';
 import { paths } from '../routes.ts';
 import { PublicPlaces } from '../status-pages/public-places.tsx';
+import { WhoIsPaged } from './channels.tsx';
 import { EditorForm } from './form.tsx';
 import { selectableOf } from './selectable.ts';
 import { VIEWS, useWritten, type Format } from './use-written.ts';
@@ -171,6 +172,7 @@ function Editor(props: EditorProps) {
           </p>
         )}
         <ErrorMessage error={yamlFault} />
+        <WhoIsPaged id={id} written={written} />
       </Section>
       <ErrorMessage error={act.error} />
       <PublicPlaces monitor={selectableOf(id, written)} isUnsaved />

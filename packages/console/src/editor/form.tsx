@@ -7,7 +7,7 @@ import { Field, Select, TextArea } from '../parts/field.tsx';
 import { Fold, withCurrent } from '../parts/written-fields.tsx';
 import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
-import { ChannelBoxes, Reminders } from './channels.tsx';
+import { MonitorNotify, Reminders } from './channels.tsx';
 import { HttpOptions } from './http.tsx';
 import {
   Confirmation,
@@ -74,7 +74,7 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
     <>
       <TypeFields of={of} kind={kind} />
       {isProbed ? <Interval {...props} /> : <HeartbeatFields {...props} />}
-      <ChannelBoxes {...of} />
+      <MonitorNotify {...of} />
       {Steps && <Steps {...of} />}
       <div>
         <Grouping {...props} />

@@ -91,7 +91,9 @@ function Opened({ children }: { readonly children: ReactNode }) {
   const frame = useRef<HTMLDivElement>(null);
   useEffect(() => {
     window.scrollTo(0, 0);
-    (frame.current?.querySelector('textarea') ?? frame.current)?.focus();
+    const text = frame.current?.querySelector('textarea');
+    (text ?? frame.current)?.focus();
+    text?.setSelectionRange(text.textLength, text.textLength);
   }, []);
   return (
     <div ref={frame} className="incident-form" tabIndex={-1}>
@@ -105,7 +107,7 @@ function Undelivered({ incident: { state, alerts } }: Pick<HeadProps, 'incident'
   if (state !== 'open' || first === undefined) return null;
   return (
     <p className="undelivered">
-      Could not reach <bdi>{channelNameOf(first)}</bdi>
+      Could not notify <bdi>{channelNameOf(first)}</bdi>
       {others.length > 0 && ` and ${others.length} more`}
     </p>
   );

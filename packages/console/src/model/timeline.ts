@@ -178,7 +178,7 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
         {
           at,
           kind: state === 'delivered' ? 'notified' : 'waiting',
-          tone: state === 'given_up' ? 'down' : null,
+          tone: state === 'given_up' || (state === 'pending' && lastError !== null) ? 'down' : null,
           title: `${words[state]} ${channelNameOf(entry)}`,
           detail: [
             MESSAGES[message] ?? message.split('.').at(-1),

@@ -1,9 +1,9 @@
 /** How a monitor is checked and who is notified. */
-import { checkKindOf, type MonitorResource } from '@trustmonitor/protocol';
+import { ESCALATION_LABEL, checkKindOf, type MonitorResource } from '@trustmonitor/protocol';
 import { plural, duration } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
 import { heartbeatFacts } from './heartbeat.tsx';
-import { useOnCallRecipients } from '../recipients/recipients.ts';
+import { useEscalations, useRecipients } from '../recipients/recipients.ts';
 
 function roundFacts({ intervalMs, mode, regions, policy }: MonitorResource) {
   const from =
@@ -18,7 +18,8 @@ function roundFacts({ intervalMs, mode, regions, policy }: MonitorResource) {
 export function Configuration({ monitor }: { readonly monitor: MonitorResource }) {
   const { policy, check, owner, labels, runbook } = monitor;
   const { label, hint } = checkKindOf(check);
-  const names = new Map(useOnCallRecipients());
+  const names = new Map(useRecipients());
+  const escalation = useEscalations().find(({ id }) => id === labels[ESCALATION_LABEL])?.name;
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   return (
     <Facts
@@ -29,7 +30,7 @@ export function Configuration({ monitor }: { readonly monitor: MonitorResource }
           name: 'Confirmation',
           value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
         },
-        { name: 'Notifies', value: notified(monitor, names) },
+        { name: 'Notifies', value: notified(monitor, names, escalation) },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },
         owner !== null && { name: 'Applied by', value: owner },
         runbook !== null && { name: 'Runbook', value: runbook },
@@ -38,8 +39,13 @@ export function Configuration({ monitor }: { readonly monitor: MonitorResource }
   );
 }
 
-function notified({ alerts }: MonitorResource, names: ReadonlyMap<string, string>): string {
-  if (alerts === null) return 'by the routing rules';
+function notified(
+  { alerts }: MonitorResource,
+  names: ReadonlyMap<string, string>,
+  escalation?: string,
+): string {
+  if (alerts === null)
+    return escalation ? `by the escalation ${escalation}` : 'by the routing rules';
   return alerts.length === 0
     ? 'nobody'
     : [...new Set(alerts.map(({ notify }) => names.get(notify) ?? notify))].join(', ');

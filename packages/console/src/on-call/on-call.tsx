@@ -10,6 +10,7 @@ import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { Caveats, OverrideForm, Overrides } from '../recipients/overrides.tsx';
 import { Conversion } from './conversion.tsx';
+import { Escalations } from './escalations.tsx';
 import { OwnOnCallSections } from './own.tsx';
 import { EditRotation, RotationForm } from './rotation-form.tsx';
 import { OWN_ZONE, shiftTime } from '../recipients/times.ts';
@@ -27,9 +28,16 @@ export function OnCallPage() {
       Add rotation
     </button>
   );
+  const mayReadRouting = useMay('channels:read');
+  // Rotations and personal channels change the routing, and whom it reaches.
+  const [changes, setChanges] = useState(0);
+  const reload = (): void => {
+    setChanges((count) => count + 1);
+    rotations.reload();
+  };
   const close = (): void => {
     setAdding(false);
-    rotations.reload();
+    reload();
   };
   return (
     <>
@@ -48,9 +56,10 @@ export function OnCallPage() {
         <Empty>No rotations yet. In a rotation, people take turns to get the alerts.</Empty>
       )}
       {all?.map((one) => (
-        <RotationSection key={one.id} rotation={one} reload={rotations.reload} />
+        <RotationSection key={one.id} rotation={one} reload={reload} />
       ))}
-      {user !== undefined && <OwnOnCallSections onChanged={rotations.reload} />}
+      {mayReadRouting && <Escalations key={changes} onChanged={rotations.reload} />}
+      {user !== undefined && <OwnOnCallSections onChanged={reload} />}
     </>
   );
 }
@@ -77,12 +86,16 @@ function RotationSection({ rotation, reload }: Props) {
   return (
     <Section title={name}>
       {warning !== null && <p className="duty-warning">{warning}.</p>}
-      {!routed && <p className="duty-warning">No routing rule names it, so it gets no alerts.</p>}
       {calendar?.skipped.map((event) => (
         <p key={event} className="warn">
           Skipped in its calendar: <bdi>{event}</bdi>.
         </p>
       ))}
+      {!routed && (
+        <p className="duty-warning">
+          No escalation or routing rule names it, so it gets no alerts.
+        </p>
+      )}
       <Caveats emails={rotation.shifts.flatMap(({ people }) => people.map(({ email }) => email))} />
       <Duty rotation={rotation} />
       <Overrides rotation={rotation} reload={reload} />

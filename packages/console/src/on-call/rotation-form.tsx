@@ -2,15 +2,8 @@
 import { route } from '@trustmonitor/client';
 import type { Rotation } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import {
-  get,
-  getAll,
-  getVersioned,
-  hasStatus,
-  putVersioned,
-  type Versioned,
-} from '../api/client.ts';
-import { useAll, useRead } from '../api/resource.ts';
+import { getVersioned, hasStatus, putVersioned, type Versioned } from '../api/client.ts';
+import { useRead } from '../api/resource.ts';
 import { newIdOf } from '../model/new-id.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
@@ -18,9 +11,9 @@ import { Folded } from '../parts/fold.tsx';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import { ActionForm, Cancel, Submit, type Bind } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
-import { bypassing } from '../recipients/consequences.ts';
 import { Caveats, usePeople } from '../recipients/overrides.tsx';
-import { NEXT, withRotation, type Rule } from './routing-rule.ts';
+import { RuleFields, routeTo } from './rotation-rule.tsx';
+import { NEXT, type Rule } from './routing-rule.ts';
 import { OWN_ZONE, lastHandover } from '../recipients/times.ts';
 import { keepingTurn, whoseTurn } from './turns.ts';
 
@@ -34,7 +27,6 @@ const SOURCES = [
   ['turns', 'People take turns'],
   ['ical', 'From a calendar (iCal)'],
 ] as const;
-const MAX_MONITORS = 1_000;
 
 interface Props {
   /** Null for a new one. */
@@ -77,10 +69,10 @@ export function RotationForm({ stored, onDone }: Props) {
   // If only the rule is refused, the next attempt replaces the rotation that this one made.
   const [made, setMade] = useState<string | null>(null);
   const { name, source, ical, timezone, start, every } = values;
+  const { id = made ?? newIdOf(name), overrides, fallback } = stored?.value ?? {};
   const submit = async (): Promise<void> => {
     form.requireCurrent();
     if (source === 'turns' && people.length === 0) throw new Error('Choose at least one person.');
-    const { id = made ?? newIdOf(name), overrides, fallback } = stored?.value ?? {};
     const who = source === 'ical' ? { ical } : { people, start, every };
     const rotation = { id, name, timezone, ...who, overrides, fallback };
     const etag = made === null ? (stored?.etag ?? null) : '*';
@@ -118,7 +110,7 @@ export function RotationForm({ stored, onDone }: Props) {
           <TurnChange before={stored?.value} after={values} onPeople={field('people').onValue} />
         </>
       )}
-      <RuleFields rule={rule} onRule={field('rule').onValue} />
+      <RuleFields id={id} name={name} rule={rule} onRule={field('rule').onValue} />
       <div className="actions">
         <Submit>{stored === null ? 'Create rotation' : 'Save changes'}</Submit>
         <Cancel onClick={close} />
@@ -214,83 +206,5 @@ function TurnChange({ before, after, onPeople }: ChangeProps) {
         </button>
       )}
     </p>
-  );
-}
-
-function Bypassing() {
-  const sentence = bypassing(useAll('/v1/monitors', MAX_MONITORS).data ?? []);
-  return sentence !== null && <p className="duty-warning">{sentence}</p>;
-}
-
-function RuleFields({
-  rule,
-  onRule,
-}: {
-  readonly rule: Rule;
-  readonly onRule: (rule: Rule) => void;
-}) {
-  const channels = useAll('/v1/channels', 500).data ?? [];
-  const options = [
-    [NEXT, 'The next person in this rotation'] as const,
-    ...usePeople().map(([email, name]) => [`person:${email}`, name] as const),
-    ...channels.map(({ id }) => [id, `Channel ${id}`] as const),
-    ['', 'Nobody'] as const,
-  ];
-  return (
-    <>
-      <div className="boxes">
-        <Checkbox
-          label="Set up routing to this rotation"
-          checked={rule.isOn}
-          onCheck={(isOn) => onRule({ ...rule, isOn })}
-        />
-      </div>
-      {rule.isOn && (
-        <>
-          <div className="form-grid">
-            <Select<string>
-              label="Unless acknowledged, escalate to"
-              options={options}
-              value={rule.to}
-              onValue={(to) => onRule({ ...rule, to })}
-            />
-            {rule.to !== '' && (
-              <Field
-                label="After (minutes)"
-                type="number"
-                min={1}
-                max={10_080}
-                required
-                value={rule.minutes}
-                onValue={(minutes) => onRule({ ...rule, minutes })}
-              />
-            )}
-          </div>
-          <p className="muted">
-            This adds it to the default routing rule, beside the channels that get alerts today.
-            Channels that you add later need a rule. Monitors and rules that name their own channels
-            keep those.
-          </p>
-          <Bypassing />
-        </>
-      )}
-    </>
-  );
-}
-
-async function routeTo(rotation: string, rule: Rule): Promise<void> {
-  const { value, etag } = await getVersioned('/v1/routing');
-  const channels = (await getAll('/v1/channels', 500)).map(({ id }) => id);
-  const teams = await get('/v1/teams').then(
-    ({ data }) => data,
-    (error: unknown) => {
-      if (hasStatus(error, 403)) return [];
-      throw error;
-    },
-  );
-  await putVersioned(
-    '/v1/routing',
-    withRotation(value.spec, rotation, rule, { channels, teams }),
-    etag,
   );
 }

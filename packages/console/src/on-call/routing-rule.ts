@@ -1,5 +1,5 @@
 /** The routing that the rotation form writes. */
-import type { RoutingInput, TeamResource } from '@trustmonitor/protocol';
+import { escalationIdOf, type RoutingInput, type TeamResource } from '@trustmonitor/protocol';
 
 export const NEXT = '/next';
 
@@ -33,7 +33,8 @@ export function withRotation(
   const first = channels.filter((id) => id !== later);
   // Named in the default rule, a team's channel is paged for every monitor. But rules that exist may
   // inherit it from there, and would lose it.
-  const own = ((spec.routes ?? []).length > 0 ? [] : teams)
+  const { routes: rules = [] } = spec;
+  const own = (rules.some((one) => escalationIdOf(one) === null || !one.notify) ? [] : teams)
     .map(({ selector, channels }) => ({
       selector,
       ids: first.filter((id) => channels.includes(id)),
@@ -46,5 +47,5 @@ export function withRotation(
     // A monitor can be in several teams.
     ...(i < own.length - 1 && { continue: true }),
   }));
-  return { ...escalated, notify, ...(routes.length > 0 && { routes }) };
+  return { ...escalated, notify, ...(routes.length > 0 && { routes: [...rules, ...routes] }) };
 }

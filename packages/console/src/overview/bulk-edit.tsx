@@ -1,18 +1,23 @@
 /** Changes the group, the channels or the labels of the selected monitors, all or none. */
-import type { BulkInput, BulkResult, MonitorUptime } from '@trustmonitor/protocol';
+import {
+  ESCALATION_LABEL,
+  type BulkInput,
+  type BulkResult,
+  type MonitorUptime,
+} from '@trustmonitor/protocol';
 import { useId, useState, type ReactNode } from 'react';
 import { subjectOf } from '../api/actions.ts';
 import { write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { groupsOf } from '../model/monitor-filter-and-sort.ts';
 import { Pairs } from '../parts/entries.tsx';
-import { toggled } from '../model/sets.ts';
 import { plural } from '../model/words.ts';
-import { Link } from '../navigation.tsx';
 import { LoadState } from '../parts/basics.tsx';
-import { Checkbox, Field } from '../parts/field.tsx';
+import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
-import { paths } from '../routes.ts';
+import { Picker } from '../parts/picker.tsx';
+import { Preview } from '../recipients/preview.tsx';
+import { useEscalations } from '../recipients/recipients.ts';
 import { splitManaged } from './managed.ts';
 import { showToast } from '../model/toast.ts';
 
@@ -60,38 +65,72 @@ function MoveEdit(props: EditProps) {
 
 function ChannelsEdit(props: EditProps) {
   const channels = useAll('/v1/channels', 500);
-  const [ids, setIds] = useState<ReadonlySet<string>>(new Set());
+  const escalations = useEscalations();
+  const [ids, setIds] = useState<string[]>([]);
+  const [chosen, setChosen] = useState('');
+  const isRouted = ids.length === 0;
+  const name = escalations.find(({ id }) => id === chosen)?.name ?? 'routing rules';
+  const routed = { channels: null, ...(escalations.length > 0 && { escalation: chosen || null }) };
+  const [first] = props.chosen;
   return (
     <EditForm
       {...props}
-      change={() => ({ action: 'set-channels', channels: ids.size === 0 ? null : [...ids] })}
-      action={(words) => `${ids.size === 0 ? 'Use routing rules' : 'Set channels'} for ${words}`}
-      done={(words) =>
-        `Alerts of ${words} go ${ids.size === 0 ? 'by the routing rules' : `to ${[...ids].join(', ')}`}.`
-      }
+      change={() => ({ action: 'set-channels', ...(isRouted ? routed : { channels: ids }) })}
+      action={(words) => `${isRouted ? `Use ${name}` : 'Set channels'} for ${words}`}
+      done={(words) => `Alerts of ${words} go ${isRouted ? `by ${name}` : `to ${ids.join(', ')}`}.`}
     >
       <LoadState of={channels} />
-      <fieldset className="boxes">
-        <legend>Notify</legend>
-        {channels.data?.map(({ id, type }) => (
-          <Checkbox
-            key={id}
-            label={
-              <>
-                {id} <span className="muted">{type}</span>
-              </>
-            }
-            checked={ids.has(id)}
-            onCheck={() => setIds(toggled(ids, id))}
+      <div className="editor-form">
+        {isRouted && (
+          <Select<string>
+            label="Escalation"
+            value={chosen}
+            onValue={setChosen}
+            options={[
+              ['', 'Default escalation and routing rules'],
+              ...escalations.map((one) => [one.id, one.name] as const),
+            ]}
           />
-        ))}
-        {channels.data?.length === 0 && <Link to={paths.notifications}>Add a channel</Link>}
-      </fieldset>
-      <p className="muted">
-        This replaces their channels, and keeps the people and rotations that they name. With none
-        selected, all of these are removed and the routing rules decide.
-      </p>
+        )}
+        <Picker
+          label="Or only these channels"
+          options={channels.data?.map(({ id }) => [id, id] as const) ?? []}
+          value={ids}
+          onValue={setIds}
+        />
+        {isRouted ? (
+          first && <Example of={first} escalation={routed.escalation} />
+        ) : (
+          <p className="duty-warning">
+            Only {ids.join(', ')} and the people and rotations that a monitor names itself are
+            notified. No escalation or routing rule applies.
+          </p>
+        )}
+      </div>
     </EditForm>
+  );
+}
+
+function Example({
+  of: { monitor, name, group, labels },
+  escalation = labels[ESCALATION_LABEL],
+}: {
+  readonly of: MonitorUptime;
+  readonly escalation: string | null | undefined;
+}) {
+  const unsaved = {
+    id: monitor,
+    name,
+    group,
+    labels: { ...labels, [ESCALATION_LABEL]: escalation ?? undefined },
+  };
+  return (
+    <div className="paged" role="group" aria-label="Who is paged">
+      <p>
+        An outage of <bdi>{name}</bdi> would notify:
+      </p>
+      <Preview question={{ monitor, unsaved }} before={{ monitor }} />
+    </div>
   );
 }
 

@@ -46,7 +46,7 @@ const PAGES: readonly Command[] = [
     words: 'Channels and routing',
     to: paths.notifications,
     icon: 'bell',
-    also: 'alerts notifications escalation',
+    also: 'alerts notifications',
   },
   {
     words: 'Alert sources',
@@ -66,7 +66,7 @@ const PAGES: readonly Command[] = [
     words: 'On call, rotations and your channels',
     to: paths.onCall,
     icon: 'phone',
-    also: 'who is on duty',
+    also: 'who is on duty escalations',
   },
   { words: 'People, invitations and teams', to: paths.people, icon: 'people' },
   {

@@ -4,6 +4,7 @@ import type { AccountResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { SIGNED_OUT, get, remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
+import { OwnChannels } from '../on-call/own-channels.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
@@ -31,6 +32,7 @@ export function AccountPage() {
           </p>
         }
       />
+      {user !== undefined && <OwnChannels />}
       <div className="columns">
         {needsAccount === true && <FirstAccount />}
         {user?.kind === 'account' && <Ways />}

@@ -13,7 +13,7 @@ import { NO_PASSKEYS, createPasskey, hasPasskeys } from './passkeys.ts';
 interface JoinProps {
   readonly link: string;
   /** Called once the person has signed in, or gives up. */
-  readonly onDone: () => void;
+  readonly onDone: (hasJoined: boolean) => void;
 }
 
 const describe = (link: string) => write('POST', '/v1/session/link', { link });
@@ -28,7 +28,7 @@ export function Join(props: JoinProps) {
       {data === null ? (
         <>
           <h1>This link can’t be opened</h1>
-          <ErrorMessage error={error} retry={onDone} words="Go to sign-in" />
+          <ErrorMessage error={error} retry={() => onDone(false)} words="Go to sign-in" />
         </>
       ) : (
         <Choose {...props} about={data} />
@@ -48,7 +48,7 @@ function Choose({ link, about, onDone }: JoinProps & { readonly about: LinkResou
       : { password };
     const body = { link, name, trusted, ...way, ...(about.needsTotp && { totp }) };
     await write('POST', '/v1/session/join', body);
-    onDone();
+    onDone(about.isInvitation);
   };
   return (
     <>

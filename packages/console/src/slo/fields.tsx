@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { SloDetail } from '@trustmonitor/protocol';
 import { Unchecked, write } from '../api/client.ts';
-import { ChannelBoxes } from '../editor/channels.tsx';
+import { NotifySelect } from '../editor/channels.tsx';
 import { DocumentForm } from '../editor/document-form.tsx';
 import { SelectorFields } from '../editor/selector-fields.tsx';
 import { writtenSloOf } from '../model/written.ts';
@@ -61,7 +61,7 @@ function SloFields(of: WrittenProps) {
         <SelectAt of={of} at="/window" label="Window" options={WINDOWS} usual="30d" />
       </div>
       <SelectorFields of={of} at="/selector" />
-      <ChannelBoxes {...of} />
+      <NotifySelect {...of} />
       <Fold
         of={of}
         title="Latency and what counts"

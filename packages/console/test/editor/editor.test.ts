@@ -15,7 +15,7 @@ import {
   defaultPort,
 } from '../../src/model/draft.ts';
 import { withFields } from '../../src/model/fields.ts';
-import { withChannel } from '../../src/model/alerts.ts';
+import { withRecipients } from '../../src/model/alerts.ts';
 import { listed, moveGroup, moveTo, shownGroups } from '../../src/status-pages/page-draft.ts';
 import { authOf, httpWith, writtenAuth } from '../../src/editor/http-options.ts';
 import { isTyping } from '../../src/model/keys.ts';
@@ -168,8 +168,8 @@ test('headers and authentication keep stored secrets and omit empty blocks', () 
 
 test('toggling a channel preserves the settings of the others', () => {
   const slow = { notify: 'ops', after: '5m' };
-  expect(withChannel([slow], 'phone', true)).toEqual([slow, { notify: 'phone' }]);
-  expect(withChannel([slow], 'ops', false)).toBeUndefined();
+  expect(withRecipients([slow], ['ops', 'phone'])).toEqual([slow, { notify: 'phone' }]);
+  expect(withRecipients([slow], [])).toEqual([]);
 });
 
 test('YAML completion uses the schema at the cursor', () => {

@@ -22,6 +22,7 @@ export async function onCallSamples(api: ApiClient) {
       status: 201,
       body: override,
     }),
+    'GET /v1/escalations': () => ({ path: '/v1/escalations', status: 200 }),
     'GET /v1/on-call': () => ({ path: '/v1/on-call', status: 200 }),
     'GET /v1/personal-channels': () => ({ path: '/v1/personal-channels', status: 200 }),
     'DELETE /v1/rotations/{id}/overrides/{override}': () => ({

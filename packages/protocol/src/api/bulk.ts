@@ -26,6 +26,8 @@ export const BulkInput = Strict({
   group: Type.Optional(Nullable(writtenText(Type.String({ minLength: 1, maxLength: 200 })))),
   /** For `set-channels`: null leaves it to the routing rules, and an empty list notifies nobody. */
   channels: Type.Optional(Nullable(Type.Array(Slug, { maxItems: 16 }))),
+  /** With `channels: null`: the id of a named escalation, or null for none. Absent: unchanged. */
+  escalation: Type.Optional(Nullable(writtenText(Type.String({ maxLength: 200 })))),
   includeOwned: Type.Optional(
     Type.Boolean({
       description:

@@ -47,4 +47,4 @@ export { PingResource } from './pings.ts';
 export * from './uptime.ts';
 export * from './users.ts';
 export * from './warnings.ts';
-export { RoutingPreview, RoutingPreviewInput } from './routing-preview.ts';
+export { EscalationResource, RoutingPreview, RoutingPreviewInput } from './routing-preview.ts';

@@ -167,6 +167,11 @@ export const OwnOnCall = Strict({
       problem: Nullable(Type.String()),
     }),
   ),
+  ways: Type.Optional(
+    Type.Array(Type.Enum(['mail', 'sms', 'call', 'channel']), {
+      description: 'The values of `by` that this server can send.',
+    }),
+  ),
   calendarUrl: Type.String({ description: 'Their shifts as iCal. It needs no sign-in.' }),
 });
 export type OwnOnCall = Static<typeof OwnOnCall>;

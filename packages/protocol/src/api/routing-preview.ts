@@ -1,10 +1,14 @@
 /** Who would be notified of an alert, without raising one. */
 import Type, { type Static } from 'typebox';
 import { HOLD_KINDS, RoutingInput } from '../resources/routing.ts';
+import { AlertsInput } from '../monitors/monitor-alerts.ts';
+import { PlacesQuery } from './../resources/status-page.ts';
 import { Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 export const RoutingPreviewInput = Strict({
-  monitor: Slug,
+  monitor: Type.Optional(Slug),
+  /** A monitor as it would be saved: instead of `monitor`, or in place of these fields of it. */
+  unsaved: Type.Optional(Strict({ ...PlacesQuery.properties, alerts: Type.Optional(AlertsInput) })),
   alert: Type.Optional(
     Type.Enum(['down', 'partial', 'warning'], { description: 'Default: `down`.' }),
   ),
@@ -16,12 +20,16 @@ export type RoutingPreviewInput = Static<typeof RoutingPreviewInput>;
 export const RoutingPreview = Strict({
   /** Why the monitor raises no such alert; null if it does. */
   notRaised: Nullable(Type.String()),
+  /** Why people and rotations that are named would not be reached. */
+  problems: Type.Optional(Type.Array(Type.String())),
   /** The earliest first. */
   recipients: Type.Array(
     Strict({
       channel: Type.String(),
       /** The name of the person whose own channel it is. */
       person: Nullable(Type.String()),
+      /** How that person is notified. */
+      by: Type.Optional(Type.String({ examples: ['sms'] })),
       rule: Nullable(
         Type.String({
           description:
@@ -37,3 +45,12 @@ export const RoutingPreview = Strict({
   ),
 });
 export type RoutingPreview = Static<typeof RoutingPreview>;
+
+export const EscalationResource = Strict({
+  id: Type.String({
+    description: 'A monitor chooses it with this value of the label `escalation`.',
+  }),
+  name: Type.String(),
+  monitors: Type.Array(Slug, { description: 'The monitors with that label.' }),
+});
+export type EscalationResource = Static<typeof EscalationResource>;

@@ -4,10 +4,10 @@
  */
 import Type, { type Static } from 'typebox';
 import { DAY_MS, formatDuration, parseDuration } from '../values/duration.ts';
-import { RecipientName } from './recipient.ts';
+import { RoutedName } from './recipient.ts';
 import { Millis, Strict } from '../schema.ts';
 import { Selector } from '../selectors/selector.ts';
-import { inputParserOf } from '../parsing/text.ts';
+import { inputParserOf, writtenText } from '../parsing/text.ts';
 import { DurationInput, badField, refuseFields, requireTimezone } from '../parsing/bad-field.ts';
 
 export const AlertSeverity = Type.Enum(['critical', 'error', 'warning', 'info']);
@@ -15,7 +15,7 @@ export type AlertSeverity = Static<typeof AlertSeverity>;
 
 const Weekday = Type.Enum(['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun']);
 const TimeOfDay = Type.String({ pattern: '^(?:[01]\\d|2[0-3]):[0-5]\\d$', examples: ['22:00'] });
-const Channels = Type.Array(RecipientName, { minItems: 1, maxItems: 32 });
+const Channels = Type.Array(RoutedName, { minItems: 1, maxItems: 32 });
 /** The grouping keys: fields of the monitor, or its labels. */
 const GroupBy = Type.Array(
   Type.String({
@@ -52,6 +52,7 @@ export const HOLD_KINDS = [
 
 /** The fields that both forms share. */
 const COMMON = {
+  name: Type.Optional(writtenText(Type.String({ minLength: 1, maxLength: 100 }))),
   match: Type.Optional(Selector),
   severity: Type.Optional(Type.Array(AlertSeverity, { minItems: 1, maxItems: 4 })),
   notify: Type.Optional(Channels),
@@ -69,7 +70,7 @@ const WRITTEN = {
   remindEvery: Type.Optional(DurationInput),
   ackTimeout: Type.Optional(DurationInput),
   escalate: Type.Optional(
-    Type.Array(Strict({ after: DurationInput, notify: Channels }), { minItems: 1, maxItems: 8 }),
+    Type.Array(Strict({ after: DurationInput, notify: Channels }), { maxItems: 8 }),
   ),
 };
 

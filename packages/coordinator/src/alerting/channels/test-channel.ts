@@ -24,14 +24,18 @@ interface Deps {
 }
 
 /** Sent once, bypassing the outbox: it neither queues nor is retried. */
-async function deliverTest({ secretBox, clock }: Deps, stored: StoredChannel, actor: Actor) {
+async function deliverTest(
+  { secretBox, clock }: Deps,
+  stored: StoredChannel,
+  actor: Actor,
+  name = channelIdOf(stored),
+) {
   const channel = unsealChannel(stored, secretBox);
-  const id = channelIdOf(stored);
   const atMs = clock();
   const message = {
     id: makeUuid7(atMs, randomBytes(10)),
     createdAt: new Date(atMs),
-    payload: writeTest(id, actor.name, atMs),
+    payload: writeTest(name, actor.name, atMs),
   };
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
   const delivery = await deliver(channel, message, signal, vapidKeysOf(secretBox), atMs, stored);
@@ -59,9 +63,10 @@ export async function sendTest(
   deps: Deps,
   stored: StoredChannel,
   actor: Actor,
+  name?: string,
 ): Promise<StoredDelivery> {
   const id = channelIdOf(stored);
-  const { message, delivery, error } = await deliverTest(deps, stored, actor);
+  const { message, delivery, error } = await deliverTest(deps, stored, actor, name);
   return deps.database.transaction(async (tx) => {
     const done = await insertDone(tx, { ...message, channel: id, error });
     const detail = { delivered: delivery.ok };

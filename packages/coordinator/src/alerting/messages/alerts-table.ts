@@ -11,6 +11,7 @@ import type {
 import type { Routing } from '@trustmonitor/protocol';
 import type { AlertMessage } from './story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { fromStored, toStored } from './stored-routing.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface NewAlertEvent {
@@ -227,7 +228,7 @@ async function deleteAlertMonitors(tx: Queryable, ids: readonly string[]): Promi
 /** The stored routing tree, or null. */
 export async function selectRouting(db: Queryable): Promise<Routing | null> {
   const { rows } = await db.query<{ definition: Routing }>('select definition from routing');
-  return rows[0]?.definition ?? null;
+  return rows[0] === undefined ? null : fromStored(rows[0].definition);
 }
 
 export async function countFlapping(
@@ -243,7 +244,12 @@ export async function countFlapping(
   return rows[0]?.n ?? 0;
 }
 
-export async function upsertRouting(tx: Queryable, definition: Routing): Promise<void> {
+export async function upsertRouting(
+  tx: Queryable,
+  tree: Routing,
+  everybody: readonly string[],
+): Promise<void> {
+  const definition = toStored(tree, everybody);
   await tx.query(
     `insert into routing (definition) values ($1)
      on conflict (only_row) do update set definition = excluded.definition, updated_at = now()`,

@@ -32,6 +32,9 @@ export interface Staff {
 
 export function calleeAt(name: string, { people, rotations }: Staff, atMs: number): Callee {
   const named = parseRecipient(name);
+  if (named.kind === 'everybody') {
+    return { onCall: everybodyAmong(people).flatMap(responderOf), fallback: [], members: [] };
+  }
   const respondersOf = (names: readonly string[]): Responder[] =>
     names.flatMap((who) => responderOf(findPerson(people, who)));
   const rotation = rotations.find(({ definition }) => definition.id === named.id);
@@ -40,12 +43,19 @@ export function calleeAt(name: string, { people, rotations }: Staff, atMs: numbe
     return { onCall, fallback: [], members: [] };
   }
   return {
-    onCall: respondersOf(
-      named.isNext ? (nextShiftOf(rotation, people, atMs)?.people ?? []) : whoIsOn(rotation, atMs),
-    ),
+    onCall: respondersOf(listCalled(rotation, named.isNext, people, atMs)),
     fallback: rotation.definition.fallback ?? [],
     members: membersOf(rotation, people).flatMap(responderOf),
   };
+}
+
+export function listCalled(
+  rotation: StoredRotation,
+  isNext: boolean,
+  people: readonly Person[],
+  atMs: number,
+): readonly string[] {
+  return isNext ? (nextShiftOf(rotation, people, atMs)?.people ?? []) : whoIsOn(rotation, atMs);
 }
 
 /** The teams in which that person, or a member of that rotation, has a role. None for a channel. */
@@ -57,6 +67,10 @@ export function listCalleeTeams(name: string, { people, rotations }: Staff): str
     kind === 'person' ? [findPerson(people, id)] : rotation && membersOf(rotation, people);
   return (named ?? []).flatMap((one) => one?.token.teamRoles ?? []).map(({ team }) => team.id);
 }
+
+/** Viewers cannot acknowledge, so they are not woken. */
+export const everybodyAmong = (people: readonly Person[]): Person[] =>
+  people.filter(({ token }) => reachOf(token, 'incidents:write') !== null);
 
 /** The admins of everything who can be notified; without any, everybody who can. */
 export function adminsAmong(people: readonly Person[]): Person[] {

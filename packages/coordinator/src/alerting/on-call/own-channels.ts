@@ -1,6 +1,7 @@
 /** What people change for themselves: their channels, the order of those, and their calendar's address. */
 import {
   MAX_PERSONAL_CHANNELS,
+  TrustMonitorError,
   type PersonalChannelInput,
   type PersonalOrderInput,
   type Uuid7,
@@ -9,7 +10,10 @@ import { lockAccount } from '../../platform/accounts/accounts-table.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import { selectChannels } from '../../platform/store/channels.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { StoredDelivery } from '../channels/deliveries-table.ts';
+import { sendTest } from '../channels/test-channel.ts';
+import { selectSealedChannels } from '../../platform/store/channels.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   deletePersonalChannel,
@@ -18,10 +22,15 @@ import {
   swapAnnounced,
   updatePersonalDelay,
 } from './people-table.ts';
-import { loadPeople, type Person } from './people.ts';
+import { defaultRows, loadPeople, toChannel, type Person, type PersonalChannel } from './people.ts';
 import { newPersonalId, readDelay, readPersonalChannel } from './personal-input.ts';
 
+export const NO_SENDER = 'The team has no channel to send this through.';
+const PUBLIC_ONLY =
+  'With your role, a personal channel reaches only public addresses. Use one, or ask an admin for the role editor.';
+
 export interface Self {
+  readonly clock: Clock;
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly account: Uuid7;
@@ -49,16 +58,60 @@ function change(
   });
 }
 
-export function addOwnChannel(self: Self, input: PersonalChannelInput): Promise<Person> {
+/** Sends a test. Its error also says when the person's role is the reason. */
+export async function testOwnChannel(
+  self: Self,
+  { stored, label }: PersonalChannel,
+): Promise<StoredDelivery> {
+  if (stored === null) throw new TrustMonitorError('not_found', NO_SENDER);
+  const sent = await sendTest(self, stored, self.actor, `“${label}”`);
+  const isByRole =
+    stored.isPublicOnly === true && sent.lastError?.includes('has no public address');
+  return isByRole === true ? { ...sent, lastError: `${sent.lastError}. ${PUBLIC_ONLY}` } : sent;
+}
+
+interface Adding {
+  readonly test?: boolean;
+  readonly keepMail?: boolean;
+}
+
+export async function addOwnChannel(
+  self: Self,
+  input: PersonalChannelInput,
+  { test = false, keepMail = false }: Adding,
+): Promise<Person> {
+  const owner = requireRoom(await requirePerson(self.database, self.account));
+  const shared = await selectSealedChannels(self.database);
+  const described = readPersonalChannel(
+    input,
+    null,
+    self.secretBox,
+    shared.map((one) => one.definition),
+  );
+  const row = { id: newPersonalId(owner, input), ...described, filed: null };
+  const failure = test
+    ? (await testOwnChannel(self, toChannel(row, owner, shared))).lastError
+    : null;
+  if (failure !== null) {
+    throw new TrustMonitorError(
+      'input.invalid',
+      `the test did not arrive, so the channel was not added: ${failure}`,
+    );
+  }
   return change(self, 'own_channel.added', async (tx, person) => {
-    if (person.rows.length >= MAX_PERSONAL_CHANNELS) {
-      throw invalidInput('/by', `you have ${MAX_PERSONAL_CHANNELS} channels`, 'Remove one first.');
-    }
-    const row = readPersonalChannel(input, null, self.secretBox, await selectChannels(tx));
-    const id = newPersonalId(person, input);
-    await insertPersonalChannel(tx, person.id, { id, ...row, filed: null });
-    return { id, afterMs: row.afterMs };
+    const hasMail = requireRoom(person).channels.some(
+      (one) => one.isDefault && one.stored !== null,
+    );
+    const kept =
+      keepMail && hasMail && input.to?.toLowerCase() !== person.email ? defaultRows(person) : [];
+    for (const one of [...kept, row]) await insertPersonalChannel(tx, person.id, one);
+    return { id: row.id, afterMs: row.afterMs };
   });
+}
+
+function requireRoom(person: Person): Person {
+  if (person.rows.length < MAX_PERSONAL_CHANNELS) return person;
+  throw invalidInput('/by', `you have ${MAX_PERSONAL_CHANNELS} channels`, 'Remove one first.');
 }
 
 const requireOwn = ({ rows }: Person, id: string) =>

@@ -46,7 +46,7 @@ export async function selectPeople(db: Queryable): Promise<PersonRow[]> {
                                 'definition', definition, 'sealedSecrets', sealed_secrets,
                                 'filed', case when filed_id is not null then
                                   jsonb_build_object('id', filed_id, 'owner', c.owner) end)
-                                order by after_ms, c.created_at), '[]')
+                                order by after_ms, c.created_at, c.id), '[]')
                          from personal_channel c where c.account = a.id)) as person
        from account a join token on token.id = a.token_id
       where a.removed_at is null and token.revoked_at is null order by a.person_id nulls first, a.id`,

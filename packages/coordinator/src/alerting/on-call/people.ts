@@ -11,6 +11,8 @@ const DEFAULT = 'default-mail';
 
 export interface PersonalChannel extends Pick<PersonalRow, 'id' | 'afterMs'> {
   readonly label: string;
+  /** `mail`, `ntfy`, …: the label without the address. */
+  readonly way: string;
   readonly isDefault: boolean;
   /** Null if the team has no channel to send it through. */
   readonly stored: StoredChannel | null;
@@ -27,16 +29,26 @@ export async function loadPeople(
 ): Promise<Person[]> {
   const shared = known ?? (await selectSealedChannels(db));
   return (await selectPeople(db)).map((person) => {
-    const channels = rowsOf(person).map((row) => ({
-      id: row.id,
-      afterMs: row.afterMs,
-      label: labelOf(row.definition),
-      isDefault: person.rows.length === 0,
-      stored: resolve(row, person, shared),
-    }));
+    const channels = rowsOf(person).map((row) => toChannel(row, person, shared));
     return { ...person, channels };
   });
 }
+
+export const toChannel = (
+  row: PersonalRow,
+  person: PersonRow,
+  shared: readonly StoredChannel[],
+): PersonalChannel => ({
+  id: row.id,
+  afterMs: row.afterMs,
+  label: labelOf(row.definition),
+  way: wayOf(row.definition),
+  isDefault: person.rows.length === 0,
+  stored: resolve(row, person, shared),
+});
+
+const wayOf = (definition: PersonalRow['definition']): string =>
+  definition.by === 'channel' ? definition.channel.type : definition.by;
 
 /** Readable in an incident's timeline, and unique by `suffix` and the end of the account's id. */
 export function personalId({ id, email, name }: PersonRow, suffix: string): string {
@@ -47,7 +59,7 @@ export function personalId({ id, email, name }: PersonRow, suffix: string): stri
 const rowsOf = (person: PersonRow): readonly PersonalRow[] =>
   person.rows.length > 0 ? person.rows : defaultRows(person);
 
-function defaultRows(person: PersonRow): PersonalRow[] {
+export function defaultRows(person: PersonRow): PersonalRow[] {
   if (person.email === null) return [];
   const definition = { by: 'mail', to: person.email } as const;
   return [
@@ -61,7 +73,7 @@ function labelOf(definition: PersonalRow['definition']): string {
   }
   const { channel } = definition;
   if (channel.type === 'webpush') return `Push to ${channel.device ?? 'a browser'}`;
-  return `${channel.id} (${channel.type})`;
+  return channel.id === channel.type ? channel.type : `${channel.id} (${channel.type})`;
 }
 
 function resolve(
@@ -136,10 +148,9 @@ export async function withChannelNames<Entry extends object>(
   if (!entries.some((entry) => idOf(entry).startsWith(PREFIX))) return [...entries];
   const names = new Map(
     (await selectPeople(db)).flatMap((person) =>
-      rowsOf(person).map(({ id, definition }) => {
-        const way = definition.by === 'channel' ? definition.channel.type : definition.by;
-        return [id, `${person.name} (${way})`] as const;
-      }),
+      rowsOf(person).map(
+        ({ id, definition }) => [id, `${person.name} (${wayOf(definition)})`] as const,
+      ),
     ),
   );
   return entries.map((entry) => {

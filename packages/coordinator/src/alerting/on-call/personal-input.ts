@@ -9,6 +9,7 @@ import {
   type PersonalChannelInput,
 } from '@trustmonitor/protocol';
 import { sealChannel } from '../channels/channels.ts';
+import { invalidInput } from '../../platform/runtime/input-errors.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { PersonRow, PersonalRow } from './people-table.ts';
 import { personalId } from './people.ts';
@@ -28,6 +29,16 @@ const PHONE = {
   example: 'a number with its country code, such as +4930123456',
 };
 
+/** The values of `by` that can work with the team's channels. */
+export function listWays(shared: readonly Pick<Channel, 'type'>[]): PersonalChannelInput['by'][] {
+  const has = ({ type }: typeof MAIL) => shared.some((one) => one.type === type);
+  return [
+    ...(has(PHONE) ? (['sms', 'call'] as const) : []),
+    'channel',
+    ...(has(MAIL) ? (['mail'] as const) : []),
+  ];
+}
+
 /** `stored` holds the secrets that the input may refer to. `shared`: the team's channels. */
 export function readPersonalChannel(
   input: PersonalChannelInput,
@@ -41,10 +52,11 @@ export function readPersonalChannel(
   const { type, pattern, example } = by === 'mail' ? MAIL : PHONE;
   if (channel !== undefined) throw badField('/channel', `is not used with by: ${by}`);
   if (!pattern.test(to)) throw badField('/to', `must be ${example}`);
-  if (!shared.some((one) => one.type === type)) {
-    throw badField(
+  if (!listWays(shared).includes(by)) {
+    throw invalidInput(
       '/by',
-      `cannot be ${by} yet: the team has no ${type} channel to send it through`,
+      `the team has no ${type} channel to send this through`,
+      'Ask an admin to add one, or choose a push or chat app.',
     );
   }
   return { afterMs, definition: { by, to }, sealedSecrets: {} };

@@ -242,6 +242,7 @@ export async function unknownCallees(
 ): Promise<FieldError[]> {
   const emails = (await selectAccounts(db)).map(({ email }) => email);
   return named.flatMap(({ kind, id, pointer }) => {
+    if (kind === 'everybody') return [];
     if (kind === 'person') return emails.includes(id) ? [] : [{ pointer, detail: noAccount(id) }];
     return rotations.includes(id) ? [] : [{ pointer, detail: `there is no rotation ${id}` }];
   });

@@ -53,14 +53,13 @@ const REASONS: Readonly<Record<QuarantineReason, string>> = {
   lost: 'none of its agents is connected',
 };
 
-/** `keys`: the subjects of the alerts, see `selectSubjects`. `unsaved` replaces the stored tree. */
+/** `keys`: the subjects of the alerts, see `selectSubjects`. */
 export async function readRoutingConfig(
   db: Queryable,
   atMs: number,
   keys: readonly string[] = [],
-  unsaved?: Routing,
 ): Promise<RoutingConfig> {
-  return (await readRouting(db, atMs, keys, unsaved)).configAt(atMs);
+  return (await readRouting(db, atMs, keys)).configAt(atMs);
 }
 
 /** What the database cannot say while it is away. */
@@ -77,6 +76,7 @@ export interface ReadRouting {
   configAt(atMs: number, later?: Later): RoutingConfig;
 }
 
+/** `unsaved` replaces the stored tree. */
 export async function readRouting(
   db: Queryable,
   readAtMs: number,

@@ -16,7 +16,8 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectRouting, upsertRouting } from '../messages/alerts-table.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
 import { unknownCallees } from '../on-call/rotations.ts';
-import { calleesIn } from '../on-call/callees.ts';
+import { loadPeople } from '../on-call/people.ts';
+import { calleesIn, everybodyAmong } from '../on-call/callees.ts';
 
 export const ROUTING: Resource<
   RoutingInput,
@@ -44,7 +45,8 @@ export async function writeRouting(tx: Queryable, routing: Routing, actor: Actor
   const stored = await selectRouting(tx);
   const [before, after] = [digestOfState(stored ?? {}), digestOfState(routing)];
   if (stored !== null && before === after) return;
-  await upsertRouting(tx, routing);
+  const everybody = everybodyAmong(await loadPeople(tx)).flatMap(({ email }) => email ?? []);
+  await upsertRouting(tx, routing, everybody);
   const entry = { actor, action: 'routing.updated', subject: 'routing' };
   const detail = auditedFields(ROUTING_KIND, { definition: stored ?? {} }, { definition: routing });
   await insertAudit(tx, { ...entry, detail, before: stored === null ? null : before, after });

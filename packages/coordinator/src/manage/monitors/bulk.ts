@@ -3,11 +3,13 @@ import {
   TrustMonitorError,
   isEverything,
   isSelected,
+  ESCALATION_LABEL,
   parseRecipient,
   type BulkInput,
   type BulkResult,
   type Monitor,
 } from '@trustmonitor/protocol';
+import { listEscalations, requireOwnEscalation } from '../../alerting/routing/escalations.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { requireDependencies, requireUnneeded } from '../../alerting/routing/dependencies.ts';
 import { changeSigned } from '../../alerting/incidents/signed-change.ts';
@@ -68,6 +70,13 @@ export function requireMeant(input: BulkInput): void {
   }
   if (ids === undefined && match.monitors === undefined && isEverything(match)) {
     throw misfit('/match', 'names no monitors', 'Use { "monitors": ["*"] } for all of them.');
+  }
+  if (input.escalation !== undefined && input.channels !== null) {
+    throw misfit(
+      '/escalation',
+      'needs set-channels with channels: null',
+      'A monitor’s own channels replace its escalation.',
+    );
   }
   for (const [user, field, example] of ARGUMENTS) {
     if ((action === user) === (input[field] !== undefined)) continue;
@@ -149,7 +158,10 @@ async function applyBulk(
     } else {
       requireUnowned(stored, input);
       const prepared = preparedOf(stored, input);
-      for (const { definition } of prepared) await requireWritable(tx, reach, definition);
+      for (const { definition } of prepared) {
+        await requireWritable(tx, reach, definition);
+        await requireOwnEscalation(tx, reach, definition);
+      }
       const written = await writeLocked(tx, prepared, { ...by, locked, box, reach });
       for (const [id, change] of written) {
         changes.push({ id, change: change === 'unchanged' ? change : 'update' });
@@ -179,9 +191,19 @@ async function requireAcyclic(
 
 async function requireKnownChannels(
   db: Queryable,
-  { channels }: BulkInput,
+  { channels, escalation = null }: BulkInput,
   reach: Reach,
 ): Promise<void> {
+  if (
+    escalation !== null &&
+    (await listEscalations(db, reach)).every(({ id }) => id !== escalation)
+  ) {
+    throw misfit(
+      '/escalation',
+      'is no escalation that you may use',
+      'GET /v1/escalations lists them.',
+    );
+  }
   if (channels === undefined || channels === null) return;
   const known = new Set((await selectChannels(db)).map(({ id }) => id));
   const at = channels.findIndex((id) => !known.has(id) || !reach.hasChannel(id));
@@ -212,9 +234,18 @@ function changed(definition: Monitor, input: BulkInput): Monitor {
   const { action, labels = {}, group = null, channels = null } = input;
   if (action === 'move') return { ...definition, group };
   if (action === 'set-channels') {
-    return { ...definition, alerts: channels && alertsTo(channels, definition) };
+    const { escalation } = input;
+    const chosen = escalation === undefined ? {} : { [ESCALATION_LABEL]: escalation };
+    return {
+      ...withLabels(definition, chosen),
+      alerts: channels && alertsTo(channels, definition),
+    };
   }
   if (action !== 'label') return { ...definition, enabled: action === 'resume' };
+  return withLabels(definition, labels);
+}
+
+function withLabels(definition: Monitor, labels: NonNullable<BulkInput['labels']>): Monitor {
   const kept = Object.entries(definition.labels).filter(([name]) => !Object.hasOwn(labels, name));
   const given = Object.entries(labels).filter((one): one is [string, string] => one[1] !== null);
   return { ...definition, labels: Object.fromEntries([...kept, ...given]) };

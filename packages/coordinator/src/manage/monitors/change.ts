@@ -1,5 +1,6 @@
 /** Creates, replaces, edits or deletes one monitor: one transaction each, with its audit entry. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { requireOwnEscalation } from '../../alerting/routing/escalations.ts';
 import { requireDependencies } from '../../alerting/routing/dependencies.ts';
 import { changeSigned, type SignedChangeDeps } from '../../alerting/incidents/signed-change.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
@@ -110,6 +111,7 @@ export async function deleteMonitor(
 /** Checks that the monitor's channels and dependencies exist, and are within reach. */
 async function requireReferences(tx: Queryable, prepared: PreparedMonitor, reach: Reach) {
   await requireWritable(tx, reach, prepared.definition);
+  await requireOwnEscalation(tx, reach, prepared.definition);
   requireChannels(prepared, await selectChannels(tx));
   const { id, alerts } = prepared.definition;
   await requireCallees(tx, reach, alerts, (await selectMonitor(tx, id))?.definition.alerts);

@@ -1,5 +1,6 @@
 /** Monitors in a monitors file. */
 import { MONITOR_KIND, type MonitorInput } from '@trustmonitor/protocol';
+import { requireOwnEscalation } from '../../alerting/routing/escalations.ts';
 import {
   faultyDependencies,
   requireDependencies,
@@ -54,6 +55,7 @@ export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Ap
     readClaim: (stored) => stored,
     async requireWithin(db, { item: { definition }, stored }, reach) {
       await requireWritable(db, reach, definition);
+      await requireOwnEscalation(db, reach, definition);
       await requireColleagues(db, reach, definition.alerts, stored?.definition.alerts);
     },
   },

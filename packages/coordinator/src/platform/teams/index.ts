@@ -3,7 +3,7 @@ export { decideClaim, isOwn, listOwn, showTeams, takenId } from './claims.ts';
 export { selectClaimed, updateClaim, type ClaimedKind } from './claims-table.ts';
 export { selectEverSelectable, selectMemberships, type Memberships } from './members-table.ts';
 export { placeMonitors, storePlaces } from './membership.ts';
-export { Reach, holds, reachOf } from './reach.ts';
+export { OTHER_CHANNEL, Reach, holds, reachOf } from './reach.ts';
 export { confineRoutes } from './routes.ts';
 export { lockTeam, selectTeams } from './teams-table.ts';
 export { requireOwnChannel, requireOwnChannels, requireWritable } from './writable.ts';

@@ -16,6 +16,9 @@ import { selectEverSelectable } from './members-table.ts';
 import { selectSelectable, type TeamMonitor } from '../store/selectable-table.ts';
 import { contains, indexMonitors, type Monitors } from './rules.ts';
 
+/** Stands for a channel that is not one of the team's. */
+export const OTHER_CHANNEL = 'another-channel';
+
 /** Without a limit, no test reads the database. */
 export class Reach {
   static readonly ALL = new Reach(null);

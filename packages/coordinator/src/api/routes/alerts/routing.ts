@@ -1,5 +1,7 @@
 /** The alert routing tree. */
 import {
+  EscalationResource,
+  PageOf,
   Routing,
   RoutingInput,
   RoutingPreview,
@@ -17,6 +19,8 @@ import { endpoints } from '../../http/endpoints.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
 import { releaseOf } from '../../http/released/clients.ts';
 import { acceptEitherForm } from '../../http/written.ts';
+import { reachIn } from '../../http/access/teams.ts';
+import { listEscalations } from '../../../alerting/routing/escalations.ts';
 import { previewRouting } from '../../../alerting/routing/preview-routing.ts';
 import { replaceRouting } from '../../../alerting/routing/replace-routing.ts';
 
@@ -50,10 +54,22 @@ export function routingRoutes(app: Router, { database, clock }: ApiContext): voi
 
   api.post('/v1/routing/preview', {
     scope: 'channels:read',
+    teams: 'filtered',
     summary: 'Show who would be notified of an alert now, by the stored rules or by others',
     body: RoutingPreviewInput,
     response: { 200: RoutingPreview },
-    handler: ({ body }) => previewRouting(database, body, clock()),
+    handler: (request) => previewRouting(database, request.body, reachIn(request), clock()),
+  });
+
+  api.get('/v1/escalations', {
+    scope: 'channels:read',
+    teams: 'filtered',
+    summary: 'List the named escalations among the routing rules, which a monitor can choose',
+    response: { 200: PageOf(EscalationResource) },
+    handler: async (request) => ({
+      data: await listEscalations(database, reachIn(request)),
+      nextCursor: null,
+    }),
   });
 }
 

@@ -4,7 +4,7 @@ import { UNNAMED } from '../../../alerting/causes/around.ts';
 import { ofOwner } from '../../http/access/teams.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
-import type { Reach } from '../../../platform/teams/index.ts';
+import { OTHER_CHANNEL, type Reach } from '../../../platform/teams/index.ts';
 
 export const ofIncident = ofOwner(
   'incident',
@@ -26,9 +26,6 @@ export async function redactorFor(db: Queryable, reach: Reach) {
     return { ...incident, summary: { ...incident.summary, explanation: redacted } };
   };
 }
-
-/** Stands for a channel that is not one of the team's. */
-const OTHER_CHANNEL = 'another-channel';
 
 /** A hold by a dependency names that monitor. */
 export async function redactAlerts(db: Queryable, reach: Reach, alerts: readonly IncidentAlert[]) {

@@ -12,23 +12,35 @@ import {
 import type { FastifyRequest } from 'fastify';
 import { selectFailingChannels } from '../../../alerting/channels/outbox-table.ts';
 import { showDelivery } from '../alerts/deliveries.ts';
-import { sendTest } from '../../../alerting/channels/test-channel.ts';
+import Type from 'typebox';
+import { listWays } from '../../../alerting/on-call/personal-input.ts';
+import { selectChannels } from '../../../platform/store/channels.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { calendarUrl } from '../../../alerting/on-call/own-calendar.ts';
 import {
+  NO_SENDER,
   addOwnChannel,
   orderOwnChannels,
   removeOwnChannel,
   renewOwnCalendar,
   requirePerson,
   setShiftNotice,
+  testOwnChannel,
   type Self,
 } from '../../../alerting/on-call/own-channels.ts';
 import type { Person } from '../../../alerting/on-call/people.ts';
 
 const Path = Strict({ id: Slug });
+const AddQuery = Strict({
+  test: Type.Optional(
+    Type.Boolean({ description: 'Send a test first, and add nothing if it fails.' }),
+  ),
+  keepMail: Type.Optional(
+    Type.Boolean({ description: 'Keep the default mail beside your first channel.' }),
+  ),
+});
 const ANYBODY = { scope: 'token', teams: 'shared' } as const;
 /** A viewer does not spend the team's SMS. */
 const RESPONDER = { scope: 'incidents:write', teams: 'shared' } as const;
@@ -44,7 +56,6 @@ function selfIn(
   });
 }
 
-const NO_SENDER = 'The team has no channel to send this through.';
 const FAILING = 'Its last message did not arrive. Send a test to see why.';
 
 async function show(
@@ -63,6 +74,7 @@ async function show(
         problem: stored === null ? NO_SENDER : failing.includes(id) ? FAILING : null,
       })),
     notifyAtShiftStart: person.announced !== null,
+    ways: listWays(await selectChannels(database)),
     calendarUrl: calendarUrl(secretBox, settings.publicUrl, person),
   };
 }
@@ -101,10 +113,11 @@ export function ownOnCallRoutes(app: Router, context: ApiContext): void {
   api.post('/v1/on-call/me/channels', {
     ...RESPONDER,
     summary: 'Add a personal channel',
+    querystring: AddQuery,
     body: PersonalChannelInput,
     response,
     handler: async (request) =>
-      show(context, await addOwnChannel(selfIn(context, request), request.body)),
+      show(context, await addOwnChannel(selfIn(context, request), request.body, request.query)),
   });
 
   api.put('/v1/on-call/me/order', {
@@ -131,12 +144,11 @@ export function ownOnCallRoutes(app: Router, context: ApiContext): void {
     handler: async (request) => {
       const { id } = request.params;
       const { channels } = await requirePerson(context.database, selfIn(context, request).account);
-      const { stored } = found(
+      const channel = found(
         channels.find((one) => one.id === id),
         `channel ${id} of yours`,
       );
-      if (stored === null) throw new TrustMonitorError('not_found', NO_SENDER);
-      return showDelivery(await sendTest(context, stored, request.actor));
+      return showDelivery(await testOwnChannel(selfIn(context, request), channel));
     },
   });
 }

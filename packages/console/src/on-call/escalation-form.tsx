@@ -1,0 +1,110 @@
+/** Edits the name and the steps of one escalation, and leaves the rest of the routing as it is. */
+import { ESCALATION_LABEL, escalationIdOf, type RoutingInput } from '@trustmonitor/protocol';
+import { fieldText, withFields, type Fields } from '../model/fields.ts';
+import { newIdOf } from '../model/new-id.ts';
+import { showToast } from '../model/toast.ts';
+import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { useUnsaved } from '../parts/unsaved.tsx';
+import { TextAt } from '../parts/written-fields.tsx';
+import { Preview } from '../recipients/preview.tsx';
+import { useRoutedRecipients } from '../recipients/recipients.ts';
+import { StepFields } from '../recipients/steps.tsx';
+
+export interface EscalationProps {
+  readonly spec: RoutingInput;
+  /** `spec` itself for the default, one of its rules, or null for a new one. */
+  readonly rule: RoutingInput | null;
+  /** Those that have chosen it. */
+  readonly monitors: readonly string[];
+  readonly save: (routing: Fields) => Promise<void>;
+}
+
+/** Asks about one of its monitors, or else about an imagined one. */
+export function questionFor(id: string | null, [monitor]: readonly string[]): Fields {
+  const labels = id === null ? {} : { [ESCALATION_LABEL]: id };
+  return monitor !== undefined
+    ? { monitor }
+    : { unsaved: { id: '', name: '', group: null, labels } };
+}
+
+export function EscalationForm(props: EscalationProps & { readonly onDone: () => void }) {
+  const { spec, rule, monitors, save, onDone } = props;
+  const { name, notify, escalate }: RoutingInput = rule === null ? {} : { ...spec, ...rule };
+  const initial: Fields = { name, notify, escalate };
+  const form = useUnsaved(
+    `escalation ${rule === null ? 'new' : `of ${escalationIdOf(rule)}`}`,
+    { written: initial },
+    { version: JSON.stringify(initial) },
+  );
+  const { written } = form.values;
+  const of = {
+    written,
+    onWrite: (changes: Fields) => form.change({ written: withFields(written, changes) }),
+    errorAt: () => null,
+  };
+  const id = rule === null ? freeId(spec, fieldText(written['name'])) : escalationIdOf(rule);
+  const routing = withEscalation(props, id, written);
+  const question = questionFor(id, monitors);
+  const close = (): void => {
+    form.reset();
+    onDone();
+  };
+  const submit = async (): Promise<void> => {
+    form.requireCurrent();
+    if (rule !== spec && spec.routes?.some((one) => one !== rule && one.name === written['name'])) {
+      throw new Error('An escalation with this name exists. Choose another name.');
+    }
+    await save(routing);
+    showToast('Escalation saved.');
+    close();
+  };
+  return (
+    <ActionForm className="opened editor-form" work={submit}>
+      {form.notice}
+      {rule !== spec && (
+        <TextAt of={of} at="/name" label="Name" placeholder="Database team" required />
+      )}
+      <StepFields
+        of={of}
+        recipients={useRoutedRecipients()}
+        whenEmpty={rule === spec ? 'all shared channels' : undefined}
+      />
+      {(rule === spec || written['notify'] !== undefined) && (
+        <div className="paged" role="group" aria-label="Who is paged">
+          <p>An outage now would notify:</p>
+          <Preview question={{ ...question, routing }} before={rule && question} />
+          <p className="muted">A step skips those whom an earlier one has notified.</p>
+        </div>
+      )}
+      <div className="actions">
+        <Submit>{rule === null ? 'Create escalation' : 'Save changes'}</Submit>
+        <Cancel onClick={close} />
+      </div>
+    </ActionForm>
+  );
+}
+
+/** A renamed escalation keeps its id, and so its monitors. */
+function freeId({ routes = [] }: RoutingInput, name: string): string {
+  const taken = routes.map(({ match }) => match?.labels?.[ESCALATION_LABEL]);
+  const base = newIdOf(name) || 'new';
+  let id = base;
+  for (let n = 2; taken.includes(id); n++) id = `${base}-${n}`;
+  return id;
+}
+
+/** A new one goes first, because the first matching rule wins. An empty list inherits no steps. */
+function withEscalation(
+  { spec, rule }: EscalationProps,
+  id: string | null,
+  { name, notify, escalate }: Fields,
+): Fields {
+  if (rule === spec) return { ...spec, notify, escalate };
+  const match = { labels: { [ESCALATION_LABEL]: id } };
+  const next = { ...rule, name: name ?? id, match, notify, escalate: escalate ?? [] };
+  const { routes = [] } = spec;
+  return {
+    ...spec,
+    routes: rule === null ? [next, ...routes] : routes.map((one) => (one === rule ? next : one)),
+  };
+}

@@ -1,0 +1,108 @@
+/** The part of the rotation form that adds the rotation to the default escalation. */
+import { EVERYBODY } from '@trustmonitor/protocol';
+import { get, getAll, getVersioned, hasStatus, putVersioned } from '../api/client.ts';
+import { useAll, useRead } from '../api/resource.ts';
+import { LoadState } from '../parts/basics.tsx';
+import { Checkbox, Field, Select } from '../parts/field.tsx';
+import { bypassing } from '../recipients/consequences.ts';
+import { usePeople } from '../recipients/overrides.tsx';
+import { rotationChoices, useRoutedRecipients } from '../recipients/recipients.ts';
+import { StepList } from '../recipients/steps.tsx';
+import { NEXT, withRotation, type Rule } from './routing-rule.ts';
+
+const MAX_MONITORS = 1_000;
+
+function Bypassing() {
+  const sentence = bypassing(useAll('/v1/monitors', MAX_MONITORS).data ?? []);
+  return sentence !== null && <p className="duty-warning">{sentence}</p>;
+}
+
+interface RuleProps {
+  /** Of the rotation. */
+  readonly id: string;
+  readonly name: string;
+  readonly rule: Rule;
+  readonly onRule: (rule: Rule) => void;
+}
+
+function DefaultSteps({ id, name, rule }: RuleProps) {
+  const read = useRead('routing and receivers', readRouting, { isCached: false });
+  const recipients = [...rotationChoices({ id, name }), ...useRoutedRecipients()];
+  if (read.data === null) return <LoadState of={read} />;
+  return (
+    <div className="paged" role="group" aria-label="Who is paged">
+      <p>The default escalation becomes:</p>
+      <StepList
+        rule={withRotation(read.data.spec, `rotation:${id}`, rule, read.data)}
+        recipients={recipients}
+      />
+      <p className="muted">Channels that you add later get alerts once a step names them.</p>
+    </div>
+  );
+}
+
+export function RuleFields(props: RuleProps) {
+  const { rule, onRule } = props;
+  const channels = useAll('/v1/channels', 500).data ?? [];
+  const options = [
+    [NEXT, 'The next person in this rotation'] as const,
+    ...usePeople().map(([email, name]) => [`person:${email}`, name] as const),
+    ...channels.map(({ id }) => [id, `Channel ${id}`] as const),
+    [EVERYBODY, 'Everybody'] as const,
+    ['', 'Nobody'] as const,
+  ];
+  return (
+    <>
+      <div className="boxes">
+        <Checkbox
+          label="Add it to the default escalation"
+          checked={rule.isOn}
+          onCheck={(isOn) => onRule({ ...rule, isOn })}
+        />
+      </div>
+      {rule.isOn && (
+        <>
+          <div className="form-grid">
+            <Select<string>
+              label="Unless acknowledged, escalate to"
+              options={options}
+              value={rule.to}
+              onValue={(to) => onRule({ ...rule, to })}
+            />
+            {rule.to !== '' && (
+              <Field
+                label="After (minutes)"
+                type="number"
+                min={1}
+                max={10_080}
+                required
+                value={rule.minutes}
+                onValue={(minutes) => onRule({ ...rule, minutes })}
+              />
+            )}
+          </div>
+          <DefaultSteps {...props} />
+          <Bypassing />
+        </>
+      )}
+    </>
+  );
+}
+
+async function readRouting() {
+  const { value, etag } = await getVersioned('/v1/routing');
+  const channels = (await getAll('/v1/channels', 500)).map(({ id }) => id);
+  const teams = await get('/v1/teams').then(
+    ({ data }) => data,
+    (error: unknown) => {
+      if (hasStatus(error, 403)) return [];
+      throw error;
+    },
+  );
+  return { spec: value.spec, etag, channels, teams };
+}
+
+export async function routeTo(rotation: string, rule: Rule): Promise<void> {
+  const { spec, etag, ...known } = await readRouting();
+  await putVersioned('/v1/routing', withRotation(spec, rotation, rule, known), etag);
+}

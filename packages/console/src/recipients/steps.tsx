@@ -1,0 +1,114 @@
+/** The numbered steps of a routing rule: who is notified at once, and who later. */
+import { parseDuration, type RoutingInput } from '@trustmonitor/protocol';
+import { attempt } from '../model/errors.ts';
+import { asFields, asList, fieldText, unlessEmpty } from '../model/fields.ts';
+import { duration } from '../model/words.ts';
+import { Picker } from '../parts/picker.tsx';
+import { SelectAt, itemOf, type Choices, type WrittenProps } from '../parts/written-fields.tsx';
+import { recipientName } from './recipients.ts';
+
+/** The schema's limit. */
+const MAX_LATER_STEPS = 8;
+const DELAYS = ['1m', '2m', '5m', '10m', '15m', '20m', '30m', '45m', '1h', '2h', '4h', '8h', '1d'];
+
+/** What cannot be read is left for the server to refuse. */
+function delayOf(after: unknown): number {
+  const ms = attempt(() => parseDuration(fieldText(after), ''));
+  return ms instanceof Error ? 0 : ms;
+}
+
+export const whenOf = (afterMs: number): string =>
+  afterMs === 0 ? 'at once' : `after ${duration(afterMs)}, unless acknowledged`;
+
+interface ListProps {
+  readonly rule: Pick<RoutingInput, 'notify' | 'escalate'>;
+  readonly recipients: Choices;
+}
+
+export function StepList({ rule, recipients }: ListProps) {
+  const later = (rule.escalate ?? []).toSorted((a, b) => delayOf(a.after) - delayOf(b.after));
+  return (
+    <ol className="paging-steps">
+      {[{ after: '0s', notify: rule.notify }, ...later].map(({ after, notify }, i) => (
+        <li key={i}>
+          <p>
+            <b>
+              {notify?.map((id) => recipientName(recipients, id)).join(', ') ??
+                'All shared channels'}
+            </b>{' '}
+            <span className="muted">{whenOf(delayOf(after))}</span>
+          </p>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+interface FieldsProps {
+  readonly of: WrittenProps;
+  readonly recipients: Choices;
+  /** What it means to pick nobody. Without it, somebody must be picked. */
+  readonly whenEmpty?: string | undefined;
+}
+
+export function StepFields(props: FieldsProps) {
+  const { of, recipients } = props;
+  const steps = asList(of.written['escalate']);
+  const write = (next: readonly unknown[]): void => of.onWrite({ escalate: unlessEmpty(next) });
+  const soonestMs = delayOf(asFields(steps.at(-1))['after']) + delayOf('10m');
+  const after = DELAYS.find((one) => delayOf(one) >= soonestMs) ?? '1d';
+  const delays: Choices = DELAYS.map((one) => [one, duration(delayOf(one))]);
+  return (
+    <>
+      <ol className="paging-steps">
+        <li>
+          <div role="group" aria-label="Step 1">
+            <Notify {...props} label="Notify at once" />
+          </div>
+        </li>
+        {steps.map((_, i) => (
+          <li key={i}>
+            <div role="group" aria-label={`Step ${i + 2}`} className="form-row">
+              <Notify of={itemOf(of, 'escalate', i)} recipients={recipients} label="Escalate to" />
+              <SelectAt
+                of={itemOf(of, 'escalate', i)}
+                at="/after"
+                label="Time since step 1"
+                options={delays}
+              />
+              <button
+                type="button"
+                aria-label={`Remove step ${i + 2}`}
+                onClick={() => write(steps.toSpliced(i, 1))}
+              >
+                Remove
+              </button>
+            </div>
+          </li>
+        ))}
+      </ol>
+      {steps.length < MAX_LATER_STEPS && (
+        <div className="actions">
+          <button type="button" onClick={() => write([...steps, { after }])}>
+            Add step
+          </button>
+          <span className="muted">for when nobody acknowledges</span>
+        </div>
+      )}
+    </>
+  );
+}
+
+function Notify({ of, recipients, whenEmpty, label }: FieldsProps & { readonly label: string }) {
+  return (
+    <Picker
+      label={label}
+      options={recipients}
+      value={asList(of.written['notify']).map(fieldText)}
+      onValue={(names) => of.onWrite({ notify: unlessEmpty(names) })}
+      placeholder={whenEmpty ?? 'rotations, people or channels'}
+      required={whenEmpty === undefined}
+      fault={of.errorAt('/notify')}
+    />
+  );
+}

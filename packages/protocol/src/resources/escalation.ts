@@ -1,0 +1,24 @@
+/**
+ * A named escalation is a top-level routing rule that has a name, and matches only the label by which
+ * monitors choose it. So every release routes it alike.
+ */
+import type { Selector } from '../selectors/selector.ts';
+
+export const ESCALATION_LABEL = 'escalation';
+
+/** The recipient that stands for all people who can acknowledge. */
+export const EVERYBODY = 'people:all';
+
+interface Rule {
+  readonly name?: string;
+  readonly match?: Selector;
+  readonly severity?: readonly string[];
+}
+
+/** The value of the label that chooses this top-level rule; null if it is no named escalation. */
+export function escalationIdOf({ name, match, severity }: Rule): string | null {
+  const { labels = {}, ...others } = match ?? {};
+  const id = labels[ESCALATION_LABEL];
+  const isPlain = Object.keys(labels).length + Object.keys(others).length === 1 && !severity;
+  return name !== undefined && isPlain && id?.includes('*') === false ? id : null;
+}
