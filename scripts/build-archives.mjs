@@ -20,7 +20,9 @@ import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
 import { buildProgram, PROGRAM } from './build-program.mjs';
+import { writeChecksums } from './checksums.mjs';
 import { fetchSignedNode } from './node-release.mjs';
+import { packProvider, writeProviderIndex } from './terraform-archives.mjs';
 import { ROOT, runMain, StepFailed } from './steps.mjs';
 
 const run = promisify(execFile);
@@ -70,6 +72,9 @@ async function main(platforms) {
         programs,
       );
       await pack(folder, scratch, stdout.trim());
+      if (platform !== 'win-x64') {
+        await packProvider(OUTPUT, version, platform, join(scratch, folder, 'node'));
+      }
       if (PLATFORMS[platform].architecture !== undefined) {
         await packDebian(folder, { version, platform, scratch, epoch: stdout.trim() });
       }
@@ -77,6 +82,7 @@ async function main(platforms) {
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
+  await writeProviderIndex(OUTPUT, version);
   await writeInventory(programs);
   return 0;
 }
@@ -218,14 +224,7 @@ async function writeInventory(programs) {
   rest.components.push(...programs);
   const text = JSON.stringify({ ...rest, metadata: kept }, null, 2);
   await writeFile(join(OUTPUT, 'trustmonitor.cdx.json'), `${text}\n`);
-  const names = (await readdir(OUTPUT)).toSorted();
-  const sums = await Promise.all(
-    names.map(async (name) => {
-      const bytes = await readFile(join(OUTPUT, name));
-      return `${createHash('sha256').update(bytes).digest('hex')}  ${name}\n`;
-    }),
-  );
-  await writeFile(join(OUTPUT, 'SHA256SUMS'), sums.join(''));
+  await writeChecksums(OUTPUT);
 }
 
 await runMain(() => main(process.argv.slice(2)));

@@ -7,7 +7,7 @@ import { posix } from 'node:path';
  */
 const ORDERS = {
   coordinator: ['platform', 'core', 'fleet', 'history', 'alerting', 'publishing', 'manage', 'api'],
-  cli: ['platform', ['supervisor', 'discovery'], 'commands'],
+  cli: ['platform', ['supervisor', 'discovery', 'terraform'], 'commands'],
   console: ['model', 'api', 'parts', '*', 'shell'],
 };
 

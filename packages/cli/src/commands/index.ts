@@ -80,6 +80,11 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'keep monitors in step with Docker or Kubernetes',
       () => import('./monitors/discover.ts'),
     ],
+    [
+      'terraform',
+      'install the provider for Terraform and OpenTofu',
+      () => import('./monitors/terraform.ts'),
+    ],
   ],
   'Look:': [
     [

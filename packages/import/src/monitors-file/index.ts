@@ -16,7 +16,14 @@ export {
 } from './plan-words.ts';
 export { type Path, at, fieldName, parsePointer } from './pointer.ts';
 export { publishedSchema } from './published-schema.ts';
-export { type SchemaNode, branchesOf, knownKeys, memberOf, schemaAt } from './schema-node.ts';
-export { API_VERSION, checkTopLevel, readDefaults, readSection } from './sections.ts';
+export {
+  type SchemaNode,
+  branchesOf,
+  knownKeys,
+  mayBeSecret,
+  memberOf,
+  schemaAt,
+} from './schema-node.ts';
+export { API_VERSION, checkItem, checkTopLevel, readDefaults, readSection } from './sections.ts';
 export { faultsOfRefusal } from './server-faults.ts';
 export { coerceTypes } from './types-wanted.ts';

@@ -10,6 +10,7 @@ export interface SchemaNode {
   readonly enum?: readonly unknown[];
   readonly properties?: Readonly<Record<string, SchemaNode>>;
   readonly patternProperties?: Readonly<Record<string, SchemaNode>>;
+  readonly required?: readonly string[] | undefined;
   readonly items?: SchemaNode;
   readonly anyOf?: readonly SchemaNode[];
 }

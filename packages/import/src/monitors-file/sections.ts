@@ -166,12 +166,8 @@ export function checkValue(
   defaults: MonitorDefaults = {},
 ): boolean {
   const value = at(source.value, path);
-  const node = schema as SchemaNode;
-  const unknownKeys = findUnknownKeys(value, node, []);
+  const { unknownKeys, violations } = inspect(value, schema, check);
   for (const key of unknownKeys) faults.push(source.keyFault([...path, ...key.path], key.what));
-  const violations = findViolations(withoutKeys(value, unknownKeys), node, check).filter(
-    (violation) => !followsFrom(violation, unknownKeys),
-  );
   for (const { path: inside, what } of violations) {
     const [key = ''] = inside;
     const isInherited = at(value, [key]) === undefined && key in defaults;
@@ -179,6 +175,24 @@ export function checkValue(
     faults.push(source.fault([...path, ...inside], what + origin));
   }
   return unknownKeys.length + violations.length === 0;
+}
+
+/** The errors of one resource that stands in no file. */
+export function checkItem(
+  kind: ResourceKind,
+  item: unknown,
+  checks: Checks,
+): Pick<Violation, 'path' | 'what'>[] {
+  const found = inspect(item, schemaFor(item, kind.input), checkOf(kind, {}, checks));
+  return [...found.unknownKeys, ...found.violations];
+}
+
+function inspect(value: unknown, schema: SchemaNode, check: (value: unknown) => void) {
+  const unknownKeys = findUnknownKeys(value, schema, []);
+  const violations = findViolations(withoutKeys(value, unknownKeys), schema, check).filter(
+    (violation) => !followsFrom(violation, unknownKeys),
+  );
+  return { unknownKeys, violations };
 }
 
 /** A missing key next to a misspelt one is probably the same mistake. */

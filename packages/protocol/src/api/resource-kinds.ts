@@ -4,6 +4,7 @@
  */
 import type { Static, TSchema } from 'typebox';
 import { Channel, ChannelInput, channelParser } from '../channel-definitions/channel.ts';
+import { CHANNEL_KINDS } from '../channel-definitions/index.ts';
 import {
   MaintenanceInput,
   writtenMaintenance,
@@ -70,6 +71,10 @@ export interface ResourceKind<Definition = unknown, Shown extends TSchema = TSch
   /** The route that lists them, and the schema of one in its answer. */
   readonly path: string;
   readonly shown: Shown;
+  /** Fields of `input` that are confidential, although they take no `secretRef`. */
+  readonly sensitive?: readonly string[];
+  /** Fields of `shown` with the secret addresses that the server issues. */
+  readonly issued?: readonly string[];
   /** Null for one that does not belong in a file. */
   exported(shown: Static<Shown>): Definition | null;
   /** As a file writes it. */
@@ -91,6 +96,7 @@ export const CHANNEL_KIND: ResourceKind<Channel, typeof Channel> = {
   validate: (written) => channelParser.parse(written),
   path: '/v1/channels',
   shown: Channel,
+  sensitive: CHANNEL_KINDS.flatMap(({ sensitive }) => sensitive),
   exported: (channel) => channel,
   written: (channel) => channel,
 };
@@ -125,6 +131,7 @@ export const ROTATION_KIND: ResourceKind<Rotation, typeof ListedRotation> = {
   input: Rotation,
   path: '/v1/rotations',
   shown: ListedRotation,
+  sensitive: ['ical'],
   exported: ({ owner: _owner, ...rotation }) => rotation,
   written: (rotation) => rotation,
 };
@@ -158,6 +165,7 @@ export const SOURCE_KIND: ResourceKind<Source, typeof SourceResource> = {
   validate: parseSource,
   path: '/v1/sources',
   shown: SourceResource,
+  issued: ['address'],
   exported: (shown) => pickBy(shown, (_value, name) => name in Source.properties) as Source,
   written: (source) => source,
 };
@@ -209,6 +217,7 @@ export const STATUS_PAGE_KIND: ResourceKind<StatusPage, typeof StatusPage> = {
   input: StatusPage,
   path: '/v1/status-pages',
   shown: StatusPage,
+  sensitive: ['password'],
   exported: (page) => page,
   written: (page) => ({
     ...page,
@@ -231,6 +240,7 @@ export const MONITOR_KIND: ResourceKind<Monitor, typeof MonitorResource> = {
   input: FiledMonitor,
   path: '/v1/monitors',
   shown: MonitorResource,
+  issued: ['pingUrl'],
   exported: (shown) => pickBy(shown, (_value, name) => name in Monitor.properties) as Monitor,
   written: writtenMonitor,
   // With its defaults, so that a difference has both values, and shows a default that moves.

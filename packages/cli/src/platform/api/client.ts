@@ -24,6 +24,8 @@ import {
   RegionResource,
   RoundResource,
   SignInCode,
+  Slug,
+  Strict,
   SystemResource,
   TrustMonitorError,
   type CheckInput,
@@ -121,6 +123,18 @@ export class ApiClient {
     return isSingle
       ? [await this.#request({ method: 'GET', path }, shown)]
       : this.#list(path, shown, query);
+  }
+
+  /** One entry of such a section. Some routes leave out the owner that their list has. */
+  entry({ path }: ResourceKind, id: string): Promise<object> {
+    return this.#request(
+      { method: 'GET', path: `${path}/${encodeURIComponent(id)}` },
+      Strict({ id: Slug }),
+    );
+  }
+
+  async deleteEntry({ path }: ResourceKind, id: string, query: Query): Promise<void> {
+    await this.#send({ method: 'DELETE', path: `${path}/${encodeURIComponent(id)}`, query });
   }
 
   async #list<S extends Schema>(

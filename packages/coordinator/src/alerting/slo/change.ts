@@ -31,12 +31,17 @@ export function saveSlo(
   });
 }
 
-export function deleteSlo(database: Database, id: string, actor: Actor): Promise<void> {
+export function deleteSlo(
+  database: Database,
+  id: string,
+  actor: Actor,
+  owner?: string,
+): Promise<void> {
   return database.transaction(async (tx) => {
     await lockSlos(tx);
     const stored = await selectSlo(tx, id);
     if (stored === null) throw noSlo(id);
-    requireUnowned(stored);
+    if (stored.owner !== owner) requireUnowned(stored);
     await removeSlo(tx, stored, actor);
   });
 }

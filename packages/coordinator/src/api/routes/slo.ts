@@ -1,5 +1,6 @@
 /** Routes to read the status of SLOs, and to write those that span several monitors. */
 import {
+  OwnerName,
   PageOf,
   PageQuery,
   Slo,
@@ -169,6 +170,8 @@ function writeRoutes(api: Endpoints, { database }: ApiContext): void {
     teams: ofClaimed('objective', 'slo'),
     summary: 'Delete an SLO for several monitors',
     params: Strict({ id: Slug }),
-    handler: ({ params: { id }, actor }) => deleteSlo(database, id, actor),
+    description: 'To delete one that was applied, name its `owner`.',
+    querystring: Type.Object({ owner: Type.Optional(OwnerName) }),
+    handler: ({ params: { id }, query, actor }) => deleteSlo(database, id, actor, query.owner),
   });
 }

@@ -1,0 +1,95 @@
+# One of each resource. See docs/terraform.md.
+terraform {
+  required_providers {
+    trustmonitor = { source = "terraform.local/trustmonitor/trustmonitor" }
+  }
+}
+
+# Reads TM_URL and TM_TOKEN.
+provider "trustmonitor" {}
+
+variable "shop_url" { type = string }
+variable "webhook_url" { type = string }
+
+variable "shop_token" {
+  type      = string
+  sensitive = true
+}
+
+variable "on_call" {
+  type        = list(string)
+  description = "Email addresses of people who have an account."
+}
+
+resource "trustmonitor_channel" "ops" {
+  id   = "ops"
+  type = "webhook"
+  url  = var.webhook_url
+}
+
+resource "trustmonitor_monitor" "shop" {
+  name       = "Shop"
+  url        = var.shop_url
+  interval   = "120s"
+  labels     = { tier = "web" }
+  assertions = ["status == 200"]
+  alerts     = [{ notify = trustmonitor_channel.ops.id, remind_every = "1h" }]
+
+  http {
+    max_redirects = 3
+    auth {
+      bearer = var.shop_token
+    }
+  }
+}
+
+resource "trustmonitor_monitor" "backup" {
+  name               = "Backup"
+  type               = "heartbeat"
+  monitor_depends_on = [trustmonitor_monitor.shop.id]
+
+  heartbeat {
+    period = "1d"
+  }
+}
+
+resource "trustmonitor_slo" "checkout" {
+  name   = "Checkout"
+  target = 99.9
+
+  selector {
+    monitors = [trustmonitor_monitor.shop.id]
+  }
+}
+
+resource "trustmonitor_maintenance" "patching" {
+  id       = "patching"
+  reason   = "Weekly patching"
+  cron     = "0 3 * * 0"
+  duration = "30m"
+  timezone = "Europe/Berlin"
+
+  selector {
+    monitors = [trustmonitor_monitor.shop.id]
+  }
+}
+
+resource "trustmonitor_status_page" "public" {
+  id     = "public"
+  title  = "Shop status"
+  groups = [{ name = "Web", select = { monitors = [trustmonitor_monitor.shop.id] } }]
+}
+
+resource "trustmonitor_rotation" "primary" {
+  id       = "primary"
+  timezone = "Europe/Berlin"
+  people   = var.on_call
+  start    = "2026-01-05T09:00"
+  every    = "7d"
+  fallback = [trustmonitor_channel.ops.id]
+}
+
+output "backup_ping_url" {
+  value     = trustmonitor_monitor.backup.ping_url
+  sensitive = true
+}
