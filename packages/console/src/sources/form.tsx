@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import { slugOf, type Source } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
-import { listText, pairsOf } from '../model/selector.ts';
+import { Pairs } from '../parts/entries.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
@@ -24,7 +24,7 @@ export function SourceForm({ source, onDone }: FormProps) {
   const initial = {
     name: source?.id ?? '',
     type: source?.type ?? 'alertmanager',
-    labels: listText(Object.entries(source?.labels ?? {}).map((pair) => pair.join('='))),
+    labels: source?.labels ?? {},
     group: source?.group ?? '',
     expectWithin: String(source?.expectWithin ?? ''),
     resolveAfter: String(source?.resolveAfter ?? ''),
@@ -43,7 +43,7 @@ export function SourceForm({ source, onDone }: FormProps) {
     const id = source?.id ?? slugOf(name);
     const body = {
       ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text.trim() !== '')),
-      ...(labels.trim() !== '' && { labels: pairsOf(labels) }),
+      ...(Object.keys(labels).length > 0 && { labels }),
       id,
       type,
     };
@@ -63,11 +63,6 @@ export function SourceForm({ source, onDone }: FormProps) {
           <Field label="Name" required autoFocus placeholder="infra" {...field('name')} />
         )}
         <Select label="Type" options={TYPES} {...field('type')} />
-        <Field
-          label="Labels"
-          hint="Added to its alerts, such as team=payments"
-          {...field('labels')}
-        />
         <Field label="Group" hint="For routing rules and teams" {...field('group')} />
         <Field
           label="Alert if silent for"
@@ -80,6 +75,11 @@ export function SourceForm({ source, onDone }: FormProps) {
           {...field('resolveAfter')}
         />
       </div>
+      <Pairs
+        label="Labels"
+        value={form.values.labels}
+        onValue={(pairs = {}) => form.change({ labels: pairs as Record<string, string> })}
+      />
       <div className="actions">
         <Submit>{source === null ? 'Create source' : 'Save changes'}</Submit>
         <Cancel onClick={() => close()} />
