@@ -13,7 +13,7 @@ export const STACKS = { 'one-agent': ['--no-demo'], demo: [] };
 /** The most that is wanted, by number of monitors. */
 const WANTED = {
   100: { cpuRatio: 1.5, memoryMb: 220, gbPerDay: 1 },
-  1_000: { cpuRatio: 1, memoryMb: 300 },
+  1_000: { cpuRatio: 0.6, memoryMb: 300, kbPerRound: 1.5 },
   10_000: { cpuRatio: 0.7 },
 };
 
@@ -44,6 +44,11 @@ export async function measureSystem(stack, monitors, options) {
     row('CPU in s', ({ cpuMs }) => cpuMs / 1_000, wanted.cpuRatio && `ratio ${wanted.cpuRatio}`),
     row('memory in MB', ({ pssMb }) => Math.round(pssMb), wanted.memoryMb),
     { what: `GB written a day, ${title}`, ours: round(gbPerDay, 2), wanted: wanted.gbPerDay },
+    {
+      what: `kB written a round, ${title}`,
+      ours: round(written / ours.probes / 1e3, 2),
+      wanted: wanted.kbPerRound,
+    },
   ];
 }
 

@@ -47,7 +47,7 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('wrong clocks',
   }
 
   async function expectNothingLost(): Promise<void> {
-    expect(await sql.count('round', `id = '${firstRounds[0]?.id}'`)).toBe(1);
+    expect((await network.api.call('GET', `/v1/rounds/${firstRounds[0]?.id}`)).status).toBe(200);
     expect(await sql.count('sla_day', `starts_at > '${new Date().toISOString()}'`)).toBe(0);
     expect(await sql.count('report', 'true')).toBe(0);
   }

@@ -60,8 +60,8 @@ export async function advanceStates(tx: Queryable, rows: readonly StateRow[]): P
        from unnest($1::text[], $2::text[]::jsonb[], $3::timestamptz[], $4::smallint[],
                    $5::timestamptz[], $6::uuid[], $7::bigint[])
          as decided (monitor, state, at, shard, stands_until, round, rotation)
-      -- The second condition keeps the join from reading all states.
-      where s.monitor = decided.monitor and s.monitor = any ($1)
+      -- A range can only be joined by index. For an equality, the planner reads all states.
+      where s.monitor between decided.monitor and decided.monitor
         and decided.shard = (select shard from monitor where id = decided.monitor)
      returning s.monitor`,
     [

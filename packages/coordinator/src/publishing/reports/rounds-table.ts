@@ -54,16 +54,17 @@ export async function selectRoundsWithin(
   monitor: string,
   { fromMs, toMs }: Span,
 ): Promise<number> {
-  const packed = await selectPackedRounds(db, monitor, {
-    fromMs: fromMs - HOUR_MS,
-    beforeMs: toMs,
-  });
-  const { rows } = await db.query<{ count: number }>(
-    `select count(*)::int from round
+  const { rows } = await db.query<{ id: string }>(
+    `select id from round
       where monitor = $1 and closed_at >= $2 and closed_at < $3
         and id >= uuid7_floor($2::timestamptz - interval '2 days') and id < uuid7_floor($3::timestamptz)`,
     [monitor, new Date(fromMs), new Date(toMs)],
   );
+  // After the rows, which may be packed meanwhile.
+  const packed = await selectPackedRounds(db, monitor, {
+    fromMs: fromMs - HOUR_MS,
+    beforeMs: toMs,
+  });
   const within = packed.filter(({ closedAtMs }) => closedAtMs >= fromMs && closedAtMs < toMs);
-  return (rows[0]?.count ?? 0) + within.length;
+  return new Set([...rows, ...within].map(({ id }) => id)).size;
 }

@@ -5,9 +5,12 @@ import { expect, test } from 'vitest';
 import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
 import {
   appendToJournal,
+  isJournalEnabled,
   selectJournalled,
   selectJournalledById,
 } from '../../../src/platform/store/journal/journal-table.ts';
+import { withSnapshot, type Snapshot } from '../../../src/platform/backups/dump.ts';
+import { loadDatabase } from '../../../src/platform/backups/load.ts';
 import { selectLastGood } from '../../../src/platform/store/last-good.ts';
 import { advanceStates, upsertStates } from '../../../src/platform/store/monitor-states.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
@@ -16,7 +19,8 @@ import { testStore } from '../../support/database.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { MEMBERS } from '../../support/scheduled.ts';
 
-const { database } = await testStore();
+const { database, url } = await testStore();
+const copy = await testStore();
 const T0 = Date.UTC(2026, 2, 10) - 3 * MINUTE_MS - 100;
 const MONITORS = Array.from({ length: 300 }, (_, i) => `m-${i}`);
 const MODEL = resultOf({ outcome: 'up' });
@@ -38,25 +42,44 @@ for (const turn of turns) await appendToJournal(database, turn);
 const inOrder = (all: WholeRound[]) =>
   all.toSorted((a, b) => a.round.openedAtMs - b.round.openedAtMs);
 
-test.each([1, 8, 9, 300])(
-  'the rounds of %i monitors are found by time, and by id',
-  async (count) => {
-    const monitors = MONITORS.slice(0, count);
-    for (const [fromMs, beforeMs] of [
-      [0, Infinity],
-      [T0 + 30_000, T0 + 90_004],
-    ] as const) {
-      const wanted = turns
-        .flatMap((turn) => turn.slice(0, count))
-        .filter(({ round }) => round.openedAtMs >= fromMs && round.openedAtMs < beforeMs);
-      expect(inOrder(await selectJournalled(database, monitors, { fromMs, beforeMs }))).toEqual(
-        wanted,
-      );
-      const ids = [newId(T0), ...wanted.map(({ round }) => round.id)];
-      expect(inOrder(await selectJournalledById(database, ids))).toEqual(wanted);
-    }
+test.each([1, 9, 300])('the rounds of %i monitors are found by time, and by id', async (count) => {
+  const monitors = MONITORS.slice(0, count);
+  for (const [fromMs, beforeMs] of [
+    [0, Infinity],
+    [T0 + 30_000, T0 + 90_004],
+  ] as const) {
+    const wanted = turns
+      .flatMap((turn) => turn.slice(0, count))
+      .filter(({ round }) => round.openedAtMs >= fromMs && round.openedAtMs < beforeMs);
+    expect(inOrder(await selectJournalled(database, monitors, { fromMs, beforeMs }))).toEqual(
+      wanted,
+    );
+    const ids = [newId(T0), ...wanted.map(({ round }) => round.id)];
+    expect(inOrder(await selectJournalledById(database, ids))).toEqual(wanted);
+  }
+});
+
+test.each([true, false])(
+  'a backup keeps the journal, and that its use is %s',
+  async (isEnabled) => {
+    if (!isEnabled) await database.query('delete from journal_enabled');
+    await withSnapshot(url, (snapshot) =>
+      loadDatabase(copy.url, snapshot.layout, partsOf(snapshot)),
+    );
+    const restored = await selectJournalled(copy.database, ['m-0'], {
+      fromMs: 0,
+      beforeMs: Infinity,
+    });
+    expect(inOrder(restored)).toEqual(turns.map(([first]) => first));
+    expect(await isJournalEnabled(copy.database)).toBe(isEnabled);
   },
 );
+
+async function* partsOf(snapshot: Snapshot) {
+  for (const table of snapshot.layout.tables) {
+    for await (const bytes of snapshot.read(table)) yield { table: table.name, bytes };
+  }
+}
 
 test('a total outage finds every monitor’s last good result of each region', async () => {
   const round = newId(T0 + HOUR_MS);

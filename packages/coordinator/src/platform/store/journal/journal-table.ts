@@ -18,8 +18,6 @@ export const LONGEST_STEADY_MS = MINUTE_MS;
 /** To read one round, its whole row is decompressed. */
 const ROUNDS_IN_ROW = 128;
 const ROWS_AT_ONCE = 32;
-/** `&&` compares every pair, so more keys than this are hashed. */
-const FEW_KEYS = 8;
 
 /** These are part of the stored form. */
 const SLOTS = 4;
@@ -116,7 +114,7 @@ export async function* readJournal(
   }
 }
 
-/** `keys` ascend. */
+/** `keys` ascend, as do a row's. `width_bucket` is a binary search: for the wanted keys in a row's range, and then for each. */
 async function selectPage(
   db: Queryable,
   keys: readonly number[] | null,
@@ -129,9 +127,11 @@ async function selectPage(
       where id >= uuid7_floor($2)
         and id < coalesce($4::uuid, uuid7_floor($3), 'ffffffff-ffff-ffff-ffff-ffffffffffff')
         and case when $1::int[] is null then true
-                 when keys[1] > $1[cardinality($1)] or keys[cardinality(keys)] < $1[1] then false
-                 when cardinality($1) <= ${FEW_KEYS} then keys && $1
-                 else exists (select from unnest(keys) as key where key = any ($1)) end
+                 when width_bucket(keys[1] - 1, $1) = width_bucket(keys[cardinality(keys)], $1) then false
+                 else exists (
+                   select from (select unnest($1[width_bucket(keys[1] - 1, $1) + 1 :
+                                                 width_bucket(keys[cardinality(keys)], $1)])) as wanted (key)
+                    where keys[width_bucket(key, keys)] = key) end
       order by id desc limit ${ROWS_AT_ONCE}`,
     [
       keys && plainArray(keys),
