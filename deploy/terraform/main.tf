@@ -1,4 +1,4 @@
-# One of each resource. See docs/terraform.md.
+# A shop, its alerts and its status page. See docs/terraform.md.
 terraform {
   required_providers {
     trustmonitor = { source = "terraform.local/trustmonitor/trustmonitor" }
