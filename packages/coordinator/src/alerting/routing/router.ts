@@ -124,7 +124,10 @@ export class AlertRouter implements LeaderTask {
     const version = await lockAlertTurn(tx);
     const isKnown = version === this.#known.version;
     const before = isKnown ? this.#known.state : await selectRoutingState(tx);
-    const news = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
+    const waiting = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
+    // An outage gets a short turn, without the events of a source's storm.
+    const own = waiting.filter(({ facts }) => facts.source === undefined);
+    const news = own.length > 0 ? own : waiting;
     const atMs = this.#deps.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
     const alerts = [...before.alerts.values(), ...news].map(({ facts }) => facts);
@@ -147,7 +150,8 @@ export class AlertRouter implements LeaderTask {
       state,
       nextAtMs: nextAtMs ?? Infinity,
     };
-    return { known, messages, isMore: news.length === MAX_EVENTS_PER_TURN };
+    const isMore = news.length < waiting.length || news.length === MAX_EVENTS_PER_TURN;
+    return { known, messages, isMore };
   }
 }
 

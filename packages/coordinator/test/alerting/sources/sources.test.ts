@@ -247,7 +247,7 @@ test('a storm of 5,000 is a few messages behind the page of a later outage', asy
     receiver
       .of('/hook/duty')
       .map(({ body }) => (body['alerts'] as unknown[] | undefined)?.length ?? 0);
-  await until('the whole storm', () => listSizes().reduce((a, b) => a + b, 0) >= 4_999);
+  await until('the whole storm', () => listSizes().reduce((a, b) => a + b, 0) === 5_000);
   const [page, ...storm] = receiver.of('/hook/duty');
   expect(page?.body['type']).toBe('incident.opened');
   expect(storm.length).toBeLessThanOrEqual(11);
