@@ -102,7 +102,7 @@ function unackCommand(context: Context): Command {
   return incidentCommand('unack', context, async (api, id, { json }) => {
     await api.delete(route('/v1/incidents/{id}/ack', { id }));
     const incident = await api.incident(id);
-    const state = incident.state === 'open' ? 'not acknowledged' : 'resolved';
+    const state = incident.state === 'open' ? 'no longer acknowledged' : 'resolved';
     if (json === true) context.terminal.json(incident);
     else context.terminal.say(`Incident ${id} is ${state}.`);
   }).description('take an acknowledgement back; the escalation starts again');

@@ -109,7 +109,7 @@ function unackCommand({ terminal, settings }: Context): Command {
       const id = await idOf(api, given);
       await api.delete(route('/v1/warnings/{id}/ack', { id }));
       const warning = await api.get(route('/v1/warnings/{id}', { id }), WarningDetail);
-      const state = warning.state === 'open' ? 'not acknowledged' : 'resolved';
+      const state = warning.state === 'open' ? 'no longer acknowledged' : 'resolved';
       if (options.json === true) terminal.json(warning);
       else terminal.say(`Warning ${id} is ${state}.`);
     });

@@ -5,6 +5,7 @@ import { MAX_TITLE } from './headline.ts';
 import type { Draft } from './kind.ts';
 import { isFlapping } from './kinds/flapping.ts';
 import { isIncident } from './kinds/incident.ts';
+import { isAckFact } from './story-facts.ts';
 
 const MAX_LISTED = 20;
 /** Up to so many alerts keep their details. More are counted, with a title each. */
@@ -22,25 +23,25 @@ export function describeGroup(alerts: readonly Told[], summary: string): Draft {
   const keys = alerts.flatMap(({ story }) => story.keys);
   const [first, ...others] = news;
   if (first === undefined) return { severity: 'info', alert: 'close', keys };
-  // The channel learns of the alert and of its acknowledgement at once.
-  if (others.length === 0 && first.alert === 'acknowledge')
-    return { ...first, keys, alert: 'open' };
   if (others.length === 0) return { ...first, keys };
   const open = news.filter(({ alert }) => alert !== 'close');
+  const whileOpen = open.every(({ alert }) => alert === 'acknowledge') ? 'acknowledge' : 'open';
   const isDetailed = news.length <= MAX_DETAILED;
   const more = ` (+${others.length} more)`;
   return {
     title: cut(first.title, MAX_TITLE - more.length) + more,
     otherTitles: others.map(({ title }) => title),
     lead: isDetailed ? first.lead : summary,
-    facts: news.slice(0, MAX_LISTED).map((one) => writeLine(one, isDetailed && one !== first)),
+    facts: news
+      .slice(0, MAX_LISTED)
+      .map((one) => writeLine(one, isDetailed && one.lead !== first.lead)),
     unnamed: Math.max(0, news.length - MAX_LISTED),
     links: linkLists(news),
     severity: open.reduce<Severity>(
       (worst, { severity }) => (isWorse(severity, worst) ? severity : worst),
       'info',
     ),
-    alert: open.length === 0 ? 'close' : 'open',
+    alert: open.length === 0 ? 'close' : whileOpen,
     isStillFailing: first.isStillFailing === true,
     isQuiet: alerts.every(({ story }) => story.isQuiet === true),
     keys,
@@ -79,8 +80,9 @@ function rankState(story: Story): number {
 }
 
 function writeLine(story: Story, withLead: boolean): Fact {
-  const { title, lead, links } = story;
-  const value = withLead && lead !== '' ? `${title}. ${lead}` : title;
+  const { title, lead, facts, links } = story;
+  const acks = facts.filter(isAckFact).map((one) => `${one.label}: ${one.value}`);
+  const value = [title, ...acks, ...(withLead && lead !== '' ? [lead] : [])].join('. ');
   const line = { label: markOf(story), value };
   const [link] = links;
   return link === undefined || link.url.length > MAX_LINK_CHARS ? line : { ...line, link };

@@ -70,6 +70,12 @@ function isHttp(url: string): boolean {
   return /^https?:\/\/[^\s]+$/.test(url) && URL.canParse(url);
 }
 
+const HANDED_OVER = 'Handed over';
+const ACKNOWLEDGED_UNTIL = 'Acknowledged until';
+
+export const isAckFact = ({ label }: Fact): boolean =>
+  label === HANDED_OVER || label === ACKNOWLEDGED_UNTIL;
+
 /** What the title does not say of an acknowledgement. */
 export function ackFacts(
   { type, acknowledged }: { readonly type: string; readonly acknowledged?: Acknowledgement },
@@ -78,7 +84,7 @@ export function ackFacts(
   if (acknowledged === undefined) return [];
   const { by, until } = acknowledged;
   return [
-    ...(type.endsWith('.reminder') ? [fact('Handed over', `acknowledged by ${by}`)] : []),
-    ...factIf('Acknowledged until', until && time.show(until)),
+    ...(type.endsWith('.reminder') ? [fact(HANDED_OVER, `acknowledged by ${by}`)] : []),
+    ...factIf(ACKNOWLEDGED_UNTIL, until && time.show(until)),
   ];
 }

@@ -32,6 +32,8 @@ export function planConversion(
   if (ical === undefined) return refuse('it follows no calendar');
   if (stored.error !== null && stored.events.length === 0)
     return refuse(`its calendar cannot be read: ${stored.error}`);
+  if (stored.events.length === 0)
+    return refuse('no shift has been read from its calendar. If it is new, try again in a minute');
   const found = findTurns(withAddresses(stored, people).events, kept.timezone, nowMs);
   if ('why' in found) return refuse(PROBLEMS[found.why](localTime(found.atMs, stored)));
 

@@ -8,7 +8,7 @@
  *     open -- the sender, a person or time resolves it --> resolved   notified
  */
 import { createHash } from 'node:crypto';
-import { isWorse } from '@trustmonitor/alerting';
+import { isWorse, type AlertFacts } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
   isSelected,
@@ -21,7 +21,13 @@ import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectTeams } from '../../platform/teams/index.ts';
 import { rewordAlerts } from '../messages/alerts-table.ts';
-import { storeSteps, type InboundStep, type StepContext } from '../warnings/inbound.ts';
+import { loadAckEnds } from '../on-call/ack-end.ts';
+import {
+  inboundFacts,
+  storeSteps,
+  type InboundStep,
+  type StepContext,
+} from '../warnings/inbound.ts';
 import {
   selectOpenInbound,
   upsertWarnings,
@@ -40,6 +46,7 @@ interface Scene {
   readonly source: Source;
   readonly teams: readonly Team[];
   readonly atMs: number;
+  readonly findAckEnd: (facts: AlertFacts) => Date | null;
 }
 
 export const nameSubject = ({ id }: Source, key: string): string =>
@@ -52,7 +59,9 @@ export async function applySignals(
   signals: readonly Signal[],
   context: StepContext,
 ): Promise<number> {
-  const scene = { source, teams: await selectTeams(tx), atMs: context.atMs };
+  const hasAck = signals.some(({ action }) => action === 'acknowledge');
+  const findAckEnd = hasAck ? await loadAckEnds(tx, context) : () => null;
+  const scene = { source, teams: await selectTeams(tx), atMs: context.atMs, findAckEnd };
   const latest = new Map(signals.map((signal) => [nameSubject(source, signal.key), signal]));
   let growth = 0;
   for (const part of partsOf([...latest])) {
@@ -93,7 +102,13 @@ function decide(signal: Signal, known: InboundWarning | undefined, scene: Scene)
   if (known === undefined) return null;
   if (signal.action === 'acknowledge') {
     if (known.acknowledged !== null) return null;
-    const acknowledged = { by: `Source ${source.id}`, at: formatTimestamp(atMs), note: null };
+    const end = scene.findAckEnd(inboundFacts(known));
+    const acknowledged = {
+      by: `Source ${source.id}`,
+      at: formatTimestamp(atMs),
+      note: null,
+      ...(end && { until: end.toISOString() }),
+    };
     return { step: 'acknowledged', warning: { ...known, acknowledged } };
   }
   const { startsAtMs = Infinity, endsAtMs = Infinity } = signal;

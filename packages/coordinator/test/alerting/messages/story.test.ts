@@ -78,6 +78,13 @@ test('a small group keeps what each server says, and since when', () => {
   expect(facts[1]?.value).toMatch(/^Search is down: .*Since 12:00 UTC.*"no index"$/);
 });
 
+test('a group of acknowledgements rings as little as one', () => {
+  const type = 'incident.acknowledged';
+  const monitor = { id: 'search', name: 'Search', target: '' };
+  const alerts = [incidentMessage({ type }), incidentMessage({ type, monitor })];
+  expect(buildStory({ ...GROUP, alerts }).alert).toBe('acknowledge');
+});
+
 const flapping = (changes: Partial<IncidentMessage>) => {
   const message = incidentMessage({ reason, ...changes });
   const atMs = Date.parse(message.at);

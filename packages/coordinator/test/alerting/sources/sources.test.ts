@@ -97,7 +97,10 @@ test('events trigger, acknowledge, worsen and resolve an alert', async () => {
   const made = await send('trigger', { payload: { ...payload, severity: 'warning' } });
   expect([made.status, made.body]).toMatchObject([202, { status: 'success' }]);
   const same = { dedup_key: (JSON.parse(made.text) as { dedup_key: string }).dedup_key };
+  await routing({ ackTimeout: '4h' });
   await send('acknowledge', same);
+  const { at = '', until: end = '' } = (await source.listOpen())[0]?.acknowledged ?? {};
+  expect(Date.parse(end) - Date.parse(at)).toBe(4 * 3_600_000);
   await send('trigger', { ...same, payload: { ...payload, severity: 'critical' } });
   expect(await source.listOpen()).toMatchObject([
     {

@@ -2,7 +2,9 @@
  * An alert that a source has sent. Its payload is a warning's with one more field, so that receivers and
  * coordinators of earlier releases understand it.
  */
+import { cut } from '@trustmonitor/channels';
 import type { InboundDetails } from '@trustmonitor/protocol';
+import { MAX_TITLE } from '../headline.ts';
 import type { MessageKind } from '../kind.ts';
 import {
   ackFacts,
@@ -29,6 +31,7 @@ export const INBOUND: MessageKind<InboundMessage> = {
     const isOver = message.type === 'warning.resolved';
     const labels = Object.entries(inbound.labels).map((pair) => pair.join('='));
     const details = [
+      ...factIf('Summary', summary.length > MAX_TITLE ? summary : null),
       ...ackFacts(message, time),
       ...factIf('Details', reason || null),
       ...factIf('What to do', advice),
@@ -36,7 +39,7 @@ export const INBOUND: MessageKind<InboundMessage> = {
     ];
     return {
       ...WARNING.describe(message, time),
-      title: summary,
+      title: cut(summary, MAX_TITLE),
       lead: describeSpan(message, isOver, time),
       facts: [...(isOver ? [] : details), fact('Source', inbound.source)],
       fields: timeFacts(message, isOver),

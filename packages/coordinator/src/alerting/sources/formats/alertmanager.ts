@@ -74,14 +74,18 @@ function readAlert(alert: Alert): Signal {
   return { action: 'fire', key, startsAtMs, isWatchdog, content: readContent(alert) };
 }
 
+/** The first of these that an alert has tells it from others of its rule. */
+const PLACE_LABELS = ['pod', 'instance', 'host', 'node', 'queue', 'service', 'job', 'namespace'];
+
 function readContent({ labels, annotations, ...alert }: Alert): Content {
   const { summary, description, message, runbook_url: runbook, ...others } = annotations ?? {};
-  const { alertname = 'Alert', instance = '', severity, priority } = labels;
+  const { alertname = 'Alert', severity, priority } = labels;
+  const place = PLACE_LABELS.map((name) => labels[name]).find(Boolean) ?? '';
   const title = summary?.trim() || alertname;
   const more = Object.entries(others).map((pair) => pair.join(': '));
   return {
     severity: readSeverity(severity ?? priority),
-    summary: title.includes(instance) ? title : `${title} (${instance})`,
+    summary: title.includes(place) ? title : `${title} (${place})`,
     details: [description, message, ...more, alert.valueString].filter(Boolean).join('\n'),
     labels,
     links: [
