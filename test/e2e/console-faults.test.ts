@@ -56,7 +56,7 @@ const listedOf = (id: string, isPending: boolean) => ({
   owner: null,
   state: isPending ? 'pending' : 'up',
   uptime: null,
-  latencyUs: null,
+  latencyUs: 1_000,
   lastRoundAt: null,
 });
 

@@ -108,9 +108,9 @@ describe('every day in the console', async () => {
     await review(page, 'views-held');
   });
 
-  test('a monitor begins with its chart, and has assertions, traffic and a budget', async () => {
+  test('a monitor has a chart, assertions, traffic and a budget', async () => {
     await page.goto('/monitors/checkout');
-    await page.locator('main .section').first().locator('.chart canvas').waitFor();
+    await page.getByRole('region', { name: 'Response time' }).locator('.chart canvas').waitFor();
     expect(
       await page.getByRole('region', { name: 'Assertions' }).locator('code').allInnerTexts(),
     ).toEqual(['status == 200', 'latency < 20s', 'latency < 10s']);
@@ -193,7 +193,7 @@ describe('every day in the console', async () => {
     await review(page, 'views-diagnostics');
     await page.goto('/settings?action=monitor.updated');
     await page.waitForURL('**/audit?action=monitor.updated');
-    await shows('monitor.updated');
+    await shows('Monitor updated');
     await review(page, 'views-audit');
   });
 });

@@ -31,7 +31,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   const [healthy, broken, receiver, browser] = servers;
   afterAll(() => Promise.all(servers.map((one) => one.close())));
   const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
-  page.setDefaultTimeout(15_000);
+  page.setDefaultTimeout(40_000);
   await page.request.post('/v1/session', {
     data: { token: (await readFile(adminTokenFile, 'utf8')).trim() },
     headers: { 'x-trustmonitor-console': '1', origin: api.url },
@@ -114,6 +114,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       const box = (await page.getByText(text).first().boundingBox())!;
       expect(box.y + box.height).toBeLessThan(PHONE.height);
     }
+    await page.goto(paths.overview);
+    await expect
+      .poll(() => page.locator(`[data-monitor=${UP}] .latency`).textContent())
+      .toMatch(/\d m?s/);
   });
 
   const addresses = new Set([

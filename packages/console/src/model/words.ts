@@ -41,7 +41,8 @@ export function percent(ratio: number | null): string {
 export const capitalised = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
 /** `incident.opened` is "Incident opened". */
-export const eventWords = (type: string): string => capitalised(type.replace(/[._-]/g, ' '));
+export const eventWords = (type: string): string =>
+  capitalised(type.replace(/[._-]/g, ' ').replace(/^sl[oa]\b/, (word) => word.toUpperCase()));
 
 const SIZES = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'];
 

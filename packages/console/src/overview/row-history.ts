@@ -1,11 +1,12 @@
 /** The chart data of an overview row, loaded once the row has been visible briefly. */
-import type { History } from '@trustmonitor/protocol';
+import { route } from '@trustmonitor/client';
+import type { History, MonitorUptime } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { barsOf, countedToMs, stateOfVotes, type Cell, type Grid } from '../model/bars.ts';
 import { historyPath } from '../api/history.ts';
 import { changesVerdict } from '../api/recent-rounds.ts';
 import { recordVote } from '../api/region-votes.ts';
-import { useLastSeen, useResource } from '../api/resource.ts';
+import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 
 const READ_EVERY_MS = 30_000;
 /** Avoids requests for rows that are scrolled past. */
@@ -35,6 +36,19 @@ export function useRowHistory(monitor: string, grid: Grid): RowHistory {
       latencies: quorum.map(({ atMs }) => known.get(atMs) ?? null),
     };
   }, [history, grid]);
+}
+
+/** Until a monitor that is up has a rollup, its latest check gives the response time. */
+export function useLatencyUs({ monitor: id, state, latencyUs }: MonitorUptime): number | null {
+  const isMissing = useSettled() && state === 'up' && latencyUs === null;
+  const rounds = useFirstPage(
+    isMissing ? route('/v1/monitors/{id}/rounds', { id, limit: 1 }) : null,
+  );
+  const newest = rounds.data?.[0] ?? null;
+  const { data } = useResource(newest && route('/v1/rounds/{id}', { id: newest.id }));
+  const passed = data?.results.find(({ result }) => result.outcome === 'up');
+  // A heartbeat takes no time.
+  return latencyUs ?? (passed?.result.phases.totalUs || null);
 }
 
 function useSettled(): boolean {

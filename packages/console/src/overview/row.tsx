@@ -2,7 +2,7 @@
 import type { IncidentResource, MonitorUptime } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 import { maintenanceUntil, silenceOf, type QuietTimes } from '../api/overview.ts';
-import { useRowHistory } from './row-history.ts';
+import { useLatencyUs, useRowHistory } from './row-history.ts';
 import type { Grid } from '../model/bars.ts';
 import { describeCoverage, lowCoverage } from '../model/coverage.ts';
 import { SHOWN_STATES } from '../model/monitor-filter-and-sort.ts';
@@ -66,7 +66,8 @@ interface RowProps {
 
 export function MonitorRow(props: RowProps) {
   const { monitor, at, grid, incident, quiet, isPicked, onPick, onChange } = props;
-  const { monitor: id, name, state, uptime, measuredMs, expectedMs, latencyUs } = monitor;
+  const { monitor: id, name, state, uptime, measuredMs, expectedMs } = monitor;
+  const latencyUs = useLatencyUs(monitor);
   const silence = silenceOf(monitor, quiet.silences);
   const coverage =
     uptime === null ? null : describeCoverage(measuredMs, expectedMs, grid.toMs - grid.fromMs);

@@ -9,6 +9,7 @@ import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { IMPACTS, PHASES } from './labels.ts';
+import { useResource } from '../api/resource.ts';
 
 const PAGE_SIZE = 10;
 
@@ -44,7 +45,7 @@ export function DeclaredList({ state }: ListProps) {
                 <bdi>{title}</bdi>
               </Link>
               <p className="muted">
-                <Moment at={openedAt} /> · {IMPACTS[impact]} · on {page}
+                <Moment at={openedAt} /> · {IMPACTS[impact]} · on <PageTitle id={page} />
               </p>
             </div>
             {phase !== null && <span className="tag">{PHASES[phase]}</span>}
@@ -54,4 +55,9 @@ export function DeclaredList({ state }: ListProps) {
       <More list={declared} what="declared incidents" />
     </Section>
   );
+}
+
+function PageTitle({ id }: { readonly id: string }) {
+  const { data } = useResource(route('/v1/status-pages/{id}', { id }));
+  return <bdi>{data?.title ?? id}</bdi>;
 }
