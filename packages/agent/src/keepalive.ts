@@ -1,6 +1,8 @@
 /** Sends the coordinator keepalives, which also measure its clock. */
 import { requestBeat, type Bus } from '@trustmonitor/bus';
 import {
+  MAX_BEAT_PLUGINS,
+  VENDOR_PLUGIN,
   AGENT_ABILITIES,
   formatTimestamp,
   parseTimestamp,
@@ -116,7 +118,8 @@ function compose(options: KeepaliveOptions, startedAt: string): Beat {
     unrecorded: [],
     laterChecks: [...AGENT_ABILITIES],
     ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
-    plugins: [...options.plugins],
+    // An older coordinator takes a vendor check for a plugin.
+    plugins: [...options.plugins, VENDOR_PLUGIN].slice(0, MAX_BEAT_PLUGINS),
     noBrowser: options.noBrowser,
     addresses: publicAddresses(options.bus.address),
     ...(claims === undefined ? {} : { credential: claims }),

@@ -1,5 +1,5 @@
 /** The probe for each check type. A new type needs a file and a line here, and its description in `packages/protocol/src/check-definitions/`. */
-import type { CheckDefinition, CheckType } from '@trustmonitor/protocol';
+import { checkKindOf, type CheckDefinition, type CheckType } from '@trustmonitor/protocol';
 import { attempt } from './attempt.ts';
 import { probeBrowser } from './checks/browser.ts';
 import { probeClosed } from './checks/closed.ts';
@@ -14,11 +14,15 @@ import { probeSmtp } from './checks/smtp.ts';
 import { probeTcp } from './checks/tcp.ts';
 import { probeTls } from './checks/tls.ts';
 import { probeUdp } from './checks/udp.ts';
+import { probeVendor } from './checks/vendor.ts';
 import { probeWebsocket } from './checks/websocket.ts';
 import { ProbeFailure } from './failure.ts';
 import type { Probe } from './probe.ts';
 
-type CheckOf<K extends CheckType> = Extract<CheckDefinition, { type: K }>;
+type CheckOf<K extends CheckType> = Extract<
+  CheckDefinition,
+  { type: K extends 'vendor' ? 'plugin' : K }
+>;
 
 export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   http: probeHttp,
@@ -34,6 +38,7 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   journey: probeJourney,
   browser: probeBrowser,
   plugin: probePlugin,
+  vendor: probeVendor,
   /** Heartbeats are pushed, not probed. */
   heartbeat: (check, context) =>
     attempt(check, context, () => {
@@ -44,5 +49,5 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
 export function probeOf(check: CheckDefinition): Probe<CheckDefinition> {
   if (check.expect === 'down') return probeClosed;
   // The registry's type guarantees that the probe matches the check.
-  return PROBES[check.type] as Probe<CheckDefinition>;
+  return PROBES[checkKindOf(check).type] as Probe<CheckDefinition>;
 }

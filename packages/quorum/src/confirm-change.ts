@@ -110,9 +110,12 @@ export function noteDecided(draft: Draft, round: ClosedRound): void {
 
 /** The round agrees with the standing, so any pending streak was transient. */
 function agree(draft: Draft, round: ClosedRound, level: Standing): void {
-  const { streak, grey, upheldBy, incident } = draft.state;
+  const { streak, grey, upheldBy, incident, config } = draft.state;
   change(draft, { standing: level, streak: null });
-  if (level === 'up') {
+  if (level === 'up' && config.spacingMs !== undefined) {
+    // One vote a round is no sample: the score would lag by half an hour, and delay the next outage.
+    change(draft, { grey: { score: 0, on: round.verdict === 'degraded' } });
+  } else if (level === 'up') {
     change(draft, { grey: addHealthy(addPassed(grey, streak?.rounds.length ?? 0), round) });
   }
   if (level === 'partial' && incident === null) {
@@ -131,7 +134,10 @@ function differ(draft: Draft, round: ClosedRound): void {
   const { state } = draft;
   const from = standingOf(state);
   const { streak, passed } = extendStreak(state.streak, round, from);
-  change(draft, { streak, grey: from === 'up' ? addPassed(state.grey, passed) : state.grey });
+  change(draft, {
+    streak,
+    grey: from === 'up' && passed > 0 ? addPassed(state.grey, passed) : state.grey,
+  });
 
   const { policy } = state.config;
   const policyRounds = roundsFor(policy, from, streak.towards);

@@ -13,6 +13,9 @@
  *     verify   -- nothing outstanding can change it ---> closed    early, or after `lingerMs` if some are silent
  *     verify   -- the deadline ------------------------> closed    the silent abstain
  *
+ * With `spacingMs`, a round stays `primary`, and the first region that reaches the target closes it. Only one that is
+ * silent, or abstains for a reason of its own, is followed by the next.
+ *
  * Before it closes with a failure or a recovery, a round may ask borrowed places: see `second-opinion.ts`.
  *
  * `whom-to-ask.ts` picks the regions, `accept-vote.ts` admits their votes, and `close-round.ts` ends the round.
@@ -23,14 +26,14 @@
  * or for only some addresses, is not plain and needs verification. An abstention is passed on to one
  * region, not to all, so that overloaded agents do not get even more jobs.
  */
-import type { Uuid7 } from '@trustmonitor/protocol';
+import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import type { EngineEvent } from './events.ts';
 import { leaves, membersInside } from './outside.ts';
 import { hasAskedAll, spareIdAt } from './overlap.ts';
 import { NO_ANSWER } from './second-opinion.ts';
 import { requiredOf } from './decide-round.ts';
-import { holdsBack, isRateLimited } from './turned-away.ts';
+import { holdsBack, isRateLimited, wasReached } from './turned-away.ts';
 import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
 import { countVote } from './accept-vote.ts';
@@ -49,7 +52,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
   const members = inOrder(inside.members);
   const required = requiredOf(state.config.policy.quorum, inside.members);
   const unasked = unaskedOf(members, due, required);
-  const asksOne = rotates(state) && !inside.asksAll;
+  const asksOne = isSpaced(state) || (rotates(state) && !inside.asksAll);
   const primary = asksOne ? nextPrimary(members, unasked, state.rotation) : undefined;
   const round: OpenRound = {
     id: due.round,
@@ -68,12 +71,8 @@ export function openRound(draft: Draft, due: RoundDue): void {
   change(draft, { round, wantsRoundAt: null });
   // Without members, or with fewer groups than k, there is nothing to ask for.
   if (closeIfDecided(draft, round)) return;
-  if (primary === undefined) {
-    ask(draft, round, 'verify');
-    return;
-  }
-  change(draft, { rotation: (members.indexOf(primary) + 1) % members.length });
-  ask(draft, round, 'primary', [primary.region]);
+  if (primary === undefined) ask(draft, round, 'verify');
+  else askInTurn(draft, round, primary);
 }
 
 /** Counts or refuses each vote, then decides the round if possible. */
@@ -83,9 +82,25 @@ export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVot
   );
   const { round: open } = draft.state;
   if (open?.id !== round || counted.length === 0 || open.borrowing !== undefined) return;
-  if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
+  if (isSpaced(draft.state)) closeOrPassOn(draft, open);
+  else if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
   else if (open.phase === 'primary' && isRateLimited(open)) close(draft, open, 'unknown');
   else if (!closeIfDecided(draft, open) && open.phase === 'primary') askMore(draft, open);
+}
+
+const isSpaced = ({ config }: MonitorState): boolean => config.spacingMs !== undefined;
+
+function closeOrPassOn(draft: Draft, round: OpenRound): void {
+  const { members, unasked, asked, votes } = round;
+  const next = nextPrimary(members, [...unasked, ...asked], draft.state.rotation);
+  if (next === undefined || wasReached({ votes })) closeIfDecided(draft, round, { final: true });
+  else askInTurn(draft, round, next);
+}
+
+/** The next round begins after this region. */
+function askInTurn(draft: Draft, round: OpenRound, member: Member): void {
+  change(draft, { rotation: (round.members.indexOf(member) + 1) % round.members.length });
+  ask(draft, round, 'primary', [member.region]);
 }
 
 /** Asks more regions when the primary's vote is not enough. */
@@ -102,6 +117,7 @@ export function endOverduePhase(draft: Draft, { inclusive }: { inclusive: boolea
   const { round, clock: at } = draft.state;
   if (round === null || at < round.deadlineAt || (at === round.deadlineAt && !inclusive)) return;
   if (round.borrowing !== undefined) takeOpinion(draft, NO_ANSWER);
+  else if (isSpaced(draft.state)) closeOrPassOn(draft, round);
   else if (hasAskedAll(round)) closeIfDecided(draft, round, { final: true });
   else ask(draft, round, 'verify');
 }

@@ -12,6 +12,11 @@ export function wasTurnedAway({ votes }: Pick<ClosedRound, 'votes'>): boolean {
   return votes.some(({ turnedAway }) => turnedAway !== undefined);
 }
 
+/** Whether the target was asked, as far as the votes show. */
+export function wasReached(round: Pick<ClosedRound, 'votes'>): boolean {
+  return wasTurnedAway(round) || round.votes.some(({ vote }) => vote !== 'abstain');
+}
+
 /** Whether more regions would only add to the limit. One limit without a wait may be for one address. */
 export function isRateLimited({ votes }: OpenRound): boolean {
   if (votes.some(({ vote }) => vote !== 'abstain')) return false;
@@ -22,6 +27,11 @@ export function isRateLimited({ votes }: OpenRound): boolean {
 /** Starts the pause that a closed round's answers ask for, unless it would delay another outage. */
 export function pauseAfter(draft: Draft, { votes, verdict, closedAt }: ClosedRound): void {
   const waitMs = Math.max(0, ...votes.map(waitOf));
+  const { spacingMs } = draft.state.config;
+  if (spacingMs !== undefined && wasReached({ votes })) {
+    change(draft, { pausedUntil: closedAt + Math.max(spacingMs, waitMs) });
+    return;
+  }
   if (waitMs === 0) return;
   if (verdict === 'down' && votes.some((one) => one.vote === 'down' && waitOf(one) === 0)) return;
   change(draft, { pausedUntil: closedAt + waitMs });
@@ -29,9 +39,11 @@ export function pauseAfter(draft: Draft, { votes, verdict, closedAt }: ClosedRou
 
 /** True during a pause. A round that the engine wants moves to its end. */
 export function holdsBack(draft: Draft): boolean {
-  const { pausedUntil = 0, clock, wantsRoundAt } = draft.state;
+  const { pausedUntil = 0, clock, wantsRoundAt, config } = draft.state;
   if (clock >= pausedUntil) return false;
-  if (wantsRoundAt !== null) change(draft, { wantsRoundAt: pausedUntil });
+  // An interval as short as the spacing would otherwise lose every second round.
+  if (wantsRoundAt !== null || config.spacingMs !== undefined)
+    change(draft, { wantsRoundAt: pausedUntil });
   return true;
 }
 

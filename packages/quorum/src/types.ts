@@ -28,6 +28,8 @@ export interface EngineConfig {
   readonly overlaps?: boolean;
   /** The pause between rounds after a failure has passed. Absent: `intermittent.ts` is off. */
   readonly lookMs?: number;
+  /** Every round asks one region, and the next waits this long. Needs a quorum of one. */
+  readonly spacingMs?: number;
 }
 
 /** A region's vote that was counted: the first final one of its region in the round. */
@@ -46,7 +48,7 @@ export interface CountedVote {
   /** Where a browser's `down` failed. Votes agree only at the same step. */
   readonly step?: number;
   /** Why the vote abstains, if the target refused to be measured: see `turned-away.ts`. */
-  readonly turnedAway?: 'blocked' | 'rate_limited';
+  readonly turnedAway?: 'blocked' | 'rate_limited' | 'feed_unreadable';
   /** The region is outside the target's private network: see `outside.ts`. */
   readonly outside?: true;
   /** Where the own agent finds the target, or that another got its answer there: see `lan.ts`. Rounds do not keep it. */

@@ -72,11 +72,18 @@ function defaultTimeout({ interval, type }: Pick<Draft, 'interval' | 'type'>): s
   }
 }
 
-/** A timeout that was left at its default follows the interval and the type. */
+function defaultInterval(type: string): string {
+  const spacingMs = kindOf(type)?.spacingMs;
+  return spacingMs === undefined ? EMPTY.interval : formatDuration(spacingMs);
+}
+
+/** An interval that was left at its default follows the type, and such a timeout follows both. */
 export function changedDraft(draft: Draft, changes: Partial<Draft>): Draft {
   const isDefault = draft.timeout === defaultTimeout(draft);
   const timeout = isDefault ? defaultTimeout({ ...draft, ...changes }) : draft.timeout;
-  return { ...draft, timeout, ...changes };
+  const isUsual = draft.interval === defaultInterval(draft.type);
+  const interval = isUsual ? defaultInterval(changes.type ?? draft.type) : draft.interval;
+  return { ...draft, interval, timeout, ...changes };
 }
 
 /** A field that is written under both of its names is left for the server to report. */
@@ -106,7 +113,7 @@ const lines = (value: unknown): string[] => (Array.isArray(value) ? value.map(fi
 /** Missing fields get their defaults. */
 export function draftOf(written: Fields): Draft {
   const type = fieldText(written['type']) || EMPTY.type;
-  const interval = fieldText(written['interval']) || EMPTY.interval;
+  const interval = fieldText(written['interval']) || defaultInterval(type);
   const slo = written['slo'] as { target?: unknown } | null | undefined;
   const heartbeat = written['heartbeat'] as Fields | null | undefined;
   return {
@@ -153,11 +160,12 @@ function fieldsOfDraft(written: Fields, draft: Draft): Fields {
     ...targetFields(draft, written),
     steps: stepsFor(written, draft),
     group: optional(draft.group),
-    interval: unless(draft.interval, EMPTY.interval),
+    interval: unless(draft.interval, defaultInterval(type)),
     timeout: unless(draft.timeout, defaultTimeout(draft)),
     mode: unless(draft.mode, EMPTY.mode),
     ...(isHeartbeat(type) ? heartbeatFields(written, draft) : votingFields(written, draft)),
     slo: sloOf(written['slo'], draft.slo),
+    ...Object.fromEntries(Object.keys(kindOf(type)?.fixed ?? {}).map((name) => [name, undefined])),
   });
 }
 

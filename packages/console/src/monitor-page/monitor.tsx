@@ -31,6 +31,7 @@ import { MonitorNow } from './now.tsx';
 import { MonitorSlos } from '../slo/monitor-slo.tsx';
 import { MonitorTraffic } from '../traffic/monitor-traffic.tsx';
 import { MonitorSteps } from './steps.tsx';
+import { MonitorVendor } from './vendor.tsx';
 import { RangeChoice } from '../overview/filter-bar.tsx';
 import { TrafficBans } from '../traffic/bans.tsx';
 import { OpenWarnings } from '../warnings/list.tsx';
@@ -87,6 +88,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
     <>
       <MonitorHead monitor={monitor} />
       <OpenWarnings monitor={monitor.id} />
+      <MonitorVendor monitor={monitor} range={range} shown={past} />
       {isPushed ? (
         <>
           {/* Before the first ping there is nothing to chart, and the address is what is needed. */}

@@ -40,7 +40,7 @@ const PREVIEW =
 export function MonitorPreview({ list }: { readonly list: ReportList }) {
   const [report] = list.data;
   if (report === undefined) return null;
-  const { name, signedAt, facts, history, creditPpm } = report;
+  const { name, signedAt, facts, history, creditPpm, vendor } = report;
   const figures = figuresOf(report).filter(([label]) => label !== 'Credit' || creditPpm !== null);
   return (
     <Section
@@ -58,6 +58,17 @@ export function MonitorPreview({ list }: { readonly list: ReportList }) {
       <div className="report-facts">
         <Facts facts={facts.filter((fact) => fact.name !== 'Uptime').map(factOf)} />
       </div>
+      {vendor !== undefined && (
+        <div className="report-facts">
+          <h3>What the vendor reported</h3>
+          <Facts
+            facts={vendor.map(({ name: label, text }) => ({
+              name: label,
+              value: text.split('\n').map((line) => <div key={line}>{line}</div>),
+            }))}
+          />
+        </div>
+      )}
       {history.length > 0 && <h3>History</h3>}
       <ol className="rows report-history">
         {history.map(({ at, text }, i) => (

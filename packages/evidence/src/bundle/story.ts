@@ -1,5 +1,6 @@
 /** Summarises a verified bundle for readers: what happened, when, and which regions saw it. */
 import {
+  targetOf,
   formatSpan,
   isPush,
   type Bundle,
@@ -75,7 +76,9 @@ export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
   const results = bundle.votes.map(({ leaf }) => JSON.parse(leaf) as Result);
   const { steps, doubts } = bounded ?? boundByVotes(records, results, bundle);
   const [first, last] = [steps[0], steps.at(-1) ?? steps[0]];
-  const target = records.at(-1)?.subject[0]?.name ?? last.monitor;
+  const subject = records.at(-1)?.subject[0];
+  const check = bundle.definitions.find((one) => checkDigest(one) === subject?.digest.sha256);
+  const target = check === undefined ? (subject?.name ?? last.monitor) : targetOf(check);
   let latestMs = 0;
   const told = steps.map((predicate, i) => {
     const step = stepOf(predicate, steps[i - 1], results);

@@ -3,7 +3,7 @@ import {
   RULE_PREDICATE_TYPE,
   RuleStatement,
   STATEMENT_TYPE,
-  targetOf,
+  subjectNameOf,
   type CheckDefinition,
   type IncidentStatement,
   type RulePredicate,
@@ -18,7 +18,7 @@ export const parseRule = statementParser(RuleStatement, 'the rule');
 export function signRule(predicate: RulePredicate, check: CheckDefinition, signer: Signer): Signed {
   const statement: RuleStatement = {
     _type: STATEMENT_TYPE,
-    subject: [{ name: targetOf(check), digest: { sha256: checkDigest(check) } }],
+    subject: [{ name: subjectNameOf(check), digest: { sha256: checkDigest(check) } }],
     predicateType: RULE_PREDICATE_TYPE,
     predicate,
   };

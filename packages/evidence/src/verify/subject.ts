@@ -1,5 +1,5 @@
 /** Matches the records' subjects to the check definitions in the file. */
-import { targetOf, type CheckDefinition } from '@trustmonitor/protocol';
+import { subjectNameOf, type CheckDefinition } from '@trustmonitor/protocol';
 import { checkDigest } from '../digest.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import { countOf, type VerifiedRecord, type VerifiedRecords } from './records.ts';
@@ -35,7 +35,7 @@ export function checkSubject(
   return checked(
     subjects,
     named.length === 1 && first !== undefined
-      ? `${targetOf(first.definition)}, check ${first.digest}`
+      ? `${subjectNameOf(first.definition)}, check ${first.digest}`
       : `${countOf(named.length, 'check definition')}, each named by its records`,
   );
 }
@@ -47,7 +47,7 @@ function subjectOf({ statement }: VerifiedRecord, known: ReadonlyMap<string, Sub
   if (subject === undefined) {
     throw new CheckFailed(`a record is about check ${digest}, which is not in the file`);
   }
-  const target = targetOf(subject.definition);
+  const target = subjectNameOf(subject.definition);
   if (named?.name !== target) {
     throw new CheckFailed(
       `a record names its subject ${named?.name ?? '-'}; the check's is ${target}`,

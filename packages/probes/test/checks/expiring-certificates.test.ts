@@ -37,7 +37,8 @@ async function serveHealth() {
   return { host, port: (await using(listen(server))).port };
 }
 
-const WITHOUT_TLS = ['dns', 'dnssec', 'heartbeat', 'icmp', 'plugin', 'udp'];
+/** Or, for a vendor's page, with a certificate that is not ours to renew. */
+const WITHOUT_TLS = ['dns', 'dnssec', 'heartbeat', 'icmp', 'plugin', 'udp', 'vendor'];
 
 const MONITORS: Partial<Record<string, () => Promise<Monitored>>> = {
   http: async () => ({ url: await serveWeb(), http: { tls } }),

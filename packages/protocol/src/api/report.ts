@@ -6,6 +6,8 @@ export const MAX_GROUP_REPORTS = 200;
 
 const Ppm = Type.Integer({ minimum: 0, maximum: 1_000_000 });
 
+const Facts = Type.Array(Strict({ name: Type.String(), text: Type.String() }));
+
 /** One monitor's report, signed or as it would be signed now. */
 export const ReportSummary = Strict({
   monitor: Slug,
@@ -25,7 +27,9 @@ export const ReportSummary = Strict({
   /** Null without an SLA's credits, or without a figure. */
   creditPpm: Nullable(Ppm),
   /** The SLA, how often it was checked, and what changed, in words. */
-  facts: Type.Array(Strict({ name: Type.String(), text: Type.String() })),
+  facts: Facts,
+  /** Outside a group, for a monitor with a `vendor`: what that admitted, and how late. */
+  vendor: Type.Optional(Facts),
   /** Revisions, pauses, drains and maintenance, oldest first. */
   history: Type.Array(Strict({ at: Timestamp, text: Type.String() })),
 });
@@ -44,7 +48,7 @@ export const ReportLinkResource = Strict({
   url: Type.String(),
   /** Null for the report of one monitor. */
   group: Nullable(Type.String()),
-  /** Of a group, those that it had when the link was created. */
+  /** Of a group, those that it had when the link was created. Otherwise the monitor, then its vendor. */
   monitors: Type.Array(Slug),
   from: Timestamp,
   to: Timestamp,

@@ -12,6 +12,7 @@ import { SMTP } from './smtp.ts';
 import { TCP } from './tcp.ts';
 import { TLS } from './tls.ts';
 import { UDP } from './udp.ts';
+import { VENDOR } from './vendor.ts';
 import { WEBSOCKET } from './websocket.ts';
 
 export const CHECK_KINDS = [
@@ -29,4 +30,5 @@ export const CHECK_KINDS = [
   HEARTBEAT,
   JOURNEY,
   BROWSER,
+  VENDOR,
 ] as const;

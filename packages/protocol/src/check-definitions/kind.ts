@@ -68,6 +68,10 @@ export interface CheckFacts {
   readonly uninherited?: readonly Subject[];
   /** Those of the shared fields marked `only: 'listed'` that it supports. */
   readonly uses: readonly string[];
+  /** Shared fields that it does not take, each with the written value that applies instead. */
+  readonly fixed?: Fields;
+  /** The target is somebody else's: one region asks it at a time, at least this far apart. */
+  readonly spacingMs?: number;
   /** In its written form, where the shared default is too short. */
   readonly defaultTimeout?: string;
   /** The target reports to the coordinator, and no agent probes it. */

@@ -58,7 +58,7 @@ export function abilitiesFor(check: CheckDefinition, monitor: Judged = {}): stri
   const requests = kind.requestsOf?.(check) ?? [];
   const asksForUrl = [check, ...requests].some(({ assertions }) => assertions.some(isAboutUrl));
   return [
-    ...(LATER_CHECK_TYPES.includes(check.type) ? [check.type] : []),
+    ...(LATER_CHECK_TYPES.includes(kind.type) ? [kind.type] : []),
     ...(kind.abilitiesOf?.(check) ?? []),
     ...(asksForUrl ? ['final-url'] : []),
     ...REQUEST_ABILITIES.filter(([, needs]) => requests.some((one) => needs(one, monitor))).map(

@@ -15,6 +15,8 @@ import {
   Uuid7,
 } from '../schema.ts';
 
+export const MAX_BEAT_PLUGINS = 256;
+
 /** Something that a machine is running out of. */
 export const Shortage = Strict({
   /** `disk` (full or read-only), `disk-day`, `disk-week`, `memory`, `descriptors`; more may be added. */
@@ -65,7 +67,7 @@ export const Beat = Strict({
   /** The supported check types added after the first release. */
   laterChecks: Type.Optional(Type.Array(Slug, { maxItems: 64 })),
   /** Plugins that its operator has listed; absent from older agents, which run none. */
-  plugins: Type.Optional(Type.Array(Slug, { maxItems: 256 })),
+  plugins: Type.Optional(Type.Array(Slug, { maxItems: MAX_BEAT_PLUGINS })),
   /** Why it cannot run browser checks; null if it can. Absent from older agents. */
   noBrowser: Type.Optional(Nullable(Type.String({ maxLength: 300 }))),
   /** Addresses that its checks may come from, so that no other agent bans them. */

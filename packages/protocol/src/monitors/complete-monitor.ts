@@ -9,7 +9,7 @@ import { CHECK_KINDS } from '../check-definitions/index.ts';
 import { durationAt, SecretCollector } from '../check-definitions/input.ts';
 import { takesSubject, type CheckFacts, type CheckKind } from '../check-definitions/kind.ts';
 import { allowsStatus } from '../assertions/comparison.ts';
-import { DAY_MS, parseDuration } from '../values/duration.ts';
+import { formatDuration, DAY_MS, parseDuration } from '../values/duration.ts';
 import { RETRIED_BY_DEFAULT } from '../votes/failure.ts';
 import { completeAlert } from './monitor-alerts.ts';
 import { FIELD_ROWS, MONITOR_FIELDS as FIELDS, usesField } from './fields-and-defaults.ts';
@@ -81,7 +81,8 @@ function complete(
 ): CompletedMonitor {
   const kind = checkKindOf(input);
   refuseUnused(input);
-  const settings = { ...pickBy(defaults, (_value, name) => usesField(kind, name)), ...input };
+  const inherited = pickBy(defaults, (_value, name) => usesField(kind, name));
+  const settings = { ...inherited, ...input, ...kind.fixed };
   const { publicFields = [] } = settings;
   const secrets = new SecretCollector(
     publicFields,
@@ -89,9 +90,7 @@ function complete(
     '',
     isStrictAbout({ lenient }, 'secretDetection'),
   );
-  const intervalMs = parseDuration(settings.interval ?? FIELDS.interval.default, '/interval');
-  if (intervalMs < 1_000) throw badField('/interval', 'must be at least 1s');
-  if (intervalMs > DAY_MS) throw badField('/interval', 'must be at most 1d');
+  const intervalMs = completeInterval(input, settings);
   const monitor: Monitor = {
     id: monitorIdOf(input),
     name: monitorNameOf(input),
@@ -112,6 +111,7 @@ function complete(
     ...(settings.pingMethod === 'POST' && { pingMethod: settings.pingMethod }),
     ...(publicFields.length > 0 && { publicFields }),
     ...completeDependencies(input),
+    ...(input.vendor !== undefined && { vendor: input.vendor }),
     runbook: input.runbook ?? null,
     ...completeLevel(input, settings),
     ...completeWarnings(input.warnings, defaults.warnings, input.type),
@@ -120,6 +120,18 @@ function complete(
     ...completeTraffic(settings.assertions, input),
   };
   return { monitor, secrets: secrets.values };
+}
+
+/** A default that is too short for the type is raised, because it was written for others. */
+function completeInterval(input: MonitorInput, { interval }: MonitorDefaults): number {
+  const { type, spacingMs = 0 } = checkKindOf(input);
+  const intervalMs = parseDuration(interval ?? FIELDS.interval.default, '/interval');
+  if (input.interval !== undefined && intervalMs < spacingMs) {
+    throw badField('/interval', `must be at least ${formatDuration(spacingMs)} for type ${type}`);
+  }
+  if (intervalMs < 1_000) throw badField('/interval', 'must be at least 1s');
+  if (intervalMs > DAY_MS) throw badField('/interval', 'must be at most 1d');
+  return Math.max(intervalMs, spacingMs);
 }
 
 /** `tls` is both a type's block and an option of other types. */

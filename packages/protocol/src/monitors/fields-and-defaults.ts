@@ -5,7 +5,7 @@
 import Type, { type TSchema } from 'typebox';
 import { AnomaliesInput, anomalyPolicyOf } from './anomalies.ts';
 import { AssertionsInput, WarnInput } from '../assertions/assertion.ts';
-import { DEFAULT_CHECK_TYPE } from '../check-definitions/check.ts';
+import { checkKindOf, DEFAULT_CHECK_TYPE } from '../check-definitions/check.ts';
 import { IpFamily, Port, PublicFields } from '../check-definitions/common.ts';
 import { CHECK_KINDS } from '../check-definitions/index.ts';
 import { EvidenceInput } from '../check-definitions/input.ts';
@@ -92,7 +92,7 @@ export const MONITOR_FIELDS = {
     schema: Type.Enum(CHECK_KINDS.map(({ type }) => type) as Types<typeof CHECK_KINDS>),
     role: 'probe',
     default: DEFAULT_CHECK_TYPE,
-    written: ({ check }: Monitor): unknown => check.type,
+    written: ({ check }: Monitor): unknown => checkKindOf(check).type,
     meaning: 'see [types](#types)',
   },
   url: {
@@ -283,6 +283,17 @@ export const MONITOR_FIELDS = {
     written: ({ dependsOn }: Monitor): unknown => dependsOn,
     meaning: 'see [dependencies](alerts.md#dependencies)',
   },
+  vendor: {
+    schema: Type.String({
+      ...Slug,
+      description:
+        'The id of a monitor of type vendor. What its status page reports is shown beside this ' +
+        'monitor: on its page, in its notifications and in its report.',
+    }),
+    role: 'describe',
+    written: ({ vendor }: Monitor): unknown => vendor,
+    meaning: "the monitor of its [vendor's status page](#vendors)",
+  },
   runbook: {
     schema: writtenText(Type.String({ maxLength: 2_048 }), 'lines'),
     role: 'describe',
@@ -344,6 +355,7 @@ export const FIELD_ROWS: readonly (readonly [name: string, field: MonitorField])
 
 /** Whether monitors of this type have the shared field. */
 export function usesField(kind: CheckFacts, name: string): boolean {
+  if (kind.fixed !== undefined && name in kind.fixed) return false;
   const only = (MONITOR_FIELDS as Readonly<Record<string, MonitorField>>)[name]?.only;
   if (only === undefined) return true;
   return only === 'probed' ? kind.isPushed !== true : kind.uses.includes(name);

@@ -59,6 +59,8 @@ export const Monitor = Strict({
   dependsOn: Type.Optional(
     Type.Array(Dependency, { minItems: 1, maxItems: 32, uniqueItems: true }),
   ),
+  /** The monitor of its vendor's status page; absent: none. */
+  vendor: Type.Optional(Slug),
   runbook: Nullable(Type.String({ maxLength: 2_048 })),
   /** Absent if the monitor has no SLO. */
   slo: Type.Optional(ServiceLevel),

@@ -120,6 +120,9 @@ const SINCE_FORMAT_2 = {
   step_failed: { ...application('a step failed in the browser'), countsAs: 'assertion_failed' },
   /** It did not start, crashed, or reached a limit, which says nothing about what users get. */
   browser_failed: { ...own('the browser could not finish'), countsAs: 'internal_error' },
+  vendor_outage: { ...application('the vendor reports an outage'), countsAs: 'assertion_failed' },
+  /** It says nothing about the vendor's service. */
+  feed_unreadable: { ...turnedAway('the status page cannot be read'), countsAs: 'blocked_target' },
   /** A browser would pass the challenge, so the answer says nothing about what users get. */
   blocked: { ...turnedAway('a bot challenge blocks the check'), countsAs: 'blocked_target' },
   rate_limited: { ...turnedAway('the check is rate limited'), countsAs: 'blocked_target' },
@@ -148,8 +151,10 @@ export function failureWords(name: string): string {
 }
 
 /** Whether the target answered, but would not be measured. Neither it nor the agent is at fault. */
-export function isTurnedAway(name: string | undefined): name is 'blocked' | 'rate_limited' {
-  return name === 'blocked' || name === 'rate_limited';
+export function isTurnedAway(
+  name: string | undefined,
+): name is 'blocked' | 'rate_limited' | 'feed_unreadable' {
+  return name === 'blocked' || name === 'rate_limited' || name === 'feed_unreadable';
 }
 
 /** Whose fault: only failures attributed to `target` or `resolver` count as `down`. */

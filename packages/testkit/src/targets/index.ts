@@ -17,3 +17,4 @@ export { closedPort, listen, LOOPBACK, type Target } from './target.ts';
 export { hostileResponses, type HostileResponse } from './hostile-responses.ts';
 export { startOtlpCollector, type CollectedSpan, type OtlpCollector } from './otlp-collector.ts';
 export { freePort, isFree } from './free-port.ts';
+export { startStatusPage, STATUS_FEEDS } from './status-page.ts';

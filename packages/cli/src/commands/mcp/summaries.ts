@@ -1,11 +1,25 @@
 /** The parts of the API's resources that an assistant needs. Ping URLs and signed envelopes are not among them. */
-import { type MonitorResource, type Result, targetOf, warningsOf } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  type MonitorResource,
+  type Result,
+  targetOf,
+  warningsOf,
+} from '@trustmonitor/protocol';
 
 export function summariseMonitor(monitor: MonitorResource) {
   const { id, name, group, labels, check, enabled, shown, openIncident, lastRoundAt } = monitor;
   const { inMaintenance, flapping, unable, owner } = monitor;
   const state = enabled ? (shown.state ?? 'pending') : 'paused';
-  const what = { id, name, group, labels, owner, type: check.type, target: targetOf(check) };
+  const what = {
+    id,
+    name,
+    group,
+    labels,
+    owner,
+    type: checkKindOf(check).type,
+    target: targetOf(check),
+  };
   return { ...what, state, openIncident, inMaintenance, flapping, unable, lastRoundAt };
 }
 

@@ -9,6 +9,7 @@ import {
   type Uuid7,
   type Verdict,
 } from '@trustmonitor/protocol';
+import type { ClosedRound } from '@trustmonitor/quorum';
 import type { IncidentMessage } from './kinds/incident.ts';
 import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
 import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './incident-details.ts';
@@ -35,7 +36,7 @@ export function summarise(
   results: readonly StoredResult[],
   good: readonly Result[] = [],
 ): IncidentSummary {
-  const last = effect.rounds.at(-1);
+  const last = findDeciding({ scheduled, effect });
   return {
     monitorName: scheduled.definition.name,
     target: targetOf(scheduled.definition.check),
@@ -48,6 +49,14 @@ export function summarise(
     insight: last === undefined ? NO_INSIGHT : insightOf(last, results, good),
     secondOpinion: secondOpinionOf(last),
   };
+}
+
+/** Where each round asks one region, the others do not dissent: the last round counts with only those that voted. */
+function findDeciding({ scheduled, effect }: About<IncidentEffect>): ClosedRound | undefined {
+  const last = effect.rounds.at(-1);
+  if (last === undefined || scheduled.state.config.spacingMs === undefined) return last;
+  const voters = last.votes.flatMap(({ region, vote }) => (vote === 'abstain' ? [] : region));
+  return { ...last, members: last.members.filter(({ region }) => voters.includes(region)) };
 }
 
 /** `summary` describes this step's round, `opened` the round that opened the incident. */

@@ -23,6 +23,7 @@ export function reasonIn(result: Result): string | null {
         return `SMTP ${status} (${failure.detail})`;
       return answer === null ? detailed(failure) : `${answer} (${failure.detail})`;
     case 'assertion_failed':
+    case 'vendor_outage':
       return failure.detail;
     default:
       return detailed(failure);

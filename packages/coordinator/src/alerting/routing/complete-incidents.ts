@@ -8,6 +8,7 @@ import { selectAlertMessages } from '../messages/alerts-table.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
 import { quoteServer } from '../messages/server-says.ts';
 import { readBudgetUses } from '../slo/budget-use.ts';
+import { readVendorLines } from './vendor-lines.ts';
 
 interface Turn {
   readonly atMs: number;
@@ -25,14 +26,15 @@ export async function loadCompletions(
   const explanations = await selectExplanations(db, ids);
   const costs = await readCosts(db, messages, turn);
   const outages = await readOutages(db, messages, turn);
-  const symptoms = await describeSymptoms(
-    db,
-    state,
-    new Set(messages.map(({ monitor }) => monitor.id)),
+  const monitors = messages.map(({ monitor }) => monitor.id);
+  const vendors = await tryMeasure(db, monitors, turn, () =>
+    readVendorLines(db, monitors, turn.atMs),
   );
+  const symptoms = await describeSymptoms(db, state, new Set(monitors));
   return (message) => {
     const { cause = null, findings = [] } = explanations.get(message.incident) ?? {};
     const serverSays = quoteServer(findings, message);
+    const vendorSays = vendors.get(message.monitor.id);
     const cost = costs.get(message.monitor.id);
     const outageMs = isResolved(message) ? outages.get(message.incident) : undefined;
     const own = symptoms.filter(
@@ -43,6 +45,7 @@ export async function loadCompletions(
       ...message,
       ...(cause !== null && { cause }),
       ...(serverSays !== undefined && { serverSays }),
+      ...(vendorSays !== undefined && { vendorSays }),
       ...(outageMs !== undefined && { outageMs }),
       ...(effects.length > 0 && { effects }),
     };

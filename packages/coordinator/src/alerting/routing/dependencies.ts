@@ -1,5 +1,7 @@
-/** Validates dependencies between monitors: they must exist and form no cycle. */
+/** Validates dependencies between monitors: they must exist and form no cycle, and a vendor must be one. */
 import {
+  type Monitor,
+  checkKindOf,
   dependencyIdsOf,
   dependencyPath,
   TrustMonitorError,
@@ -9,7 +11,7 @@ import {
 } from '@trustmonitor/protocol';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectDependents, type Dependent } from '../../platform/store/monitors.ts';
+import { selectMonitors, selectDependents, type Dependent } from '../../platform/store/monitors.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { placeMonitors, type Reach } from '../../platform/teams/index.ts';
 
@@ -21,7 +23,7 @@ export interface FaultyDependency {
 }
 
 export interface DependencyChange {
-  readonly written: readonly Omit<Dependent, 'teams'>[];
+  readonly written: readonly Monitor[];
   /** Ids. */
   readonly removed: readonly string[];
   /** Errors name only these monitors. */
@@ -34,7 +36,10 @@ export async function faultyDependencies(
   change: DependencyChange,
 ): Promise<FaultyDependency[]> {
   if (change.written.every(isIndependent)) return [];
-  return faultsOf(change, await readAfter(db, change));
+  return [
+    ...faultsOf(change, await readAfter(db, change)),
+    ...(await findVendorFaults(db, change)),
+  ];
 }
 
 /** Throws `monitor.needed` if an unchanged monitor depends on a removed one. */
@@ -52,18 +57,42 @@ export async function requireDependencies(tx: Queryable, change: DependencyChang
   await lock(tx, 'dependencies');
   const all = await readAfter(tx, change);
   refuseNeeded(change, all);
-  const [first] = faultsOf(change, all);
+  const [first] = [...faultsOf(change, all), ...(await findVendorFaults(tx, change))];
   if (first === undefined) return;
   const { monitor, pointer, detail } = first;
   throw new TrustMonitorError('input.invalid', `${pointer} of ${monitor} ${detail}`, {
     where: pointer,
     fields: [{ pointer, detail }],
-    hint: 'Name other monitors that do not depend on this one: [db], or [{labels: {host: web-1}}].',
+    hint:
+      pointer === '/vendor'
+        ? 'Write the id of a monitor of type vendor.'
+        : 'Name other monitors that do not depend on this one: [db], or [{labels: {host: web-1}}].',
   });
 }
 
-const isIndependent = ({ dependsOn = [] }: Pick<Dependent, 'dependsOn'>): boolean =>
-  dependsOn.length === 0;
+const isIndependent = ({ dependsOn = [], vendor }: Monitor): boolean =>
+  dependsOn.length === 0 && vendor === undefined;
+
+async function findVendorFaults(
+  db: Queryable,
+  { written, removed }: DependencyChange,
+): Promise<FaultyDependency[]> {
+  const ids = written.flatMap(({ vendor }) => vendor ?? []);
+  if (ids.length === 0) return [];
+  const stored = (await selectMonitors(db, ids)).map(({ definition }) => definition);
+  const types = new Map(
+    [...stored, ...written].map(({ id, check }) => [id, checkKindOf(check).type]),
+  );
+  const findFault = (id: string): string | null => {
+    if (removed.includes(id)) return `${id} is deleted by the same plan`;
+    if (!types.has(id)) return `there is no monitor ${id}`;
+    return types.get(id) === 'vendor' ? null : `${id} is not a monitor of type vendor`;
+  };
+  return written.flatMap(({ id, vendor }) => {
+    const detail = vendor === undefined ? null : findFault(vendor);
+    return detail === null ? [] : { monitor: id, pointer: '/vendor', detail };
+  });
+}
 
 type Dependents = ReadonlyMap<string, Dependent>;
 
@@ -85,13 +114,13 @@ function refuseNeeded({ written, removed, reach }: DependencyChange, all: Depend
   const others = [...all.values()].filter(({ id }) => !rewritten.has(id));
   const needed = removed.flatMap((id) => {
     const by = others
-      .filter((one) => dependencyIdsOf(one).includes(id))
+      .filter((one) => one.vendor === id || dependencyIdsOf(one).includes(id))
       .map((other) => nameOf(other, reach));
     return by.length === 0 ? [] : [`${id} is needed by ${listSome(by)}`];
   });
   if (needed.length === 0) return;
   throw new TrustMonitorError('monitor.needed', listSome(needed), {
-    hint: 'Remove it from the dependsOn of those monitors first, or delete them with it.',
+    hint: 'Remove it from the dependsOn or vendor of those monitors first, or delete them with it.',
   });
 }
 

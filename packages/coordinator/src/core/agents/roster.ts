@@ -1,6 +1,7 @@
 /** Tracks agents by their keepalives: in memory for decisions and the API, and in the database. */
 import { onBeat, type Bus } from '@trustmonitor/bus';
 import {
+  VENDOR_PLUGIN,
   checkKindOf,
   formatTimestamp,
   isTrustMonitorError,
@@ -218,7 +219,7 @@ export class AgentRoster {
   }
 
   listPlugins(agent: string): readonly string[] {
-    return this.#beats.get(agent)?.plugins ?? [];
+    return this.#beats.get(agent)?.plugins?.filter((name) => name !== VENDOR_PLUGIN) ?? [];
   }
 
   /**

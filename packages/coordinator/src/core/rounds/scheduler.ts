@@ -1,5 +1,7 @@
 /** This coordinator's monitors and their engine states, in memory. */
 import {
+  takesExtraChecks,
+  checkKindOf,
   DAY_MS,
   fnv1a,
   isProbed,
@@ -67,7 +69,8 @@ export interface ScheduledMonitor {
 export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'heard'>;
 
 export function buildEngineConfig(monitor: Monitor): EngineConfig {
-  const looks = isProbed(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
+  const { spacingMs } = checkKindOf(monitor.check);
+  const looks = takesExtraChecks(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
   const lookMs = Math.max(SHORTEST_LOOK_MS, Math.floor(monitor.intervalMs / LOOKS_PER_INTERVAL));
   return {
     policy: monitor.policy,
@@ -75,7 +78,8 @@ export function buildEngineConfig(monitor: Monitor): EngineConfig {
     jobMs: monitor.check.timeoutMs,
     settleMs: SETTLE_MS,
     lingerMs: LINGER_MS,
-    overlaps: isProbed(monitor.check),
+    overlaps: takesExtraChecks(monitor.check),
+    ...(spacingMs !== undefined && { spacingMs }),
     ...(looks && { lookMs }),
   };
 }

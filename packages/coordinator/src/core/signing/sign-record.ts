@@ -8,7 +8,7 @@ import {
   STATEMENT_TYPE,
   TrustMonitorError,
   formatTimestamp,
-  targetOf,
+  subjectNameOf,
   type IncidentPredicate,
   type IncidentStatement,
   type RecordedVote,
@@ -58,7 +58,7 @@ function buildStatement(input: RecordInput): IncidentStatement {
   const { definition, checkDigest } = input.step.scheduled;
   return {
     _type: STATEMENT_TYPE,
-    subject: [{ name: targetOf(definition.check), digest: { sha256: checkDigest } }],
+    subject: [{ name: subjectNameOf(definition.check), digest: { sha256: checkDigest } }],
     predicateType: INCIDENT_PREDICATE_TYPE,
     predicate: buildPredicate(input),
   };

@@ -19,8 +19,9 @@ export function readRefusal({ outcome, failure, response, startedAt }: Result): 
     (response?.status === 429 || response?.status === 503) && failure?.class !== 'blocked';
   const askedMs = asks ? retryAfterMs(response, parseTimestamp(startedAt)) : 0;
   const waitMs = Math.min(askedMs, MAX_RETRY_AFTER_MS);
-  if (waitMs > 0 && response?.status === 503) return { unavailableMs: waitMs };
   const name = failure?.class;
+  if (waitMs > 0 && response?.status === 503 && !isTurnedAway(name))
+    return { unavailableMs: waitMs };
   const wait = waitMs > 0 ? { retryAfterMs: waitMs } : null;
   return outcome === 'abstain' && isTurnedAway(name) ? { turnedAway: name, ...wait } : wait;
 }

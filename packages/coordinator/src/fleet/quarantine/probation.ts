@@ -3,6 +3,7 @@
  * rounds, whose results are stored but never counted.
  */
 import {
+  takesExtraChecks,
   checkKindOf,
   isPush,
   isTurnedAway,
@@ -148,7 +149,7 @@ export class Probation {
 function stableVerdictOf({ definition, state }: ScheduledMonitor): StableVerdict {
   const kind = checkKindOf(definition.check);
   // Steps have side effects, and old agents do not support them.
-  if (kind.isPushed === true || kind.stepsOf !== undefined) return null;
+  if (!takesExtraChecks(definition.check) || kind.stepsOf !== undefined) return null;
   const { verdict, streak, unknown, grey } = state;
   if (streak !== null || unknown !== null || grey.score !== 0) return null;
   return verdict === 'up' || verdict === 'down' ? verdict : null;

@@ -2,7 +2,7 @@
 import { jwkOf, signerFromSeed, type Signer } from '@trustmonitor/evidence';
 import type { Guard } from '@trustmonitor/probes/borrowed';
 import {
-  isProbed,
+  takesExtraChecks,
   GLOBALPING,
   isFunction,
   matchRegions,
@@ -104,7 +104,7 @@ export class BorrowedPlaces {
   /** A monitor borrows only the places that its `regions` match. Runs for every round. */
   borrowedFor({ check, regions }: Monitor): Borrowed | undefined {
     const { isRelaying } = this;
-    if ((!isRelaying && this.#functions.length === 0) || !isProbed(check)) return undefined;
+    if ((!isRelaying && this.#functions.length === 0) || !takesExtraChecks(check)) return undefined;
     const keys = matchRegions(
       regions,
       this.functions.map(({ key }) => key),

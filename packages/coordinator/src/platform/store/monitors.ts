@@ -156,18 +156,34 @@ export async function selectMonitors(
   return rows.map(toStored);
 }
 
-export type Dependent = TeamMonitor & Pick<Monitor, 'dependsOn'>;
+export type Dependent = TeamMonitor &
+  Pick<Monitor, 'dependsOn'> & { readonly vendor?: string | null };
 
 /** Every monitor, with what it depends on. */
 export async function selectDependents(db: Queryable): Promise<Dependent[]> {
   const { rows } = await db.query<Dependent>(
     `select ${SELECTABLE},
-            coalesce(r.definition -> 'dependsOn', '[]') as "dependsOn"
+            coalesce(r.definition -> 'dependsOn', '[]') as "dependsOn", r.definition ->> 'vendor' as vendor
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null`,
   );
   return rows;
+}
+
+/** The `vendor` of those monitors that name one. */
+export async function selectVendorIds(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, string>> {
+  const { rows } = await db.query<{ id: string; vendor: string }>(
+    `select m.id, r.definition ->> 'vendor' as vendor
+       from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any($1::text[]) and r.definition ->> 'vendor' is not null`,
+    [ids],
+  );
+  return new Map(rows.map(({ id, vendor }) => [id, vendor]));
 }
 
 export interface VerdictCount {

@@ -59,9 +59,12 @@ export function requireOwnChannel(reach: Reach, id: string, where: string): void
 async function requireOwnDependencies(
   db: Queryable,
   reach: Reach,
-  { dependsOn = [] }: Monitor,
+  { dependsOn = [], vendor }: Monitor,
   before: Monitor | undefined,
 ): Promise<void> {
+  if (vendor !== undefined && vendor !== before?.vendor) {
+    await reach.requireContains(db, { monitors: [vendor] }, '/vendor');
+  }
   const kept = new Set(before?.dependsOn?.map((one) => JSON.stringify(one)));
   for (const [i, one] of dependsOn.entries()) {
     if (kept.has(JSON.stringify(one))) continue;

@@ -1,6 +1,13 @@
 /** Uptime Kuma's `monitor_*` series, for Home Assistant's integration and for dashboards that were made for Kuma. */
 import { createHash } from 'node:crypto';
-import { isProbed, DAY_MS, type CheckType, type Monitor, uuid7Time } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  isProbed,
+  DAY_MS,
+  type CheckType,
+  type Monitor,
+  uuid7Time,
+} from '@trustmonitor/protocol';
 import { COORDINATOR_VERSION } from '../../platform/runtime/version.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import { gauge, sampleOf, type Family, type Labels } from './exposition.ts';
@@ -73,7 +80,7 @@ function labelsOf({ id, name, labels, check }: Monitor): Labels {
     ...Object.fromEntries(tags),
     monitor_id: String(createHash('sha256').update(id).digest().readUIntBE(0, 6)),
     monitor_name: name,
-    monitor_type: TYPES[check.type] ?? check.type,
+    monitor_type: TYPES[check.type] ?? checkKindOf(check).type,
     monitor_url: ('url' in check && check.url) || 'null',
     monitor_hostname: 'host' in check ? check.host : 'null',
     monitor_port: 'port' in check ? String(check.port) : 'null',

@@ -62,7 +62,7 @@ export function noticePage(why: 'gone' | 'pending'): string {
 }
 
 export function reportPage(
-  { id, group }: ReportLink,
+  { id, group, monitors }: ReportLink,
   documents: readonly ReportDocument[],
 ): string {
   const fileOf = ({ monitor }: ReportDocument) =>
@@ -72,7 +72,10 @@ export function reportPage(
       ? markup`<section aria-label="Figures">${figuresOf(one)}</section>${sectionsOf(one)}`
       : markup`<details><summary><b>${one.monitor}</b> <span class="soft">${one.brief}</span></summary><p>${fileOf(one)}</p>${sectionsOf(one)}</details>`,
   );
-  const actions = markup`<p class="actions"><a class="button" href="${id}/pdf">Download PDF</a>${group === null ? documents.map(fileOf) : null}<a href="${id}/root.json" download>Root file</a><a href="../verify">Verify in your browser</a></p>`;
+  const ofVendor = monitors
+    .slice(1)
+    .map((vendor) => markup`<a href="${id}/files/${vendor}">Vendor's side</a>`);
+  const actions = markup`<p class="actions"><a class="button" href="${id}/pdf">Download PDF</a>${group === null ? [...documents.map(fileOf), ...ofVendor] : null}<a href="${id}/root.json" download>Root file</a><a href="../verify">Verify in your browser</a></p>`;
   return page(selectionTitle(group, documents), markup`${actions}${reports}`);
 }
 

@@ -27,7 +27,7 @@ import {
   TrustMonitorError,
   UPTIME_PREDICATE_TYPE,
   formatTimestamp,
-  targetOf,
+  subjectNameOf,
   type UptimeMaintenance,
   type UptimeStatement,
 } from '@trustmonitor/protocol';
@@ -232,6 +232,8 @@ function recordingTime(incidents: readonly ReportedIncident[], nowMs: number): n
 
 /** The checks of the period's revisions. */
 function subjectsOf({ rows }: PeriodHistory): UptimeStatement['subject'] {
-  const names = new Map(rows.map(({ check, definition }) => [check, targetOf(definition.check)]));
+  const names = new Map(
+    rows.map(({ check, definition }) => [check, subjectNameOf(definition.check)]),
+  );
   return [...names].slice(-MAX_SUBJECTS).map(([sha256, name]) => ({ name, digest: { sha256 } }));
 }

@@ -29,10 +29,12 @@ import {
   type StoredReport,
 } from './reports-table.ts';
 import type { Reach } from '../../platform/teams/index.ts';
+import { compareWithVendor, findVendor } from './vendor.ts';
 
 export interface Selection {
   /** Null for one monitor. */
   readonly group: string | null;
+  /** Outside a group: the monitor and, after `addVendor`, its vendor. */
   readonly monitors: readonly ReportedMonitor[];
   readonly period: Span;
 }
@@ -70,6 +72,22 @@ export async function selectionOf(
   return { group: group ?? null, monitors, period };
 }
 
+/** A document about one monitor also covers its vendor. */
+export async function addVendor(
+  db: Queryable,
+  selection: Selection,
+  reach: Reach,
+): Promise<Selection> {
+  const {
+    group,
+    monitors: [own],
+    period,
+  } = selection;
+  if (group !== null || own === undefined) return selection;
+  const vendor = await findVendor(db, own.monitor, period, reach);
+  return vendor === null ? selection : { ...selection, monitors: [own, vendor] };
+}
+
 export interface SelectionDeps extends DraftingDeps {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
 }
@@ -95,9 +113,15 @@ export async function signAll(
 
 /** Signs nothing. */
 export async function summariesOf(
-  { monitors, period }: Selection,
+  { group, monitors, period }: Selection,
   deps: DraftingDeps,
 ): Promise<ReportSummary[]> {
+  const [own, vendor] = monitors;
+  if (group === null && own !== undefined && vendor !== undefined) {
+    const summary = await summaryOf(own, period, deps);
+    const facts = await compareWithVendor(deps.database, own.monitor, vendor.monitor, period);
+    return [{ ...summary, vendor: facts.map(([name, text]) => ({ name, text })) }];
+  }
   const summaries: ReportSummary[] = [];
   for (const one of monitors) summaries.push(await summaryOf(one, period, deps));
   return summaries;

@@ -31,14 +31,13 @@ test('the name server of a look-up is among the hosts that a borrowed place woul
   ]);
 });
 
-test.each(CHECK_KINDS.filter(({ target }) => target !== null && target.field !== 'plugin'))(
-  'the domain of a $type monitor is watched',
-  ({ type, target, schemes }) => {
-    const place =
-      target?.field === 'url'
-        ? { url: `${schemes.at(-1) ?? 'https'}://www.shop.com` }
-        : { host: 'www.shop.com', ...(target?.port === 'required' && { port: 443 }) };
-    const own = type === 'udp' ? { udp: { send: 'ping' } } : {};
-    expect(listDomains(checkOf({ type, ...place, ...own }))).toEqual(['shop.com']);
-  },
-);
+test.each(
+  CHECK_KINDS.filter(({ type, target }) => target !== null && !['plugin', 'vendor'].includes(type)),
+)('the domain of a $type monitor is watched', ({ type, target, schemes }) => {
+  const place =
+    target?.field === 'url'
+      ? { url: `${schemes.at(-1) ?? 'https'}://www.shop.com` }
+      : { host: 'www.shop.com', ...(target?.port === 'required' && { port: 443 }) };
+  const own = type === 'udp' ? { udp: { send: 'ping' } } : {};
+  expect(listDomains(checkOf({ type, ...place, ...own }))).toEqual(['shop.com']);
+});

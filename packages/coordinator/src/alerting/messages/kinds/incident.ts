@@ -43,6 +43,8 @@ export interface IncidentMessage {
   readonly users: string | null;
   /** An excerpt of the failing response, with secrets masked. */
   readonly serverSays?: string;
+  /** What the status page of the monitor's `vendor` reports: `Payments reports no problem`. */
+  readonly vendorSays?: string;
   /** What it has cost, and the alerts that it explains: `has used 38 % of this month's error budget`. */
   readonly effects?: readonly string[];
   readonly acknowledged?: Acknowledgement;
@@ -95,12 +97,16 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
     'incident.resolved': 'resolved',
   },
   describe(message, time) {
-    const { type, monitor, links, trace } = message;
+    const { type, monitor, links, trace, vendorSays } = message;
     const isOver = type === 'incident.resolved';
     const { facts, ...words } = isOver ? describeEnd(message, time) : describeOutage(message, time);
     return {
       ...words,
-      facts: [...facts, ...listFact('Impact', message.effects, '; ')],
+      facts: [
+        ...facts,
+        ...factIf('Vendor', vendorSays && time.convert(vendorSays)),
+        ...listFact('Impact', message.effects, '; '),
+      ],
       fields: listFields(message, isOver),
       links: linksTo({
         Open: links.incident,

@@ -1,5 +1,5 @@
-/** The target refuses to be measured: it answers with a bot challenge, or with 429. */
-import type { Result } from '@trustmonitor/protocol';
+/** The target refuses to be measured: it answers with a bot challenge, with 429, or with a feed that cannot be read. */
+import { checkKindOf, type Result } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
 import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lasting } from '../lasting.ts';
@@ -7,12 +7,17 @@ import { lasting } from '../lasting.ts';
 export const BLOCKED = lasting({
   name: 'blocked',
   look: (seen) =>
-    lookFor('blocked', seen, (checks) => ({
-      summary: `${seen.monitor.name} answers ${checks} with a bot challenge, so they measure nothing`,
-      advice:
-        'In the firewall or CDN, skip the challenge for a secret header that the monitor sends ' +
-        `(http.headers), or for ${agentsIn(seen)}.`,
-    })),
+    checkKindOf(seen.monitor.check).type === 'vendor'
+      ? lookFor('feed_unreadable', seen, () => ({
+          summary: `${seen.monitor.name} cannot be read, so the vendor's status is unknown`,
+          advice: "Open the status page, and compare it with the monitor's url and components.",
+        }))
+      : lookFor('blocked', seen, (checks) => ({
+          summary: `${seen.monitor.name} answers ${checks} with a bot challenge, so they measure nothing`,
+          advice:
+            'In the firewall or CDN, skip the challenge for a secret header that the monitor sends ' +
+            `(http.headers), or for ${agentsIn(seen)}.`,
+        })),
 });
 
 export const RATE_LIMITED = lasting({

@@ -8,6 +8,7 @@ import { found } from '../../../platform/runtime/input-errors.ts';
 import { ReportCache } from '../../../publishing/pdf/report-cache.ts';
 import { noticePage, PAGE_POLICY, reportPage } from '../../../publishing/pdf/report-page.ts';
 import { selectionDocument } from '../../../publishing/pdf/report.ts';
+import { mergeVendor } from '../../../publishing/pdf/vendor.ts';
 import {
   selectReportLink,
   selectReportLinks,
@@ -74,21 +75,27 @@ export function reportLinkRoutes(app: Router, context: ApiContext): void {
   publicRoutes(app, context);
 }
 
+const readPeriod = ({ from, to }: ReportLink) => ({
+  fromMs: Date.parse(from),
+  toMs: Date.parse(to),
+});
+
 /** The page's files are below its path, so it works behind any prefix. */
 function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Strict({ id }) } };
   const what = 'report at this address';
   const requireLink = async (key: string) => found(await selectReportLink(database, key), what);
-  const filesOf = async ({ monitors, from, to }: ReportLink): Promise<Uint8Array[]> => {
-    const period = { fromMs: Date.parse(from), toMs: Date.parse(to) };
+  const filesOf = async (link: ReportLink): Promise<Uint8Array[]> => {
     const reports = [];
-    for (const one of monitors)
-      reports.push(found(await selectReport(database, one, period), what));
+    for (const one of link.monitors)
+      reports.push(found(await selectReport(database, one, readPeriod(link)), what));
     return reportFilesOf(database, reports, keyRings);
   };
   const cache = new ReportCache();
-  const documentsOf = async (link: ReportLink) =>
-    cache.documentsOf(await filesOf(link), keyRings.root);
+  const documentsOf = async (link: ReportLink) => {
+    const documents = await cache.documentsOf(await filesOf(link), keyRings.root);
+    return mergeVendor(database, { ...link, period: readPeriod(link) }, documents);
+  };
   const pageOf = async (link: ReportLink | null): Promise<[status: number, html: string]> => {
     if (link === null) return [404, noticePage('gone')];
     try {

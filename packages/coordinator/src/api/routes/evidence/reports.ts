@@ -15,10 +15,12 @@ import { Instant } from '../../http/page.ts';
 import { found, requireInstant } from '../../../platform/runtime/input-errors.ts';
 import { mapInSlices } from '../../../platform/runtime/map-in-slices.ts';
 import { reportDocument, selectionDocument } from '../../../publishing/pdf/report.ts';
+import { mergeVendor } from '../../../publishing/pdf/vendor.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
 import { periodOfMonth } from '../../../publishing/reports/period.ts';
 import { reportFileOf, reportFilesOf } from '../../../publishing/reports/signed-report.ts';
 import {
+  addVendor,
   selectionOf,
   signAll,
   summariesOf,
@@ -33,6 +35,7 @@ import {
   sendSigstore,
 } from './send-evidence.ts';
 import { reachIn } from '../../http/access/teams.ts';
+import type { Actor } from '../../../platform/store/audit.ts';
 import type { Reach } from '../../../platform/teams/index.ts';
 import { requireOwnReports } from '../../../publishing/reports/teams.ts';
 
@@ -75,8 +78,10 @@ export async function selectionToSign(
   { database, clock }: ApiContext,
   choice: Static<typeof ReportChoice>,
   reach: Reach,
+  { withVendor } = { withVendor: true },
 ): Promise<Selection> {
-  const selection = await selectionOf(database, choice, requestedPeriod(choice, clock()), reach);
+  const chosen = await selectionOf(database, choice, requestedPeriod(choice, clock()), reach);
+  const selection = withVendor ? await addVendor(database, chosen, reach) : chosen;
   await requireOwnReports(database, reach, selection);
   return selection;
 }
@@ -84,6 +89,14 @@ export async function selectionToSign(
 export function reportingParts(context: ApiContext): SelectionDeps {
   const { network, retention } = context.settings;
   return { ...context, network, retention, isLogged: context.transparency !== null };
+}
+
+async function signDocument(context: ApiContext, selection: Selection, actor: Actor) {
+  const { database, keyRings } = context;
+  const signed = await signAll(selection, actor, reportingParts(context));
+  const files = await reportFilesOf(database, signed, keyRings);
+  const documents = await mapInSlices(files, (bytes) => reportDocument(bytes, keyRings.root));
+  return selectionDocument(selection.group, await mergeVendor(database, selection, documents));
 }
 
 export function reportRoutes(app: Router, context: ApiContext): void {
@@ -106,14 +119,17 @@ export function reportRoutes(app: Router, context: ApiContext): void {
         query,
         actor,
       } = request;
-      const selection = await selectionToSign(context, { ...query, monitor }, reachIn(request));
+      const isPdf = query.format === 'pdf';
+      const selection = await selectionToSign(context, { ...query, monitor }, reachIn(request), {
+        withVendor: isPdf,
+      });
+      if (isPdf) return sendPdf(reply, await signDocument(context, selection, actor));
       const [signed = null] = await signAll(selection, actor, parts);
       const report = found(signed, `monitor ${monitor}`);
       if (query.format === 'cosign') {
         return sendSigstore(reply, await cosignBundleOf(report, context));
       }
       const bytes = await reportFileOf(database, report, keyRings);
-      if (query.format === 'pdf') return sendPdf(reply, reportDocument(bytes, keyRings.root));
       return sendBundle(reply, bytes, `uptime-${monitor}`, keyRings.root);
     },
   });
@@ -128,7 +144,7 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       const period = requestedPeriod(request.query, clock());
       const selection = await selectionOf(database, request.query, period, reachIn(request));
       const { fromMs, toMs } = selection.period;
-      const data = await summariesOf(selection, parts);
+      const data = await summariesOf(await addVendor(database, selection, reachIn(request)), parts);
       return { from: formatTimestamp(fromMs), to: formatTimestamp(toMs), data };
     },
   });
@@ -143,9 +159,7 @@ export function reportRoutes(app: Router, context: ApiContext): void {
     handler: async (request, reply) => {
       const { query, actor } = request;
       const selection = await selectionToSign(context, query, reachIn(request));
-      const files = await reportFilesOf(database, await signAll(selection, actor, parts), keyRings);
-      const documents = await mapInSlices(files, (bytes) => reportDocument(bytes, keyRings.root));
-      return sendPdf(reply, selectionDocument(selection.group, documents));
+      return sendPdf(reply, await signDocument(context, selection, actor));
     },
   });
 }

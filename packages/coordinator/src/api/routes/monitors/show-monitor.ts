@@ -97,9 +97,10 @@ export function showMonitor(
 }
 
 function whyUnable(check: CheckDefinition, isOld: boolean, noBrowser: readonly string[]): string {
-  if (isOld) return `The agents do not know checks of type ${check.type} yet: update them.`;
-  const lack = checkKindOf(check).program?.describeLack(check, noBrowser);
-  return lack ?? `No region can run checks of type ${check.type}.`;
+  const { type, program } = checkKindOf(check);
+  if (isOld) return `The agents do not know checks of type ${type} yet: update them.`;
+  const lack = program?.describeLack(check, noBrowser);
+  return lack ?? `No region can run checks of type ${type}.`;
 }
 
 /** A monitor that is paused, or has detection off, has no ongoing anomalies. */

@@ -1,7 +1,7 @@
 /**
  * The page in the JSON format of Atlassian Statuspage's `/api/v2`, following its public
  * documentation. That format has no unknown state, so unknown is reported as `degraded_performance`,
- * never as operational.
+ * never as operational, and marked by a field of our own.
  */
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { changedAt, isDeclared, statusOf, storiesOf, type Story } from '../view/stories.ts';
@@ -55,8 +55,14 @@ export const STATUSPAGE_FILES: Readonly<Record<string, Make>> = {
 };
 
 function indicatorOf(view: PageView): object {
-  return { indicator: INDICATOR[view.state], description: headlineOf(view) };
+  return {
+    indicator: INDICATOR[view.state],
+    description: headlineOf(view),
+    ...markUnknown(view.state),
+  };
 }
+
+const markUnknown = (state: State) => (state === 'unknown' ? { unknown: true } : {});
 
 function incidentsOf(view: PageView, base: string): object[] {
   return storiesOf(view).map((story) => incidentOf(story, view, base));
@@ -86,6 +92,7 @@ function componentsOf(view: PageView) {
     id,
     name,
     status: COMPONENT_STATUS[state],
+    ...markUnknown(state),
     created_at: formatTimestamp(createdAtMs),
     updated_at: formatTimestamp(view.atMs),
     position: (position += 1),

@@ -1,0 +1,123 @@
+/** A vendor's status page, in the formats that its hosts document. It has API and Dashboard, in the group Europe. */
+import { createHash } from 'node:crypto';
+import { createServer } from 'node:http';
+import { listen } from './target.ts';
+
+const STATES = ['operational', 'maintenance', 'degraded', 'outage'] as const;
+type State = (typeof STATES)[number];
+/** JSON by path. A string is sent as it is, and a number is an HTTP status. */
+type Files = Record<string, unknown>;
+
+const TITLE = 'Elevated API errors';
+const WORK = 'Database upgrade';
+const SINCE = '2026-01-30T04:20:00.000+01:00';
+
+const pick = (state: State, words: string) => words.split(' ')[STATES.indexOf(state)];
+const isProblem = (state: State): boolean => state === 'degraded' || state === 'outage';
+
+function summarise(state: State, outage: string) {
+  const status = pick(state, `operational under_maintenance degraded_performance ${outage}`);
+  const impact = pick(state, 'none maintenance minor major');
+  const api = { id: 'a', name: 'API', status, group_id: 'g', group: false };
+  const notice = { impact, created_at: SINCE, components: [api] };
+  const stage = state === 'maintenance' ? 'in_progress' : 'scheduled';
+  return {
+    page: { id: 'p', name: 'Payments' },
+    status: { indicator: impact, description: 'Overall status' },
+    components: [
+      { id: 'g', name: 'Europe', status, group_id: null, group: true, components: ['a', 'd'] },
+      { ...api, id: 'd', name: 'Dashboard', status: 'operational' },
+      api,
+    ],
+    incidents: isProblem(state) ? [{ ...notice, name: TITLE, status: 'investigating' }] : [],
+    scheduled_maintenances: [{ ...notice, name: WORK, status: stage, scheduled_for: SINCE }],
+  };
+}
+
+function incidentIo(state: State): Files {
+  const { incidents, components, ...summary } = summarise(state, 'full_outage');
+  const past = { name: 'Earlier', status: 'resolved', impact: 'critical', created_at: SINCE };
+  return {
+    '/api/v2/summary.json': { ...summary, components: components.slice(0, 2) },
+    '/api/v2/components.json': { components },
+    '/api/v2/incidents.json': {
+      incidents: [past, ...incidents.map((one) => ({ ...one, components: [] }))],
+    },
+  };
+}
+
+function instatus(state: State): Files {
+  const status = pick(state, 'OPERATIONAL UNDERMAINTENANCE DEGRADEDPERFORMANCE MAJOROUTAGE');
+  const started = 'Fri Jan 30 2026 03:20:00 GMT+0000 (Coordinated Universal Time)';
+  const stage = state === 'maintenance' ? 'INPROGRESS' : 'NOTSTARTEDYET';
+  const active = {
+    ...(isProblem(state) && {
+      activeIncidents: [{ name: TITLE, started, status: 'INVESTIGATING', impact: status }],
+    }),
+    activeMaintenances: [{ name: WORK, start: started, status: stage, duration: '60' }],
+  };
+  const page = { name: 'Payments', status: pick(state, 'UP UNDERMAINTENANCE HASISSUES HASISSUES') };
+  const group = { id: 'g', name: 'Europe' };
+  return {
+    '/summary.json': { page, ...active },
+    '/v2/components.json': {
+      components: [
+        { id: 'd', name: 'Dashboard', status: 'OPERATIONAL', group },
+        { id: 'a', name: 'API', status, group, ...active },
+      ],
+    },
+  };
+}
+
+const resource = (id: string, type: string, attributes: object) => ({ id, type, attributes });
+
+function betterStack(state: State): Files {
+  const status = pick(state, 'operational maintenance degraded downtime');
+  const reported = state === 'operational' ? 'resolved' : status;
+  const inSection = { status_page_section_id: 10, status: 'operational' };
+  return {
+    '*': '<!doctype html><title>Payments</title>',
+    '/index.json': {
+      data: resource('1', 'status_page', { company_name: 'Payments', aggregate_state: status }),
+      included: [
+        resource('10', 'status_page_section', { name: 'Europe' }),
+        resource('3', 'status_page_resource', { ...inSection, public_name: 'Dashboard' }),
+        resource('2', 'status_page_resource', { ...inSection, public_name: 'API', status }),
+        resource('7', 'status_report', {
+          title: state === 'maintenance' ? WORK : TITLE,
+          report_type: state === 'maintenance' ? 'maintenance' : 'manual',
+          starts_at: SINCE,
+          ends_at: null,
+          aggregate_state: reported,
+          affected_resources: [{ status_page_resource_id: '2', status: reported }],
+        }),
+      ],
+    },
+  };
+}
+
+/** Each host's files while API is in that state. */
+export const STATUS_FEEDS = {
+  statuspage: (state: State) => ({ '/api/v2/summary.json': summarise(state, 'partial_outage') }),
+  incidentIo,
+  instatus,
+  betterStack,
+};
+
+/** Assign to `files` to change it. `requests` has lines such as `304 /index.json`. */
+export async function startStatusPage(files: Files) {
+  const page = { files, requests: [] as string[] };
+  const server = createServer(({ url = '', headers }, response) => {
+    const file = page.files[url] ?? page.files['*'] ?? 404;
+    const body = typeof file === 'string' ? file : JSON.stringify(file);
+    const etag = `W/"${createHash('sha256').update(body).digest('hex')}"`;
+    const status = typeof file === 'number' ? file : headers['if-none-match'] === etag ? 304 : 200;
+    page.requests.push(`${status} ${url}`);
+    response.writeHead(status, { etag, 'content-type': 'application/json' }).end(body);
+  });
+  const listening = await listen(server);
+  return Object.assign(page, {
+    url: `http://127.0.0.1:${listening.port}`,
+    close: () => listening.close(),
+  });
+}
