@@ -121,7 +121,6 @@ export {
   locatorOf,
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
-export { isObject } from './values/objects.ts';
 export { VENDOR_PLUGIN } from './check-definitions/plugin.ts';
 export { readVendorPage } from './check-definitions/vendor.ts';
 export { describeVendor, VENDOR_FINDING } from './messages/vendor-reading.ts';

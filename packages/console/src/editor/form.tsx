@@ -1,4 +1,5 @@
 /** The monitor form. Less common options are collapsed; the rest is available as YAML. */
+import { parseDuration, usesField } from '@trustmonitor/protocol';
 import { useId, useState } from 'react';
 import { addressOf, suggestedType } from '../model/address.ts';
 import { keepsObjects, kindOf, type Draft } from '../model/draft.ts';
@@ -77,9 +78,9 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       <MonitorNotify {...of} />
       {Steps && <Steps {...of} />}
       <div>
-        <Grouping {...props} />
+        <Grouping {...props} kind={kind} />
         {request !== undefined && <HttpOptions of={of} block={request} />}
-        {isProbed && <VotingFields {...props} />}
+        {usesField(kind, 'quorum') && <VotingFields {...props} />}
         <Confirmation of={of} kind={kind}>
           {isProbed && <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />}
         </Confirmation>
@@ -112,11 +113,13 @@ const PERIODS = [
 ] as const;
 
 function Interval(props: PartProps) {
+  const leastMs = kindOf(props.draft.type)?.spacingMs ?? 0;
+  const allowed = INTERVALS.filter(([one]) => parseDuration(one, '/interval') >= leastMs);
   return (
     <Select
       label="Check interval"
       {...bind(props, 'interval')}
-      options={withCurrent(INTERVALS, props.draft.interval)}
+      options={withCurrent(allowed, props.draft.interval)}
     />
   );
 }
@@ -191,28 +194,34 @@ function WarningFields({ of, kind, ...props }: FormProps & KindProps) {
       {keepsObjects(props.written['warn']) ? (
         <p className="muted">These warnings can only be edited as YAML.</p>
       ) : (
-        <TextArea
-          label="Warn unless (one per line)"
-          {...bind(props, 'warn')}
-          rows={2}
-          hint={
-            <>
-              such as <code>latency &lt; 800ms</code>, <code>cert.daysLeft &gt; 30</code>
-            </>
-          }
-        />
+        usesField(kind, 'warn') && (
+          <TextArea
+            label="Warn unless (one per line)"
+            {...bind(props, 'warn')}
+            rows={2}
+            hint={
+              <>
+                such as <code>latency &lt; 800ms</code>, <code>cert.daysLeft &gt; 30</code>
+              </>
+            }
+          />
+        )
       )}
       <WarningKinds of={of} kind={kind} />
     </Fold>
   );
 }
 
-function Grouping(props: FormProps) {
+function Grouping({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
   const { written, onWrite, errorAt } = props;
   const monitors = useMonitorList('1h').data ?? [];
   const groups = useId();
   return (
-    <Fold of={props} title="Group, labels and SLO" places={['/group', '/labels', '/slo']}>
+    <Fold
+      of={props}
+      title="Group, labels and SLO"
+      places={['/group', '/labels', '/slo', '/vendor']}
+    >
       <div className="pair">
         <Field
           label="Group"
@@ -234,6 +243,13 @@ function Grouping(props: FormProps) {
         onValue={(labels) => onWrite({ labels })}
         known={monitors.flatMap(({ labels }) => Object.entries(labels))}
         fault={errorAt('/labels')}
+      />
+      <Setting
+        of={props}
+        kind={kind}
+        at="/vendor"
+        label="Vendor's status"
+        hint="the id of a Vendor monitor, such as payments-status"
       />
     </Fold>
   );

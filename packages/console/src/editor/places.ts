@@ -19,7 +19,7 @@ interface Schema {
 }
 
 export interface Place {
-  readonly shape: 'text' | 'number' | 'switch' | 'choice';
+  readonly shape: 'text' | 'number' | 'switch' | 'choice' | 'list';
   readonly options: readonly string[];
   /** The default; undefined if there is none. */
   readonly usual: unknown;
@@ -50,6 +50,7 @@ export function placeOf(kind: CheckKind, pointer: string): Place | null {
 
 function shapeOf({ type, enum: options }: Schema): Place['shape'] {
   if (options !== undefined) return 'choice';
+  if (type === 'array') return 'list';
   if (type === 'boolean') return 'switch';
   return type === 'integer' ? 'number' : 'text';
 }

@@ -1,5 +1,6 @@
 /** A monitor's less common settings. Their inputs and defaults follow from the table of fields and the type. */
 import {
+  usesField,
   WARNING_LIMITS_MS,
   formatDuration,
   type CheckKind,
@@ -7,8 +8,9 @@ import {
   warningKindsFor,
 } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
-import { fieldText, valueAt } from '../model/fields.ts';
+import { asList, fieldText, unlessEmpty, valueAt } from '../model/fields.ts';
 import { Checkbox } from '../parts/field.tsx';
+import { Picker } from '../parts/picker.tsx';
 import {
   Fold,
   LinesAt,
@@ -42,6 +44,18 @@ export function Setting({ kind, hint, ...common }: SettingProps) {
       const options = place.options.map((one) => [one, one] as const);
       const all = usual === '' ? [['', 'default'] as const, ...options] : options;
       return <SelectAt {...common} options={all} usual={usual} />;
+    }
+    case 'list': {
+      const { of, at, label } = common;
+      return (
+        <Picker
+          label={label}
+          value={asList(valueAt(of.written, at)).map(fieldText)}
+          onValue={(list) => writeAt(of, at, unlessEmpty(list))}
+          placeholder="all"
+          fault={of.errorAt(at)}
+        />
+      );
     }
     case 'switch':
       return (
@@ -95,7 +109,7 @@ export function Confirmation({ children, ...props }: KindProps & { readonly chil
         <Setting {...props} at="/confirm/after" label="Failing for at least" hint="such as 2m" />
         <Setting {...props} at="/recover/rounds" label="Passed checks" hint="before it resolves" />
       </div>
-      {isProbed && (
+      {isProbed && usesField(kind, 'partial') && (
         <SelectAt
           of={of}
           at="/partial"

@@ -1,13 +1,18 @@
 /** How a monitor is checked and who is notified. */
-import { ESCALATION_LABEL, checkKindOf, type MonitorResource } from '@trustmonitor/protocol';
+import {
+  takesExtraChecks,
+  ESCALATION_LABEL,
+  checkKindOf,
+  type MonitorResource,
+} from '@trustmonitor/protocol';
 import { plural, duration } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
 import { heartbeatFacts } from './heartbeat.tsx';
 import { useEscalations, useRecipients } from '../recipients/recipients.ts';
 
-function roundFacts({ intervalMs, mode, regions, policy }: MonitorResource) {
-  const from =
-    mode === 'all' ? 'from all regions, every time' : 'one region at a time, all on failure';
+function roundFacts({ intervalMs, mode, regions, policy, check }: MonitorResource) {
+  const inTurn = `one region at a time${takesExtraChecks(check) ? ', all on failure' : ''}`;
+  const from = mode === 'all' ? 'from all regions, every time' : inTurn;
   return [
     { name: 'Every', value: `${duration(intervalMs)}, ${from}` },
     { name: 'Regions', value: regions.join() === '*' ? 'all' : regions.join(', ') },

@@ -18,7 +18,9 @@ const IN_PROGRESS = ['in_progress', 'verifying', 'maintenance_in_progress'];
 export const readStatuspage: Format = async (get, chosen) => {
   const summary = await get('api/v2/summary.json', parseSummary);
   if (summary === null) return null;
-  const isComplete = chosen.every((name) => summary.hasIncidents && findComponents(summary.components, name).length > 0);
+  const isComplete = chosen.every(
+    (name) => summary.hasIncidents && findComponents(summary.components, name).length > 0,
+  );
   const all = isComplete ? null : await get('api/v2/components.json', parseComponents);
   const lacksTitles = !summary.hasIncidents && summary.overall.state !== 'operational';
   // The status is known by now, and must not be lost for want of a title.

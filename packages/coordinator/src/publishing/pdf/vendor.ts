@@ -9,7 +9,7 @@ const BASIS =
   'Both files hold the signed votes of their incidents. Delays and degradations come from the ' +
   "operator's timelines. A delay runs from the first failing check to the first reading that shows " +
   'the outage, so the vendor may have posted up to one check interval earlier. Announced ' +
-  'maintenance is no admission.';
+  'maintenance is no admission; an outage reported within an hour after the end is one.';
 
 /** Outside a group, a second report is the vendor's: it becomes part of the first. */
 export async function mergeVendor(

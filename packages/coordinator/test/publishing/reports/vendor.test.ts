@@ -38,7 +38,7 @@ const deps = {
   database,
   clock,
   keyRings,
-  ring,
+  ring: { version: ring.version, digest: ring.digest },
   announcer: new IncidentAnnouncer(clock, links),
   owner: randomUUID(),
   network: ring.network,
