@@ -30,7 +30,7 @@ export function listAdmissions(own: Side, vendor: Side): Fact[] {
     for (const one of admitted) matched.add(one);
     const lines = [
       `Measured: ${describeOutage(outage, own)}`,
-      describeDelay(outage, window, vendor.timeline),
+      describeDelay(trimRecovery(outage, own), window, vendor.timeline),
       ...admitted.map((one) => `Reported: ${describeOutage(one, vendor)}`),
     ];
     return [showStart(outage), lines.join('\n')];
@@ -44,6 +44,14 @@ export function listAdmissions(own: Side, vendor: Side): Fact[] {
 const overlaps = (a: Span, b: Span): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;
 
 const showStart = ({ fromMs }: Span): string => `${dayOf(fromMs)}, ${timeOf(fromMs)} UTC`;
+
+/** An incident stays open while its recovery is confirmed, when the vendor has nothing left to admit. */
+function trimRecovery(outage: Span, { timeline }: Side): Span {
+  const last = timeline.findLast(
+    (span) => ['down', 'partial'].includes(span.verdict) && overlaps(span, outage),
+  );
+  return { fromMs: outage.fromMs, toMs: Math.min(outage.toMs, last?.toMs ?? Infinity) };
+}
 
 function describeOutage(outage: Outage, { timeline }: Side): string {
   const { down, partial } = measureTimeline(timeline, [], outage).timeMs;

@@ -1,4 +1,5 @@
 /** An outage of 30 minutes in scripted time. Local status pages are really read, and each vote is signed. */
+// @module-tag scenario
 import { openBatch, sealBatch, verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { runCheck } from '@trustmonitor/probes';
