@@ -70,8 +70,10 @@ describe('a form', () => {
     const { pathname } = new URL(request.url());
     if (pathname === '/v1/events') return route.abort();
     if (!/^\/(v1|\.well-known)\//.test(pathname)) return route.fulfill(await fileOf(pathname));
-    // A question, which the form asks at any time.
+    // Questions, which the form asks at any time.
     if (pathname === '/v1/public-places') return route.fulfill({ json: { places: [] } });
+    if (pathname === '/v1/routing/preview')
+      return route.fulfill({ json: { notRaised: null, recipients: [] } });
     if (request.method() !== 'GET') {
       const body: unknown = request.postDataJSON();
       const ifMatch = await request.headerValue('if-match');

@@ -303,7 +303,7 @@ describe('the console', async () => {
   test('tests a clone before creating it, then pauses and deletes it', async () => {
     await page.goto(`${api.url}/monitors/${(await monitorId()) ?? ''}`);
     await page.getByRole('link', { name: 'Clone' }).click();
-    await page.getByLabel('Name').fill('Shop, the other');
+    await page.getByLabel('Name', { exact: true }).fill('Shop, the other');
     await page.getByRole('button', { name: /^Run test from/ }).click();
     await everyRegionSaysUp();
     await page.getByRole('button', { name: 'Create monitor' }).click();

@@ -3,7 +3,7 @@ import { NO_ALERTS, route } from '@trustmonitor/alerting';
 import type { MonitorResource, Routing } from '@trustmonitor/protocol';
 import { afterAll, expect } from 'vitest';
 import { incidentFacts } from '../../src/alerting/messages/facts.ts';
-import { readRoutingConfig } from '../../src/alerting/routing/config.ts';
+import { readRouting } from '../../src/alerting/routing/config.ts';
 import { newRoundId } from '../../src/core/rounds/round-id.ts';
 import { openDatabase } from '../../src/platform/store/database.ts';
 import type { ApiClient, List } from './api-client.ts';
@@ -92,12 +92,8 @@ export async function buildWalls(network: TestNetwork) {
       step: 'opened' as const,
       facts: incidentFacts(monitor, { id, verdict: 'down', regionsDown: [] }),
     }));
-    const config = await readRoutingConfig(
-      database,
-      atMs,
-      data.map(({ id }) => id),
-      unsaved,
-    );
+    const ids = data.map(({ id }) => id);
+    const config = (await readRouting(database, atMs, ids, unsaved)).configAt(atMs);
     const first = route(NO_ALERTS, { atMs, news }, config);
     const later = route(first.state, { atMs: atMs + 60_000, news: [] }, config);
     return [...first.sends, ...later.sends]
