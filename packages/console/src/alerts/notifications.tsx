@@ -133,7 +133,7 @@ const TONES: Readonly<Record<DeliveryResource['state'], Tone>> = {
 };
 
 function Deliveries({ deliveries }: { readonly deliveries: readonly DeliveryResource[] }) {
-  if (deliveries.length === 0) return <p className="muted">Nothing sent yet.</p>;
+  if (deliveries.length === 0) return <p className="muted">No alert has been sent yet.</p>;
   return (
     <ul className="rows">
       {deliveries.map(({ id, type, state, incident, createdAt, attempts, lastError }) => (

@@ -121,7 +121,7 @@ export function Reminders(props: WrittenProps) {
     ['after', 'remindEvery', 'onResolve'].map((name) => `/alerts/${i}/${name}`),
   );
   return (
-    <Fold of={props} title="Reminders and escalation" places={places}>
+    <Fold of={props} title="Reminders and delays" places={places}>
       {alerts.length === 0 && (
         <p className="muted">
           The <Link to={paths.notifications}>routing rules</Link> set them. To set them for this

@@ -1,11 +1,12 @@
 /** Adds or edits a source. */
 import { route } from '@trustmonitor/client';
-import { slugOf, type Source } from '@trustmonitor/protocol';
+import { ESCALATION_LABEL, slugOf, type Source } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { Pairs } from '../parts/entries.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
+import { useEscalations } from '../recipients/recipients.ts';
 
 export const TYPE_NAMES: Readonly<Record<Source['type'], string>> = {
   alertmanager: 'Prometheus Alertmanager',
@@ -21,10 +22,12 @@ interface FormProps {
 }
 
 export function SourceForm({ source, onDone }: FormProps) {
+  const { [ESCALATION_LABEL]: chosen = '', ...others } = source?.labels ?? {};
   const initial = {
+    escalation: chosen,
     name: source?.id ?? '',
     type: source?.type ?? 'alertmanager',
-    labels: source?.labels ?? {},
+    labels: others,
     group: source?.group ?? '',
     expectWithin: String(source?.expectWithin ?? ''),
     resolveAfter: String(source?.resolveAfter ?? ''),
@@ -39,7 +42,8 @@ export function SourceForm({ source, onDone }: FormProps) {
   };
   const submit = async (): Promise<void> => {
     form.requireCurrent();
-    const { name, type, labels, ...texts } = form.values;
+    const { name, type, escalation, labels: own, ...texts } = form.values;
+    const labels = { ...own, ...(escalation !== '' && { [ESCALATION_LABEL]: escalation }) };
     const id = source?.id ?? slugOf(name);
     const body = {
       ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text.trim() !== '')),
@@ -63,10 +67,11 @@ export function SourceForm({ source, onDone }: FormProps) {
           <Field label="Name" required autoFocus placeholder="infra" {...field('name')} />
         )}
         <Select label="Type" options={TYPES} {...field('type')} />
+        <NotifySelect {...field('escalation')} />
         <Field label="Group" hint="For routing rules and teams" {...field('group')} />
         <Field
           label="Alert if silent for"
-          hint="Such as 5m. Needs an alert named Watchdog that always fires."
+          hint="Optional, such as 5m. Needs an alert named Watchdog that always fires."
           {...field('expectWithin')}
         />
         <Field
@@ -86,4 +91,9 @@ export function SourceForm({ source, onDone }: FormProps) {
       </div>
     </ActionForm>
   );
+}
+
+function NotifySelect(props: { readonly value: string; readonly onValue: (id: string) => void }) {
+  const named = useEscalations().map(({ id, name }): [string, string] => [id, name]);
+  return <Select label="Notify" options={[['', 'By the routing rules'], ...named]} {...props} />;
 }

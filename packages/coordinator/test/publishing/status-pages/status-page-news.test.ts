@@ -199,3 +199,11 @@ test('the news of one region names no regions, and its subject has the state', (
   expect(message?.letter.subject).toBe('Shop: Resolved: The api was down');
   expect(JSON.stringify(message)).not.toContain('region');
 });
+
+test('an update that is due before the recovery is not called resolved', () => {
+  const incidents = [outage(0, 9, { notes: [note(8)] })];
+  const view = pageView(PAGE, { ...NOTHING, monitors: [monitorOf('api')], incidents }, ms(10));
+  const news = newsFor(topicsOf(view, []), null, ms(7), ms(8));
+  const [message] = newsMessages(PAGE, news, 'https://tm.example', { kind: 'email', secret: 's' });
+  expect(message?.letter.subject).toBe('Shop: The api was down');
+});

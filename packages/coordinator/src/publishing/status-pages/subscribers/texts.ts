@@ -82,7 +82,9 @@ function incidentPart(
     ...listAffected(components, words),
     words.incident.declared,
   ];
-  const isOver = isResolved(story);
+  // An end that is not due yet gets a message of its own.
+  const end = story.timeline.find((one) => one.isOver);
+  const isOver = isResolved(story) && (end === undefined || entries.some(({ at }) => at >= end.at));
   const component = components[0] ?? null;
   return {
     news: {
