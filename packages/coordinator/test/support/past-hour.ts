@@ -1,5 +1,5 @@
 /** Monitors with an hour that is long over, and a record of who writes its history. */
-import { HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Database } from '../../src/platform/store/database.ts';
 import { insertBatches, insertResults } from '../../src/platform/store/results.ts';
 import { insertRounds } from '../../src/platform/store/rounds.ts';

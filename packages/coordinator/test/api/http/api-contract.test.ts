@@ -157,6 +157,8 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
   }
   // Other tools call these with parameters of their own, which every release has ignored.
   if (names.length === 0 || /^\/(?:readyz|ping\/)/.test(base.path)) return;
+  // Up to 0.4.0 it had no parameters, and so ignored any.
+  if (base.method === 'DELETE' && base.path.startsWith('/v1/slos/')) return;
   yield { ...base, what: 'an unknown parameter', path: `${base.path}?nonsense=1`, status: 422 };
 }
 
