@@ -22,6 +22,17 @@ export function acceptSpec(request: Request, _reply: unknown, done: () => void):
   done();
 }
 
+/** The `preValidation` of a PUT whose GET returns the input form beside fields that cannot be written. */
+export function dropReadOnly(shown: TProperties, input: TProperties) {
+  const isReadOnly = (name: string) => Object.hasOwn(shown, name) && !Object.hasOwn(input, name);
+  return (request: Request, _reply: unknown, done: () => void): void => {
+    const { body } = request;
+    if (isFields(body))
+      request.body = Object.fromEntries(Object.entries(body).filter(([name]) => !isReadOnly(name)));
+    done();
+  };
+}
+
 /**
  * The `preValidation` of a PUT: converts the body to the input form. `complete` is the form that a
  * GET returns, without the read-only fields. Throws `input.invalid`.

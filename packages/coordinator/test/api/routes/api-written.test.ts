@@ -67,6 +67,7 @@ const RESOURCES: Readonly<Record<string, unknown>> = {
   '/v1/status-pages/public': page,
   '/v1/slos/all': slo,
   '/v1/routing': routing,
+  '/v1/sources/infra': { id: 'infra', type: 'alertmanager', labels: { site: 'a' } },
   '/v1/rotations/primary': {
     id: 'primary',
     timezone: 'UTC',
@@ -85,6 +86,7 @@ const WRITE_ONLY = [
   '/v1/functions/{agent}',
   '/v1/globalping',
   '/v1/on-call/me/order',
+  '/v1/on-call/me/preferences',
   '/v1/teams/{id}',
   '/v1/users/{id}/roles',
 ];

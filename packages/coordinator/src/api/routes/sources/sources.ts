@@ -29,6 +29,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { BY_SLUG, paginate } from '../../http/page.ts';
 import { PreconditionHeaders, etagOfDigest, requireUnchanged } from '../../http/preconditions.ts';
+import { dropReadOnly } from '../../http/written.ts';
 
 const Path = Strict({ id: Slug });
 
@@ -66,6 +67,7 @@ export function sourceRoutes(app: Router, context: ApiContext): void {
     params: Path,
     headers: PreconditionHeaders,
     body: Source,
+    preValidation: dropReadOnly(SourceResource.properties, Source.properties),
     response: { 200: SourceResource },
     handler: async ({ params: { id }, body, actor, headers }, reply) => {
       requireSameId(body.id, id);
