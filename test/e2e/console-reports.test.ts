@@ -111,7 +111,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await review(page, 'reports-revealed');
   await page.getByRole('button', { name: 'Create link' }).click();
   const links = page.getByRole('region', { name: 'Shared links' });
-  const url = (await links.getByRole('link', { name: /^invoices, / }).getAttribute('href'))!;
+  const url = (await links.getByRole('link', { name: /^Invoices, / }).getAttribute('href'))!;
   await review(page, 'reports');
 
   const visitor = await browser.newPage();

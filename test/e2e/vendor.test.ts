@@ -68,7 +68,7 @@ test('messages say what the vendor reports by then', async () => {
 test('a vendor must be one, and stays while it is named', async () => {
   for (const named of ['nobody', 'api']) {
     const answer = await api.call('PUT', '/v1/monitors/other', { ...own, vendor: named });
-    expect(answer.body).toMatchObject({ code: 'input.invalid', where: '/vendor' });
+    expect(answer.body).toMatchObject({ code: 'input.invalid', errors: [{ pointer: '/vendor' }] });
   }
   await put('monitors/idle', { ...vendor, enabled: false });
   await put('monitors/other', { ...own, vendor: 'idle', enabled: false });

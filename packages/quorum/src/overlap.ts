@@ -2,7 +2,7 @@
  * Overlaps the waits for a target that hangs. With the default settings:
  *
  *     0 s      the primary is asked
- *     1.75 s   it is late (`late-answers.ts`), so the others are asked                       the hedge
+ *     1.75 s   it is late (`late-answers.ts`), so the others are asked               the hedge
  *     6.75 s   `confirmAfterMs` later, all are asked for the confirming round        asked ahead
  *     11.75 s  the first round closes `down`, and the confirming round opens
  *     16.75 s  that closes `down`, and the incident opens

@@ -128,7 +128,7 @@ describe('the editor', () => {
             ? 'mysql'
             : 'x.example';
     const port = defaultPort(type) === null ? '5432' : '';
-    const draft = { ...EMPTY, name: 'It', type, target, port, period: '1h' };
+    const draft = changedDraft(EMPTY, { name: 'It', type, target, port, period: '1h' });
     expect(validated(applyDraft({}, draft)).check.type).toBe(type);
   });
 
