@@ -5,7 +5,7 @@ import { MAX_TITLE } from './headline.ts';
 import type { Draft } from './kind.ts';
 import { isFlapping } from './kinds/flapping.ts';
 import { isIncident } from './kinds/incident.ts';
-import { isAckFact } from './story-facts.ts';
+import { isKeyFact } from './story-facts.ts';
 
 const MAX_LISTED = 20;
 /** Up to so many alerts keep their details. More are counted, with a title each. */
@@ -81,8 +81,8 @@ function rankState(story: Story): number {
 
 function writeLine(story: Story, withLead: boolean): Fact {
   const { title, lead, facts, links } = story;
-  const acks = facts.filter(isAckFact).map((one) => `${one.label}: ${one.value}`);
-  const value = [title, ...acks, ...(withLead && lead !== '' ? [lead] : [])].join('. ');
+  const kept = facts.filter(isKeyFact).map((one) => `${one.label}: ${one.value}`);
+  const value = [title, ...kept, ...(withLead && lead !== '' ? [lead] : [])].join('. ');
   const line = { label: markOf(story), value };
   const [link] = links;
   return link === undefined || link.url.length > MAX_LINK_CHARS ? line : { ...line, link };

@@ -72,9 +72,11 @@ function isHttp(url: string): boolean {
 
 const HANDED_OVER = 'Handed over';
 const ACKNOWLEDGED_UNTIL = 'Acknowledged until';
+export const VENDOR = 'Vendor';
 
-export const isAckFact = ({ label }: Fact): boolean =>
-  label === HANDED_OVER || label === ACKNOWLEDGED_UNTIL;
+/** These say whether the reader has to act, so an alert's line in a group keeps them. */
+export const isKeyFact = ({ label }: Fact): boolean =>
+  [HANDED_OVER, ACKNOWLEDGED_UNTIL, VENDOR].includes(label);
 
 /** What the title does not say of an acknowledgement. */
 export function ackFacts(

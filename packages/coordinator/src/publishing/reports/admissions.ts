@@ -28,9 +28,13 @@ export function listAdmissions(own: Side, vendor: Side): Fact[] {
     const window = { fromMs: outage.fromMs, toMs: Math.min(outage.toMs + GRACE_MS, nextMs) };
     const admitted = vendor.outages.filter((one) => overlaps(one, window));
     for (const one of admitted) matched.add(one);
+    const isUnconfirmed =
+      admitted.length === 0 &&
+      vendor.timeline.some((span) => span.verdict === 'down' && overlaps(span, window));
     const lines = [
       `Measured: ${describeOutage(outage, own)}`,
       describeDelay(trimRecovery(outage, own), window, vendor.timeline),
+      ...(isUnconfirmed ? ['No second reading confirmed that, so no incident proves it.'] : []),
       ...admitted.map((one) => `Reported: ${describeOutage(one, vendor)}`),
     ];
     return [showStart(outage), lines.join('\n')];

@@ -70,11 +70,12 @@ test('a new outage is not hidden behind the acknowledgement of another', () => {
 test('a small group keeps what each server says, and since when', () => {
   const monitor = { id: 'search', name: 'Search', target: '' };
   const alerts = [
-    incidentMessage({ reason, serverSays: 'pool exhausted' }),
+    incidentMessage({ reason, serverSays: 'pool exhausted', vendorSays: 'Pay reports no problem' }),
     incidentMessage({ incident: 'another', monitor, reason, serverSays: 'no index' }),
   ];
   const { lead, facts } = buildStory({ ...GROUP, alerts });
   expect(lead).toMatch(/^Since 12:00 UTC.*"pool exhausted"$/);
+  expect(facts[0]?.value).toContain('Pay reports no problem');
   expect(facts[1]?.value).toMatch(/^Search is down: .*Since 12:00 UTC.*"no index"$/);
 });
 

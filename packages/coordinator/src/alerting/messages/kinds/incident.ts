@@ -18,6 +18,7 @@ import {
   runbookFacts,
   runbookOf,
   timeFacts,
+  VENDOR,
 } from '../story-facts.ts';
 
 export interface IncidentMessage {
@@ -104,7 +105,7 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
       ...words,
       facts: [
         ...facts,
-        ...factIf('Vendor', vendorSays && time.convert(vendorSays)),
+        ...factIf(VENDOR, vendorSays && time.convert(vendorSays)),
         ...listFact('Impact', message.effects, '; '),
       ],
       fields: listFields(message, isOver),
