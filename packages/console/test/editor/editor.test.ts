@@ -1,5 +1,10 @@
 /** What the console's forms send, and that the server accepts it. */
-import { CheckInput, completeMonitor, monitorInputParser } from '@trustmonitor/protocol';
+import {
+  CheckInput,
+  checkKindOf,
+  completeMonitor,
+  monitorInputParser,
+} from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { checkOf } from '../../src/model/written.ts';
 import { pathTo, schemasAt } from '../../src/editor/yaml-completion.ts';
@@ -129,7 +134,7 @@ describe('the editor', () => {
             : 'x.example';
     const port = defaultPort(type) === null ? '5432' : '';
     const draft = changedDraft(EMPTY, { name: 'It', type, target, port, period: '1h' });
-    expect(validated(applyDraft({}, draft)).check.type).toBe(type);
+    expect(checkKindOf(validated(applyDraft({}, draft)).check)).toBe(checkKindOf({ type }));
   });
 
   test('derives a one-off check, and clones under a new name', () => {
