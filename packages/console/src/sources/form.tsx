@@ -21,9 +21,9 @@ interface FormProps {
   readonly onDone: (id?: string) => void;
 }
 
-export function SourceForm({ source, onDone }: FormProps) {
+function toValues(source: Source | null) {
   const { [ESCALATION_LABEL]: chosen = '', ...others } = source?.labels ?? {};
-  const initial = {
+  return {
     escalation: chosen,
     name: source?.id ?? '',
     type: source?.type ?? 'alertmanager',
@@ -32,6 +32,10 @@ export function SourceForm({ source, onDone }: FormProps) {
     expectWithin: String(source?.expectWithin ?? ''),
     resolveAfter: String(source?.resolveAfter ?? ''),
   };
+}
+
+export function SourceForm({ source, onDone }: FormProps) {
+  const initial = toValues(source);
   const form = useUnsaved(`source ${initial.name}`, initial, {
     version: source && JSON.stringify(initial),
   });
