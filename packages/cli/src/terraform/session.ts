@@ -61,7 +61,7 @@ export class Session {
       connectApi({ url }, { ...settings, apiToken: token?.trim() ?? settings.apiToken });
   }
 
-  /** What applying it would do, whoever owns it. Null if the server ignores it, like a window in the past. */
+  /** What applying it would do, for any owner. Null if the server ignores it, like a window in the past. */
   async preview(kind: ResourceKind, input: Input): Promise<MonitorChange | null> {
     const body = { ...this.#asFile(kind, input), keepOwners: true };
     const { changes, slos = [], resources = [] } = await this.#call((api) => api.plan(body));
