@@ -18,31 +18,21 @@
  *
  * So no channel gets a recovery without the alert, nothing is sent twice, and a held notification is
  * sent with the current state once the hold ends. Holds: `holds.ts` and `explained.ts`; flapping:
- * `flapping.ts`; grouping: `groups.ts`.
+ * `flapping-alerts.ts`; grouping: `groups.ts`.
  *
  * First every open alert is brought up to date with the settings in force (`settings.ts`). Then
  * events are processed in order, so that a short incident still sends both notifications. Timers come
  * last.
  */
-import type { Verdict } from '@trustmonitor/protocol';
 import { LIVES } from '../life/life.ts';
 import { ackEndsAt, acknowledge, expireAck } from './acknowledgement.ts';
-import { resetTrack, rerouted } from './reroute.ts';
-import {
-  CALM,
-  calmAt,
-  calmDown,
-  flappingFacts,
-  flappingKey,
-  findLastWord,
-  noteChange,
-  noteLastWord,
-  standsAt,
-} from './flapping.ts';
+import { rerouted } from './reroute.ts';
+import { FlappingAlerts } from './flapping-alerts.ts';
+import { CALM, calmAt, standsAt } from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
 import { allowForFlapping, findExplanation } from './explained.ts';
-import { holdOfAlert, quietHold, type HoldContext } from './holds.ts';
+import { holdOfAlert, type HoldContext } from './holds.ts';
 import { factsNow, settingsOf, upToDate } from './settings.ts';
 import { reminderAt, decide } from './decide.ts';
 import { tracksOf } from './tracks.ts';
@@ -77,6 +67,7 @@ class Turn {
   readonly #incidents = new Map<string, AlertFacts>();
   readonly #causes = new Causes();
   readonly #around: HoldContext;
+  readonly #flapping: FlappingAlerts;
   readonly #sends: Send[] = [];
   readonly #ended: AlertState[] = [];
 
@@ -91,6 +82,18 @@ class Turn {
       incidents: this.#incidents,
       memoryOf: (monitor) => this.#monitors.get(monitor),
     };
+    this.#flapping = new FlappingAlerts({
+      around: this.#around,
+      alerts: this.#alerts,
+      monitors: this.#monitors,
+      isWatched: (monitor) => this.#isWatched(monitor),
+      open: (facts, tracks, news) => {
+        this.#put(this.#newAlert(facts, tracks, news));
+        this.#notify(facts.key);
+      },
+      put: (alert) => this.#put(alert),
+      queue: (alert, track, step) => this.#queue(alert, track, step),
+    });
     for (const [key, alert] of this.#alerts) {
       const now = upToDate(alert, config, atMs);
       if (now !== alert) this.#alerts.set(key, now);
@@ -103,7 +106,7 @@ class Turn {
   #recall(monitor: string, memory: MonitorMemory): void {
     const subject = this.#around.config.subjects.get(monitor);
     if (subject !== undefined && LIVES[subject.life].notifications === 'ended') {
-      if (memory.flappingSinceMs !== null) this.#endFlapping(monitor, memory);
+      if (memory.flappingSinceMs !== null) this.#flapping.end(monitor, memory);
       const { changes, recoveredAtMs, incidentEndedAtMs } = memory;
       if (incidentEndedAtMs === undefined) this.#monitors.delete(monitor);
       else if (changes.length > 0 || recoveredAtMs !== null) {
@@ -123,28 +126,22 @@ class Turn {
     if (alert === null) return;
     this.#put(alert);
     if (known !== undefined) this.#noteRecovery(known, alert);
-    if (isChange(news, known)) this.#noteChange(alert, news, known);
+    this.#flapping.noteChange(alert, news, known);
     this.#notify(alert.facts.key);
-    if (alert.acknowledged?.id === news.id) this.#passOnAck(alert);
+    if (alert.acknowledged?.id === news.id) this.#flapping.passOnAck(alert);
   }
 
   /** Applies the effects of elapsed time and external changes. */
   passTime(): void {
     const { atMs, config } = this.#around;
     for (const [key, alert] of this.#alerts) this.#alerts.set(key, expireAck(alert, config, atMs));
-    for (const [monitor, memory] of this.#monitors) {
-      const calmer = calmDown(memory, atMs);
-      if (calmer === null) this.#monitors.delete(monitor);
-      else if (calmer !== memory) this.#monitors.set(monitor, calmer);
-      const isCalm = calmer === null || calmer.flappingSinceMs === null;
-      if (memory.flappingSinceMs !== null && isCalm) this.#endFlapping(monitor, memory);
-    }
+    this.#flapping.passTime();
     // Flapping alerts go first: other holds depend on them.
     const keys = [...this.#alerts.keys()];
     const isNotice = (key: string): boolean => this.#alerts.get(key)?.facts.kind === 'flapping';
     for (const key of keys.filter(isNotice)) this.#notify(key);
     for (const key of keys.filter((one) => !isNotice(one))) this.#notify(key);
-    for (const [monitor, memory] of this.#monitors) this.#restate(monitor, memory);
+    for (const [monitor, memory] of this.#monitors) this.#flapping.restate(monitor, memory);
     for (const alert of this.#alerts.values()) {
       if (!isDone(alert)) continue;
       this.#alerts.delete(alert.facts.key);
@@ -231,73 +228,6 @@ class Turn {
     this.#causes.recovered(monitor, atMs);
   }
 
-  /** Records a change of an incident for flap detection. */
-  #noteChange({ facts }: AlertState, news: AlertChange, known: AlertState | undefined): void {
-    const { atMs } = this.#around;
-    if (facts.kind !== 'incident' || facts.monitor === null) return;
-    const { id } = facts.monitor;
-    if (!this.#isWatched(id)) return;
-    const before = this.#monitors.get(id) ?? CALM;
-    const after = noteChange(before, { news: news.id, isTurn: isTurn(news, known) }, atMs);
-    this.#monitors.set(id, after);
-    if (before.flappingSinceMs === null && after.flappingSinceMs !== null) {
-      this.#beginFlapping(flappingFacts(facts, id), news.id);
-    }
-  }
-
-  #beginFlapping(facts: AlertFacts, news: number): void {
-    const { config } = this.#around;
-    const known = this.#alerts.get(facts.key);
-    // If its end was not notified yet, nothing changes for channels that know of the flapping.
-    const tracks =
-      known?.tracks.map((one) =>
-        one.knows === 'open' ? { ...one, told: news } : resetTrack(one),
-      ) ?? tracksOf(facts, config);
-    this.#put(this.#newAlert(facts, tracks, news));
-    this.#notify(facts.key);
-  }
-
-  /** Uses the message of the last incident: that of the first may have been pruned. */
-  #endFlapping(monitor: string, { lastTurn }: MonitorMemory): void {
-    const alert = this.#alerts.get(flappingKey(monitor));
-    if (alert === undefined) return;
-    this.#put({ ...alert, over: { id: lastTurn ?? alert.newest, atMs: this.#around.atMs } });
-  }
-
-  /** Corrects the channels whose last message about a flapping monitor is no longer true. */
-  #restate(monitor: string, memory: MonitorMemory): void {
-    const { atMs } = this.#around;
-    const alert = this.#alerts.get(flappingKey(monitor));
-    if (alert === undefined || atMs < (standsAt(memory) ?? Infinity)) return;
-    const verdict = this.#readVerdict(monitor);
-    // Like a recovery, "up" passes a silence.
-    if (verdict !== 'up' && holdOfAlert(alert, this.#around) !== null) return;
-    for (const track of alert.tracks) {
-      if (track.knows !== 'open' || (track.isLeft === true && verdict !== 'up')) continue;
-      if (findLastWord(memory, track.channel) === verdict) continue;
-      if (quietHold(track, alert.facts, atMs) === null) this.#queue(alert, track, 'updated');
-    }
-  }
-
-  /** Tells of an acknowledgement in the channels that know the outage only as flapping. */
-  #passOnAck({ facts: { kind, monitor }, tracks, acknowledged }: AlertState): void {
-    if (kind !== 'incident' || monitor === null) return;
-    const flapping = this.#alerts.get(flappingKey(monitor.id));
-    if (flapping?.over !== null) return;
-    const memory = this.#monitors.get(monitor.id) ?? CALM;
-    for (const track of flapping.tracks) {
-      if (track.knows !== 'open' || track.isLeft === true) continue;
-      if (findLastWord(memory, track.channel) === 'up') continue;
-      if (tracks.some(({ channel, knows }) => channel === track.channel && knows === 'open'))
-        continue;
-      this.#queue({ ...flapping, acknowledged }, track, 'acknowledged');
-    }
-  }
-
-  #readVerdict(monitor: string): Verdict {
-    return this.#incidents.get(monitor)?.verdict ?? 'up';
-  }
-
   #notify(key: string): void {
     const alert = this.#alerts.get(key);
     if (alert === undefined) return;
@@ -321,30 +251,15 @@ class Turn {
       alert: facts.key,
       step,
       news: news ?? newest,
-      ...this.#describeFlapping(facts, step),
+      ...this.#flapping.describe(facts, step),
     };
     const group = withItem(this.#groups.get(track.group), track, item, atMs);
     this.#groups.set(track.group, facts.source ? { ...group, isInbound: true } : group);
-    this.#noteLastWord(facts, track, item.verdict ?? (over === null ? facts.verdict : 'up'));
-  }
-
-  /** A message about flapping gives the present state, and the latest incident's reason. */
-  #describeFlapping(
-    { kind, monitor }: AlertFacts,
-    step: ItemStep,
-  ): { verdict?: Verdict; news?: number } {
-    if (kind !== 'flapping' || monitor === null) return {};
-    const news =
-      step === 'acknowledged' ? null : (this.#monitors.get(monitor.id)?.lastTurn ?? null);
-    return { verdict: this.#readVerdict(monitor.id), ...(news !== null && { news }) };
-  }
-
-  #noteLastWord({ kind, monitor }: AlertFacts, { channel }: Track, verdict: Verdict | null): void {
-    if (monitor === null || verdict === null) return;
-    const memory = this.#monitors.get(monitor.id) ?? CALM;
-    const knowsFlapping = kind === 'flapping' || findLastWord(memory, channel) !== undefined;
-    if (memory.flappingSinceMs === null || !knowsFlapping) return;
-    this.#monitors.set(monitor.id, noteLastWord(memory, channel, verdict));
+    this.#flapping.noteLastWord(
+      facts,
+      track,
+      item.verdict ?? (over === null ? facts.verdict : 'up'),
+    );
   }
 
   #flush(key: string, group: GroupState): void {
@@ -381,19 +296,6 @@ class Turn {
 function isDone({ facts, over, tracks }: AlertState): boolean {
   if (facts.isOneOff) return tracks.every(({ knows }) => knows !== 'nothing');
   return over !== null && tracks.every(({ knows }) => knows !== 'open');
-}
-
-/** Whether the event opens or resolves an incident. */
-function isTurn({ step }: AlertChange, known: AlertState | undefined): boolean {
-  if (step === 'resolved') return known?.over === null;
-  return step !== 'acknowledged' && (known === undefined || known.over !== null);
-}
-
-/** A turn, or a change of verdict. */
-function isChange(news: AlertChange, known: AlertState | undefined): boolean {
-  return (
-    isTurn(news, known) || (news.step === 'updated' && news.facts.verdict !== known?.facts.verdict)
-  );
 }
 
 function isDown({ facts: { verdict }, over }: AlertState): boolean {
