@@ -2,7 +2,6 @@
 // @module-tag scenario
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
@@ -13,29 +12,33 @@ const EXAMPLE = await readFile(new URL('deploy/terraform/main.tf', ROOT), 'utf8'
 const REQUIREMENT = /^terraform \{.*?^\}/ms.exec(EXAMPLE)![0];
 const SECRET = 'a-secret-of-the-shop';
 
-const { api } = await startNetwork({ members: [{ region: 'eu', group: 'eu' }] });
-const target = await startTarget();
-afterAll(() => target.close());
+describe('tofu', async () => {
+  if (!hasTofu) {
+    test('runs the provider', ({ skip }) => skip('tofu is not installed (conda-forge: opentofu)'));
+    return;
+  }
+  const { api } = await startNetwork({ members: [{ region: 'eu', group: 'eu' }] });
+  const target = await startTarget();
+  afterAll(() => target.close());
 
-async function call(method: string, path: string, body?: unknown) {
-  const answer = await api.call<Record<string, unknown>>(method, `/v1/${path}`, body);
-  expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300);
-  return answer.body;
-}
+  async function call(method: string, path: string, body?: unknown) {
+    const answer = await api.call<Record<string, unknown>>(method, `/v1/${path}`, body);
+    expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300);
+    return answer.body;
+  }
 
-async function initialise(main: string) {
-  const workspace = await openWorkspace(api);
-  if (!main.includes(REQUIREMENT)) await workspace.write('versions.tf', REQUIREMENT);
-  await workspace.write('main.tf', main);
-  await workspace.install();
-  await workspace.tofu('init');
-  return workspace;
-}
+  async function initialise(main: string) {
+    const workspace = await openWorkspace(api);
+    if (!main.includes(REQUIREMENT)) await workspace.write('versions.tf', REQUIREMENT);
+    await workspace.write('main.tf', main);
+    await workspace.install();
+    await workspace.tofu('init');
+    return workspace;
+  }
 
-const monitor = (id: string, more = '') =>
-  `resource "trustmonitor_monitor" "${id}" {\n id = "${id}"\n url = "${target.url}"\n${more}\n}\n`;
+  const monitor = (id: string, more = '') =>
+    `resource "trustmonitor_monitor" "${id}" {\n id = "${id}"\n url = "${target.url}"\n${more}\n}\n`;
 
-describe.skipIf(because('tofu is not installed (conda-forge: opentofu)', !hasTofu))('tofu', () => {
   test('creates, repairs, changes, imports and destroys one of each resource', async () => {
     const email = 'on-call@example.com';
     await call('POST', 'users', { email, name: 'On call', roles: [{ role: 'editor' }] });
