@@ -104,17 +104,29 @@ async function storeRounds(tx: Queryable, decisions: Decisions, nowMs: number): 
     tx,
     decisions.results.filter(({ counted, result }) => !(counted && steady.has(result.round))),
   );
-  await insertRounds(
-    tx,
-    rounds.filter(({ id }) => !steady.has(id)),
-  );
-  await extendTimelines(tx, decisions);
+  const others = rounds.filter(({ id }) => !steady.has(id));
+  await insertRounds(tx, others);
+  const eventful = new Set(others.map(({ monitor }) => monitor));
+  await storeStates(tx, decisions, eventful);
+}
+
+/** For most monitors, only the time of the last round changes. */
+async function storeStates(
+  tx: Queryable,
+  decisions: Decisions,
+  eventful: ReadonlySet<string>,
+): Promise<void> {
   const states = listStateRows(decisions);
-  const missing = await advanceStates(
+  const advanced = await advanceStates(
     tx,
-    states.filter(({ lastRound }) => steady.has(lastRound)),
+    states.filter(({ monitor }) => !eventful.has(monitor)),
   );
-  await upsertStates(tx, [...missing, ...states.filter(({ lastRound }) => !steady.has(lastRound))]);
+  const rounds = decisions.rounds.filter(({ scheduled }) => !advanced.has(scheduled.definition.id));
+  await extendTimelines(tx, { rounds, incidents: decisions.incidents });
+  await upsertStates(
+    tx,
+    states.filter(({ monitor }) => !advanced.has(monitor)),
+  );
 }
 
 /** Logging a key ring takes the log's lock too, so no vote is logged after the version that revokes its key. */

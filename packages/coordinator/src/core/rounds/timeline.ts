@@ -33,7 +33,10 @@ interface Closed {
 type Steps = ReadonlyMap<string | undefined, IncidentEffect>;
 
 /** Call before the turn's states and incidents are stored. */
-export async function extendTimelines(tx: Queryable, decisions: Decisions): Promise<void> {
+export async function extendTimelines(
+  tx: Queryable,
+  decisions: Pick<Decisions, 'rounds' | 'incidents'>,
+): Promise<void> {
   const byMonitor = new Map<string, Closed>();
   let nowMs = 0;
   for (const { scheduled, effect } of decisions.rounds) {

@@ -1,4 +1,4 @@
-import type { Uuid7 } from '@trustmonitor/protocol';
+import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
 import { plainArray, textArray, timeArray } from './arrays.ts';
@@ -46,23 +46,29 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
 }
 
 /**
- * The same after steady rounds. Returns the rows that it did not write.
+ * The same after a steady round, where that just continues a timeline that is up. Returns those monitors.
  *
  * What every round changes is kept out of `state`, in the last columns: PostgreSQL logs an update only from the
  * first byte that differs.
  */
-export async function advanceStates(tx: Queryable, rows: readonly StateRow[]): Promise<StateRow[]> {
-  if (rows.length === 0) return [];
+export async function advanceStates(
+  tx: Queryable,
+  rows: readonly StateRow[],
+): Promise<Set<string>> {
+  if (rows.length === 0) return new Set();
   const written = await tx.query<{ monitor: string }>(
     `update monitor_state s
         set state = decided.state, verdict = 'up', last_round_at = decided.at, traced_at = decided.at,
             stands_until = decided.stands_until, steady_round = decided.round, rotation = decided.rotation
        from unnest($1::text[], $2::text[]::jsonb[], $3::timestamptz[], $4::smallint[],
-                   $5::timestamptz[], $6::uuid[], $7::bigint[])
-         as decided (monitor, state, at, shard, stands_until, round, rotation)
+                   $5::timestamptz[], $6::uuid[], $7::bigint[], $8::timestamptz[])
+         as decided (monitor, state, at, shard, stands_until, round, rotation, began_at)
       -- A range can only be joined by index. For an equality, the planner reads all states.
       where s.monitor between decided.monitor and decided.monitor
         and decided.shard = (select shard from monitor where id = decided.monitor)
+        and s.traced_at = s.last_round_at and s.traced_at <= decided.at and s.stands_until >= decided.began_at
+        and (select state from timeline where monitor = decided.monitor and at_ms <= $9::bigint
+              order by at_ms desc limit 1) = 'up'
      returning s.monitor`,
     [
       textArray(rows.map((row) => row.monitor)),
@@ -76,10 +82,11 @@ export async function advanceStates(tx: Queryable, rows: readonly StateRow[]): P
       timeArray(rows.map((row) => row.standsUntilMs)),
       plainArray(rows.map((row) => row.lastRound)),
       plainArray(rows.map((row) => row.state.rotation)),
+      timeArray(rows.map((row) => uuid7Time(row.lastRound))),
+      Math.floor(rows.reduce((latest, row) => Math.max(latest, row.lastRoundAtMs), 0)),
     ],
   );
-  const done = new Set(written.rows.map(({ monitor }) => monitor));
-  return rows.filter(({ monitor }) => !done.has(monitor));
+  return new Set(written.rows.map(({ monitor }) => monitor));
 }
 
 /** SQL on `monitor_state s`: the engine's state, with what `advanceStates` keeps out of it. */

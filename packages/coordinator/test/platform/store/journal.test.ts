@@ -12,9 +12,14 @@ import {
 import { withSnapshot, type Snapshot } from '../../../src/platform/backups/dump.ts';
 import { loadDatabase } from '../../../src/platform/backups/load.ts';
 import { selectLastGood } from '../../../src/platform/store/last-good.ts';
-import { advanceStates, upsertStates } from '../../../src/platform/store/monitor-states.ts';
+import {
+  advanceStates,
+  upsertStates,
+  type StateRow,
+} from '../../../src/platform/store/monitor-states.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import type { WholeRound } from '../../../src/platform/store/stored-round.ts';
+import { insertChanges } from '../../../src/platform/store/timeline.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { MEMBERS } from '../../support/scheduled.ts';
@@ -110,10 +115,16 @@ test('a state reads the same after a steady round as after any other', async () 
     };
     return { monitor: 'shop', shard, state, lastRound, lastRoundAtMs: clock, standsUntilMs: clock };
   };
-  expect(await advanceStates(database, [rowAt(0)]), 'without a stored state').toHaveLength(1);
+  const advances = async (row: StateRow) => (await advanceStates(database, [row])).has('shop');
+  await insertChanges(database, [{ monitor: 'shop', atMs: T0, state: 'up' }]);
+  expect(await advances(rowAt(0)), 'without a stored state').toBe(false);
   for (const [i, write] of [upsertStates, advanceStates, upsertStates].entries()) {
     const row = rowAt(i + 1);
     await write(database, [row]);
     expect((await selectMonitor(database, 'shop'))?.state).toEqual(row.state);
   }
+  expect(await advances(rowAt(2)), 'after the clock went back').toBe(false);
+  expect(await advances({ ...rowAt(9), lastRound: newId(T0 + 4) }), 'after a gap').toBe(false);
+  await insertChanges(database, [{ monitor: 'shop', atMs: T0 + 4, state: 'paused' }]);
+  expect(await advances(rowAt(9)), 'after a pause').toBe(false);
 });
