@@ -4,6 +4,11 @@ import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
+import { readJournal } from '../../packages/coordinator/src/platform/store/journal/journal-table.ts';
+import {
+  ROUND_COLUMNS,
+  type StoredRound,
+} from '../../packages/coordinator/src/platform/store/rounds.ts';
 import { expectInvariants, footprint } from '../../test/faults/support/invariants.ts';
 import { metricsOf } from '../../test/faults/support/metrics.ts';
 import { fragileBroker, fragilePostgres } from '../../test/faults/support/servers.ts';
@@ -63,12 +68,13 @@ test('load', async () => {
   await until('baselines to be loaded', hasBaselines, 900_000, 15_000);
   await until('the rollups of the import', isRolledUp, 900_000, 15_000);
   await until('the backlog of the import to be cleared', isOnSchedule, 600_000, PAUSE_MS);
+  await past?.closeHour();
   print(`measuring from ${seconds(performance.now() - started)} s on`);
 
   const before = await footprint(world);
   const usedBefore = await usage();
   const [since, began] = [Date.now(), performance.now()];
-  const packed = past?.packHour();
+  const packed = past?.untilPacked();
   const loads: number[] = [];
   for (let minute = 0; minute < MINUTES; minute += 1) {
     outages(minute);
@@ -180,16 +186,30 @@ function outages(minute: number): void {
   }
 }
 
+function readRounds(fromMs: number, beforeMs: number) {
+  const brief = ({ monitor, verdict, openedAtMs: at, closedAtMs }: StoredRound) => ({
+    monitor,
+    verdict,
+    at,
+    ms: closedAtMs - at,
+  });
+  return sql.inSnapshot(async (tx) => {
+    const { rows } = await tx.query<StoredRound>(
+      `select ${ROUND_COLUMNS} from round where id >= uuid7_floor($1) and id < uuid7_floor($2)`,
+      [new Date(fromMs), new Date(beforeMs)],
+    );
+    const all = rows.map(brief);
+    for await (const { rounds } of readJournal(tx, null, { fromMs, beforeMs })) {
+      all.push(...rounds.map(({ round }) => brief(round)));
+    }
+    return all;
+  });
+}
+
 /** Returns the number of rounds. */
 async function report(run: { since: number; ranS: number; loads: number[] }): Promise<number> {
   const { since, ranS, loads } = run;
-  const rounds = await sql.rows<{ monitor: string; at: number; ms: number; verdict: string }>(
-    `select monitor, verdict, (extract(epoch from opened_at) * 1000)::float8 as at,
-            (extract(epoch from closed_at - opened_at) * 1000)::float8 as ms
-       from any_round where opened_at > to_timestamp($1::float8 / 1000)
-                    and opened_at <= to_timestamp($2::float8 / 1000)`,
-    [since, since + ranS * 1_000],
-  );
+  const rounds = await readRounds(since, since + ranS * 1_000);
   // A round of a monitor that is being confirmed is not aligned to the schedule.
   const ofTicks = rounds.filter(({ monitor }) => !ids.slice(0, OUTAGES).includes(monitor));
   const late = ofTicks.map(({ monitor, at }) => latenessOf(monitor, at));

@@ -3,6 +3,7 @@
  * baselines, and as many rounds to roll up by hour and pack as the run itself makes.
  */
 import { newRoundId } from '../../packages/coordinator/src/core/rounds/round-id.ts';
+import { storeMinutes } from '../../packages/coordinator/src/history/rollups/store-minutes.ts';
 import {
   appendToJournal,
   phaseMs,
@@ -17,11 +18,13 @@ import { RESULT_COLUMNS } from '../../packages/coordinator/src/platform/store/wh
 import type { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { until } from '../../test/support/until.ts';
 
+const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 /** A baseline needs twelve answers, also of monitors that are loaded last. */
 const ANSWERS_PER_REGION = 15;
 /** About as many rounds as share a commit. */
 const PER_COMMIT = 250;
+const MONITORS_AT_ONCE = 500;
 
 export class Past {
   readonly #sql: Sql;
@@ -39,11 +42,15 @@ export class Past {
   /** Before the monitors are created: the rollups that their baselines are restored from. */
   async addLatencies(monitors: readonly string[]): Promise<void> {
     const rounds = ANSWERS_PER_REGION * this.#regions.length;
-    await this.#addMinutes(monitors, new Date(Date.now() - rounds * this.#intervalMs), rounds);
+    await this.#addMinutes(
+      monitors,
+      Date.now() - rounds * this.#intervalMs,
+      Date.now() - MINUTE_MS,
+    );
     await this.#sql.rows(
       `alter table monitor_revision alter created_at set default now() - interval '1 day'`,
     );
-    await this.#sql.rows('vacuum analyze rollup_minute');
+    await this.#sql.rows('vacuum analyze minute_sheet, rollup_due');
   }
 
   /** Repeats each monitor's first round, with one result, through an hour that is long over. */
@@ -57,13 +64,6 @@ export class Past {
     );
     const rounds = Math.floor(HOUR_MS / this.#intervalMs);
     await this.#addRounds(monitors, rounds);
-    await this.#addMinutes(this.#monitors, this.#hour, rounds);
-    await this.#sql.rows(
-      `insert into verdict_minute
-       select monitor, $2::timestamptz + n * interval '1 minute', 2, 0, 0, 0, 0, 60000, 0, 0, 0, 0
-         from generate_series(0, 59) as n, unnest($1::text[]) as monitor`,
-      [this.#monitors, this.#hour],
-    );
   }
 
   async #addRounds(monitors: readonly string[], rounds: number): Promise<void> {
@@ -89,15 +89,16 @@ export class Past {
     }
   }
 
-  /** Hands the hour to the coordinator, and reports how long it took. */
-  async packHour(): Promise<string> {
+  /** Hands the hour to the coordinator. */
+  async closeHour(): Promise<void> {
+    await this.#addMinutes(this.#monitors, this.#hour.getTime(), this.#hour.getTime() + HOUR_MS);
+    await this.#sql.rows("delete from block_due where monitor = ''");
+  }
+
+  /** Reports how long the coordinator took. */
+  async untilPacked(): Promise<string> {
     const sql = this.#sql;
     const startedAt = performance.now();
-    await sql.rows(`insert into rollup_due select 'hour', unnest($1::text[]), $2`, [
-      this.#monitors,
-      this.#hour,
-    ]);
-    await sql.rows("delete from block_due where monitor = ''");
     const end = new Date(this.#hour.getTime() + HOUR_MS);
     const isPacked = async () =>
       (await sql.count('journal', 'id < uuid7_floor($1)', [end])) === 0 || null;
@@ -109,16 +110,42 @@ export class Past {
     return `${packed?.n} older rounds rolled up and packed after ${seconds} s`;
   }
 
+  async #addMinutes(monitors: readonly string[], fromMs: number, toMs: number): Promise<void> {
+    const left = monitors.toSorted((a, b) => phaseMs(a) - phaseMs(b));
+    const first = Math.floor(fromMs / MINUTE_MS);
+    const length = Math.ceil(toMs / MINUTE_MS) - first;
+    const minutes = Array.from({ length }, (_, i) => this.#inventMinute((first + i) * MINUTE_MS));
+    await this.#sql.inSnapshot(async (tx) => {
+      while (left.length > 0) {
+        const some = left.splice(0, MONITORS_AT_ONCE);
+        await storeMinutes(
+          tx,
+          minutes.flatMap((minute) => some.map((monitor) => ({ monitor, ...minute }))),
+        );
+      }
+    });
+  }
+
   /** Regions take turns, and answer in about a second, so that no real answer is an anomaly. */
-  async #addMinutes(monitors: readonly string[], from: Date, rounds: number): Promise<void> {
-    await this.#sql.rows(
-      `insert into rollup_minute
-       select monitor, region, at, 1, 0, 0, 0, null, 1250000, array[346 + random() * 10], '{1}'
-         from (select distinct ($3::text[])[1 + n % cardinality($3)] as region,
-                      date_trunc('minute', $2::timestamptz + n * $5::int * interval '1 ms') as at
-                 from generate_series(0, $4::int - 1) as n) as minutes, unnest($1::text[]) as monitor`,
-      [monitors, from, this.#regions, rounds, this.#intervalMs],
-    );
+  #inventMinute(atMs: number) {
+    const up = Math.ceil(MINUTE_MS / this.#intervalMs);
+    const turn = Math.floor(atMs / this.#intervalMs);
+    const answer = {
+      up: 1,
+      down: 0,
+      abstain: 0,
+      slow: 0,
+      failures: null,
+      totalUs: 1_250_000,
+      counts: [1],
+    };
+    return {
+      at: new Date(atMs),
+      verdicts: { up, degraded: 0, partial: 0, down: 0, unknown: 0 },
+      regions: this.#regions
+        .filter((_, i) => (turn + i) % this.#regions.length < up)
+        .map((region) => ({ region, ...answer, buckets: [346 + Math.floor(Math.random() * 10)] })),
+    };
   }
 }
 

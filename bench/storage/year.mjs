@@ -1,19 +1,18 @@
 // All that 1,000 monitors keep after a year at default retention, from the sizes of its parts.
 import { PACKED_AFTER_MS } from '../../packages/coordinator/dist/history/retention/partition-manager.js';
 import { IN_ROWS_MS } from '../../packages/coordinator/dist/platform/store/blocks/rollup-block.js';
-import { DAY_MS, HOUR_MS, RETENTION, total, withServer } from './database.mjs';
+import { DAY_MS, RETENTION, total, withServer } from './database.mjs';
 import { measurePermanent } from './permanent.mjs';
 import { measureRollups } from './rollups.mjs';
 import { BATCH_RESULTS, ROUNDS_A_DAY } from './sample.mjs';
 import { measureSteady } from './steady.mjs';
 import { printTable } from './table.mjs';
 
-/** An hour is packed 65 minutes after its end, so rounds are rows for 125 minutes at most. */
+/** An hour is packed 65 minutes after its end, so after 125 minutes at most. Until then, its minutes count as rows. */
 const UNPACKED_DAYS = 125 / 1_440;
 /** Retention keeps one in 300, and those over the oldest tile that still has batches: fewer than one in 100. */
 const CHECKPOINTS_KEPT = 0.01;
 
-const MINUTE_ROWS_DAYS = (IN_ROWS_MS.minute + HOUR_MS) / DAY_MS;
 const HOUR_ROWS_DAYS = IN_ROWS_MS.hour / DAY_MS + 1;
 
 /** Retention drops whole days, and batches a day after their results. */
@@ -28,10 +27,7 @@ function emptied(rollups) {
   const rewrittenAfterMs = Object.fromEntries(PACKED_AFTER_MS);
   const mean = (table, bytesADay, inRows, partitionDays) =>
     (bytesADay * inRows * (rewrittenAfterMs[table] / DAY_MS - inRows / 2)) / partitionDays;
-  return (
-    mean('rollup_minute', rollups.minute.rows, MINUTE_ROWS_DAYS, 1) +
-    mean('rollup_hour', rollups.hour.rows, HOUR_ROWS_DAYS, 30)
-  );
+  return mean('rollup_hour', rollups.hour.rows, HOUR_ROWS_DAYS, 30);
 }
 
 /** Prints and returns the bytes of each part. */
@@ -44,7 +40,7 @@ export function sumYear({ steady: { fresh, packed }, permanent, rollups }) {
     raw: [`raw data of ${rawDays} days, with its log`, kept(raw, rawDays, UNPACKED_DAYS)],
     minute: [
       `minute rollups of ${minuteDays} days`,
-      kept(rollups.minute, minuteDays, MINUTE_ROWS_DAYS),
+      kept(rollups.minute, minuteDays, UNPACKED_DAYS),
     ],
     hour: [`hour rollups of ${hourDays} days`, kept(rollups.hour, hourDays, HOUR_ROWS_DAYS)],
     day: ['daily rollups', rollups.day.rows * 365],

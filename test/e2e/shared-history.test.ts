@@ -76,9 +76,9 @@ test(
     expect(await written('rollup_hour')).toEqual(monitors);
     expect(await written('round_block')).toEqual(monitors);
     expect(await sql.count('rollup_hour', 'up = $1', [ROUNDS_OF_HOUR])).toBe(monitors.length);
-    expect(
-      await sql.count('written', "writer = 'held' and what = 'rollup_minute'"),
-    ).toBeGreaterThan(0);
-    expect(await sql.count('written', "writer = 'held' and what <> 'rollup_minute'")).toBe(0);
+    expect(await sql.count('written', "writer = 'held' and what = 'minute_sheet'")).toBeGreaterThan(
+      0,
+    );
+    expect(await sql.count('written', "writer = 'held' and what <> 'minute_sheet'")).toBe(0);
   },
 );

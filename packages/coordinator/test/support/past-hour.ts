@@ -43,10 +43,21 @@ export async function recordWrites(sql: Sql): Promise<void> {
       if tg_argv[0] = 'rollup_hour' and current_setting('application_name') = 'held' then
         perform pg_advisory_xact_lock_shared(1);
       end if;
-      insert into written values (tg_argv[0], new.monitor, current_setting('application_name'));
+      if tg_argv[0] = 'minute_sheet' then
+        insert into written select tg_argv[0], monitor, current_setting('application_name')
+          from jsonb_object_keys(new.sums) as monitor;
+      else
+        insert into written values (tg_argv[0], new.monitor, current_setting('application_name'));
+      end if;
       return null;
     end $$`);
-  for (const table of ['rollup_minute', 'rollup_hour', 'round_block', 'rollup_block']) {
+  for (const table of [
+    'minute_sheet',
+    'rollup_minute',
+    'rollup_hour',
+    'round_block',
+    'rollup_block',
+  ]) {
     await sql.rows(`create trigger record_write after insert or update on ${table}
                       for each row execute function record_write('${table}')`);
   }

@@ -1,7 +1,8 @@
 /** Queries for the rollup latencies that baselines are built from. */
 import type { Histogram } from '@trustmonitor/alerting';
 import { timeArray } from '../../platform/store/arrays.ts';
-import { rowsIn, VALUE_COLUMNS } from '../../platform/store/blocks/rollup-block.ts';
+import { allRows, rowsIn } from '../../platform/store/blocks/rollup-block.ts';
+import { VALUE_COLUMNS } from '../../platform/store/blocks/rollup-rows.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface LatencyRow extends Histogram {
@@ -57,13 +58,18 @@ export async function selectCheckedSince(
   return new Map(rows.map(({ id, since }) => [id, since.getTime()]));
 }
 
-/** Minutes in which a region was up, from each monitor's start time. They are too recent to be packed. */
+/** Minutes in which a region was up, from each monitor's start time. */
 export function selectMinuteLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,
 ): Promise<LatenciesOf> {
   const earliest = new Date(Math.min(...since.values()));
-  return selectLatencies(db, since, 'rollup_minute where at >= $3', earliest);
+  const minutes = allRows('rollup', 'minute', {
+    monitor: 's.monitor',
+    from: 's.since',
+    to: "'infinity'",
+  });
+  return selectLatencies(db, since, `${minutes} as m where at >= $3`, earliest);
 }
 
 const HOURS = `select monitor, at, ${VALUE_COLUMNS.rollup} from rollup_hour union all

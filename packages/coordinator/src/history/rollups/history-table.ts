@@ -1,45 +1,18 @@
 /** Reading rollups: a bucket that is due is read from its parts. */
 import type { Histogram } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
-import type { Verdict } from '@trustmonitor/protocol';
+import { packedRows } from '../../platform/store/blocks/rollup-block.ts';
 import {
-  packedRows,
   VERDICTS,
+  type RegionRow,
   type RollupTable,
-} from '../../platform/store/blocks/rollup-block.ts';
+  type VerdictRow,
+} from '../../platform/store/blocks/rollup-rows.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import { unpackHistogram } from './packed-histogram.ts';
 
 export type Level = 'minute' | 'hour' | 'day';
-
-/** The values of one measurement in a bucket. */
-export interface StoredFigure {
-  readonly unit: string;
-  readonly n: number;
-  readonly sum: number;
-  readonly min: number;
-  readonly max: number;
-}
-
-/** A rollup row. For a due hour or day, this is one of its parts. */
-export interface RegionRow {
-  readonly atMs: number;
-  readonly region: string;
-  readonly up: number;
-  readonly down: number;
-  readonly abstain: number;
-  readonly slow: number;
-  readonly failures: Readonly<Record<string, number>> | null;
-  /** Total latency of the answers. */
-  readonly totalUs: number;
-  readonly buckets: readonly number[];
-  readonly counts: readonly number[];
-  /** By name; null where no plugin reported any. */
-  readonly measurements?: Readonly<Record<string, StoredFigure>> | null;
-}
-
-export type VerdictRow = { readonly atMs: number } & Readonly<Record<Verdict, number>>;
 
 /** The periods to read from one level, in order. */
 export interface Source {

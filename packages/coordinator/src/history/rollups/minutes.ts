@@ -1,17 +1,18 @@
 /** Sums up one minute of a monitor. Only results of closed rounds count, so an agent cannot invent a round. */
 import { histogramOf } from '@trustmonitor/alerting';
-import type { Result, Verdict } from '@trustmonitor/protocol';
+import type { Result } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
+import type {
+  MinuteSums,
+  RegionRow,
+  StoredFigure,
+} from '../../platform/store/blocks/rollup-rows.ts';
 import { isAnswer } from '../../platform/store/latency.ts';
 import type { WholeRound } from '../../platform/store/stored-round.ts';
-import { listFinalResults } from '../../platform/store/whole-rounds.ts';
-import type { RegionRow, StoredFigure } from './history-table.ts';
+import { listFinalResults, type MonitorBucket } from '../../platform/store/whole-rounds.ts';
 import { addFigures, byVerdict } from './summary.ts';
 
-export interface MinuteSums {
-  readonly verdicts: Readonly<Record<Verdict, number>>;
-  readonly regions: readonly Omit<RegionRow, 'atMs'>[];
-}
+export type SummedMinute = MonitorBucket & MinuteSums;
 
 interface Seen {
   readonly result: Result;

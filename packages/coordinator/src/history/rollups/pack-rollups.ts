@@ -1,5 +1,5 @@
 /**
- * Packs older minutes by hour, and older hours by day.
+ * Packs older hours by day, and by hour those minutes that are rows (`store-minutes.ts`).
  *
  *     bucket rolled up, and old -> its parts are replaced by one block in one transaction
  *     bucket due again          -> unpacked, in the transaction that made it due (`roll-up.ts`)

@@ -1,4 +1,6 @@
 /** The work queue of rollups: minutes that commits wrote to, and hours and days that are out of date. */
+import type { Uuid7 } from '@trustmonitor/protocol';
+import { plainArray, textArray } from '../../platform/store/arrays.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { phaseMs } from '../../platform/store/journal/journal-table.ts';
 import { isOwn, type Shards } from './share-table.ts';
@@ -64,6 +66,51 @@ export async function deleteNotes(
   );
 }
 
+export interface DueOnSheet extends MonitorBucket {
+  /** Null if its parts are rows. */
+  readonly sheet: Uuid7 | null;
+}
+
+type SheetsByMonitor = Map<string, Uuid7 | null>;
+
+/** For those of these monitors whose hour is due. */
+export async function selectSheets(
+  db: Queryable,
+  hour: Date,
+  monitors: readonly string[],
+): Promise<SheetsByMonitor> {
+  const { rows } = await db.query<Omit<DueOnSheet, 'at'>>(
+    `select monitor, sheet from unnest($1::text[]) as m (id), lateral (
+       select * from rollup_due where level = 'hour' and monitor = m.id and at = $2 offset 0) as d`,
+    [textArray(monitors), hour],
+  );
+  return new Map(rows.map(({ monitor, sheet }) => [monitor, sheet]));
+}
+
+/** Queues an hour that is not due, and its day. A monitor gets the offered sheet if the hour has no minutes yet. */
+export async function insertDue(
+  tx: Queryable,
+  hour: Date,
+  offered: ReadonlyMap<string, Uuid7>,
+): Promise<SheetsByMonitor> {
+  if (offered.size === 0) return new Map();
+  const { rows } = await tx.query<Omit<DueOnSheet, 'at'>>(
+    `with days as (
+       insert into rollup_due (level, monitor, at)
+       select 'day', unnest($1::text[]), date_bin('24 hours', $3::timestamptz, 'epoch') on conflict do nothing)
+     insert into rollup_due (level, monitor, at, sheet)
+     select 'hour', id, $3, case when (select has_sheets from journal_enabled) and coalesce(
+              (select false from rollup_block where monitor = o.id and level = 'hour' and at = $3),
+              (select false from verdict_minute
+                where monitor = o.id and at >= $3 and at < $3 + interval '1 hour' order by at limit 1),
+              true) then sheet end
+       from unnest($1::text[], $2::uuid[]) as o (id, sheet)
+     returning monitor, sheet`,
+    [textArray([...offered.keys()]), plainArray([...offered.values()]), hour],
+  );
+  return new Map(rows.map(({ monitor, sheet }) => [monitor, sheet]));
+}
+
 /** Days wait for their hours. */
 const IS_READY = `not exists (
   select from rollup_due h where d.level = 'day' and h.level = 'hour' and h.monitor = d.monitor
@@ -88,13 +135,13 @@ export async function takeDue(
   tx: Queryable,
   level: CoarseLevel,
   buckets: readonly MonitorBucket[],
-): Promise<MonitorBucket[]> {
-  const { rows } = await tx.query<MonitorBucket>(
+): Promise<DueOnSheet[]> {
+  const { rows } = await tx.query<DueOnSheet>(
     `delete from rollup_due where ctid = any (array(
        select (select d.ctid from rollup_due d
                 where d.level = $3 and d.monitor = b.monitor and d.at = b.at and ${IS_READY})
          from unnest($1::text[], $2::timestamptz[]) as b (monitor, at)))
-     returning monitor, at`,
+     returning monitor, at, sheet`,
     [...columnsOf(buckets), level],
   );
   return rows;

@@ -2,11 +2,11 @@
  * Rounds -> minutes -> hours -> days.
  *
  *     rollup_dirty (by the commit) -> minute written, its hour and day due
- *     hour due, and over           -> hour written from its minutes
+ *     hour due, and over           -> its minutes' block written, and the hour from that
  *     day due, over, no hour due   -> day written from its hours
  *
- * Once an hour is written, its rounds are packed (`pack.ts`), and later its minutes
- * (`pack-rollups.ts`). Each coordinator does this for its shards (`share-table.ts`).
+ * Once an hour is written, its rounds are packed (`pack.ts`). Each coordinator does this for its
+ * shards (`share-table.ts`).
  *
  * A bucket is always rebuilt from all its parts, so rollups are idempotent and a late result only
  * makes its minute dirty again. The commit just records which minutes it wrote to, in one row.
@@ -26,7 +26,9 @@ import {
   withResultRows,
 } from '../../platform/store/whole-rounds.ts';
 import { sumMinute } from './minutes.ts';
-import { selectDueBlocks, unpackParts } from './rollup-blocks-table.ts';
+import { packSheets, unpackParts } from './rollup-blocks-table.ts';
+import { deleteClosedSheets } from './sheets-table.ts';
+import { storeMinutes } from './store-minutes.ts';
 import { lockMonitors, type Shards } from './share-table.ts';
 import { FULL_SPEED, repeatStep, runStep, type Pace } from './steps.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
@@ -34,7 +36,6 @@ import { DAY_MS, selectWholeSince } from '../../platform/store/partitions.ts';
 import { rollUpByMeasurement } from './measurements-table.ts';
 import { deleteNotes, selectDirtyMinutes, selectDueBuckets, takeDue } from './queue-table.ts';
 import {
-  upsertMinutes,
   rollUpByRegion,
   rollUpByVerdict,
   type CoarseLevel,
@@ -105,6 +106,7 @@ export async function rollUpCoarse(
   shards: Shards = null,
 ): Promise<number> {
   const hours = await repeatStep(database, pace, (tx) => rollCoarse(tx, 'hour', nowMs, shards));
+  await repeatStep(database, pace, deleteClosedSheets);
   return hours + (await repeatStep(database, pace, (tx) => rollCoarse(tx, 'day', nowMs, shards)));
 }
 
@@ -130,8 +132,7 @@ async function rollMinutes(
     const rounds = roundsOf.get(bucketKey(minute));
     return rounds === undefined ? [] : { ...minute, ...sumMinute(rounds) };
   });
-  await upsertMinutes(tx, sums);
-  await unpackParts(tx, await selectDueBlocks(tx, monitors));
+  await storeMinutes(tx, sums);
   return minutes.length;
 }
 
@@ -154,6 +155,7 @@ async function rollCoarse(
     tx,
     buckets.map((bucket) => ({ ...bucket, level })),
   );
+  await packSheets(tx, buckets);
   await rollUpByRegion(tx, level, buckets);
   await rollUpByMeasurement(tx, level, buckets);
   await rollUpByVerdict(tx, level, buckets);

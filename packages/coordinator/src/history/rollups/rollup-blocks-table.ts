@@ -1,15 +1,15 @@
 /** Queries that move minute and hour rollups into and out of `rollup_block`. */
+import { rowsOnSheets } from '../../platform/store/blocks/minute-sheet.ts';
+import { PACKED, rowsIn, type PackedLevel } from '../../platform/store/blocks/rollup-block.ts';
 import {
   COUNT_COLUMNS,
-  PACKED,
-  rowsIn,
   VALUE_COLUMNS,
   VERDICT_COLUMNS,
-  type PackedLevel,
   type RollupTable,
-} from '../../platform/store/blocks/rollup-block.ts';
+} from '../../platform/store/blocks/rollup-rows.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { boundsOf, columnsOf, LEVELS, type MonitorBucket } from './rollups-table.ts';
+import type { DueOnSheet } from './queue-table.ts';
+import { boundsOf, columnsOf, DUE, LEVELS, type MonitorBucket } from './rollups-table.ts';
 
 /** For each monitor the oldest bucket before `before` whose parts are rows, unless it is due. */
 export async function selectOldestInRows(
@@ -45,22 +45,15 @@ const HISTOGRAM = `
        else (select string_agg(set_byte('0', 0, coalesce(counts[array_position(buckets, b::smallint)], 0)), '')
                from generate_series(buckets[1]::int, buckets[cardinality(buckets)]::int) as b) end`;
 
-/** Replaces the parts of these buckets, which have no block, by one block each. */
-export async function packParts(
-  tx: Queryable,
-  level: PackedLevel,
-  buckets: readonly MonitorBucket[],
-): Promise<void> {
-  const { block, slot, width } = PACKED[level];
-  const take = (table: RollupTable): string =>
-    `delete from ${table}_${level} p using due d
-      where p.monitor = d.monitor and p.at >= d.at and p.at < d.at + ${width} and p.at >= $3 and p.at < $4
-     returning d.at as start, p.*,
-               (date_part('epoch', p.at - d.at) / date_part('epoch', ${slot}))::smallint as slot`;
-  // The planner would otherwise read whole partitions for the sake of a hash join.
-  await tx.query('set local enable_seqscan = off');
-  await tx.query(
-    `with due as (select * from unnest($1::text[], $2::timestamptz[]) as d (monitor, at)),
+/** A row `p` with its place in its block. */
+function placed(level: PackedLevel): string {
+  const { slot, width } = PACKED[level];
+  const start = `date_bin(${width}, p.at, 'epoch')`;
+  return `${start} as start, p.*, (date_part('epoch', p.at - ${start}) / date_part('epoch', ${slot}))::smallint as slot`;
+}
+
+/** Ends a `with`: makes blocks of the `placed` rows that `take` returns. */
+const insertBlocks = (level: PackedLevel, take: (table: RollupTable) => string): string => `
      regions as (${take('rollup')}),
      verdicts as (${take('verdict')}),
      part as (
@@ -79,9 +72,37 @@ export async function packParts(
      insert into rollup_block (level, monitor, at, slots, regions, ${COUNT_COLUMNS.join()}, failures,
                                first_buckets, histograms, large_counts, measurements,
                                verdict_slots, v_${VERDICT_COLUMNS.join(', v_')})
-     select '${block}', * from part full join verdict using (monitor, start)`,
-    [...columnsOf(buckets), ...boundsOf(buckets, LEVELS[block].widthMs)],
+     select '${PACKED[level].block}', * from part full join verdict using (monitor, start)`;
+
+/** Writes the blocks of those of these hours whose minutes are on a sheet. */
+export async function packSheets(tx: Queryable, all: readonly DueOnSheet[]): Promise<void> {
+  const hours = all.filter(({ sheet }) => sheet !== null);
+  if (hours.length === 0) return;
+  const take = (table: RollupTable): string =>
+    `select ${placed('minute')} from (${rowsOnSheets(table, 'due')} offset 0) as p`;
+  await tx.query(
+    `with due as (select * from unnest($1::text[], $2::uuid[]) as d (monitor, sheet)), ${insertBlocks('minute', take)}`,
+    [hours.map(({ monitor }) => monitor), hours.map(({ sheet }) => sheet)],
   );
+}
+
+/** Replaces the rows of these buckets, which have no block, by one block each. */
+export async function packParts(
+  tx: Queryable,
+  level: PackedLevel,
+  buckets: readonly MonitorBucket[],
+): Promise<void> {
+  const { block, width } = PACKED[level];
+  const take = (table: RollupTable): string =>
+    `delete from ${table}_${level} p using due d
+      where p.monitor = d.monitor and p.at >= d.at and p.at < d.at + ${width} and p.at >= $3 and p.at < $4
+     returning ${placed(level)}`;
+  // The planner would otherwise read whole partitions for the sake of a hash join.
+  await tx.query('set local enable_seqscan = off');
+  await tx.query(`with ${DUE}, ${insertBlocks(level, take)}`, [
+    ...columnsOf(buckets),
+    ...boundsOf(buckets, LEVELS[block].widthMs),
+  ]);
 }
 
 export interface BlockKey extends MonitorBucket {

@@ -1,9 +1,14 @@
 /** The statements that build each level of rollups. */
 import { textArray, timeArray } from '../../platform/store/arrays.ts';
-import { VERDICT_COLUMNS, VERDICTS } from '../../platform/store/blocks/rollup-block.ts';
+import { packedRows } from '../../platform/store/blocks/rollup-block.ts';
+import {
+  VALUE_COLUMNS,
+  VERDICT_COLUMNS,
+  VERDICTS,
+} from '../../platform/store/blocks/rollup-rows.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { MonitorBucket } from '../../platform/store/whole-rounds.ts';
-import type { MinuteSums } from './minutes.ts';
+import type { SummedMinute } from './minutes.ts';
 
 export type { MonitorBucket };
 
@@ -24,11 +29,12 @@ const replaceColumns = (columns: readonly string[]): string =>
 
 const SUM_VERDICTS = VERDICT_COLUMNS.map((column) => `sum(${column})::int`).join(', ');
 
-/** Also marks their hours and days as outdated. Only earlier releases fill in the verdicts' times, which the backfill reads. */
+/** As rows. Only earlier releases fill in the verdicts' times, which the backfill reads. */
 export async function upsertMinutes(
   tx: Queryable,
-  minutes: readonly (MonitorBucket & MinuteSums)[],
+  minutes: readonly SummedMinute[],
 ): Promise<void> {
+  if (minutes.length === 0) return;
   await tx.query(
     `with minute as (
        select * from unnest($1::text[], $2::timestamptz[], $3::text[]::json[], $4::text[]::json[])
@@ -39,16 +45,11 @@ export async function upsertMinutes(
          from minute, json_to_recordset(regions) as r (
            region text, up int, down int, abstain int, slow int, failures jsonb, "totalUs" bigint,
            buckets smallint[], counts int[], measurements jsonb)
-       ${REPLACE_REGION}, measurements = excluded.measurements),
-     verdicts as (
-       insert into verdict_minute (monitor, at, ${VERDICT_COLUMNS.join()})
-       select monitor, at, v.*, 0, 0, 0, 0, 0
-         from minute, json_to_record(verdicts) as v (${VERDICTS.join(' int, ')} int)
-       ${replaceColumns(VERDICTS)})
-     insert into rollup_due (level, monitor, at)
-     select distinct level, monitor, date_bin(width, at, 'epoch')
-       from minute, (values ('hour', interval '1 hour'), ('day', interval '1 day')) as l (level, width)
-     on conflict do nothing`,
+       ${REPLACE_REGION}, measurements = excluded.measurements)
+     insert into verdict_minute (monitor, at, ${VERDICT_COLUMNS.join()})
+     select monitor, at, v.*, 0, 0, 0, 0, 0
+       from minute, json_to_record(verdicts) as v (${VERDICTS.join(' int, ')} int)
+     ${replaceColumns(VERDICTS)}`,
     [
       ...columnsOf(minutes),
       textArray(minutes.map(({ regions }) => JSON.stringify(regions))),
@@ -68,8 +69,10 @@ export const LEVELS = {
 /** The parts `p` of a due bucket `d`, by index: as a join, this may read a whole partition. */
 export function partsOf(table: 'rollup' | 'verdict', level: CoarseLevel): string {
   const { parts, width } = LEVELS[level];
-  return `lateral (select * from ${table}_${parts} where monitor = d.monitor and at >= d.at
-                      and at < d.at + ${width} and at >= $3 and at < $4 offset 0) as p`;
+  const wanted = { monitor: 'd.monitor', from: 'd.at', to: `d.at + ${width}` };
+  return `lateral (select monitor, at, ${VALUE_COLUMNS[table]} from ${table}_${parts}
+                    where monitor = d.monitor and at >= d.at and at < ${wanted.to} and at >= $3 and at < $4
+                   union all ${packedRows(table, parts, wanted)} offset 0) as p`;
 }
 
 /** A coarse bucket's regions from its parts: counts added, histograms merged. */

@@ -38,7 +38,7 @@ export async function selectShare(db: Queryable, held: readonly number[]): Promi
      select array(select id from shard s
                    where id = any ($1::smallint[]) or ${DUTY_SHARD} = any ($1) and not exists (
                      select from live where live.id = s.owner and shares_history)) as shards,
-            not exists (select from live where not (shares_history and reads_binary and reads_journal)) as "isUpgraded"`,
+            not exists (select from live where not (shares_history and reads_binary and reads_journal and reads_sheets)) as "isUpgraded"`,
     [held],
   );
   return rows[0] ?? { shards: held, isUpgraded: false };

@@ -2,8 +2,9 @@
 import { countOf, mergeHistograms, quantile } from '@trustmonitor/alerting';
 import type { Availability } from '@trustmonitor/evidence';
 import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@trustmonitor/protocol';
+import type { RegionRow, StoredFigure } from '../../platform/store/blocks/rollup-rows.ts';
 import { countTimeouts } from '../../platform/store/latency.ts';
-import type { HistoryRows, RegionRow, StoredFigure } from './history-table.ts';
+import type { HistoryRows } from './history-table.ts';
 
 export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {
   let [up, down, abstain, slow] = [0, 0, 0, 0];

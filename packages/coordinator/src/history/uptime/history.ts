@@ -9,7 +9,8 @@ import {
   type UptimeWindow,
 } from '@trustmonitor/protocol';
 import type { Database } from '../../platform/store/database.ts';
-import type { HistoryRows, HistorySubject, Level, RegionRow } from '../rollups/history-table.ts';
+import type { RegionRow } from '../../platform/store/blocks/rollup-rows.ts';
+import type { HistoryRows, HistorySubject, Level } from '../rollups/history-table.ts';
 import { WIDTH_MS, readRows } from '../rollups/read.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { quorumHistory, regionHistory } from '../rollups/summary.ts';

@@ -7,7 +7,8 @@
  */
 import type { Grid } from '@trustmonitor/alerting';
 import { MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
-import { packedRows, VERDICTS } from '../../platform/store/blocks/rollup-block.ts';
+import { allRows, packedRows } from '../../platform/store/blocks/rollup-block.ts';
+import { VERDICTS } from '../../platform/store/blocks/rollup-rows.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { answersIn, timeoutsIn } from '../../platform/store/latency.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
@@ -200,7 +201,7 @@ function valuesOf({ grid, excluded: exact }: SumsOf): unknown[] {
   ];
 }
 
-/** Monitors with a timeout or a response above their latency limit in the span, which is recent too. */
+/** Monitors with a timeout or a response above their latency limit in the span. */
 export async function selectSlowMonitors(
   db: Queryable,
   limits: readonly LatencyLimit[],
@@ -209,8 +210,8 @@ export async function selectSlowMonitors(
 ): Promise<Set<string>> {
   if (limits.length === 0) return new Set();
   const { rows } = await db.query<{ monitor: string }>(
-    `select distinct l.monitor from unnest($1::text[], $2::smallint[]) as l (monitor, bucket)
-       join rollup_minute r on r.monitor = l.monitor and r.at >= $3 and r.at < $4
+    `select distinct l.monitor from unnest($1::text[], $2::smallint[]) as l (monitor, bucket),
+       lateral ${allRows('rollup', 'minute', { monitor: 'l.monitor', from: '$3', to: '$4' })} r
       where r.buckets[cardinality(r.buckets)] > l.bucket or ${timeoutsIn('r')} > 0`,
     [
       limits.map(({ monitor }) => monitor),

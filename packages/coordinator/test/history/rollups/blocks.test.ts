@@ -41,6 +41,7 @@ import {
   selectRoundPage,
 } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { REGION_MINUTES, VERDICT_MINUTES } from '../../support/minutes.ts';
 import { until } from '../../support/until.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 
@@ -151,8 +152,8 @@ async function moveToJournal(): Promise<void> {
 }
 
 const rolled = async () => [
-  await sql.rows('select * from verdict_minute order by monitor, at'),
-  await sql.rows('select * from rollup_minute order by monitor, at, region'),
+  await sql.rows(`select * from ${VERDICT_MINUTES} order by monitor, at`),
+  await sql.rows(`select * from ${REGION_MINUTES} order by monitor, at, region`),
 ];
 
 async function sendLate(changes: Parameters<typeof resultOf>[0]): Promise<void> {
@@ -176,7 +177,7 @@ test('the journal and blocks read the same as rows, also after a result was sent
   await moveToJournal();
   await sendLate({ round: rounds[88]!.id, outcome: 'abstain' });
   await sql.rows(
-    'delete from verdict_minute where (monitor, at) in (select unnest(monitors), minute from rollup_dirty)',
+    'update minute_sheet set sums = sums - array(select unnest(monitors) from rollup_dirty where minute = at)',
   );
   await rollUp(database, KEEP, UNTIL + MINUTE);
   expect([await answers(), await rolled(), await openings()]).toEqual([inRows, minutes, opened]);
@@ -215,9 +216,10 @@ test('a late result joins its round’s block and its minute', async () => {
     false,
   ]);
   expect(
-    await sql.rows("select up, abstain from rollup_minute where monitor = 'checkout' and at = $1", [
-      new Date(openedAtMs),
-    ]),
+    await sql.rows(
+      `select up, abstain from ${REGION_MINUTES} where monitor = 'checkout' and at = $1`,
+      [new Date(openedAtMs)],
+    ),
   ).toEqual([{ up: 1, abstain: 1 }]);
 });
 

@@ -3,7 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { DAY_MS, HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { isJournalEnabled } from '../../../src/platform/store/journal/journal-table.ts';
+import {
+  enableJournal,
+  isJournalEnabled,
+} from '../../../src/platform/store/journal/journal-table.ts';
 import { Roller } from '../../../src/history/rollups/roller.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
@@ -32,7 +35,8 @@ beforeEach(async () => {
   tests += 1;
   monitors = Array.from({ length: 8 }, (_, i) => `m${tests}-${i}`);
   await sql.rows(`update shard set owner = null; delete from coordinator; delete from written;
-                  delete from rollup_minute; delete from verdict_minute`);
+                  delete from rollup_minute; delete from verdict_minute;
+                  update journal_enabled set has_sheets = false`);
   await writePastHour(database, monitors, T0);
 });
 
@@ -74,10 +78,12 @@ const legacyBlocks = () =>
   sql.count('round_block', 'monitor = any ($1) and get_byte(results, 0) <> 17', [monitors]);
 
 test('each part is written once, by the holder of its shard', async () => {
+  await enableJournal(database);
   expect(new Set(monitors.map(ownerOf)).size).toBe(2);
   const both = [await coordinator('even', EVEN), await coordinator('odd', ODD)];
   await Promise.all(both.map((work) => work()));
-  expect(await writes('rollup_minute')).toEqual(byOwners(ROUNDS_OF_HOUR));
+  expect(await writes('minute_sheet')).toEqual(byOwners(ROUNDS_OF_HOUR));
+  expect([await writes('rollup_minute'), await sql.count('minute_sheet')]).toEqual([[], 0]);
   expect(await writes('rollup_hour')).toEqual(byOwners(1));
   expect(await writes('round_block')).toEqual(byOwners(1));
   expect(await writes('rollup_block')).toEqual(byOwners(1));
@@ -85,6 +91,7 @@ test('each part is written once, by the holder of its shard', async () => {
 });
 
 test('two that take the same shards for theirs lose and repeat nothing', async () => {
+  await enableJournal(database);
   const both = [await coordinator('one', ALL), await coordinator('other', ALL)];
   await Promise.all(both.map((work) => work()));
   for (const work of both) await work();
@@ -129,6 +136,16 @@ test('nor in the hour after it last saw an earlier release, which may return', a
   await sql.rows("update coordinator set expires_at = '2000-01-01' where not shares_history");
   await work();
   expect(await writes('rollup_block')).toEqual([]);
+});
+
+test('minutes stay rows beside a release that reads no sheets', async () => {
+  await coordinator('earlier', []);
+  await sql.rows('update coordinator set reads_sheets = false');
+  await (
+    await coordinator('new', ALL)
+  )();
+  expect(await writes('rollup_minute')).toHaveLength(monitors.length * ROUNDS_OF_HOUR);
+  expect(await sql.count('journal_enabled', 'has_sheets')).toBe(0);
 });
 
 test('after an upgrade, the journal waits until no earlier release can return', async () => {

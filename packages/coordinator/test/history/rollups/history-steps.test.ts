@@ -10,6 +10,7 @@ import { insertResults } from '../../../src/platform/store/results.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { selectLooseRounds } from '../../../src/platform/store/whole-rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { REGION_MINUTES } from '../../support/minutes.ts';
 import { newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
@@ -44,9 +45,9 @@ test('a pass that is interrupted loses no minute', async () => {
   await check(MONITORS, T0);
   const written = await rollUpMinutes(database, KEEP, NOW, () => Promise.resolve(false));
   expect(written).toBeLessThan(MONITORS.length);
-  expect(await sql.count('rollup_minute')).toBe(written);
+  expect(await sql.count(REGION_MINUTES)).toBe(written);
   await rollUp(database, KEEP, NOW);
-  expect(await sql.count('rollup_minute', 'up = 1')).toBe(MONITORS.length);
+  expect(await sql.count(REGION_MINUTES, 'up = 1')).toBe(MONITORS.length);
   expect(await sql.count('rollup_dirty')).toBe(0);
 });
 
@@ -57,7 +58,7 @@ test('a result that arrives after its minute was written in the same pass is cou
     for (const atMs of late.splice(0)) await check(['late'], atMs);
     return true;
   });
-  expect(await sql.rows("select up from rollup_minute where monitor = 'late'")).toEqual([
+  expect(await sql.rows(`select up from ${REGION_MINUTES} where monitor = 'late'`)).toEqual([
     { up: 2 },
   ]);
 });

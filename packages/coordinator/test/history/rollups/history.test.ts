@@ -285,9 +285,13 @@ test('queries read only rollups, by index and with partition pruning', async () 
     const nodes = flatten(row!['QUERY PLAN'][0].Plan);
     const relations = nodes.flatMap((node) => node['Relation Name'] ?? []);
     const names = partitions.flatMap((day) => [`rollup_${level}${day}`, `verdict_${level}${day}`]);
-    if (level !== 'day') names.push('rollup_block');
-    expect([...new Set(relations)].toSorted()).toEqual(names.toSorted());
-    const ofRows = nodes.filter((node) => node['Relation Name'] !== 'rollup_block');
+    const packed = {
+      minute: ['rollup_block', 'rollup_due', 'minute_sheet'],
+      hour: ['rollup_block'],
+      day: [],
+    }[level];
+    expect([...new Set(relations)].toSorted()).toEqual([...names, ...packed].toSorted());
+    const ofRows = nodes.filter((node) => names.includes(node['Relation Name'] ?? ''));
     expect(ofRows.map((node) => node['Node Type'])).not.toContain('Seq Scan');
     expect(nodes.some((node) => node['Node Type'].includes('Index'))).toBe(true);
   }

@@ -7,6 +7,7 @@ import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.
 import { insertBatches, insertResults } from '../../../src/platform/store/results.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { REGION_MINUTES, VERDICT_MINUTES } from '../../support/minutes.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7 };
@@ -38,9 +39,9 @@ test('packed hours between a late result and the current minute keep their count
   await insertRounds(database, [roundAt(END + 15_000)]);
   await rollUp(database, KEEP, END + 2 * MINUTE_MS);
 
-  expect(await sql.rows('select at, up from rollup_minute')).toEqual([
+  expect(await sql.rows(`select at, up from ${REGION_MINUTES}`)).toEqual([
     { at: new Date(T0 + 5 * MINUTE_MS), up: 1 },
   ]);
-  const totals = 'select sum(up)::int as up, sum(down)::int as down from verdict_minute';
+  const totals = `select sum(up)::int as up, sum(down)::int as down from ${VERDICT_MINUTES}`;
   expect(await sql.rows(totals)).toEqual([{ up: 481, down: 120 }]);
 });

@@ -171,9 +171,9 @@ test('every reader of minute and hour rollups accounts for blocks', () => {
     const reads = /\b(?:from|join) (?:rollup|verdict)_(?:minute|hour)\b/.test(text);
     if (reads && !text.includes('blocks/rollup-block.ts')) readers.push(name.replaceAll('\\', '/'));
   }
-  // Use `allRows`, unless the file reads only due buckets or times within `IN_ROWS_MS`, or unpacks first.
+  // Use `allRows`, unless the file reads only hours within `IN_ROWS_MS`, or asks for the form.
   expect(readers.toSorted()).toEqual([
     'history/rollups/packing-table.ts',
-    'publishing/status-pages/tables/response-times-table.ts',
+    'history/rollups/queue-table.ts',
   ]);
 });

@@ -1,10 +1,12 @@
 /**
  * SQL that reads `rollup_block` as the rows that it holds. PostgreSQL compresses its arrays.
  *
- * A bucket's parts are either all rows or all in its block, and those of a due bucket are rows. So a
- * reader adds the two forms, and one that reads only due buckets or recent times needs no blocks.
+ * A bucket's parts are all rows, all on a sheet (`minute-sheet.ts`) or all in its block, so a reader adds the forms.
+ * Those of a due bucket are not in a block.
  */
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
+import { rowsOnSheets } from './minute-sheet.ts';
+import { COUNT_COLUMNS, VALUE_COLUMNS, VERDICT_COLUMNS, type RollupTable } from './rollup-rows.ts';
 
 /** The levels of rollups that are packed, each with the bucket that makes a block. */
 export const PACKED = {
@@ -13,20 +15,8 @@ export const PACKED = {
 } as const;
 export type PackedLevel = keyof typeof PACKED;
 
-/** How long after the end of their bucket parts stay rows. SLO alerts and baselines read seven hours of minutes. */
+/** How long after the end of their bucket parts stay rows. Earlier releases read seven hours of minutes as rows. */
 export const IN_ROWS_MS = { minute: 8 * HOUR_MS, hour: 8 * DAY_MS };
-
-export type RollupTable = 'rollup' | 'verdict';
-
-export const COUNT_COLUMNS = ['up', 'down', 'abstain', 'slow', 'total_us'];
-export const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'];
-export const VERDICT_COLUMNS = [...VERDICTS, ...VERDICTS.map((verdict) => `${verdict}_ms`)];
-
-/** After `monitor` and `at`. */
-export const VALUE_COLUMNS = {
-  rollup: ['region', ...COUNT_COLUMNS, 'failures', 'buckets', 'counts', 'measurements'].join(),
-  verdict: VERDICT_COLUMNS.join(),
-};
 
 /** `unnest` gives nulls for an array that is null. */
 const orZero = (columns: readonly string[]): string =>
@@ -67,13 +57,15 @@ export interface Wanted {
   readonly to: string;
 }
 
-/** A subquery for the packed rows of a time. */
+/** A subquery for the rows of a time that are in blocks or on sheets. */
 export function packedRows(table: RollupTable, level: PackedLevel, wanted: Wanted): string {
   const { monitor, from, to } = wanted;
-  return `(select * from (
-    ${rowsIn(table, level, 'rollup_block')} and k.monitor = ${monitor}
-       and k.at > (${from})::timestamptz - ${PACKED[level].width} and k.at < ${to}) as unpacked
-     where at >= ${from} and at < ${to})`;
+  const overlaps = `k.monitor = ${monitor} and k.at > (${from})::timestamptz - ${PACKED[level].width} and k.at < ${to}`;
+  const isWanted = `stored.at >= ${from} and stored.at < ${to}`;
+  const inBlocks = `select * from (${rowsIn(table, level, 'rollup_block')} and ${overlaps}) as stored where ${isWanted}`;
+  if (level === 'hour') return `(${inBlocks})`;
+  const hours = `(select * from rollup_due as k where k.level = 'hour' and ${overlaps})`;
+  return `(${inBlocks} union all ${rowsOnSheets(table, hours, isWanted)})`;
 }
 
 /** A subquery for all rows of a time, packed or not. */

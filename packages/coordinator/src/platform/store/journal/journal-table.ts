@@ -41,8 +41,12 @@ export async function isJournalEnabled(db: Queryable): Promise<boolean> {
   return (await db.query('select from journal_enabled')).rows.length > 0;
 }
 
+/** Also enables sheets (`minute-sheet.ts`). */
 export async function enableJournal(db: Queryable): Promise<void> {
-  await db.query('insert into journal_enabled default values on conflict do nothing');
+  await db.query(
+    `insert into journal_enabled (has_sheets) select true where not exists (select from journal_enabled where has_sheets)
+     on conflict (only_row) do update set has_sheets = true`,
+  );
 }
 
 /** Also marks the rounds' minutes for rollup. */

@@ -1,9 +1,11 @@
 /** The response times that a page shows: medians over all regions. */
 import { mergeHistograms, quantile, type Histogram } from '@trustmonitor/alerting';
 import { HOUR_MS } from '@trustmonitor/protocol';
+import { allRows } from '../../../platform/store/blocks/rollup-block.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 
 const HOURS = 24;
+const DUE_HOUR = { monitor: 'd.monitor', from: 'd.at', to: "d.at + interval '1 hour'" };
 
 export interface ResponseTimes {
   readonly medianUs: number;
@@ -25,8 +27,7 @@ export async function selectResponseTimes(
              where monitor = any($1) and at >= $2 and (monitor, at) not in (select monitor, at from due)
             union all
             select d.monitor, d.at, m.buckets, m.counts
-              from due d join rollup_minute m
-                on m.monitor = d.monitor and m.at >= d.at and m.at < d.at + interval '1 hour' and m.at >= $2)
+              from due d, lateral ${allRows('rollup', 'minute', DUE_HOUR)} m where m.at >= $2)
      select monitor, at, array_agg(bucket order by bucket) as buckets, array_agg(n order by bucket) as counts
        from (select monitor, at, bucket, sum(n)::int as n
                from parts, unnest(buckets, counts) as u (bucket, n) group by monitor, at, bucket) as summed
