@@ -138,7 +138,7 @@ export { shapeWords } from './shape/words.ts';
 export { restoredLatency, type OpenAnomaly, type StoredLatency } from './baseline/restore.ts';
 export { summariesOf } from './baseline/summary.ts';
 export { latencyWords, middleOf } from './baseline/words.ts';
-export { readOverride, readRota } from './rota/rota.ts';
+export { readOverride, readRota } from './rota/read-rotation.ts';
 export {
   findNextShift,
   nextShift,
@@ -146,7 +146,7 @@ export {
   type Rota,
   type Shift,
   type Span,
-} from './rota/shifts.ts';
+} from './rota/shifts-and-handovers.ts';
 export type { Callee, ChannelFacts, Responder } from './routing/types.ts';
-export { findTurns, type Irregular } from './rota/regular.ts';
+export { findTurns, type Irregular } from './rota/infer-from-calendar.ts';
 export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';

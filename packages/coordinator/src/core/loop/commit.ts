@@ -13,7 +13,7 @@ import { insertBatches, insertResults } from '../../platform/store/results.ts';
 import { insertRounds } from '../../platform/store/rounds.ts';
 import { RingSuperseded } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
-import { findSteadyRounds } from '../rounds/steady.ts';
+import { findSteadyRounds } from '../rounds/for-journal.ts';
 import { expireAt, extendTimelines } from '../rounds/timeline.ts';
 import { appendToLog } from '../signing/log.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';

@@ -1,5 +1,5 @@
 /**
- * The journal holds steady rounds (`core/rounds/steady.ts`) from their commit until their hour is packed. It is only
+ * The journal holds steady rounds (`core/rounds/for-journal.ts`) from their commit until their hour is packed. It is only
  * appended to, a row for many rounds, and has no index entry for a round or a monitor.
  *
  * A round is here with all its counted results. Others, which came late or twice, are rows of `result`.

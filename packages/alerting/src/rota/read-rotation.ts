@@ -9,7 +9,7 @@ import {
   type Rotation,
 } from '@trustmonitor/protocol';
 import { instantOf } from '../wall-time.ts';
-import type { Rota, Span, Turns } from './shifts.ts';
+import type { Rota, Span, Turns } from './shifts-and-handovers.ts';
 
 const LONGEST_OVERRIDE_MS = 366 * DAY_MS;
 

@@ -4,7 +4,7 @@
  */
 import { DAY_MS, HOUR_MS, MINUTE_MS, isTurnLength } from '@trustmonitor/protocol';
 import { instantOf, wallTimeOf } from '../wall-time.ts';
-import { shiftsBetween, type Span, type Turns } from './shifts.ts';
+import { shiftsBetween, type Span, type Turns } from './shifts-and-handovers.ts';
 
 const MAX_PEOPLE = 50;
 /** Of the time that the calendar has left. */
