@@ -66,8 +66,19 @@ export async function submitMail(
     const error = cause as NodemailerError;
     if (error.code === 'EAUTH') forgetAccessToken(channel);
     const failure = refusal(signal.aborted ? new Error('no answer in time') : error);
-    return { failure, refused: (error.rejectedErrors ?? []).map(refusal) };
+    const message = failure.message + adviseOnSecurity(error, channel);
+    return { failure: { ...failure, message }, refused: (error.rejectedErrors ?? []).map(refusal) };
   }
+}
+
+/** Two sides that disagree on when TLS starts wait for each other, or cannot read each other. */
+function adviseOnSecurity({ code, message }: NodemailerError, channel: Channel): string {
+  const isMismatch =
+    code === 'ETLS' ||
+    /STARTTLS|wrong version number|Greeting never|TLS.*time|^Timeout$/i.test(message);
+  if (!isMismatch || /certificate/i.test(message)) return '';
+  const { port, security } = serverOf(channel);
+  return `. Check the channel's Security option: it is "${security}" on port ${port}. Port 465 usually needs "tls", 587 "starttls", and a local relay "none".`;
 }
 
 function inTurn<T>(channel: Channel, lane: Lane, send: () => Promise<T>): Promise<T> {

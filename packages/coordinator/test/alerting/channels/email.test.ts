@@ -91,6 +91,24 @@ test.each([
   expect(mails).toEqual([]);
 });
 
+test.for([
+  ['tls', { secure: false }],
+  ['starttls', { secure: true }],
+  ['starttls', { hideSTARTTLS: true, disabledCommands: ['STARTTLS'] }],
+] as const)(
+  '%s to a server with %j points to Security',
+  { tags: 'scenario' },
+  async ([security, options]) => {
+    const { channel } = await startServer(options as SMTPServerOptions);
+    const delivery = await deliver(
+      { ...channel, security },
+      messageOf(TEST),
+      AbortSignal.timeout(60_000),
+    );
+    expect((delivery as { error: string }).error).toContain(`Security option: it is "${security}"`);
+  },
+);
+
 test.each([
   [451, 'soon'],
   [550, 'slowly'],
