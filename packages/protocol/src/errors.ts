@@ -11,7 +11,7 @@ export const ERROR_CATALOGUE = {
   'duration.invalid': { title: 'Not a duration', http: 422 },
   'quorum.invalid': { title: 'Not a quorum', http: 422 },
   'quorum.unreachable': {
-    title: 'The quorum is larger than the number of voting groups',
+    title: 'The quorum is larger than the number of independent regions',
     http: 422,
   },
   'assertion.invalid': { title: 'Not an assertion', http: 422 },

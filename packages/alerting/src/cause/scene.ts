@@ -61,3 +61,7 @@ export function findingOf(
 }
 
 export const clockOf = (ms: number): string => `${new Date(ms).toISOString().slice(11, 16)} UTC`;
+
+/** Who a response is quoted from. A bare `/` does not read as a name. */
+export const nameSpeaker = ([path = '/']: readonly string[] = []): string =>
+  path === '/' ? 'the answer' : path;

@@ -192,7 +192,7 @@ function stepOf(
   const { step, verdict, recordedAt, resolvedAt, amendment, rounds } = predicate;
   const endedAt = before?.resolvedAt === null ? resolvedAt : null;
   const { down, members } = countOf(predicate);
-  const count = `${down} of ${regions(members)}`;
+  const count = members === 1 ? regions(down) : `${down} of ${regions(members)}`;
   const words = {
     open: `Confirmed ${verdict}: ${count} could not use it`,
     update: `Now ${verdict}: ${count} could not use it`,

@@ -25,7 +25,7 @@ export const CHECKS = {
   'votes.binding': 'Each vote matches the recorded agent, check and round',
   'votes.freshness': "Each vote falls within its round by its agent's clock",
   'votes.distinct': 'No agent and no region votes twice in a round',
-  'members.groups': 'Voting groups are those of the key ring',
+  'members.groups': 'Regions and providers are those of the key ring',
   'votes.vouched': 'No verdict rests on agents that only the coordinator vouches for',
   'quorum.verdict': 'Recomputing the verdict from the votes gives the recorded one',
   'log.inclusion': 'The record is in the log',

@@ -238,7 +238,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'probed',
     written: ({ policy }: Monitor): unknown => policy.quorum,
-    meaning: '`majority`, `all`, `any`, `2`, `2/3`, `60%` of the voting groups',
+    meaning: '`majority`, `all`, `any`, `2`, `2/3`, `60%` of the independent regions',
   },
   confirm: {
     schema: Strict({ rounds: Rounds, after: Type.Optional(DurationInput) }),

@@ -21,8 +21,8 @@ export function requiredVotes(rule: QuorumRule, groups: number): number {
   if (required > groups) {
     throw new TrustMonitorError(
       'quorum.unreachable',
-      `quorum ${rule} needs ${required} voting groups, but there are only ${groups}`,
-      { where: '/quorum', hint: 'Lower the quorum, or add regions in other voting groups.' },
+      `quorum ${rule} needs ${required} independent regions, but there ${groups === 1 ? 'is' : 'are'} only ${groups}`,
+      { where: '/quorum', hint: 'Lower the quorum, or add regions at other providers.' },
     );
   }
   return required;

@@ -1,6 +1,6 @@
 /** A gateway responds and reports that its upstream does not (RFC 9110 sections 15.6.3 and 15.6.5). */
 import { majorityRule, type ClaimOf, type Rule } from '../rule.ts';
-import { findingOf } from '../scene.ts';
+import { findingOf, nameSpeaker } from '../scene.ts';
 
 /** 521 to 523 are Cloudflare's: no connection to the server behind it. */
 const BEHIND: ReadonlySet<number> = new Set([502, 504, 521, 522, 523]);
@@ -22,7 +22,7 @@ const quoted: ClaimOf = (scene, witness) => {
   if (finding === null || field === undefined) return undefined;
   return {
     key: field,
-    text: `${finding.values['path']?.join() ?? 'The answer'} says \`${field}\``,
+    text: `${nameSpeaker(finding.values['path']).replace(/^the/, 'The')} says \`${field}\``,
   };
 };
 

@@ -1,6 +1,6 @@
 /** The response names the failing component: `{"db": "timeout"}`. */
 import { majorityRule } from '../rule.ts';
-import { findingOf } from '../scene.ts';
+import { findingOf, nameSpeaker } from '../scene.ts';
 
 export const blameNamedPart = majorityRule((scene, witness) => {
   const finding = findingOf(scene, witness, 'http_says');
@@ -16,7 +16,7 @@ export const blameNamedPart = majorityRule((scene, witness) => {
   const words = named.slice(0, 2).map(({ field }) => `\`${field}\``);
   return {
     key: parts.size === 1 ? first.part : 'several parts of the service',
-    text: `${path.join()} says ${words.join(' and ')}`,
+    text: `${nameSpeaker(path)} says ${words.join(' and ')}`,
   };
 }, true);
 

@@ -120,7 +120,7 @@ function printAgents(agents: readonly AgentResource[], { terminal }: Context): v
   terminal.table(agents, [
     { title: 'AGENT', cell: ({ agent }) => agent },
     { title: 'REGION', cell: ({ region }) => region },
-    { title: 'VOTING GROUP', cell: ({ group }) => group },
+    { title: 'PROVIDER', cell: ({ group }) => group },
     { title: 'STATE', cell: stateCell },
     { title: 'AGREES', cell: agreementCell, align: 'right' },
     { title: 'LAST SEEN', cell: ({ lastSeenAt }) => ago(lastSeenAt, nowMs) },

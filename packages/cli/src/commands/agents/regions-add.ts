@@ -17,7 +17,10 @@ export function addRegionCommand(context: Context): Command {
   return withApi(new Command('add'))
     .description('add a region, and print the command that joins its first agent')
     .argument('<region>', 'its name, such as eu-west')
-    .option('--group <name>', 'its provider or network; one group has one vote (default: its name)')
+    .option(
+      '--group <name>',
+      'its provider or network; one provider has one vote (default: its name)',
+    )
     .option('--root-key <file...>', 'root key files (default: the one on this machine)')
     .option('--passphrase-file <file>', 'file whose first line is the root key’s passphrase')
     .action((region: string, _own: unknown, command: Command) =>

@@ -39,7 +39,7 @@ function votesCell({ quarantine, drain }: RegionResource): Cell {
 
 const COLUMNS: Column<RegionResource>[] = [
   { title: 'REGION', cell: ({ region }) => region },
-  { title: 'VOTING GROUP', cell: ({ group }) => group },
+  { title: 'PROVIDER', cell: ({ group }) => group },
   {
     title: 'AGENTS ALIVE',
     cell: ({ alive, agents }) => ({

@@ -14,7 +14,7 @@ import type { Context } from '../../platform/context.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Fact } from '../../platform/output/table.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import { instant, lasted, regions, warningText } from '../../platform/output/words.ts';
+import { instant, lasted, regionShare, warningText } from '../../platform/output/words.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 import { ackLengthOption, describeAck } from './acknowledgement.ts';
 import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
@@ -217,7 +217,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     ...((incident.users ?? null) === null ? [] : [{ name: 'Users', text: incident.users ?? '' }]),
     {
       name: 'Seen by',
-      text: `${regionsDown.length} of ${regions(incident.regions.length)}: ${regionsDown.join(', ')}`,
+      text: `${regionShare(regionsDown.length, incident.regions.length)}: ${regionsDown.join(', ')}`,
     },
     ...secondOpinionFacts(incident),
     { name: 'Opened', text: instant(openedAt) },

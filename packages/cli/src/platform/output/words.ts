@@ -38,7 +38,7 @@ export function agreement(votes: readonly Vote[], members: number): string {
   const count = up + down;
   if (count === 0) return `none of ${regions(members)} voted`;
   if (up > 0 && down > 0) return `they differ: ${up} up, ${down} down, of ${regions(members)}`;
-  return `${count} of ${regions(members)} ${count === 1 ? 'voted' : 'agree'}`;
+  return `${regionShare(count, members)} ${count === 1 ? 'voted' : 'agree'}`;
 }
 
 /** A warning about a response that still counts as up. */
@@ -93,3 +93,6 @@ export const milliseconds = (us: number, digits = 1): string => `${(us / 1_000).
 export function withoutPassword(text: string): string {
   return text.replace(/\/\/[^/@]*@/, '//');
 }
+
+export const regionShare = (count: number, all: number): string =>
+  all === 1 ? regions(count) : `${count} of ${regions(all)}`;

@@ -79,13 +79,15 @@ describe('monitors as code', () => {
 
   test('refused by the API are reported with their lines', async () => {
     const refusal = problem(422, 'quorum.unreachable', {
-      hint: 'Lower the quorum, or add regions in other voting groups.',
-      errors: [{ pointer: '/monitors/0/quorum', detail: 'needs 2 voting groups; there is 1' }],
+      hint: 'Lower the quorum, or add regions at other providers.',
+      errors: [
+        { pointer: '/monitors/0/quorum', detail: 'needs 2 independent regions; there is 1' },
+      ],
     });
     const ran = await tmWith(['apply', await fileOf(FILE)], () => refusal);
     expect(ran).toMatchObject({ code: EXIT.usage, stdout: '' });
     expect(ran.stderr).toMatch(
-      /m\.yaml:5:13 monitors\[0\]\.quorum: needs 2 voting groups; there is 1\n {2}try: {3}Lower the quorum/,
+      /m\.yaml:5:13 monitors\[0\]\.quorum: needs 2 independent regions; there is 1\n {2}try: {3}Lower the quorum/,
     );
   });
 });

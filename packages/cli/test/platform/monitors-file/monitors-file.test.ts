@@ -248,7 +248,7 @@ describe('a folder', () => {
 describe('an API validation error', () => {
   const refusal = (pointer: string) =>
     new TrustMonitorError('quorum.unreachable', 'refused', {
-      fields: [{ pointer, detail: 'needs 4 voting groups, but there are only 3' }],
+      fields: [{ pointer, detail: 'needs 4 independent regions, but there are only 3' }],
     });
 
   test('is reported at its source line', async () => {

@@ -143,7 +143,7 @@ async function requireQuorums(
 }
 
 function wordsOf({ example, required, left }: Undecided): string {
-  return `${example} needs ${required} voting groups and would have ${left}`;
+  return `${example} needs ${required} independent region${required === 1 ? '' : 's'} and would have ${left}`;
 }
 
 /** A voting region must keep at least one agent. */

@@ -65,7 +65,7 @@ test('draining a region during an incident raises no notice, and it can vote aga
     body: {
       code: 'drain.too_few',
       detail:
-        'without us 1 monitor could not be judged: shop needs 2 voting groups and would have 1',
+        'without us 1 monitor could not be judged: shop needs 2 independent regions and would have 1',
     },
   });
   expect((await regionOf('us')).drain).toBeNull();

@@ -44,7 +44,7 @@ export function createCommand(context: Context, platform: PlatformName): Command
   return withRoot(new Command(platform))
     .description(`write a function agent for ${title}; run it again to update the code`)
     .option('--name <name>', 'its name as an agent and as a region', platform)
-    .option('--group <name>', 'its voting group', group)
+    .option('--group <name>', 'its provider; one provider has one vote', group)
     .option('--place <name>', placeHelp)
     .option('--output <folder>', 'where to write it (trustmonitor-NAME)')
     .option('--allow-targets <target...>', 'private networks and names that it may check')

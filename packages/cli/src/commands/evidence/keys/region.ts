@@ -24,7 +24,7 @@ function addCommand(context: Context): Command {
   return withRoot(new Command('add'))
     .description('let agents join a region')
     .argument('<region>', 'its name')
-    .requiredOption('--group <name>', 'its voting group: provider or network. One group, one vote')
+    .requiredOption('--group <name>', 'its provider or network; one provider has one vote')
     .option('--operator <name>', 'who runs agents there')
     .action(async (region: string, options: AddOptions) => {
       const { group, operator = null } = options;

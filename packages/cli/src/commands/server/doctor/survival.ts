@@ -37,9 +37,9 @@ export function votingGroupFindings(agents: readonly Pick<AgentResource, 'group'
   const seen = `only two (${groups.join(', ')}): if either is lost, no outage can be confirmed`;
   return [
     warn(
-      'voting groups',
+      'providers',
       seen,
-      'add an agent in a third: `trustmonitor agents invite --region REGION`',
+      'add an agent at a third: `trustmonitor agents invite --region REGION`',
     ),
   ];
 }
