@@ -145,6 +145,7 @@ test.skipIf(because(missing, missing !== ''))(
     // The form keeps the steps and their stored secret.
     await page.goto(`${api.url}/monitors/purchase/edit`);
     await page.getByLabel('Screenshots of failures').selectOption('public');
+    await page.getByText('Edit steps').click();
     await page.getByRole('button', { name: 'Add step' }).click();
     await page.getByLabel('Text', { exact: true }).last().fill('A teapot costs');
     await page.getByText('Step options').last().click();

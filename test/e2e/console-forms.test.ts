@@ -200,6 +200,7 @@ describe('a form', () => {
     await form.getByLabel('Duration').fill('1h');
     await form.getByLabel('Time zone').selectOption('Europe/Berlin');
     await form.getByLabel('Public description').fill('backups');
+    await unfold(page, 'Select by group or label');
     await form.getByLabel('Labels').fill('team=data');
     await form.getByRole('button', { name: 'Schedule maintenance' }).click();
     await form.getByLabel('From').waitFor();

@@ -55,6 +55,22 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     draft: true,
     groups: [{ name: 'All', select: {} }],
   });
+  const escalate = ['5m', '10m', '20m', '30m'].map((after) => ({ after, notify: ['everybody'] }));
+  const steps = ['login', 'order'].map((name) => ({ name, request: { url: healthy.url } }));
+  for (const [path, body] of Object.entries({
+    routing: { notify: ['ops'], escalate },
+    'sources/infra': { id: 'infra', type: 'grafana', labels: { site: 'a', rack: 'b' } },
+    'monitors/journey': { name: 'Journey', type: 'journey', steps, enabled: false },
+    'monitors/raw-id-3': {
+      name: 'Payments status',
+      type: 'vendor',
+      url: healthy.url,
+      enabled: false,
+    },
+  })) {
+    const answer = await api.call('PUT', `/v1/${path}`, body);
+    if (answer.status >= 300) throw new Error(`${path}: ${answer.body.detail}`);
+  }
   const declared = await api.call<{ id: string }>('POST', '/v1/declared-incidents', {
     page: 'shop',
     title: 'Refunds are late',
@@ -90,7 +106,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       .getByRole('navigation', { name: 'Pages' })
       .getByRole('link')
       .allInnerTexts();
-    expect(entries.map((one) => one.trim())).toEqual([
+    expect(entries.map((one) => one.replace(/\d.*/s, '').trim())).toEqual([
       'Monitors',
       'Incidents',
       'On call',
@@ -120,9 +136,38 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       .toMatch(/\d m?s/);
   });
 
+  test('a source says whom it pages, and its alert is seen like an outage', async () => {
+    await page.goto(paths.sources);
+    await press('Edit infra');
+    await page.getByRole('group', { name: 'Who is paged' }).getByText('ops').waitFor();
+    await review(page, 'first-sight-source');
+    await press('Send test alert');
+    await press('Yes');
+    await page.waitForURL('**/warnings/*');
+    await judge('an alert');
+    await page.getByRole('link', { name: 'Incidents 2 ongoing' }).click();
+    await page.getByRole('region', { name: 'Firing alerts' }).getByText('Test alert').waitFor();
+    await review(page, 'first-sight-firing');
+    for (const path of [paths.overview, paths.wall]) {
+      await page.goto(path);
+      await page.getByRole('heading', { name: '1 monitor down, 1 alert firing' }).waitFor();
+    }
+  });
+
+  test('a vendor is picked, and an SLO says whom it pages', async () => {
+    await page.goto(`/monitors/${DOWN}/edit`);
+    await unfold(page, 'Group, labels and SLO');
+    await expect
+      .poll(() => field("Vendor's status").locator('option').allInnerTexts())
+      .toEqual(['None', 'Payments status']);
+    await page.goto(paths.slos);
+    await page.getByRole('group', { name: 'Who is paged' }).getByText('ops').waitFor();
+  });
+
   const addresses = new Set([
     ...Object.values(paths).filter((path) => typeof path === 'string'),
     ...pagesOf({ monitor: DOWN, incident: 'INCIDENT' }).map(([, path]) => path),
+    '/monitors/journey/edit',
     paths.declared('DECLARED'),
     '/status/shop/',
     '/status/shop/incidents/INCIDENT.html',
@@ -146,7 +191,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     }
   });
 
-  test('every type of monitor and channel, a declaration and an import', async () => {
+  test('every type of monitor, channel and maintenance, a declaration and an import', async () => {
     await page.goto(paths.newMonitor);
     await field('Name').waitFor();
     for (const type of await page.getByRole('radio').all()) {
@@ -158,6 +203,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     for (const label of await field('Type').locator('option').allInnerTexts()) {
       await field('Type').selectOption({ label });
       await judge(label);
+    }
+    await page.goto(paths.maintenance);
+    for (const schedule of ['daily', 'weekly', 'monthly', 'cron']) {
+      await field('Repeats').selectOption(schedule);
+      await judge(schedule);
     }
     await page.goto(paths.declare);
     await field('Status page').selectOption('shop');
@@ -220,7 +270,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   test('monitors and labels are picked, by pointer or keyboard', async () => {
     await page.goto(paths.maintenance);
     const form = page.getByRole('region', { name: 'Silence alerts' });
-    await form.getByText('Matches 2 monitors').waitFor();
+    await form.getByText('Matches 4 monitors').waitFor();
     await form.getByLabel('Monitors', { exact: true }).pressSequentially('check');
     await page.keyboard.press('Enter');
     await form.getByRole('button', { name: 'Remove Checkout' }).waitFor();

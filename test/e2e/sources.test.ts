@@ -26,6 +26,13 @@ test('the command line prints the address, which outlasts an edit', async () => 
   await expect(sources('add', 'infra', '--type', 'grafana')).rejects.toThrow('already exists');
   const edited = await sources('edit', 'infra', '--expect-within', '1h');
   for (const text of [findPath(added), 'site=a', 'Watchdog']) expect(edited).toContain(text);
+  const until = new Date(Date.now() + 3_600_000).toISOString();
+  await api.call('POST', '/v1/silences', {
+    match: { monitors: ['source:infra'] },
+    until,
+    reason: 'test',
+  });
+  expect(await sources('test', 'infra')).toContain('warnings resolve');
   expect(await sources('rotate', 'infra')).not.toContain(findPath(added));
   expect(await sources('delete', 'infra')).toContain('Deleted');
 });

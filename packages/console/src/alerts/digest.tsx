@@ -71,7 +71,7 @@ function DigestForm({ spec, senders, onSaved }: FormProps) {
         fault={faultsOf(act.error)('/to') ?? act.error?.message ?? null}
       />
       <Select
-        label="Sent by"
+        label="Email channel"
         value={channel}
         options={senders.map((id) => [id, id])}
         onValue={choose}

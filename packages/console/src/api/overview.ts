@@ -13,7 +13,7 @@ import {
 import { startOf, type RangeName } from '../model/bars.ts';
 import { get } from './client.ts';
 import type { FeedEvent } from './feed.ts';
-import { useAll, useLastSeen, useRead, type Resource } from './resource.ts';
+import { useAll, useLastSeen, useRead, type Refresh, type Resource } from './resource.ts';
 
 /** Votes do not change the list; the verdicts that follow do. */
 const changesList = ({ type }: FeedEvent): boolean => type !== 'vote.cast';
@@ -37,11 +37,13 @@ export function useMonitorNames(): (id: string) => string {
 
 const MAX_OPEN = 1_000;
 
+export const INCIDENTS_REFRESH: Refresh = {
+  everyMs: 15_000,
+  on: ({ type }) => type.startsWith('incident.'),
+};
+
 export function useOpenIncidents(): Resource<readonly IncidentResource[]> {
-  return useAll(route('/v1/incidents', { state: 'open' }), MAX_OPEN, {
-    everyMs: 15_000,
-    on: ({ type }) => type.startsWith('incident.'),
-  });
+  return useAll(route('/v1/incidents', { state: 'open' }), MAX_OPEN, INCIDENTS_REFRESH);
 }
 
 export interface QuietTimes {

@@ -14,13 +14,8 @@ import {
   type Choices,
   type WrittenProps,
 } from '../parts/written-fields.tsx';
-import { Preview } from '../recipients/preview.tsx';
-import {
-  recipientName,
-  useEscalations,
-  useMayList,
-  useRecipients,
-} from '../recipients/recipients.ts';
+import { PagedBox } from '../recipients/preview.tsx';
+import { recipientName, useEscalations, useRecipients } from '../recipients/recipients.ts';
 import { paths } from '../routes.ts';
 import { selectableOf } from './selectable.ts';
 
@@ -95,22 +90,20 @@ export function WhoIsPaged({
   readonly id: string | null;
   readonly written: Fields;
 }) {
-  if (!useMayList()) return null;
   const unsaved = selectableOf(id, written);
   const alerts = written['alerts'] ?? undefined;
   const routed = alerts === undefined ? null : { unsaved };
   return (
-    <div className="paged" role="group" aria-label="Who is paged">
-      <p>An outage now would notify:</p>
-      <Preview
-        question={{ monitor: id ?? undefined, unsaved: { ...unsaved, alerts } }}
-        before={id === null ? routed : { monitor: id }}
-      />
+    <PagedBox
+      event="An outage now"
+      question={{ monitor: id ?? undefined, unsaved: { ...unsaved, alerts } }}
+      before={id === null ? routed : { monitor: id }}
+    >
       <p>
         <Link to={paths.onCall}>Escalations</Link> ·{' '}
         <Link to={paths.notifications}>Add a channel</Link>
       </p>
-    </div>
+    </PagedBox>
   );
 }
 

@@ -20,6 +20,7 @@ import {
 } from './settings.tsx';
 import { StepsEditor } from './steps.tsx';
 import { AddressField, TargetDetails, TypeTiles } from './target.tsx';
+import { VendorSelect } from './vendor-select.tsx';
 import { useMonitorList } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
 import { Pairs, Suggestions } from '../parts/entries.tsx';
@@ -244,13 +245,7 @@ function Grouping({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
         known={monitors.flatMap(({ labels }) => Object.entries(labels))}
         fault={errorAt('/labels')}
       />
-      <Setting
-        of={props}
-        kind={kind}
-        at="/vendor"
-        label="Vendor's status"
-        hint="the id of a Vendor monitor, such as payments-status"
-      />
+      {usesField(kind, 'vendor') && <VendorSelect {...props} />}
     </Fold>
   );
 }

@@ -2,6 +2,8 @@
 import { useState, type ReactNode } from 'react';
 import type { Fields } from '../model/fields.ts';
 import { moved, stepsOf } from '../model/steps.ts';
+import { plural } from '../model/words.ts';
+import { Folded } from '../parts/fold.tsx';
 import type { WrittenProps } from '../parts/written-fields.tsx';
 
 export interface StepProps {
@@ -18,7 +20,23 @@ interface StepListProps extends WrittenProps {
   readonly fields: (props: StepProps) => ReactNode;
 }
 
+/** The steps that a monitor already has start folded. */
 export function StepList(props: StepListProps) {
+  const { length } = stepsOf(props.written);
+  const [isFolded] = useState(length > 0);
+  if (!isFolded) return <Steps {...props} />;
+  return (
+    <Folded
+      title="Edit steps"
+      note={plural(length, 'step')}
+      hasFault={props.errorAt('/steps') !== null}
+    >
+      <Steps {...props} />
+    </Folded>
+  );
+}
+
+function Steps(props: StepListProps) {
   const { written, onWrite, errorAt, hint, minSteps, newStep, fields: StepFields } = props;
   const steps = stepsOf(written);
   // Part of each key: reordering remounts the steps, whose text areas hold local state.

@@ -50,9 +50,16 @@ function Findings({ findings }: { readonly findings: readonly IncidentFinding[] 
     <ul className="warnings" aria-label="Findings">
       {findings.map((finding) => (
         <li key={JSON.stringify(finding)}>
-          {finding.region !== null && <b>{finding.region}</b>} {finding.detail}
+          {finding.region !== null && <b>From {finding.region}:</b>} {describeFinding(finding)}
         </li>
       ))}
     </ul>
   );
 }
+
+/** Agents start a quote with the bare path, which may be just `/`. */
+const describeFinding = ({ detail }: IncidentFinding): string =>
+  detail.replace(
+    /^(\/\S*) says (.*)$/s,
+    (_, path: string, text: string) => `${path === '/' ? 'the server' : path} says “${text}”`,
+  );

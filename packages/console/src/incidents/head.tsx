@@ -23,7 +23,7 @@ import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
 import { showToast } from '../model/toast.ts';
 import { channelNameOf } from '../model/channel-name.ts';
-import { isFailing } from './notified.tsx';
+import { isFailing } from '../parts/notified.tsx';
 
 const ACTIONS = ['note', 'update', 'resolve', 'share'] as const;
 type Action = (typeof ACTIONS)[number];

@@ -21,7 +21,7 @@ import { paths } from '../routes.ts';
 import { IncidentCaptures } from './captures.tsx';
 import { IncidentCause } from './cause.tsx';
 import { IncidentHead } from './head.tsx';
-import { Notified, isFailing } from './notified.tsx';
+import { Notified, isFailing } from '../parts/notified.tsx';
 import { IncidentPicture } from './picture.tsx';
 import { MAX_ROUNDS, useRounds } from './rounds.ts';
 import { RelayedVotes, SecondOpinion } from './second-opinion.tsx';
@@ -157,7 +157,7 @@ function Decision({ records, incident }: ShownProps) {
           value:
             groups === 1
               ? 'one location decides'
-              : `${policy.quorum} of ${groups} independent locations`,
+              : `${policy.quorum} of ${groups} independent regions`,
         },
         {
           name: 'Confirmation',

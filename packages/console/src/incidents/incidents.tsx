@@ -11,6 +11,7 @@ import { paths } from '../routes.ts';
 import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
+import { FiringAlerts } from '../warnings/firing.tsx';
 
 const PAGE_SIZE = 100;
 
@@ -32,7 +33,7 @@ export function IncidentsPage() {
         title="Incidents"
         lead={
           <p>
-            Outages that your checks confirmed, with signed evidence.
+            Outages that your checks confirmed, and alerts that are firing.
             {monitor !== null && (
               <>
                 {' '}
@@ -57,6 +58,7 @@ export function IncidentsPage() {
           </>
         }
       />
+      {monitor === null && shown !== 'resolved' && <FiringAlerts />}
       {monitor === null && <DeclaredList state={filter.state} />}
       <LoadState of={incidents} />
       {incidents.data !== null && <IncidentList incidents={incidents.data} />}

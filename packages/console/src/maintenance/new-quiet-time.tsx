@@ -52,7 +52,7 @@ export function NewMaintenance({
           placeholder="Database upgrade"
           hint="Shown on status pages."
         />
-        <SelectorPicker {...field('selector')} />
+        <SelectorPicker {...field('selector')} isShort />
         <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
         {values.schedule === 'once' ? <Once field={field} /> : <Recurring field={field} />}
         <Folded

@@ -79,3 +79,9 @@ export function clockOf(at: Date, nowMs: number = Date.now()): string {
   const isToday = at.toDateString() === new Date(nowMs).toDateString();
   return (isToday ? CLOCK : DAY_AND_CLOCK).format(at);
 }
+
+/** A list that is read for its count ends here. */
+export const MAX_COUNTED = 100;
+
+export const cappedCount = (count: number): string =>
+  count < MAX_COUNTED ? String(count) : `${MAX_COUNTED - 1}+`;

@@ -6,7 +6,7 @@ import { showToast } from '../model/toast.ts';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { TextAt } from '../parts/written-fields.tsx';
-import { Preview } from '../recipients/preview.tsx';
+import { PagedBox } from '../recipients/preview.tsx';
 import { useRoutedRecipients } from '../recipients/recipients.ts';
 import { StepFields } from '../recipients/steps.tsx';
 
@@ -70,11 +70,13 @@ export function EscalationForm(props: EscalationProps & { readonly onDone: () =>
         whenEmpty={rule === spec ? 'all shared channels' : undefined}
       />
       {(rule === spec || written['notify'] !== undefined) && (
-        <div className="paged" role="group" aria-label="Who is paged">
-          <p>An outage now would notify:</p>
-          <Preview question={{ ...question, routing }} before={rule && question} />
+        <PagedBox
+          event="An outage now"
+          question={{ ...question, routing }}
+          before={rule && question}
+        >
           <p className="muted">A step skips those whom an earlier one has notified.</p>
-        </div>
+        </PagedBox>
       )}
       <div className="actions">
         <Submit>{rule === null ? 'Create escalation' : 'Save changes'}</Submit>

@@ -1,5 +1,7 @@
 /** Changes the group, the channels or the labels of the selected monitors, all or none. */
+import { route } from '@trustmonitor/client';
 import {
+  pickBy,
   ESCALATION_LABEL,
   type BulkInput,
   type BulkResult,
@@ -8,15 +10,16 @@ import {
 import { useId, useState, type ReactNode } from 'react';
 import { subjectOf } from '../api/actions.ts';
 import { write } from '../api/client.ts';
-import { useAll } from '../api/resource.ts';
+import { useAll, useResource } from '../api/resource.ts';
 import { groupsOf } from '../model/monitor-filter-and-sort.ts';
+import type { Fields } from '../model/fields.ts';
 import { Pairs } from '../parts/entries.tsx';
 import { plural } from '../model/words.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Picker } from '../parts/picker.tsx';
-import { Preview } from '../recipients/preview.tsx';
+import { PagedBox } from '../recipients/preview.tsx';
 import { useEscalations } from '../recipients/recipients.ts';
 import { splitManaged } from './managed.ts';
 import { showToast } from '../model/toast.ts';
@@ -59,6 +62,7 @@ function MoveEdit(props: EditProps) {
       <datalist id={list}>
         {groupsOf(props.all).map(({ name }) => name !== null && <option key={name} value={name} />)}
       </datalist>
+      <Example chosen={props.chosen} fields={{ group }} />
     </EditForm>
   );
 }
@@ -71,7 +75,6 @@ function ChannelsEdit(props: EditProps) {
   const isRouted = ids.length === 0;
   const name = escalations.find(({ id }) => id === chosen)?.name ?? 'routing rules';
   const routed = { channels: null, ...(escalations.length > 0 && { escalation: chosen || null }) };
-  const [first] = props.chosen;
   return (
     <EditForm
       {...props}
@@ -99,7 +102,11 @@ function ChannelsEdit(props: EditProps) {
           onValue={setIds}
         />
         {isRouted ? (
-          first && <Example of={first} escalation={routed.escalation} />
+          <Example
+            chosen={props.chosen}
+            fields={{ alerts: undefined }}
+            labels={escalations.length > 0 ? { [ESCALATION_LABEL]: chosen } : {}}
+          />
         ) : (
           <p className="duty-warning">
             Only {ids.join(', ')} and the people and rotations that a monitor names itself are
@@ -111,26 +118,40 @@ function ChannelsEdit(props: EditProps) {
   );
 }
 
-function Example({
-  of: { monitor, name, group, labels },
-  escalation = labels[ESCALATION_LABEL],
-}: {
-  readonly of: MonitorUptime;
-  readonly escalation: string | null | undefined;
-}) {
-  const unsaved = {
-    id: monitor,
+interface ExampleProps extends Pick<EditProps, 'chosen'> {
+  readonly fields?: Fields;
+  /** Added to its own. An empty one is removed. */
+  readonly labels?: Fields | undefined;
+}
+
+/** Who is paged for the first of the monitors. Groups and labels select routing rules too. */
+function Example({ chosen: [first], fields, labels }: ExampleProps) {
+  const { data } = useResource(first ? route('/v1/monitors/{id}', { id: first.monitor }) : null);
+  if (data === null) return null;
+  const {
+    id,
     name,
     group,
-    labels: { ...labels, [ESCALATION_LABEL]: escalation ?? undefined },
+    spec: { alerts },
+  } = data;
+  const unsaved = {
+    id,
+    name,
+    group,
+    alerts,
+    labels: pickBy({ ...data.labels, ...labels }, Boolean),
+    ...fields,
   };
   return (
-    <div className="paged" role="group" aria-label="Who is paged">
-      <p>
-        An outage of <bdi>{name}</bdi> would notify:
-      </p>
-      <Preview question={{ monitor, unsaved }} before={{ monitor }} />
-    </div>
+    <PagedBox
+      event={
+        <>
+          An outage of <bdi>{name}</bdi>
+        </>
+      }
+      question={{ monitor: id, unsaved }}
+      before={{ monitor: id }}
+    />
   );
 }
 
@@ -149,6 +170,7 @@ function LabelEdit(props: EditProps) {
         onValue={setLabels}
         known={props.all.flatMap((one) => Object.entries(one.labels))}
       />
+      <Example chosen={props.chosen} labels={labels} />
     </EditForm>
   );
 }
@@ -181,7 +203,9 @@ function EditForm({ chosen, change, action, done, children, onChange, onClose }:
   };
   return (
     <ActionForm className="bulk-edit" work={submit}>
-      <div onInput={() => setWarned(null)}>{children}</div>
+      <div className="editor-form" onInput={() => setWarned(null)}>
+        {children}
+      </div>
       {managed.length > 0 && (
         <div>
           <p className="warn">

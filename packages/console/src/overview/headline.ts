@@ -3,7 +3,7 @@
  * as up.
  */
 import type { ShownState } from '../model/monitor-filter-and-sort.ts';
-import { plural } from '../model/words.ts';
+import { cappedCount, plural } from '../model/words.ts';
 
 interface Headline {
   /** The tone of the status icon. */
@@ -11,11 +11,15 @@ interface Headline {
   readonly words: string;
 }
 
-export function headlineOf(counts: ReadonlyMap<ShownState, number>): Headline {
+export function headlineOf(counts: ReadonlyMap<ShownState, number>, firing = 0): Headline {
   const count = (...states: ShownState[]): number =>
     states.reduce((all, state) => all + (counts.get(state) ?? 0), 0);
   const down = count('down');
-  if (down > 0) return { tone: 'down', words: `${plural(down, 'monitor')} down` };
+  const paging = [
+    ...(down > 0 ? [`${plural(down, 'monitor')} down`] : []),
+    ...(firing > 0 ? [`${cappedCount(firing)} ${firing === 1 ? 'alert' : 'alerts'} firing`] : []),
+  ];
+  if (paging.length > 0) return { tone: 'down', words: paging.join(', ') };
   const partial = count('partial', 'degraded');
   if (partial > 0) return { tone: 'partial', words: `${plural(partial, 'monitor')} degraded` };
   const unknown = count('unknown');

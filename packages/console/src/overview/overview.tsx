@@ -1,6 +1,6 @@
 /** The live overview of outages and all monitors. */
 import type { MonitorUptime, RegionResource, SilenceResource } from '@trustmonitor/protocol';
-import { useMemo } from 'react';
+import { useContext, useMemo } from 'react';
 import { silenceOf, useMonitorList, useOpenIncidents, useQuietTimes } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
 import {
@@ -26,6 +26,7 @@ import { MonitorList } from './list.tsx';
 import { Outages } from './outages.tsx';
 import { RegionStrip } from './regions.tsx';
 import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
+import { Firing, FiringAlerts } from '../warnings/firing.tsx';
 import { OpenWarnings } from '../warnings/list.tsx';
 
 export function OverviewPage() {
@@ -38,6 +39,7 @@ export function OverviewPage() {
   if (data.length === 0 || welcome !== null) {
     return (
       <>
+        <FiringAlerts />
         {data.length === 0 && <OpenWarnings />}
         <FirstRun regions={regions} />
       </>
@@ -101,6 +103,7 @@ function Shown({ monitors, regions, reload }: ShownProps) {
         }}
         onChange={onChange}
       />
+      <FiringAlerts />
       <DeclaredList state="open" />
       <OpenWarnings />
       <RegionStrip regions={regions} monitors={ids} />
@@ -146,7 +149,7 @@ interface HeadProps {
 function Head({ counts, held, regions, total, open }: HeadProps) {
   const mayWrite = useMay('monitors:write');
   const query = useQuery();
-  const { tone, words } = headlineOf(counts);
+  const { tone, words } = headlineOf(counts, useContext(Firing).length);
   const online = regions.filter((region) => region.alive > 0).length;
   return (
     <PageHead

@@ -1,6 +1,6 @@
 /** The wall display: worst monitors first, and never green with stale data. */
 import { DAY_MS, type MonitorUptime } from '@trustmonitor/protocol';
-import { useEffect } from 'react';
+import { useContext, useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
 import { describeCoverage } from '../model/coverage.ts';
@@ -12,6 +12,7 @@ import { Link, useQuery } from '../navigation.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
+import { Firing } from '../warnings/firing.tsx';
 import { useNow } from '../model/now.ts';
 
 const MAX_TILES = 48;
@@ -25,15 +26,18 @@ export function WallPage() {
   const nowMs = useNow(60_000);
   useEffect(keepScreenOn, []);
   const monitors = inOrder((data ?? []).filter(matcherOf(readFilters(query))));
+  const { length } = useContext(Firing);
+  // A filtered wall is about its monitors alone.
+  const firing = monitors.length === data?.length ? length : 0;
   const none = {
     tone: 'pending',
     words: data === null ? 'Loading…' : 'No monitors match',
   } as const;
   const { tone, words } = isStale
     ? STALE
-    : monitors.length === 0
+    : monitors.length + firing === 0
       ? none
-      : headlineOf(countStates(monitors));
+      : headlineOf(countStates(monitors), firing);
   const rest = [...countStates(monitors.slice(MAX_TILES))].map(
     ([state, count]) => `${count} more ${state}`,
   );

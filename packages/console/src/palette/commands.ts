@@ -41,7 +41,7 @@ const PAGES: readonly Command[] = [
   { words: 'Monitors', to: paths.overview, icon: 'overview', also: 'overview' },
   { words: 'Ongoing incidents', to: `${paths.incidents}?state=open`, icon: 'incident' },
   { words: 'Incidents', to: paths.incidents, icon: 'incident' },
-  { words: 'Warnings', to: paths.warnings, icon: 'warning', also: 'certificates' },
+  { words: 'Alerts and warnings', to: paths.warnings, icon: 'warning', also: 'certificates' },
   {
     words: 'Channels and routing',
     to: paths.notifications,

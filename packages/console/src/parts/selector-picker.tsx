@@ -3,6 +3,7 @@ import { type MonitorUptime, isSelected, type Selector } from '@trustmonitor/pro
 import { useMonitorList } from '../api/overview.ts';
 import { plural } from '../model/words.ts';
 import { unlessEmpty, withFields, type Fields } from '../model/fields.ts';
+import { Folded } from './fold.tsx';
 import { Picker } from './picker.tsx';
 
 const MAX_NAMED = 5;
@@ -11,6 +12,8 @@ interface SelectorProps {
   readonly value: Selector;
   readonly onValue: (selector: Selector) => void;
   readonly errorAt?: (pointer: string) => string | null;
+  /** Folds groups and labels away, in a form that has many other fields. */
+  readonly isShort?: boolean;
 }
 
 const optionsOf = (values: readonly string[]) =>
@@ -28,22 +31,17 @@ function labelOf(text: string): [string, string] {
   return [name.trim(), value.length === 0 ? '*' : value.join('=').trim()];
 }
 
-export function SelectorPicker({ value, onValue, errorAt = () => null }: SelectorProps) {
+export function SelectorPicker({
+  value,
+  onValue,
+  errorAt = () => null,
+  isShort = false,
+}: SelectorProps) {
   const { data } = useMonitorList('1h');
   const all = data ?? [];
   const set = (changes: Fields): void => onValue(withFields(value, changes));
-  return (
+  const broader = (
     <>
-      <Picker
-        label="Monitors"
-        placeholder="any"
-        hint="Or a pattern, such as api-*"
-        options={all.map(({ monitor, name }) => [monitor, name])}
-        read={readWhole}
-        value={value.monitors ?? []}
-        onValue={(monitors) => set({ monitors: unlessEmpty(monitors) })}
-        fault={errorAt('/monitors')}
-      />
       <Picker
         label="Groups"
         placeholder="any"
@@ -64,6 +62,30 @@ export function SelectorPicker({ value, onValue, errorAt = () => null }: Selecto
         }
         fault={errorAt('/labels')}
       />
+    </>
+  );
+  return (
+    <>
+      <Picker
+        label="Monitors"
+        placeholder="any"
+        hint="Or a pattern, such as api-*"
+        options={all.map(({ monitor, name }) => [monitor, name])}
+        read={readWhole}
+        value={value.monitors ?? []}
+        onValue={(monitors) => set({ monitors: unlessEmpty(monitors) })}
+        fault={errorAt('/monitors')}
+      />
+      {isShort ? (
+        <Folded
+          title="Select by group or label"
+          note={[...(value.groups ?? []), ...labelTexts(value.labels)].join(', ')}
+        >
+          {broader}
+        </Folded>
+      ) : (
+        broader
+      )}
       {data !== null && <Matching selector={value} monitors={data} />}
     </>
   );

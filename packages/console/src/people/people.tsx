@@ -12,7 +12,7 @@ import { GrantFields, roleHint } from './roles.tsx';
 import { Teams } from './teams.tsx';
 
 export function PeoplePage() {
-  const users = useResource('/v1/users');
+  const users = useResource('/v1/users', { everyMs: 10_000 });
   const teams = useResource('/v1/teams');
   const isAdmin = useMay('admin');
   const own = useSession().teams ?? [];

@@ -24,7 +24,7 @@ export function usePeople(): (readonly [email: string, name: string])[] {
 
 /** What would keep these people from handling an alert. */
 export function Caveats({ emails }: { readonly emails: readonly (string | null)[] }) {
-  const users = useResource('/v1/users').data?.data ?? [];
+  const users = useResource('/v1/users', { everyMs: 10_000 }).data?.data ?? [];
   const caveats = users
     .filter(({ email }) => email !== null && emails.includes(email))
     .flatMap(caveatsOf);

@@ -1,5 +1,6 @@
 /** Asks the server's router who would be notified, and says who no longer would. */
 import type { RoutingPreview } from '@trustmonitor/protocol';
+import type { ReactNode } from 'react';
 import { ApiProblem, Unchecked, write } from '../api/client.ts';
 import { useLastSeen, useRead } from '../api/resource.ts';
 import { channelNameOf } from '../model/channel-name.ts';
@@ -7,6 +8,7 @@ import type { Fields } from '../model/fields.ts';
 import { duration } from '../model/words.ts';
 import { useSettled } from '../parts/settled.ts';
 import { Moment } from '../parts/time.tsx';
+import { useMayList } from './recipients.ts';
 import { whenOf } from './steps.tsx';
 
 type Recipient = RoutingPreview['recipients'][number];
@@ -17,7 +19,8 @@ export function usePreview(question: Fields | null) {
   const read = useRead(
     asked === '' ? null : `who ${asked}`,
     () => write('POST', '/v1/routing/preview', new Unchecked(JSON.parse(asked))),
-    { isCached: false },
+    // Shifts end, and people add channels.
+    { isCached: false, everyMs: 30_000 },
   );
   const last = useLastSeen(read);
   const isOutdated = asked !== json || (read.data === null && read.error === null);
@@ -59,6 +62,24 @@ export function Preview({ question, before = null, nameRule }: Props) {
       {answer !== null && lost.size > 0 && (
         <p className="duty-warning">No longer notified: {[...lost].join(', ')}.</p>
       )}
+    </div>
+  );
+}
+
+interface BoxProps extends Props {
+  /** Such as "An outage now". */
+  readonly event: ReactNode;
+  readonly children?: ReactNode;
+}
+
+/** For every form that changes who is paged. */
+export function PagedBox({ event, children, ...preview }: BoxProps) {
+  if (!useMayList()) return null;
+  return (
+    <div className="paged" role="group" aria-label="Who is paged">
+      <p>{event} would notify:</p>
+      <Preview {...preview} />
+      {children}
     </div>
   );
 }

@@ -1,5 +1,6 @@
 /** The numbered steps of a routing rule: who is notified at once, and who later. */
 import { parseDuration, type RoutingInput } from '@trustmonitor/protocol';
+import { useState } from 'react';
 import { attempt } from '../model/errors.ts';
 import { asFields, asList, fieldText, unlessEmpty } from '../model/fields.ts';
 import { duration } from '../model/words.ts';
@@ -31,16 +32,26 @@ export function StepList({ rule, recipients }: ListProps) {
     <ol className="paging-steps">
       {[{ after: '0s', notify: rule.notify }, ...later].map(({ after, notify }, i) => (
         <li key={i}>
-          <p>
-            <b>
-              {notify?.map((id) => recipientName(recipients, id)).join(', ') ??
-                'All shared channels'}
-            </b>{' '}
-            <span className="muted">{whenOf(delayOf(after))}</span>
-          </p>
+          <StepLine after={after} notify={notify} recipients={recipients} />
         </li>
       ))}
     </ol>
+  );
+}
+
+interface LineProps extends Pick<ListProps, 'recipients'> {
+  readonly after: unknown;
+  readonly notify: readonly string[] | undefined;
+}
+
+function StepLine({ after, notify, recipients }: LineProps) {
+  return (
+    <p className="grow">
+      <b>
+        {notify?.map((id) => recipientName(recipients, id)).join(', ') ?? 'All shared channels'}
+      </b>{' '}
+      <span className="muted">{whenOf(delayOf(after))}</span>
+    </p>
   );
 }
 
@@ -54,10 +65,13 @@ interface FieldsProps {
 export function StepFields(props: FieldsProps) {
   const { of, recipients } = props;
   const steps = asList(of.written['escalate']);
-  const write = (next: readonly unknown[]): void => of.onWrite({ escalate: unlessEmpty(next) });
+  const [opened, setOpened] = useState(steps.length === 1 ? 0 : null);
+  const write = (next: readonly unknown[], opens: number | null): void => {
+    of.onWrite({ escalate: unlessEmpty(next) });
+    setOpened(opens);
+  };
   const soonestMs = delayOf(asFields(steps.at(-1))['after']) + delayOf('10m');
   const after = DELAYS.find((one) => delayOf(one) >= soonestMs) ?? '1d';
-  const delays: Choices = DELAYS.map((one) => [one, duration(delayOf(one))]);
   return (
     <>
       <ol className="paging-steps">
@@ -69,17 +83,16 @@ export function StepFields(props: FieldsProps) {
         {steps.map((_, i) => (
           <li key={i}>
             <div role="group" aria-label={`Step ${i + 2}`} className="form-row">
-              <Notify of={itemOf(of, 'escalate', i)} recipients={recipients} label="Escalate to" />
-              <SelectAt
+              <LaterStep
                 of={itemOf(of, 'escalate', i)}
-                at="/after"
-                label="Time since step 1"
-                options={delays}
+                recipients={recipients}
+                isOpen={i === opened}
+                onOpen={() => setOpened(i)}
               />
               <button
                 type="button"
                 aria-label={`Remove step ${i + 2}`}
-                onClick={() => write(steps.toSpliced(i, 1))}
+                onClick={() => write(steps.toSpliced(i, 1), null)}
               >
                 Remove
               </button>
@@ -89,12 +102,46 @@ export function StepFields(props: FieldsProps) {
       </ol>
       {steps.length < MAX_LATER_STEPS && (
         <div className="actions">
-          <button type="button" onClick={() => write([...steps, { after }])}>
+          <button type="button" onClick={() => write([...steps, { after }], steps.length)}>
             Add step
           </button>
           <span className="muted">for when nobody acknowledges</span>
         </div>
       )}
+    </>
+  );
+}
+
+interface LaterProps extends FieldsProps {
+  readonly isOpen: boolean;
+  readonly onOpen: () => void;
+}
+
+/** One line, unless it is being edited, is incomplete, or was refused. */
+function LaterStep({ of, recipients, isOpen, onOpen }: LaterProps) {
+  const notify = asList(of.written['notify']).map(fieldText);
+  if (!isOpen && notify.length > 0 && of.errorAt('') === null) {
+    return (
+      <>
+        <StepLine after={of.written['after']} notify={notify} recipients={recipients} />
+        <button type="button" onClick={onOpen}>
+          Edit step
+        </button>
+      </>
+    );
+  }
+  const edited: WrittenProps = {
+    ...of,
+    onWrite: (changes) => {
+      onOpen();
+      of.onWrite(changes);
+    },
+  };
+  const delays: Choices = DELAYS.map((one) => [one, duration(delayOf(one))]);
+  return (
+    <>
+      <Notify of={edited} recipients={recipients} label="Escalate to" />
+      <SelectAt of={edited} at="/after" label="Time since step 1" options={delays} />
     </>
   );
 }

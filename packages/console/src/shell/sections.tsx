@@ -1,5 +1,6 @@
 /** The navigation: six sections in the rail, and the pages of the current one as tabs. */
 import type { Scope } from '@trustmonitor/protocol';
+import { cappedCount } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Icon, type IconName } from '../parts/icon.tsx';
 import { TEAM_PAGES, paths, routeOf, type Route } from '../routes.ts';
@@ -32,7 +33,7 @@ const SECTIONS: readonly Section[] = [
     icon: 'incident',
     tabs: [
       [paths.incidents, 'Incidents'],
-      [paths.warnings, 'Warnings'],
+      [paths.warnings, 'Alerts and warnings'],
       [paths.maintenance, 'Maintenance'],
     ],
     details: ['incident', 'evidence', 'declare', 'declared', 'warning'],
@@ -92,7 +93,7 @@ function useSections(): Section[] {
 const hasTab = ({ tabs }: Section, page: Page): boolean =>
   tabs.some(([to]) => routeOf(to).page === page);
 
-export function SectionLinks({ page }: { readonly page: Page }) {
+export function SectionLinks({ page, ongoing }: { readonly page: Page; readonly ongoing: number }) {
   return (
     <ul>
       {useSections().map((section) => {
@@ -103,6 +104,12 @@ export function SectionLinks({ page }: { readonly page: Page }) {
             <li key={title}>
               <Link to={tabs[0][0]} aria-current={isCurrent ? 'true' : undefined}>
                 <Icon name={icon} /> {title}
+                {ongoing > 0 && hasTab(section, 'incidents') && (
+                  <span className="ongoing">
+                    {cappedCount(ongoing)}
+                    <span className="spoken"> ongoing</span>
+                  </span>
+                )}
               </Link>
             </li>
           )

@@ -12,6 +12,8 @@ import { Notices } from '../parts/notice.tsx';
 import { OwnProblems } from '../parts/own-problems.tsx';
 import { PaletteKeys } from './palette-keys.tsx';
 import { ThemeChoice } from '../parts/theme.tsx';
+import { Firing, useReadFiring } from '../warnings/firing.tsx';
+import { OngoingLink, useOngoingCount } from './ongoing.tsx';
 import { SectionLinks, SectionTabs } from './sections.tsx';
 
 interface ShellProps {
@@ -21,70 +23,82 @@ interface ShellProps {
 }
 
 export function Shell({ route, onSignOut, children }: ShellProps) {
-  const { network, name, user, needsAccount } = useSession();
+  const { needsAccount } = useSession();
+  const firing = useReadFiring();
+  const main = useRouteFocus(route);
+  if (route.page === 'wall') return <Firing value={firing}>{children}</Firing>;
+  return (
+    <Firing value={firing}>
+      <div className="shell">
+        <a className="skip-link" href="#main">
+          Skip to content
+        </a>
+        <Rail route={route} onSignOut={onSignOut} />
+        <main id="main" tabIndex={-1} key={route.page} ref={main}>
+          <SectionTabs page={route.page} />
+          <OwnProblems />
+          {needsAccount === true && route.page === 'overview' && (
+            <p className="invitation">
+              <span className="grow">
+                Nobody has an account yet. With one, you can sign in on any device.
+              </span>
+              <Link to={paths.account} className="button">
+                Create your account
+              </Link>
+            </p>
+          )}
+          {children}
+        </main>
+        <Notices />
+      </div>
+    </Firing>
+  );
+}
+
+function Rail({ route, onSignOut }: Omit<ShellProps, 'children'>) {
+  const { network, name, user } = useSession();
+  const ongoing = useOngoingCount();
   const [isOpen, setOpen] = useState(false);
   useEffect(() => setOpen(false), [route]);
-  const main = useRouteFocus(route);
-  if (route.page === 'wall') return children;
   return (
-    <div className="shell">
-      <a className="skip-link" href="#main">
-        Skip to content
-      </a>
-      <div className={isOpen ? 'rail open' : 'rail'}>
-        <header className="rail-head">
-          <Link to={paths.overview} className="home" aria-label="TrustMonitor, overview">
-            <Brand />
-          </Link>
-          <button
-            type="button"
-            className="menu"
-            aria-expanded={isOpen}
-            aria-controls="rail-body"
-            onClick={() => setOpen(!isOpen)}
-          >
-            <Icon name="menu" /> Menu
-          </button>
-        </header>
-        <div id="rail-body" className="rail-body">
-          <nav aria-label="Pages">
-            <PaletteKeys />
-            <SectionLinks page={route.page} />
-          </nav>
-          <footer className="rail-foot">
-            <p>
-              <LiveMark /> <span className="network">{network}</span>
-            </p>
-            <ThemeChoice />
-            <Link
-              to={paths.account}
-              className="account"
-              aria-label={`Your account: ${user?.name ?? name}`}
-            >
-              <Icon name="people" /> <bdi>{user?.name ?? name}</bdi>
-            </Link>
-            <ActionButton className="quiet" work={onSignOut}>
-              <Icon name="leave" /> Sign out
-            </ActionButton>
-          </footer>
-        </div>
-      </div>
-      <main id="main" tabIndex={-1} key={route.page} ref={main}>
-        <SectionTabs page={route.page} />
-        <OwnProblems />
-        {needsAccount === true && route.page === 'overview' && (
-          <p className="invitation">
-            <span className="grow">
-              Nobody has an account yet. With one, you can sign in on any device.
-            </span>
-            <Link to={paths.account} className="button">
-              Create your account
-            </Link>
+    <div className={isOpen ? 'rail open' : 'rail'}>
+      <header className="rail-head">
+        <Link to={paths.overview} className="home" aria-label="TrustMonitor, overview">
+          <Brand />
+        </Link>
+        <OngoingLink count={ongoing} />
+        <button
+          type="button"
+          className="menu"
+          aria-expanded={isOpen}
+          aria-controls="rail-body"
+          onClick={() => setOpen(!isOpen)}
+        >
+          <Icon name="menu" /> Menu
+        </button>
+      </header>
+      <div id="rail-body" className="rail-body">
+        <nav aria-label="Pages">
+          <PaletteKeys />
+          <SectionLinks page={route.page} ongoing={ongoing} />
+        </nav>
+        <footer className="rail-foot">
+          <p>
+            <LiveMark /> <span className="network">{network}</span>
           </p>
-        )}
-        {children}
-      </main>
-      <Notices />
+          <ThemeChoice />
+          <Link
+            to={paths.account}
+            className="account"
+            aria-label={`Your account: ${user?.name ?? name}`}
+          >
+            <Icon name="people" /> <bdi>{user?.name ?? name}</bdi>
+          </Link>
+          <ActionButton className="quiet" work={onSignOut}>
+            <Icon name="leave" /> Sign out
+          </ActionButton>
+        </footer>
+      </div>
     </div>
   );
 }

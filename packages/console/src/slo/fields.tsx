@@ -8,6 +8,7 @@ import { SelectorFields } from '../editor/selector-fields.tsx';
 import { writtenSloOf } from '../model/written.ts';
 import type { Fields } from '../model/fields.ts';
 import { Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
+import { PagedBox } from '../recipients/preview.tsx';
 import { showToast } from '../model/toast.ts';
 
 const NEW_SLO = { target: 99.9 };
@@ -52,6 +53,7 @@ const COUNTS = [
 ] as const;
 
 function SloFields(of: WrittenProps) {
+  const { selector = {}, alerts } = of.written;
   const hasLatency = of.written['latency'] !== undefined;
   return (
     <>
@@ -62,6 +64,7 @@ function SloFields(of: WrittenProps) {
       </div>
       <SelectorFields of={of} at="/selector" />
       <NotifySelect {...of} />
+      <PagedBox event="A fast burn of its error budget" question={{ slo: { selector, alerts } }} />
       <Fold
         of={of}
         title="Latency and what counts"

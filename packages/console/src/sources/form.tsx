@@ -1,11 +1,13 @@
 /** Adds or edits a source. */
 import { route } from '@trustmonitor/client';
-import { ESCALATION_LABEL, slugOf, type Source } from '@trustmonitor/protocol';
+import { ESCALATION_LABEL, pickBy, slugOf, type Source } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { Pairs } from '../parts/entries.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
+import { Folded } from '../parts/fold.tsx';
+import { PagedBox } from '../recipients/preview.tsx';
 import { useEscalations } from '../recipients/recipients.ts';
 
 export const TYPE_NAMES: Readonly<Record<Source['type'], string>> = {
@@ -34,34 +36,42 @@ function toValues(source: Source | null) {
   };
 }
 
+function toSource(values: ReturnType<typeof toValues>, stored: Source | null): Source {
+  const { name, type, escalation, labels: own, ...texts } = values;
+  const labels = { ...own, ...(escalation !== '' && { [ESCALATION_LABEL]: escalation }) };
+  return {
+    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text.trim() !== '')),
+    ...(Object.keys(labels).length > 0 && { labels }),
+    id: stored?.id ?? slugOf(name),
+    type,
+  };
+}
+
+/** Without what is still to be typed. */
+function toQuestion({ id, type, group, labels = {} }: Source) {
+  return { source: { id: id || 'new', type, group, labels: pickBy(labels, Boolean) } };
+}
+
 export function SourceForm({ source, onDone }: FormProps) {
   const initial = toValues(source);
   const form = useUnsaved(`source ${initial.name}`, initial, {
     version: source && JSON.stringify(initial),
   });
-  const { field } = form;
+  const { field, values } = form;
+  const body = toSource(values, source);
   const close = (id?: string): void => {
     form.reset();
     onDone(id);
   };
   const submit = async (): Promise<void> => {
     form.requireCurrent();
-    const { name, type, escalation, labels: own, ...texts } = form.values;
-    const labels = { ...own, ...(escalation !== '' && { [ESCALATION_LABEL]: escalation }) };
-    const id = source?.id ?? slugOf(name);
-    const body = {
-      ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text.trim() !== '')),
-      ...(Object.keys(labels).length > 0 && { labels }),
-      id,
-      type,
-    };
     await write(
       'PUT',
-      route('/v1/sources/{id}', { id }),
+      route('/v1/sources/{id}', { id: body.id }),
       body,
       source === null ? { 'if-none-match': '*' } : {},
     );
-    close(id);
+    close(body.id);
   };
   return (
     <ActionForm className="opened" work={submit}>
@@ -72,7 +82,6 @@ export function SourceForm({ source, onDone }: FormProps) {
         )}
         <Select label="Type" options={TYPES} {...field('type')} />
         <NotifySelect {...field('escalation')} />
-        <Field label="Group" hint="For routing rules and teams" {...field('group')} />
         <Field
           label="Alert if silent for"
           hint="Optional, such as 5m. Needs an alert named Watchdog that always fires."
@@ -84,11 +93,24 @@ export function SourceForm({ source, onDone }: FormProps) {
           {...field('resolveAfter')}
         />
       </div>
-      <Pairs
-        label="Labels"
-        value={form.values.labels}
-        onValue={(pairs = {}) => form.change({ labels: pairs as Record<string, string> })}
-      />
+      <Folded
+        title="Group and labels"
+        note={(values.group !== '' || Object.keys(values.labels).length > 0) && 'customised'}
+      >
+        <Field label="Group" hint="For routing rules and teams" {...field('group')} />
+        <Pairs
+          label="Labels"
+          value={form.values.labels}
+          onValue={(pairs = {}) => form.change({ labels: pairs as Record<string, string> })}
+        />
+      </Folded>
+      <PagedBox
+        event="A critical alert now"
+        question={toQuestion(body)}
+        before={source && toQuestion(source)}
+      >
+        <p className="muted">An alert’s own labels can match other routing rules.</p>
+      </PagedBox>
       <div className="actions">
         <Submit>{source === null ? 'Create source' : 'Save changes'}</Submit>
         <Cancel onClick={() => close()} />
@@ -99,5 +121,11 @@ export function SourceForm({ source, onDone }: FormProps) {
 
 function NotifySelect(props: { readonly value: string; readonly onValue: (id: string) => void }) {
   const named = useEscalations().map(({ id, name }): [string, string] => [id, name]);
-  return <Select label="Notify" options={[['', 'By the routing rules'], ...named]} {...props} />;
+  return (
+    <Select
+      label="Notify"
+      options={[['', 'Default escalation and routing rules'], ...named]}
+      {...props}
+    />
+  );
 }

@@ -3,9 +3,9 @@ import { route } from '@trustmonitor/client';
 import type { SourceResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { reloadAll, useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
-import { Link } from '../navigation.tsx';
+import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Copyable, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
@@ -67,6 +67,7 @@ export function SourcesPage() {
                   >
                     Edit
                   </button>
+                  <SendTest id={id} />
                   <ActionButton
                     className="danger"
                     confirm="Delete this source? Its open alerts are resolved."
@@ -84,6 +85,19 @@ export function SourcesPage() {
       </ul>
       <More list={sources} what="sources" />
     </>
+  );
+}
+
+function SendTest({ id }: { readonly id: string }) {
+  const send = async (): Promise<void> => {
+    const { warning } = await write('POST', route('/v1/sources/{id}/test', { id }), undefined);
+    reloadAll();
+    navigate(paths.warning(warning));
+  };
+  return (
+    <ActionButton confirm="Send a test alert? It pages and escalates like a real one." work={send}>
+      Send test alert
+    </ActionButton>
   );
 }
 

@@ -16,25 +16,26 @@ export const WARNINGS_REFRESH = { everyMs: 10_000 };
 const SHOWN = 5;
 const COUNTED = 50;
 
-const isUrgent = ({ inbound, severity }: WarningResource): boolean =>
-  inbound !== undefined && (severity === 'critical' || severity === 'error');
+/** Any route pages for these. */
+export const PAGING: WarningResource['severity'][] = ['critical', 'error'];
+const QUIET: typeof PAGING = ['warning', 'info'];
 
+const isUrgent = ({ severity }: WarningResource): boolean => PAGING.includes(severity);
+
+export const unacknowledgedFirst = (warnings: readonly WarningResource[]): WarningResource[] =>
+  warnings.toSorted((a, b) => Number(a.acknowledged !== null) - Number(b.acknowledged !== null));
+
+/** Without a monitor, those that page are left to `FiringAlerts`. */
 export function OpenWarnings({ monitor }: { readonly monitor?: string }) {
+  const filter = monitor === undefined ? { severity: QUIET } : { monitor };
   const path = useMay('incidents:read')
-    ? route('/v1/warnings', { state: 'open', limit: COUNTED, monitor })
+    ? route('/v1/warnings', { state: 'open', limit: COUNTED, ...filter })
     : null;
   const { data, reload } = useFirstPage(path, WARNINGS_REFRESH);
   if (data === null || data.length === 0) return null;
   const only = monitor === undefined ? '' : `?monitor=${encodeURIComponent(monitor)}`;
   const count = data.length === COUNTED ? `${COUNTED} or more` : data.length;
-  // Those that nobody has acknowledged come first.
-  const shown = data
-    .toSorted(
-      (a, b) =>
-        Number(a.acknowledged !== null) - Number(b.acknowledged !== null) ||
-        Number(isUrgent(b)) - Number(isUrgent(a)),
-    )
-    .slice(0, SHOWN);
+  const shown = unacknowledgedFirst(data).slice(0, SHOWN);
   return (
     <Section
       title="Warnings"
@@ -105,7 +106,11 @@ export function AcknowledgeWarning({ warning, onChange }: AcknowledgeProps) {
     showToast(`${warning.inbound ? 'Alert' : 'Warning'} acknowledged. Reminders stop.`);
   };
   return (
-    <ActionButton work={acknowledge} autoFocus={window.location.hash === '#acknowledge'}>
+    <ActionButton
+      className={isUrgent(warning) ? 'primary' : ''}
+      work={acknowledge}
+      autoFocus={window.location.hash === '#acknowledge'}
+    >
       Acknowledge {warning.inbound ? 'alert' : 'warning'}
     </ActionButton>
   );

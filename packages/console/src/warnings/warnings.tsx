@@ -1,7 +1,7 @@
 /** Warnings, newest first, and the page of one. */
 import { route } from '@trustmonitor/client';
 import type { WarningResource } from '@trustmonitor/protocol';
-import { useResource } from '../api/resource.ts';
+import { reloadAll, useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Choice, Empty, Facts, LoadState, PageHead, Section } from '../parts/basics.tsx';
@@ -9,7 +9,7 @@ import { SilenceButton } from '../parts/silence-button.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { Notified } from '../incidents/notified.tsx';
+import { Notified } from '../parts/notified.tsx';
 import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Domains } from './domains.tsx';
@@ -36,7 +36,7 @@ export function WarningsPage() {
   return (
     <>
       <PageHead
-        title={only === null ? 'Warnings' : `Warnings of ${only}`}
+        title={only === null ? 'Alerts and warnings' : `Alerts and warnings of ${only}`}
         lead={
           <p>Problems that are not outages, and alerts from other tools. They cost no uptime.</p>
         }
@@ -57,9 +57,7 @@ export function WarningsPage() {
       {warnings.data?.length === 0 && (
         <Empty>{state === 'all' ? 'No warnings' : `No ${state} warnings`}</Empty>
       )}
-      {warnings.data !== null && (
-        <WarningList warnings={warnings.data} onChange={warnings.reload} />
-      )}
+      {warnings.data !== null && <WarningList warnings={warnings.data} onChange={reloadAll} />}
       <More list={warnings} what="warnings" />
       {mayReadDomains && only === null && <Domains />}
     </>
@@ -70,27 +68,29 @@ export function WarningPage({ id }: { readonly id: string }) {
   const path = route('/v1/warnings/{id}', { id });
   const resource = useResource(path, WARNINGS_REFRESH);
   const mayWrite = useMay('incidents:write');
-  const { data: warning, reload } = resource;
+  const { data: warning } = resource;
   if (warning === null) return <LoadState of={resource} />;
   const { monitors } = warning;
   const subject = { monitors, words: plural(monitors.length, 'monitor') };
   return (
     <>
       <PageHead
-        over={<Link to={paths.warnings}>Warnings</Link>}
+        over={<Link to={paths.warnings}>Alerts and warnings</Link>}
         title={<bdi>{warning.summary}</bdi>}
         lead={
           <p>
-            <bdi>{describeWarning(warning)}</bdi>
+            <bdi>{describeWarning(warning)}</bdi> ·{' '}
+            {warning.resolvedAt === null ? 'since' : 'resolved'}{' '}
+            <Moment at={warning.resolvedAt ?? warning.openedAt} />
           </p>
         }
         actions={
           <>
-            <AcknowledgeWarning warning={warning} onChange={reload} />
-            {mayWrite && <AckControls kind="warnings" alert={warning} onChange={reload} />}
-            {mayWrite && <InboundActions warning={warning} onChange={reload} />}
+            <AcknowledgeWarning warning={warning} onChange={reloadAll} />
+            {mayWrite && <AckControls kind="warnings" alert={warning} onChange={reloadAll} />}
+            {mayWrite && <InboundActions warning={warning} onChange={reloadAll} />}
             {mayWrite && warning.state === 'open' && !warning.inbound && (
-              <SilenceButton className="" subject={subject} onChange={reload}>
+              <SilenceButton className="" subject={subject} onChange={reloadAll}>
                 Silence {subject.words}
               </SilenceButton>
             )}

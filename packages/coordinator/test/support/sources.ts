@@ -46,6 +46,7 @@ export async function sourceSamples(api: ApiClient) {
     'GET /v1/sources': () => ({ path: '/v1/sources', status: 200 }),
     'GET /v1/sources/{id}': () => ({ path, status: 200 }),
     'POST /v1/sources/{id}/rotate': () => ({ path: `${path}/rotate`, status: 200 }),
+    'POST /v1/sources/{id}/test': () => ({ path: `${path}/test`, status: 200 }),
     'DELETE /v1/sources/{id}': () => ({ path, status: 204 }),
     'POST /alerts/{secret}': () => ({ path: hook.path, status: 202, body: { alerts: [] } }),
     'POST /v2/enqueue': () => ({ path: '/v2/enqueue', status: 202, body: event }),

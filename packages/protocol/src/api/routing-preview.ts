@@ -3,6 +3,8 @@ import Type, { type Static } from 'typebox';
 import { HOLD_KINDS, RoutingInput } from '../resources/routing.ts';
 import { AlertsInput } from '../monitors/monitor-alerts.ts';
 import { PlacesQuery } from './../resources/status-page.ts';
+import { SloInput } from '../resources/slo.ts';
+import { Source } from './sources.ts';
 import { Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 export const RoutingPreviewInput = Strict({
@@ -11,6 +13,12 @@ export const RoutingPreviewInput = Strict({
   unsaved: Type.Optional(Strict({ ...PlacesQuery.properties, alerts: Type.Optional(AlertsInput) })),
   alert: Type.Optional(
     Type.Enum(['down', 'partial', 'warning'], { description: 'Default: `down`.' }),
+  ),
+  /** Instead of a monitor: a critical alert of this source, as it would be saved. */
+  source: Type.Optional(Source),
+  /** Instead of a monitor: a fast burn of this SLO, as it would be saved. */
+  slo: Type.Optional(
+    Strict({ selector: SloInput.properties.selector, alerts: SloInput.properties.alerts }),
   ),
   /** Rules to try instead of the stored ones. They are not saved. */
   routing: Type.Optional(RoutingInput),

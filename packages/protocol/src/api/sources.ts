@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { DurationInput, badField } from '../parsing/bad-field.ts';
 import { inputParserOf, writtenText } from '../parsing/text.ts';
-import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { Count, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { DAY_MS, parseDuration } from '../values/duration.ts';
 import { OwnerName } from './owner.ts';
 
@@ -49,6 +49,8 @@ export const SourceResource = Strict({
   ),
 });
 export type SourceResource = Static<typeof SourceResource>;
+
+export const SourceTest = Strict({ warning: Uuid7 });
 
 const parser = inputParserOf(Source);
 

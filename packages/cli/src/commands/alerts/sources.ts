@@ -1,9 +1,10 @@
-/** `trustmonitor sources [list|add|show|edit|rotate|delete]` */
+/** `trustmonitor sources [list|add|show|edit|test|rotate|delete]` */
 import { route } from '@trustmonitor/client';
 import {
   SOURCE_KIND,
   SOURCE_TYPES,
   SourceResource,
+  SourceTest,
   TrustMonitorError,
   pickBy,
   type Source,
@@ -25,6 +26,7 @@ export function command(context: Context): Command {
     .addCommand(addCommand(context))
     .addCommand(showCommand(context))
     .addCommand(editCommand(context))
+    .addCommand(testCommand(context))
     .addCommand(rotateCommand(context))
     .addCommand(deleteCommand(context));
 }
@@ -88,6 +90,20 @@ function editCommand(context: Context): Command {
     const body = applyOptions(SOURCE_KIND.exported(shown) ?? shown, options);
     print(await api.put(pathOf(id), SourceResource, body), options, context);
   });
+}
+
+function testCommand({ settings, terminal }: Context): Command {
+  return commandOfOne('test', 'raise a critical test alert, which pages like a real one').action(
+    async (id: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, settings);
+      const raised = await api.post(route('/v1/sources/{id}/test', { id }), SourceTest, undefined);
+      if (options.json === true) terminal.json(raised);
+      else
+        terminal.print(
+          `Test alert raised. To end it: trustmonitor warnings resolve ${raised.warning}`,
+        );
+    },
+  );
 }
 
 function rotateCommand(context: Context): Command {

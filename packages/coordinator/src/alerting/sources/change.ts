@@ -17,11 +17,13 @@ import {
   isFromSource,
   lockSourcesOf,
   selectInboundOf,
+  selectOpenInbound,
   selectWarningPage,
   type ListedWarning,
 } from '../warnings/warnings-table.ts';
 import { newKeyId } from './keys.ts';
-import { resolve } from './life.ts';
+import { applySignals, nameSubject, resolve } from './life.ts';
+import { TEST_KEY, reportTest } from './own-alerts.ts';
 import {
   deleteSource,
   lockSource,
@@ -95,6 +97,21 @@ export function rotateKey(database: Database, id: string, actor: Actor): Promise
     requireFound(await lockSource(tx, { id }), id);
     await updateKeyId(tx, id, newKeyId());
     await insertAudit(tx, { actor, action: 'source.key_rotated', subject: id });
+  });
+}
+
+/** Returns the alert's id. It is no sign of life, since the sender takes no part. */
+export function raiseTest(database: Database, id: string, acting: Acting): Promise<Uuid7> {
+  const { actor } = acting;
+  return database.transaction(async (tx) => {
+    const { definition } = requireFound(await lockSource(tx, { id }), id);
+    // Repeating an open alert would notify nobody.
+    const end = { action: 'resolve', key: TEST_KEY, resolution: 'another test began' } as const;
+    await applySignals(tx, definition, [end], acting);
+    await applySignals(tx, definition, [reportTest(definition, actor.name)], acting);
+    await insertAudit(tx, { actor, action: 'source.tested', subject: id });
+    const [alert] = (await selectOpenInbound(tx, [nameSubject(definition, TEST_KEY)])).values();
+    return found(alert, 'test alert').id;
   });
 }
 

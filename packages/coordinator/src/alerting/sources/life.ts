@@ -34,12 +34,11 @@ import {
   type InboundWarning,
 } from '../warnings/warnings-table.ts';
 import { cleanContent } from './clean.ts';
-import type { Signal } from './formats/format.ts';
+import type { Firing, Signal } from './formats/format.ts';
 
 /** Prometheus repeats a recovery for this long, so it survives a shorter restart. */
 const LOST_RECOVERY_MS = 900_000;
 
-type Firing = Extract<Signal, { action: 'fire' }>;
 type Change = InboundStep | { readonly step: 'repeated'; readonly warning: InboundWarning };
 
 interface Scene {
@@ -130,7 +129,10 @@ function fireAgain(known: InboundWarning, sent: InboundWarning): Change {
   return { step: 'repeated', warning };
 }
 
-function newWarning({ key, content, startsAtMs }: Firing, scene: Scene): InboundWarning {
+export function newWarning(
+  { key, content, startsAtMs }: Firing,
+  scene: Omit<Scene, 'findAckEnd'>,
+): InboundWarning {
   const { source, atMs } = scene;
   const { summary, reason, labels, links } = cleanContent(content);
   const own = { source: source.id, group: source.group ?? null, labels: source.labels ?? {} };

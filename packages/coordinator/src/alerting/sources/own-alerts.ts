@@ -1,10 +1,13 @@
 /** The alerts that we raise about a source. They are routed like those that it sends. */
-import { formatSpan, type Source } from '@trustmonitor/protocol';
-import type { Signal } from './formats/format.ts';
+import { HOUR_MS, formatSpan, type Source } from '@trustmonitor/protocol';
+import type { Firing, Signal } from './formats/format.ts';
 import type { StoredSource } from './sources-table.ts';
 
 export const SILENT_KEY = '\0silent';
 export const LOSING_KEY = '\0losing';
+export const TEST_KEY = '\0test';
+/** Long enough to try an escalation. */
+export const TEST_MS = HOUR_MS;
 
 export const HEARD: Signal = { action: 'resolve', key: SILENT_KEY, resolution: 'it sends again' };
 
@@ -33,6 +36,18 @@ export function reportLoss({ id }: Source, details: string): Signal {
     links: [],
   } as const;
   return { action: 'fire', key: LOSING_KEY, content };
+}
+
+export function reportTest({ id }: Source, by: string): Firing {
+  const content = {
+    severity: 'critical',
+    summary: `Test alert of source ${id}`,
+    details: `Nothing is wrong: ${by} is testing who is paged.`,
+    advice: `Acknowledge or resolve it. It resolves by itself after ${formatSpan(TEST_MS)}.`,
+    labels: { alertname: 'SourceTest' },
+    links: [],
+  } as const;
+  return { action: 'fire', key: TEST_KEY, content };
 }
 
 /** Without `expectWithin` it stays an alert, which says what to set. */

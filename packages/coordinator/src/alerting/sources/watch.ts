@@ -6,7 +6,7 @@ import { storeSteps, type InboundStep } from '../warnings/inbound.ts';
 import { selectInboundOf, selectOpenInbound } from '../warnings/warnings-table.ts';
 import type { Signal } from './formats/format.ts';
 import { applySignals, nameSubject, resolve } from './life.ts';
-import { LOSING_KEY, SILENT_KEY, reportSilence } from './own-alerts.ts';
+import { LOSING_KEY, SILENT_KEY, TEST_KEY, TEST_MS, reportSilence } from './own-alerts.ts';
 import { hasSources, lockSource, selectSources, type StoredSource } from './sources-table.ts';
 
 /** A longer pause between runs means that we were away, which is not the sender's fault. */
@@ -47,9 +47,9 @@ export class SourceWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: stri
   async #findDue(db: Queryable, source: StoredSource) {
     const { definition } = source;
     const atMs = this.parts.clock();
-    const own = [SILENT_KEY, LOSING_KEY].map((key) => nameSubject(definition, key));
+    const own = [SILENT_KEY, LOSING_KEY, TEST_KEY].map((key) => nameSubject(definition, key));
     const open = await selectOpenInbound(db, own);
-    const [silent, losing] = own.map((subject) => open.get(subject));
+    const [silent, losing, test] = own.map((subject) => open.get(subject));
     const expired = await this.#findExpired(db, source, atMs);
     const steps = expired.filter(({ warning }) => !own.includes(warning.subject));
     if (silent && definition.expectWithin === undefined) {
@@ -57,6 +57,9 @@ export class SourceWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: stri
     }
     if (losing && atMs - losing.inbound.firedAtMs > LOSING_MS) {
       steps.push(resolve(losing, `none was lost for ${formatSpan(LOSING_MS)}`, atMs));
+    }
+    if (test && atMs - test.inbound.firedAtMs > TEST_MS) {
+      steps.push(resolve(test, 'the test is over', atMs));
     }
     return { steps, signals: silent ? [] : this.#findSilence(source, atMs) };
   }

@@ -212,6 +212,7 @@ export interface WarningFilter {
   readonly id?: Uuid7 | readonly Uuid7[];
   readonly source?: string;
   readonly state?: WarningResource['state'];
+  readonly severity?: readonly WarningResource['severity'][];
   readonly kind?: string;
   readonly monitor?: string;
   /** The last id of the previous page. */
@@ -221,7 +222,7 @@ export interface WarningFilter {
 /** Newest first. */
 export async function selectWarningPage(
   db: Queryable,
-  { id, state, kind, monitor, before, among, teams, source }: WarningFilter,
+  { id, state, kind, monitor, before, among, teams, source, severity }: WarningFilter,
   limit: number,
 ): Promise<ListedWarning[]> {
   const { rows } = await db.query<ListedWarning>(
@@ -238,6 +239,7 @@ export async function selectWarningPage(
              or (w.inbound is not null and w.teams && $8::text[]))
         and ($9::text is null or w.inbound ->> 'source' = $9)
         and ($2::text is null or (w.resolved_at is null) = ($2 = 'open'))
+        and ($10::text[] is null or w.severity = any($10))
         and ($3::text is null or w.kind = $3)
         and ($4::text is null or w.id in (select warning from warning_monitor
                                            where monitor = $4 and (is_seen or w.resolved_at is not null)))
@@ -253,6 +255,7 @@ export async function selectWarningPage(
       among,
       teams?.map((team) => team.id),
       source,
+      severity,
     ],
   );
   return rows;

@@ -1,5 +1,5 @@
 /** The filters and sort orders that all lists of monitors share. */
-import { OwnerName, Verdict, writtenText } from '@trustmonitor/protocol';
+import { CHECK_KINDS, OwnerName, Verdict, writtenText } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import {
   SORT_KEYS,
@@ -32,6 +32,7 @@ export const MonitorSelection = {
       description: 'Repeat to match any of several.',
     }),
   ),
+  type: Type.Optional(Type.Enum(CHECK_KINDS.map(({ type }) => type))),
   verdict: Type.Optional(Verdict),
   enabled: Type.Optional(Type.Boolean()),
   owner: Type.Optional(OwnerName),
@@ -55,6 +56,7 @@ export function filterOf(query: Selected, among: MonitorFilter['among']): Monito
     enabled: query.enabled ?? null,
     owner: query.owner ?? null,
     text: query.q ?? null,
+    type: query.type,
     among,
   };
 }

@@ -39,6 +39,12 @@ const ListQuery = Strict({
   kind: Type.Optional(Type.String({ pattern: '^[A-Za-z]{1,32}$', examples: ['certificate'] })),
   monitor: Type.Optional(Slug),
   source: Type.Optional(Slug),
+  severity: Type.Optional(
+    Type.Array(WarningResource.properties.severity, {
+      maxItems: 4,
+      description: 'Repeat to match any of several.',
+    }),
+  ),
 });
 
 /** The words of a warning that other teams share may name their monitors and hosts. */

@@ -1,5 +1,5 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
-import type { OwnerName, Verdict } from '@trustmonitor/protocol';
+import { VENDOR_PLUGIN, type OwnerName, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 import { SHOWN_VERDICT } from './monitors.ts';
 import { answersIn } from './latency.ts';
@@ -25,6 +25,7 @@ export interface MonitorFilter {
   readonly owner: OwnerName | null;
   /** Case-insensitive substring of the id, name, group or target. */
   readonly text: string | null;
+  readonly type?: string | undefined;
   /** The ids that the caller may see; null for all. */
   readonly among: readonly string[] | null;
 }
@@ -57,6 +58,10 @@ export interface Place {
 const STATE = `case when (r.definition ->> 'enabled')::boolean is false then 'paused'
                     else coalesce(${SHOWN_VERDICT}, 'pending') end`;
 
+/** As `checkKindOf` decides it. */
+const TYPE = `case when r.definition #>> '{check,plugin,name}' = '${VENDOR_PLUGIN}' then 'vendor'
+                   else r.definition #>> '{check,type}' end`;
+
 const FROM = `
   from monitor m
   join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -71,7 +76,8 @@ const FROM = `
    and ($7::text is null or strpos(lower(concat_ws(' ', m.id, r.definition ->> 'name',
          r.definition ->> 'group', r.definition #>> '{check,url}',
          r.definition #>> '{check,host}')), lower($7)) > 0)
-   and ($8::text[] is null or m.id = any($8))`;
+   and ($8::text[] is null or m.id = any($8))
+   and ($9::text is null or $9 = ${TYPE})`;
 
 const valuesOf = (filter: MonitorFilter): unknown[] => [
   filter.group,
@@ -82,6 +88,7 @@ const valuesOf = (filter: MonitorFilter): unknown[] => [
   filter.owner,
   filter.text,
   filter.among,
+  filter.type,
 ];
 
 /** One page: each monitor's id, and the key that it is sorted by. */
@@ -95,8 +102,8 @@ export async function selectMonitorPlaces(
   const [direction, sign] = isDescending ? ['desc', '<'] : ['asc', '>'];
   const { rows } = await db.query<Place>(
     `select ${key} as key, m.id ${FROM}
-       and ($9::text is null or (${key}, m.id collate "C") ${sign} ($9, $10))
-     order by ${key} ${direction}, m.id collate "C" ${direction} limit $11`,
+       and ($10::text is null or (${key}, m.id collate "C") ${sign} ($10, $11))
+     order by ${key} ${direction}, m.id collate "C" ${direction} limit $12`,
     [...valuesOf(filter), after?.key ?? null, after?.id ?? null, limit],
   );
   return rows;

@@ -69,6 +69,30 @@ test('labels and severity select routes, escalations and silences', async () => 
   expect(alerts).toMatchObject([{ held: { kind: 'silence' } }]);
 });
 
+test('each test alert reaches whom the preview names, and is no sign of life', async () => {
+  const labels = { app: 'till' };
+  await routing({ routes: [{ match: { labels }, notify: ['pay'] }] });
+  const question = { source: { id: 'tried', type: 'grafana', labels } };
+  expect(await callOk(api, 'POST', '/v1/routing/preview', question)).toMatchObject({
+    recipients: [{ channel: 'pay' }],
+  });
+  const both = await api.call('POST', '/v1/routing/preview', {
+    body: { ...question, monitor: 'a' },
+  });
+  expect(both.text).toContain('only with routing');
+  const source = await addSource(api, 'tried', { labels });
+  for (let i = 0; i < 2; i++) {
+    const { warning } = await callOk<{ warning: string }>(api, 'POST', '/v1/sources/tried/test');
+    await first('pay', warning, 'Test alert');
+  }
+  expect(await source.show()).toMatchObject({ openAlerts: 1, lastFiredAt: null });
+  expect(await api.get('/v1/warnings?source=tried&severity=info')).toMatchObject({ data: [] });
+  await database.query(
+    `update warning set inbound = inbound || '{"firedAtMs": 0}' where inbound ->> 'source' = 'tried'`,
+  );
+  await first('pay', 'the test is over');
+});
+
 test('a new firing after a lost recovery pages again, and the late recovery does not end it', async () => {
   const source = await addSource(api, 'forgetful');
   const early = firing('Queue', {}, { startsAt: inHours(-1) });

@@ -29,6 +29,8 @@ export type Signal = {
     }
 );
 
+export type Firing = Extract<Signal, { action: 'fire' }>;
+
 export interface Received {
   readonly signals: readonly Signal[];
   /** How many alerts the sender has left out. */

@@ -21,7 +21,7 @@ import { releaseOf } from '../../http/released/clients.ts';
 import { acceptEitherForm } from '../../http/written.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { listEscalations } from '../../../alerting/routing/escalations.ts';
-import { previewRouting } from '../../../alerting/routing/preview-routing.ts';
+import { previewRouting } from '../../../alerting/preview/preview-routing.ts';
 import { replaceRouting } from '../../../alerting/routing/replace-routing.ts';
 
 export function routingRoutes(app: Router, { database, clock }: ApiContext): void {

@@ -5,11 +5,13 @@ import {
   Slug,
   Source,
   SourceResource,
+  SourceTest,
   Strict,
   covers,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import {
+  raiseTest,
   removeSource,
   requireFound,
   rotateKey,
@@ -34,7 +36,7 @@ import { dropReadOnly } from '../../http/written.ts';
 const Path = Strict({ id: Slug });
 
 export function sourceRoutes(app: Router, context: ApiContext): void {
-  const { database, clock, settings } = context;
+  const { database } = context;
   const api = endpoints(app, 'sources');
 
   api.get('/v1/sources', {
@@ -76,6 +78,23 @@ export function sourceRoutes(app: Router, context: ApiContext): void {
       );
       return answerWith(id, reply, context);
     },
+  });
+
+  actionRoutes(app, context);
+}
+
+function actionRoutes(app: Router, context: ApiContext): void {
+  const { database, clock, settings } = context;
+  const api = endpoints(app, 'sources');
+
+  api.post('/v1/sources/:id/test', {
+    scope: 'channels:write',
+    summary: 'Raise a critical test alert, which pages like a real one and resolves after an hour',
+    params: Path,
+    response: { 200: SourceTest },
+    handler: async ({ params: { id }, actor }) => ({
+      warning: await raiseTest(database, id, { actor, atMs: clock(), apiUrl: settings.publicUrl }),
+    }),
   });
 
   api.post('/v1/sources/:id/rotate', {

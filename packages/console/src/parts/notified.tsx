@@ -3,7 +3,7 @@ import type { IncidentAlert } from '@trustmonitor/protocol';
 import { channelNameOf } from '../model/channel-name.ts';
 import { capitalised, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Moment } from '../parts/time.tsx';
+import { Moment } from './time.tsx';
 import { paths } from '../routes.ts';
 
 /** The error of a channel outside the reader's teams is withheld, so attempts count too. */

@@ -1,0 +1,80 @@
+/** Runs the router on an imagined alert. Nothing is stored or sent. */
+import { NO_ALERTS, listNamed, route, ruleOf, type Track } from '@trustmonitor/alerting';
+import {
+  completeRouting,
+  formatTimestamp,
+  type RoutingPreview,
+  type RoutingPreviewInput,
+} from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { OTHER_CHANNEL, type Reach } from '../../platform/teams/index.ts';
+import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { selectRoutingState } from '../messages/alerts-table.ts';
+import { loadPeople, type Person } from '../on-call/people.ts';
+import { selectRotations } from '../on-call/rotations-table.ts';
+import { isColleague, listUnreached } from '../on-call/unreached.ts';
+import { readRouting } from '../routing/config.ts';
+import { requireRecipients } from '../routing/replace-routing.ts';
+import { imagineAlert } from './imagine.ts';
+
+export async function previewRouting(
+  db: Queryable,
+  input: RoutingPreviewInput,
+  reach: Reach,
+  atMs: number,
+): Promise<RoutingPreview> {
+  const { routing } = input;
+  if (routing !== undefined && reach.isLimited)
+    throw reach.refusal('routing rules concern all teams', '/routing');
+  const tree = routing && completeRouting(routing);
+  if (routing !== undefined) await requireRecipients(db, routing);
+  const { facts, notRaised = null } = await imagineAlert(db, input, reach, atMs);
+  if (notRaised !== null) return { notRaised, recipients: [] };
+
+  // The outages of other monitors count, because this one may depend on them.
+  const { alerts } = await selectRoutingState(db);
+  const others = [...alerts].filter(
+    ([, { facts: other }]) => other.kind === 'incident' && other.monitor?.id !== facts.monitor?.id,
+  );
+  const config = (await readRouting(db, atMs, [], tree)).configAt(atMs, {
+    alerts: [facts.alerts],
+  });
+  const news = [{ id: 0, step: 'opened', facts } as const];
+  const { state } = route({ ...NO_ALERTS, alerts: new Map(others) }, { atMs, news }, config);
+  const people = await loadPeople(db);
+  const [rotations, failing] = [await selectRotations(db), await selectFailingChannels(db)];
+  const monitor = { teams: facts.monitor?.teams ?? [] };
+  const scene = { people, rotations, failing, monitor, atMs, reach };
+  const problems = new Set(listNamed(facts, config).flatMap((name) => listUnreached(name, scene)));
+  return {
+    notRaised,
+    ...(problems.size > 0 && { problems: [...problems] }),
+    recipients: (state.alerts.get(facts.key)?.tracks ?? []).map((one) =>
+      showTrack(one, people, reach),
+    ),
+  };
+}
+
+function showTrack(
+  track: Track,
+  people: readonly Person[],
+  reach: Reach,
+): RoutingPreview['recipients'][number] {
+  const { channel, afterMs, remindEveryMs, held } = track;
+  const owner = people.find(
+    (one) => isColleague(reach, one) && one.channels.some(({ id }) => id === channel),
+  );
+  const by = owner?.channels.find(({ id }) => id === channel)?.way;
+  return {
+    channel: owner !== undefined || reach.hasChannel(channel) ? channel : OTHER_CHANNEL,
+    person: owner?.name ?? null,
+    ...(by !== undefined && { by }),
+    rule: ruleOf(track),
+    afterMs,
+    remindEveryMs,
+    held:
+      held === null || held.kind === 'escalation'
+        ? null
+        : { kind: held.kind, until: held.untilMs === null ? null : formatTimestamp(held.untilMs) },
+  };
+}
