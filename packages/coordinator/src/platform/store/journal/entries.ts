@@ -11,6 +11,8 @@ import type { StoredRound, UnpackedResult, WholeRound } from '../stored-round.ts
 /** Neither can occur in JSON text. */
 const BEFORE_LEAF = '\u0001';
 const AFTER_ENTRY = '\u0002';
+/** More than most entries have, so that a row is decompressed in one piece. */
+const ENTRY_BYTES = 2_048;
 /** A commit waits for it. */
 const BROTLI = {
   params: { [constants.BROTLI_PARAM_QUALITY]: 4, [constants.BROTLI_PARAM_LGWIN]: 16 },
@@ -35,7 +37,7 @@ function encodeEntry({ round, results }: WholeRound): string {
 /** `isWanted` has an element for each entry. */
 export function decodeEntries(entries: Buffer, isWanted: readonly boolean[]): WholeRound[] {
   if (!isWanted.includes(true)) return [];
-  const bytes = brotliDecompressSync(entries);
+  const bytes = brotliDecompressSync(entries, { chunkSize: isWanted.length * ENTRY_BYTES });
   let end = -1;
   return isWanted.flatMap((wanted) => {
     const start = end + 1;
