@@ -11,7 +11,7 @@ interface CommandModule {
 }
 
 /**
- * To add a command, create its file in this folder and list it here.
+ * To add a command, create its file in the folder of its subject and list it here.
  *
  * @public Read by `scripts/build-client-bundle.mjs`.
  */
