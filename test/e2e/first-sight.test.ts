@@ -55,7 +55,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     draft: true,
     groups: [{ name: 'All', select: {} }],
   });
-  const escalate = ['5m', '10m', '20m', '30m'].map((after) => ({ after, notify: ['everybody'] }));
+  const escalate = ['5m', '10m', '20m', '30m'].map((after) => ({ after, notify: ['people:all'] }));
   const steps = ['login', 'order'].map((name) => ({ name, request: { url: healthy.url } }));
   for (const [path, body] of Object.entries({
     routing: { notify: ['ops'], escalate },

@@ -69,7 +69,7 @@ export function route<P extends Path>(
   parameters: Readonly<Record<NamesIn<P>, string | number>> & QueryOf<P>,
 ): Route<P> {
   const given = new Map(
-    Object.entries(parameters as Record<string, string | number | boolean | undefined>),
+    Object.entries(parameters as Record<string, string | number | boolean | string[] | undefined>),
   );
   const filled = path.replace(/\{(\w+)\}/g, (_whole, name: string) => {
     const value = String(given.get(name));
@@ -77,6 +77,8 @@ export function route<P extends Path>(
     return encodeURIComponent(value);
   });
   const query = new URLSearchParams();
-  for (const [name, value] of given) if (value !== undefined) query.set(name, String(value));
+  for (const [name, value] of given) {
+    for (const one of [value ?? []].flat()) query.append(name, String(one));
+  }
   return (query.size === 0 ? filled : `${filled}?${query.toString()}`) as Route<P>;
 }

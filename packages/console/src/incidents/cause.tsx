@@ -48,17 +48,23 @@ function Findings({ findings }: { readonly findings: readonly IncidentFinding[] 
   if (findings.length === 0) return null;
   return (
     <ul className="warnings" aria-label="Findings">
-      {findings.map((finding) => (
-        <li key={JSON.stringify(finding)}>
-          {finding.region !== null && <b>From {finding.region}:</b>} {describeFinding(finding)}
-        </li>
-      ))}
+      {[...new Set(findings.map(({ detail }) => detail))].map((detail) => {
+        const regions = findings
+          .filter((one) => one.detail === detail)
+          .flatMap(({ region }) => region ?? []);
+        return (
+          <li key={detail}>
+            {regions.length > 0 && <b>From {regions.toSorted().join(', ')}:</b>}{' '}
+            {describeFinding(detail)}
+          </li>
+        );
+      })}
     </ul>
   );
 }
 
 /** Agents start a quote with the bare path, which may be just `/`. */
-const describeFinding = ({ detail }: IncidentFinding): string =>
+const describeFinding = (detail: string): string =>
   detail.replace(
     /^(\/\S*) says (.*)$/s,
     (_, path: string, text: string) => `${path === '/' ? 'the server' : path} says “${text}”`,

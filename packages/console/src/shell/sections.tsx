@@ -33,7 +33,7 @@ const SECTIONS: readonly Section[] = [
     icon: 'incident',
     tabs: [
       [paths.incidents, 'Incidents'],
-      [paths.warnings, 'Alerts and warnings'],
+      [paths.warnings, 'Alerts & warnings'],
       [paths.maintenance, 'Maintenance'],
     ],
     details: ['incident', 'evidence', 'declare', 'declared', 'warning'],

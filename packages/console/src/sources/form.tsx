@@ -121,11 +121,5 @@ export function SourceForm({ source, onDone }: FormProps) {
 
 function NotifySelect(props: { readonly value: string; readonly onValue: (id: string) => void }) {
   const named = useEscalations().map(({ id, name }): [string, string] => [id, name]);
-  return (
-    <Select
-      label="Notify"
-      options={[['', 'Default escalation and routing rules'], ...named]}
-      {...props}
-    />
-  );
+  return <Select label="Notify" options={[['', 'By the routing rules'], ...named]} {...props} />;
 }

@@ -23,9 +23,10 @@ const NONE: readonly WarningResource[] = [];
 /** The shell reads them once, so that its count and the pages agree. */
 export const Firing = createContext(NONE);
 
-export function useReadFiring(): readonly WarningResource[] {
+export function useReadFiring() {
   const path = route('/v1/warnings', { state: 'open', severity: PAGING, limit: MAX_COUNTED });
-  return useFirstPage(useMay('incidents:read') ? path : null, WARNINGS_REFRESH).data ?? NONE;
+  const { data, error } = useFirstPage(useMay('incidents:read') ? path : null, WARNINGS_REFRESH);
+  return { firing: data ?? NONE, hasFailed: error !== null };
 }
 
 export function FiringAlerts() {
