@@ -136,6 +136,16 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await review(visitor, 'customers-public');
       await visitor.getByRole('link', { name: 'Refunds are late' }).last().click();
       await review(visitor, 'customers-public-incident');
+
+      await page.goto('/status-pages');
+      const ongoing = page.getByRole('list', { name: 'Ongoing incidents' }).getByRole('listitem');
+      const outage = ongoing.filter({ hasText: 'is down' });
+      await outage.getByRole('button', { name: 'Post update' }).click();
+      expect(await ongoing.filter({ hasText: 'Refunds are late' }).count()).toBe(1);
+      await button('Monitoring').click();
+      await review(page, 'customers-ongoing');
+      await button('Publish').click();
+      await outage.getByText('Monitoring · since').waitFor();
       await page.goto('/');
       await shows('Declared incidents');
       await review(page, 'customers-overview');

@@ -3,7 +3,7 @@ import type { StatusPage, UpdatePhase } from '@trustmonitor/protocol';
 import type { ComponentProps } from 'react';
 import { write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
-import { Link, navigate } from '../navigation.tsx';
+import { Link, navigate, useQuery } from '../navigation.tsx';
 import { Choice, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
@@ -49,8 +49,16 @@ const BLANK: Record<'title' | 'text' | 'began' | 'ended', string> & {
   scope: WHOLE_PAGE,
 };
 
+function useDraft(pages: readonly StatusPage[]) {
+  const wanted = useQuery().get('page');
+  const asked = pages.find((one) => one.id === wanted)?.id;
+  // A draft for another page must not replace the one that the link names.
+  const draftName = asked === undefined ? 'declared incident' : `declared incident ${asked}`;
+  return useUnsaved(draftName, { ...BLANK, id: asked ?? obviousPage(pages) });
+}
+
 function DeclareForm({ pages }: { readonly pages: readonly StatusPage[] }) {
-  const form = useUnsaved('declared incident', { ...BLANK, id: obviousPage(pages) });
+  const form = useDraft(pages);
   const { values, field } = form;
   const { id, scope, began, ended } = values;
   const page = pages.find((one) => one.id === id);

@@ -1,4 +1,4 @@
-/** Lists status pages and edits them as YAML. */
+/** Lists status pages with their ongoing incidents, and edits them as YAML. */
 import { route } from '@trustmonitor/client';
 import { useState } from 'react';
 import { getVersioned, putVersioned, remove } from '../api/client.ts';
@@ -7,10 +7,11 @@ import { useAll } from '../api/resource.ts';
 import type { Fields } from '../model/fields.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
-import { LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { Ongoing, useOngoing } from './ongoing.tsx';
 import { served } from '../base.ts';
 
 /** The page being edited: an existing one or a new one. */
@@ -46,13 +47,16 @@ function PageList() {
   const mayWrite = useMay('pages:write');
   const [draft, setDraft] = useState<Draft | null>(null);
   const pages = useAll('/v1/status-pages', 500);
+  const ongoing = useOngoing();
   const done = (): void => {
     setDraft(null);
     pages.reload();
+    ongoing.reload();
   };
   return (
     <Section title="Your pages">
       <LoadState of={pages} />
+      <ErrorMessage error={pages.error === null ? ongoing.error : null} retry={ongoing.reload} />
       {pages.data?.length === 0 && <p className="muted">No status pages yet.</p>}
       <ul className="rows">
         {pages.data?.map(({ id, title, domain, access = 'public', draft: isDraft }) => (
@@ -73,6 +77,13 @@ function PageList() {
               </p>
             </div>
             {mayWrite && <PageButtons id={id} onEdit={setDraft} onGone={done} />}
+            {ongoing.data !== null && (
+              <Ongoing
+                page={id}
+                incidents={ongoing.data.data.filter(({ page }) => page === id)}
+                onPosted={ongoing.reload}
+              />
+            )}
           </li>
         ))}
       </ul>

@@ -41,6 +41,7 @@ export async function pageSamples({ api, sql }: Awaited<ReturnType<typeof testNe
     'DELETE /v1/declared-incidents/{id}': at(`/v1/declared-incidents/${incident}`, 204),
     'POST /v1/public-places': at('/v1/public-places', 200, monitor),
     'GET /v1/status-pages/{id}/components': at(`${path}/components`),
+    'GET /v1/public-incidents': at('/v1/public-incidents'),
     'GET /v1/status-pages/{id}/certificate': at(`${path}/certificate`),
     'PUT /v1/status-pages/{id}': at(path, 200, { ...page, title: 'The shop' }),
     'GET /v1/status-pages': at('/v1/status-pages'),

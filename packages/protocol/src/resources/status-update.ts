@@ -141,3 +141,16 @@ export const StatusUpdatePreviewInput = Strict({ text: Text });
 export const StatusUpdatePreview = Strict({
   html: Type.String({ description: 'As status pages show it.' }),
 });
+
+/** An ongoing incident or announcement, as a status page shows it. */
+export const OngoingIncident = Strict({
+  page: Slug,
+  id: Uuid7,
+  declared: Type.Boolean({ description: 'False for a measured incident.' }),
+  title: Type.String({ description: 'In the language of the page.' }),
+  impact: Impact,
+  /** Null for an announcement. */
+  phase: Nullable(UpdatePhase),
+  openedAt: Timestamp,
+});
+export type OngoingIncident = Static<typeof OngoingIncident>;

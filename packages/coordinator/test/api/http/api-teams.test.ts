@@ -63,7 +63,7 @@ describe('the admin of one team', () => {
         '/v1/incidents/{id}/evidence',
         '/v1/rounds/{id}',
         '/v1/status-pages/{id}/subscribers',
-        '/v1/report-links',
+        ...['report-links', 'public-incidents'].map((list) => `/v1/${list}`),
       ]),
     );
     for (const path of ['/v1/audit', '/v1/tokens', '/v1/system']) {

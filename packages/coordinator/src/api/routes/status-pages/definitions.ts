@@ -1,6 +1,7 @@
 /** Status page definitions. `files.ts` serves their content. */
 import {
   DomainCertificate,
+  OngoingIncident,
   OwnerName,
   PageComponent,
   PageOf,
@@ -20,6 +21,7 @@ import { reachIn } from '../../http/access/teams.ts';
 import { readCertificate } from '../../../publishing/status-pages/definitions/certificates.ts';
 import { readPlaces } from '../../../publishing/status-pages/definitions/places.ts';
 import { readComponents } from '../../../publishing/status-pages/view/components.ts';
+import { readOngoing } from '../../../publishing/status-pages/view/ongoing.ts';
 import { filesToExport } from '../../../publishing/status-pages/export.ts';
 import { requireStatusPage } from '../../../publishing/status-pages/definitions/directory.ts';
 import { requireOtherHost } from '../../../publishing/status-pages/definitions/write.ts';
@@ -34,6 +36,7 @@ import { pagesWithin } from '../../../publishing/status-pages/definitions/teams.
 import { ofPage } from './teams.ts';
 import { placeMonitors } from '../../../platform/teams/index.ts';
 
+const MAX_PAGES = 500;
 const Path = Strict({ id: Slug });
 
 export function definitionRoutes(app: Router, context: ApiContext): void {
@@ -96,6 +99,20 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
         (await requireStatusPage(database, params.id)).page,
       ),
     }),
+  });
+
+  api.get('/v1/public-incidents', {
+    scope: 'pages:read',
+    teams: 'filtered',
+    summary: `List the ongoing incidents on the first ${MAX_PAGES} status pages, as visitors see them`,
+    response: { 200: Strict({ data: Type.Array(OngoingIncident) }) },
+    handler: async (request) => {
+      const among = await pagesWithin(database, reachIn(request));
+      const data: OngoingIncident[] = [];
+      for (const page of await selectStatusPages(database, '', MAX_PAGES, null, among))
+        data.push(...(await readOngoing(database, page, clock())));
+      return { data };
+    },
   });
 
   api.get('/v1/status-pages/:id/certificate', {
