@@ -6,7 +6,7 @@ import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile, SignInCode, SlaResource } from '@trustmonitor/protocol';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
-import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
+import { refuse, startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
@@ -32,7 +32,10 @@ async function downloaded(page: Page, role: 'button' | 'link', name: string): Pr
 test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   if (executablePath === null || network === null) return skip('there is no chromium here');
   const { api, rootFile } = network;
-  const [smtp, browser] = await Promise.all([startSmtp({}), startChromium(executablePath)]);
+  const [smtp, browser] = await Promise.all([
+    startSmtp({ onRcptTo: refuse(550, 'gone@example.com') }),
+    startChromium(executablePath),
+  ]);
   onTestFinished(async () => {
     await browser.close();
     await smtp.close();
@@ -41,7 +44,6 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
     const answer = await api.call('PUT', path, body);
     expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300);
   };
-  await put('/v1/channels/mail', smtp.channel);
   const outages = new Outages(network);
   await using target = await outages.watch('invoices', {
     name: 'Invoices',
@@ -67,15 +69,25 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await page.getByRole('link', { name: 'Reports' }).click();
   await page.getByLabel('Monitor or group').selectOption({ label: 'Invoices' });
 
+  const press = (name: string) => page.getByRole('button', { name }).click();
+  await press('Email this report');
+  await page.getByText('Email is not set up').waitFor();
+  await put('/v1/channels/mail', smtp.channel);
+  await page.reload();
+  await press('Email every month');
+  await page.getByLabel('Recipients').fill('ada@example.com, bo@example.com');
+  await page.getByText('Evidence shows the names of your regions').waitFor();
+  await press('Save recipients');
+  await page.getByText('Emailed every month to ada@example.com, bo@example.com.').waitFor();
+  await page.getByText(/^Next: \w+ \d{4}, on 1 \w+ \d{4}/).waitFor();
+
   await page.getByLabel('Uptime below (%)').fill('99.9');
   await page.getByLabel('Credit (%)').fill('10');
   await page.getByRole('button', { name: 'Add credit' }).click();
   await page.getByLabel('Uptime below (%)').last().fill('99');
   await page.getByLabel('Credit (%)').last().fill('25');
-  await page.getByLabel('Least coverage (%)').fill('99.5');
+  await page.getByLabel('Minimum time measured (%)').fill('99.5');
   await page.getByLabel(/Agreed for revision 2/).check();
-  await page.getByLabel('Recipients').fill('ada@example.com, bo@example.com');
-  await page.getByText('Evidence shows the names of your regions').waitFor();
   await page.getByRole('button', { name: 'Create SLA' }).click();
   await page.getByRole('button', { name: 'Delete SLA' }).waitFor();
   expect((await api.call<SlaResource>('GET', '/v1/monitors/invoices/sla')).body.spec).toEqual({
@@ -105,7 +117,8 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await page.getByRole('button', { name: 'Share link' }).click();
   const revealed = page.getByRole('region', { name: 'What the link reveals' });
   await revealed.getByText('What the agents saw').click();
-  await revealed.getByText('failure.detail').waitFor();
+  await revealed.getByText('Failure detail').waitFor();
+  expect((await revealed.locator('dt').allInnerTexts()).join('\n')).not.toMatch(/\.|[a-z][A-Z]/);
   expect(await revealed.innerText()).toContain(target.url);
   expect((await api.call('GET', '/v1/report-links')).body).toMatchObject({ data: [] });
   await review(page, 'reports-revealed');
@@ -114,10 +127,27 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   const url = (await links.getByRole('link', { name: /^Invoices, / }).getAttribute('href'))!;
   await review(page, 'reports');
 
+  await press('Email this report');
+  await page.getByLabel('Recipients').fill('cy@example.com, gone@example.com');
+  await page.getByLabel('Also send it every month').check();
+  await press('Send now');
+  await page.getByText(/^Not sent to gone@example.com: .*550/).waitFor();
+  await page.getByText('bo@example.com, cy@example.com.').waitFor();
+  const mailsTo = (address: string) =>
+    smtp.mails.filter(({ to }) => to.includes(address)).map(({ text }) => text);
+  expect(mailsTo('cy@example.com')).toEqual([
+    expect.stringMatching(/Subject: Uptime of Invoices[^]*application\/pdf/),
+  ]);
+  await review(page, 'reports-email');
+  await press('Stop emailing');
+  await press('Yes');
+  await page.getByText('Not emailed every month.').waitFor();
+  await page.getByRole('button', { name: 'Delete SLA' }).waitFor();
+
   const visitor = await browser.newPage();
   await visitor.goto(url);
   expect(await visitor.locator('main').innerText()).toMatch(
-    /Uptime of invoices[^]*does not prove[^]*interval changed/,
+    /Uptime of Invoices[^]*does not prove[^]*interval changed/,
   );
   expect(await visitor.locator('dd.amber').innerText()).toContain("the operator's word");
   await review(visitor, 'report-link');
@@ -138,6 +168,13 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await page.getByRole('button', { name: 'Create link' }).click();
   await visitor.goto((await links.getByRole('link', { name: GROUP }).getAttribute('href'))!);
   expect(await visitor.locator('h1').innerText()).toContain(`Uptime of ${GROUP}`);
+  await press('Email this report');
+  await page.getByLabel('Recipients').fill('di@example.com');
+  await press('Send now');
+  await page.getByText('Report sent to di@example.com.').waitFor();
+  expect(mailsTo('di@example.com')).toEqual([
+    expect.stringMatching(/Invoices: uptime[^]*Ledger: uptime/),
+  ]);
   await review(page, 'reports-group');
   await review(visitor, 'report-link-group');
 

@@ -114,12 +114,14 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.setInputFiles('#bundle-file', REPORT);
       await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
       const text = (await page.locator('#result').textContent()) ?? '';
-      expect(text).toMatch(/Uptime\d+\.\d{4} % of the \d+\.\d{4} % of the time that was measured/);
+      expect(text).toMatch(
+        /Uptime\d+\.\d{4} % over the [\w ]+ measured \(\d+\.\d{4} % of the period\)/,
+      );
       expect(text).toContain('What this takes on trust');
       await page.setInputFiles('#bundle-file', IMPROVED);
       await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
       expect(await failedIn(page)).toEqual(['report.figure']);
-      expect(await page.locator('#result').textContent()).not.toContain('that was measured');
+      expect(await page.locator('#result').textContent()).not.toContain('% of the period');
     });
 
     test.for([GOOD, REPORT])('refuses a $name from the reader’s future', async (given) => {

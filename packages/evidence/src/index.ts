@@ -127,6 +127,7 @@ export {
   corrected,
   coverageOf,
   creditInWords,
+  auditFact,
   headlineFacts,
   uptimeInWords,
 } from './uptime/words.ts';

@@ -2,7 +2,6 @@
 import { route } from '@trustmonitor/client';
 import {
   exposedSecrets,
-  shownValues,
   type Bundle,
   type CheckDefinition,
   type Envelope,
@@ -13,6 +12,7 @@ import { hasStatus } from '../api/client.ts';
 import { useResource, useText } from '../api/resource.ts';
 import { textOf } from '../model/statement.ts';
 import { LoadState } from '../parts/basics.tsx';
+import { listValues } from './value-words.ts';
 
 type IncidentProps = Readonly<Record<'id' | 'monitor', string>>;
 
@@ -32,12 +32,15 @@ export function RevealedByReports({ reports }: { readonly reports: readonly Repo
   return (
     <div className="revealed">
       <p>
-        Anyone with the link sees the figures and the history, your network’s agents and public
-        keys, and everything below.
+        Anyone who gets the report sees each monitor’s name and address, its figures and changes,
+        and your agents and their public keys. For each incident, they see the check’s settings and
+        what the agents saw.
+        {reports.some(({ vendor }) => vendor !== undefined) &&
+          ' The report of its vendor’s status page is included.'}
       </p>
       {reports.map(({ monitor, name, targets, incidentIds }) => (
         <Folded key={monitor} title={name} isOpen={reports.length <= MAX_UNFOLDED}>
-          <List of={[{ monitor, targets }]} />
+          <List of={[{ monitorId: monitor, address: targets }]} />
           {incidentIds.map((id, i) => (
             <Folded key={id} title={`The evidence of incident ${i + 1}`} isOpen={i === 0}>
               <IncidentValues id={id} monitor={monitor} />
@@ -151,18 +154,12 @@ const Values = ({ title, of }: Fold & { readonly of: readonly unknown[] }) => (
   </Folded>
 );
 
-/** Each field once, with every value that it has. */
 function List({ of }: { readonly of: readonly unknown[] }) {
-  const fields = new Map<string, Set<string>>();
-  for (const { path, value } of of.flatMap((one) => shownValues(one))) {
-    const name = path.filter((part) => !/^\d+$/.test(part)).join('.');
-    fields.set(name, (fields.get(name) ?? new Set()).add(value ?? '(secret, not shown)'));
-  }
   return (
     <dl>
-      {[...fields].flatMap(([name, values]) => [
+      {listValues(of).flatMap(([name, text]) => [
         <dt key={`name ${name}`}>{name}</dt>,
-        <dd key={`value ${name}`}>{[...values].join(', ')}</dd>,
+        <dd key={`value ${name}`}>{text}</dd>,
       ])}
     </dl>
   );

@@ -39,3 +39,12 @@ export function periodInWords({ from, to }: Period): string {
 
 /** In UTC, as in the report itself. */
 export const momentInWords = (at: string): string => `${MOMENT.format(Date.parse(at))} UTC`;
+
+/** When the monthly report of a period goes out. */
+export const sendingInWords = (period: Period): string =>
+  `${periodInWords(period)}, on ${DAY.format(Date.parse(period.to))}, about an hour after midnight UTC`;
+
+export const runningMonth = (nowMs: number): Period => ({
+  from: monthOf(nowMs),
+  to: monthOf(nowMs, 1),
+});

@@ -4,44 +4,39 @@ import { capitalised, duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Facts, numeric, Section, Table, type Fact } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
-import { momentInWords, monthOf, periodInWords } from './months.ts';
+import { momentInWords, monthOf, periodInWords, type Period } from './months.ts';
 
 /** Exact, as in the report: it is never rounded up. */
 const percentOf = (ppm: number): string => `${ppm / 10_000}%`;
 
-function figuresOf(report: ReportSummary): (readonly [string, string])[] {
+function figuresOf(report: ReportSummary, { from, to }: Period): (readonly [string, string])[] {
   const { availabilityPpm, coveragePpm, downMs, incidents, creditPpm } = report;
+  const periodMs = Date.parse(to) - Date.parse(from);
+  const measuredMs = report.measuredMs ?? (periodMs * coveragePpm) / 1e6;
   return [
     ['Uptime', availabilityPpm === null ? 'No data' : percentOf(availabilityPpm)],
-    ['Measured', percentOf(coveragePpm)],
+    ['Time measured', `${duration(measuredMs)} of ${duration(periodMs)}`],
     ['Downtime', downMs === 0 ? 'None' : duration(downMs)],
     ['Incidents', String(incidents)],
     ['Credit', creditPpm === null ? '–' : creditPpm === 0 ? 'None' : percentOf(creditPpm)],
   ];
 }
 
-/** A fact's second line is a command. */
-function factOf({ name, text }: ReportSummary['facts'][number]): Fact {
-  const [words = '', command] = text.split('\n');
-  return {
-    name,
-    value: (
-      <>
-        {capitalised(words)}
-        {command !== undefined && <code>{command}</code>}
-      </>
-    ),
-  };
-}
+const factOf = ({ name, text }: ReportSummary['facts'][number]): Fact => ({
+  name,
+  value: capitalised(text),
+});
 
 const PREVIEW =
-  'Preview. A report is signed when it is first downloaded or shared, and then never changes.';
+  'Preview. A report is signed when it is first downloaded, emailed or shared, and then never changes.';
 
 export function MonitorPreview({ list }: { readonly list: ReportList }) {
   const [report] = list.data;
   if (report === undefined) return null;
   const { name, signedAt, facts, history, creditPpm, vendor } = report;
-  const figures = figuresOf(report).filter(([label]) => label !== 'Credit' || creditPpm !== null);
+  const figures = figuresOf(report, list).filter(
+    ([label]) => label !== 'Credit' || creditPpm !== null,
+  );
   return (
     <Section
       title={`${name}, ${periodInWords(list)}`}
@@ -96,7 +91,10 @@ export function GroupPreview({
   return (
     <Section title={`${group}, ${periodInWords(list)}`} aside={isSigned ? 'Signed' : PREVIEW}>
       <Table
-        columns={['Monitor', ...numeric('Uptime', 'Measured', 'Downtime', 'Incidents', 'Credit')]}
+        columns={[
+          'Monitor',
+          ...numeric('Uptime', 'Time measured', 'Downtime', 'Incidents', 'Credit'),
+        ]}
       >
         {list.data.map((report) => (
           <tr key={report.monitor}>
@@ -107,7 +105,7 @@ export function GroupPreview({
                 <bdi>{report.name}</bdi>
               </Link>
             </th>
-            {figuresOf(report).map(([label, value]) => (
+            {figuresOf(report, list).map(([label, value]) => (
               <td key={label} className="figure">
                 {value}
               </td>
@@ -115,7 +113,9 @@ export function GroupPreview({
           </tr>
         ))}
       </Table>
-      <p className="muted">Open a monitor to see its changes, or to set its SLA and recipients.</p>
+      <p className="muted">
+        Open a monitor to see its changes, or to set its SLA and monthly email.
+      </p>
     </Section>
   );
 }

@@ -1,4 +1,4 @@
-/** Uptime reports of any monitor or group and any month: preview, PDF, link and SLA. */
+/** Uptime reports of any monitor or group and any month: preview, PDF, email, link and SLA. */
 import { route } from '@trustmonitor/client';
 import type { MonitorResource, ReportList } from '@trustmonitor/protocol';
 import { useRef, useState } from 'react';
@@ -13,11 +13,12 @@ import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { EmailNow } from './email-now.tsx';
 import { SharedLinks } from './links.tsx';
 import { monthOf, monthsSince, type Period } from './months.ts';
 import { GroupPreview, MonitorPreview } from './preview.tsx';
-import { download, whenWitnessed, type Subject } from './requests.ts';
-import { SlaSection } from './sla.tsx';
+import { download, readSla, whenWitnessed, type Subject } from './requests.ts';
+import { SlaSections } from './sla.tsx';
 import { showToast } from '../model/toast.ts';
 
 const MAX_MONITORS = 5_000;
@@ -57,11 +58,16 @@ function useChoice({ monitors, first }: Props) {
   // A deleted monitor is not listed, and may be as old as any.
   const months = monthsSince(sinceOf(chosen.length === 0 ? monitors : chosen), Date.now());
   const wanted = months.find(([one]) => one === query.get('month')) ?? months[1];
-  return { subject, months, month: wanted?.[0] ?? monthOf(Date.now()), monitor: chosen[0] };
+  return {
+    subject,
+    months,
+    month: wanted?.[0] ?? monthOf(Date.now()),
+    monitor: group === null ? chosen[0] : undefined,
+  };
 }
 
-function Reports(props: Props) {
-  const { subject, months, month, monitor } = useChoice(props);
+/** Everything that the page shows of a subject's month. `monitor` is null unless it can have an SLA. */
+function useReports(subject: Subject, month: string, monitor: string | null) {
   const path = route('/v1/reports', { ...subject, month });
   // The running month grows. Once it is signed, the page stays with the period that was.
   const signed = useRef(new Map<string, Period>());
@@ -72,13 +78,35 @@ function Reports(props: Props) {
   };
   const reports = useRead(path, read, { isCached: false });
   const links = useResource('/v1/report-links');
-  const { data } = reports;
-  const [sharedPath, setSharedPath] = useState<string | null>(null);
+  const id = monitor ?? '';
+  const readMonthly = async (signal: AbortSignal) => ({
+    monitor: id,
+    sla: await readSla(id, signal),
+  });
+  const monthly = useRead(monitor && `sla ${id}`, readMonthly, { isCached: false });
+  const reload = (): void => {
+    for (const one of [reports, links, monthly]) one.reload();
+  };
   const onSigned = (period: Period): void => {
     signed.current.set(path, period);
-    reports.reload();
-    links.reload();
+    reload();
   };
+  return { path, reports, links, monthly, reload, onSigned };
+}
+
+type Panel = 'email' | 'link';
+
+function Reports(props: Props) {
+  const { subject, months, month, monitor } = useChoice(props);
+  const { path, reports, links, monthly, reload, onSigned } = useReports(
+    subject,
+    month,
+    monitor?.id ?? null,
+  );
+  const { data } = reports;
+  const [opened, setOpened] = useState<{ path: string; panel: Panel } | null>(null);
+  const panel = opened?.path === path ? opened.panel : null;
+  const sharing = { subject, onSigned, onClose: () => setOpened(null) };
   return (
     <>
       <div className="section form-row report-choice">
@@ -94,17 +122,13 @@ function Reports(props: Props) {
           subject={subject}
           list={data}
           onSigned={onSigned}
-          onShare={() => setSharedPath(path)}
+          onOpen={(one) => setOpened({ path, panel: one })}
         />
       </div>
-      {sharedPath === path && data !== null && (
-        <ShareReports
-          subject={subject}
-          list={data}
-          onSigned={onSigned}
-          onClose={() => setSharedPath(null)}
-        />
+      {panel === 'email' && data !== null && (
+        <EmailNow {...sharing} list={data} monthly={monthly.data} />
       )}
+      {panel === 'link' && data !== null && <ShareReports {...sharing} list={data} />}
       <LoadState of={reports} />
       {data !== null &&
         ('group' in subject ? (
@@ -113,8 +137,9 @@ function Reports(props: Props) {
           <MonitorPreview list={data} />
         ))}
       <SharedLinks links={links} />
-      {'monitor' in subject && monitor !== undefined && (
-        <SlaSection key={monitor.id} monitor={monitor} onSaved={reports.reload} />
+      {monitor !== undefined && <LoadState of={monthly} />}
+      {monitor !== undefined && monthly.data !== null && (
+        <SlaSections key={monitor.id} monitor={monitor} sla={monthly.data.sla} onSaved={reload} />
       )}
     </>
   );
@@ -154,8 +179,8 @@ function Actions({
   subject,
   list,
   onSigned,
-  onShare,
-}: ActionsProps & { readonly onShare: () => void }) {
+  onOpen,
+}: ActionsProps & { readonly onOpen: (panel: Panel) => void }) {
   const mayShare = useMay('incidents:write');
   const period = { from: list?.from ?? '', to: list?.to ?? '' };
   const getFile = (path: Parameters<typeof download>[0]) => () =>
@@ -170,7 +195,12 @@ function Actions({
         <Icon name="download" /> Download PDF
       </ActionButton>
       {mayShare && (
-        <button type="button" disabled={list === null} onClick={onShare}>
+        <button type="button" disabled={list === null} onClick={() => onOpen('email')}>
+          Email this report
+        </button>
+      )}
+      {mayShare && (
+        <button type="button" disabled={list === null} onClick={() => onOpen('link')}>
           <Icon name="seal" /> Share link
         </button>
       )}

@@ -1,6 +1,7 @@
 /** Requests about reports. */
-import type { PathWith, Address } from '@trustmonitor/client';
-import { ApiProblem, send } from '../api/client.ts';
+import { route, type PathWith, type Address } from '@trustmonitor/client';
+import type { Sla, SlaResource } from '@trustmonitor/protocol';
+import { ApiProblem, get, hasStatus, remove, send, write } from '../api/client.ts';
 import { save } from '../parts/downloadable.tsx';
 
 /** A monitor or a group. */
@@ -28,3 +29,26 @@ export async function download(path: Address<PathWith<'get'>>): Promise<void> {
     /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '') ?? [];
   save(await response.blob(), name);
 }
+
+const slaPath = (id: string) => route('/v1/monitors/{id}/sla', { id });
+
+export async function readSla(monitor: string, signal?: AbortSignal): Promise<SlaResource | null> {
+  try {
+    return await get(slaPath(monitor), signal);
+  } catch (error) {
+    if (hasStatus(error, 404)) return null;
+    throw error;
+  }
+}
+
+/** The terms and the monthly email are one resource, so each form changes its part of the newest. Null deletes it. */
+export async function changeSla(
+  monitor: string,
+  change: (stored: Sla) => Sla | null,
+): Promise<void> {
+  const spec = change((await readSla(monitor))?.spec ?? { credits: [] });
+  await (spec === null ? remove(slaPath(monitor)) : write('PUT', slaPath(monitor), spec));
+}
+
+export const hasTerms = ({ credits, minCoverage, agreedRevisions }: Sla): boolean =>
+  credits.length > 0 || minCoverage !== undefined || agreedRevisions !== undefined;

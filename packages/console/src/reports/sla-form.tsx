@@ -1,24 +1,17 @@
-/** Edits an SLA: credits, least coverage, agreed rule and recipients. */
-import { route } from '@trustmonitor/client';
+/** Edits an SLA's terms: credits, minimum coverage and agreed rule. */
 import type { MonitorResource, Sla } from '@trustmonitor/protocol';
-import { remove, write } from '../api/client.ts';
-import { RevealedByMonitors } from '../evidence/revealed.tsx';
 import { duration } from '../model/words.ts';
-import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
-import { Checkbox, Field, Select } from '../parts/field.tsx';
-import { ActionForm, Submit, useFields, type Bind } from '../parts/form.tsx';
-import { paths } from '../routes.ts';
+import { Checkbox, Field } from '../parts/field.tsx';
+import { ActionForm, Submit, useFields } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
-import { Picker } from '../parts/picker.tsx';
+import { changeSla } from './requests.ts';
 
 interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];
   readonly minCoverage: string;
   readonly agreed: readonly number[];
-  readonly to: string[];
-  readonly channel: string;
 }
 
 const MAX_CREDITS = 16;
@@ -38,36 +31,31 @@ const draftOf = (spec: Sla | null): Draft => ({
   })) ?? [NO_CREDIT],
   minCoverage: String(spec?.minCoverage ?? ''),
   agreed: spec?.agreedRevisions ?? [],
-  to: spec?.email?.to ?? [],
-  channel: spec?.email?.channel ?? '',
 });
 
-function specOf({ credits, minCoverage, agreed, to }: Draft, channel: string): Sla {
+function specOf({ credits, minCoverage, agreed }: Draft): Sla {
   return {
     credits: credits
       .filter(({ below }) => below !== '')
       .map(({ below, credit }) => ({ below: Number(below), credit: Number(credit) })),
     ...(minCoverage === '' ? {} : { minCoverage: Number(minCoverage) }),
     ...(agreed.length === 0 ? {} : { agreedRevisions: [...agreed] }),
-    ...(to.length === 0 ? {} : { email: { channel, to } }),
   };
 }
 
 interface Props {
   readonly monitor: MonitorResource;
   readonly spec: Sla | null;
-  /** The ids of the email channels. */
-  readonly senders: readonly string[];
   readonly onSaved: () => void;
 }
 
-export function SlaForm({ monitor, spec, senders, onSaved }: Props) {
+export function SlaForm({ monitor, spec, onSaved }: Props) {
   const mayWrite = useMay('monitors:write');
   const { values, field } = useFields(draftOf(spec));
-  const path = route('/v1/monitors/{id}/sla', { id: monitor.id });
-  const channel = values.channel === '' ? (senders[0] ?? '') : values.channel;
+  const removeTerms = () =>
+    changeSla(monitor.id, ({ email }) => (email ? { credits: [], email } : null));
   const save = async (): Promise<void> => {
-    await write('PUT', path, specOf(values, channel));
+    await changeSla(monitor.id, ({ email }) => ({ ...specOf(values), ...(email && { email }) }));
     showToast('SLA saved.');
     onSaved();
   };
@@ -78,17 +66,13 @@ export function SlaForm({ monitor, spec, senders, onSaved }: Props) {
         <fieldset>
           <legend>Measurement</legend>
           <Field
-            label="Least coverage (%)"
-            hint="Time that is missing to this share of the month counts as down."
+            label="Minimum time measured (%)"
+            hint="If less of the month is measured, the shortfall counts as downtime."
             {...PERCENT}
             {...field('minCoverage')}
           />
           <Agreed monitor={monitor} stored={spec?.agreedRevisions ?? []} {...field('agreed')} />
         </fieldset>
-        <Recipients field={field} channel={channel} senders={senders} />
-        {spec?.email === undefined && values.to.length > 0 && (
-          <RevealedByMonitors monitors={[monitor]} />
-        )}
         {mayWrite && (
           <div className="actions">
             <Submit>{spec === null ? 'Create SLA' : 'Save changes'}</Submit>
@@ -96,7 +80,7 @@ export function SlaForm({ monitor, spec, senders, onSaved }: Props) {
               <ActionButton
                 className="danger"
                 confirm="Delete this SLA? Signed reports are kept."
-                work={() => remove(path).then(onSaved)}
+                work={() => removeTerms().then(onSaved)}
               >
                 Delete SLA
               </ActionButton>
@@ -179,37 +163,5 @@ function Agreed({
         Time with another check, quorum or regions, or a longer interval, is then not covered.
       </p>
     </div>
-  );
-}
-
-function Recipients({
-  field,
-  channel,
-  senders,
-}: {
-  readonly field: Bind<Draft>;
-  readonly channel: string;
-  readonly senders: readonly string[];
-}) {
-  return (
-    <fieldset>
-      <legend>Monthly email</legend>
-      {channel === '' ? (
-        <p className="muted">
-          To send each month’s PDF, first <Link to={paths.notifications}>add an email channel</Link>
-          .
-        </p>
-      ) : (
-        <>
-          <Picker label="Recipients" hint="Press Enter to add another." {...field('to')} />
-          <Select
-            label="Sent by"
-            options={[...new Set([...senders, channel])].map((id) => [id, id])}
-            {...field('channel')}
-            value={channel}
-          />
-        </>
-      )}
-    </fieldset>
   );
 }

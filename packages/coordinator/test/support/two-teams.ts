@@ -101,6 +101,11 @@ const pageOf = (id: string, select: object) => ({
 /** `spec` is that of the other team's monitor. */
 export const writesBeyond = (spec: MonitorResource['spec'], url: string) =>
   [
+    [
+      'POST',
+      '/v1/report-emails',
+      { monitor: 'shop', month: '2020-01', email: { channel: 'shop', to: ['a@example.com'] } },
+    ],
     ...[
       { labels: {} },
       { id: 'zebra' },

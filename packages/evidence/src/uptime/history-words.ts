@@ -18,8 +18,8 @@ export function historyOf(predicate: UptimePredicate): HistoryEvent[] {
   const { history, maintenance, from } = predicate;
   const revisions = history?.revisions ?? [];
   const windows = maintenance.map(({ window, startsAt, endsAt, excludedFrom }): HistoryEvent => {
-    const effect = excludedFrom === null ? 'counted' : `excluded from ${time(excludedFrom)}`;
-    const words = `maintenance ${window}, until ${time(endsAt)}; ${effect}`;
+    const effect = excludedFrom === null ? 'counted' : `excluded from ${timeInWords(excludedFrom)}`;
+    const words = `maintenance ${window}, until ${timeInWords(endsAt)}; ${effect}`;
     return { at: startsAt, kind: 'maintenance window', words };
   });
   return [
@@ -81,14 +81,15 @@ export function ruleInWords({ revision, intervalMs, regions, policy, check }: Up
 }
 
 function drainEvent({ kind, name, from, to }: UptimeDrain): HistoryEvent {
-  const words = `${kind} ${name} drained until ${to === null ? 'after the period' : time(to)}`;
+  const words = `${kind} ${name} drained until ${to === null ? 'after the period' : timeInWords(to)}`;
   return { at: from, kind: 'drain', words };
 }
 
 /** How often the monitor was checked, and was meant to be. */
 export function intervalsInWords({ rounds, history, to }: UptimePredicate): string {
   const since = history?.revisions[0]?.since ?? '';
-  if (rounds === 0 && since >= to) return `never: the monitor was created later, at ${time(since)}`;
+  if (rounds === 0 && since >= to)
+    return `never: the monitor was created later, at ${timeInWords(since)}`;
   const count = `${rounds.toLocaleString('en')} ${rounds === 1 ? 'time' : 'times'}`;
   const intervals = (history?.revisions ?? []).flatMap((one) =>
     one.enabled ? one.intervalMs : [],
@@ -124,4 +125,4 @@ const NAMES = {
 };
 
 const short = (digest: string): string => digest.slice(0, 12);
-const time = (at: string): string => `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
+export const timeInWords = (at: string): string => `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;

@@ -8,7 +8,7 @@ import {
   type UptimeSla,
 } from '@trustmonitor/protocol';
 import { creditFor, slaFigureOf } from './credit.ts';
-import { intervalsInWords, ruleInWords, changesInWords } from './history-words.ts';
+import { intervalsInWords, ruleInWords, changesInWords, timeInWords } from './history-words.ts';
 
 export type ReportFact = readonly [name: string, text: string];
 
@@ -34,16 +34,29 @@ export function headlineFacts(signed: UptimePredicate, uncountedMs: number): Rep
   return [
     ['Uptime', uptimeInWords(predicate)],
     ...(uncountedMs === 0 ? [] : [['Corrected', correction] as const]),
+    ...describeStart(predicate),
     ...describeProof(predicate),
     ...slaFacts(predicate),
     ['Checked', intervalsInWords(predicate)],
     ['Changes', changesInWords(predicate)],
     [
       'Completeness',
-      'this file does not prove that no incident is left out; to check that, run\n' +
-        `trustmonitor log audit --monitor ${predicate.monitor} --root root.json --url URL --token-file FILE`,
+      "this file alone does not prove that it lists every incident; an audit of the operator's log checks that",
     ],
   ];
+}
+
+/** For those who verify: how to check that no incident is left out. */
+export const auditFact = (monitor: string): ReportFact => [
+  'Audit',
+  `trustmonitor log audit --monitor ${monitor} --root root.json --url URL --token-file FILE`,
+];
+
+/** Why little of a monitor's first month is measured. */
+function describeStart({ history, from, to }: UptimePredicate): ReportFact[] {
+  const first = history?.revisions[0];
+  if (first?.revision !== 1 || first.since <= from || first.since >= to) return [];
+  return [['Monitored', `since ${timeInWords(first.since)}; the time before that is not counted`]];
 }
 
 function describeProof({ figure, time, policy }: UptimePredicate): ReportFact[] {
@@ -52,7 +65,7 @@ function describeProof({ figure, time, policy }: UptimePredicate): ReportFact[] 
   const provenMs = figure.downMs - restMs;
   const proven = `signed incidents prove ${provenMs === 0 ? 'none' : formatSpan(provenMs)} of the ${formatSpan(figure.downMs)} of downtime`;
   const rest =
-    '; the rest is failed checks outside them, or an outage whose evidence was lost, as in a restore';
+    '; the rest is counted without that proof, such as failed checks before an outage is confirmed';
   return [['Proven', restMs === 0 ? proven : proven + rest]];
 }
 
@@ -68,16 +81,22 @@ function slaFacts(predicate: UptimePredicate): ReportFact[] {
     ];
     facts.push(['SLA uptime', `${formatPercent(availabilityPpm)}: ${why.join('; ')}`]);
   }
-  if (sla.minCoveragePpm !== undefined) facts.push(['Least coverage', percent(sla.minCoveragePpm)]);
+  if (sla.minCoveragePpm !== undefined) {
+    const share = percent(sla.minCoveragePpm);
+    facts.push([
+      'SLA requires',
+      `that ${share} of the time is measured; any shortfall counts as down`,
+    ]);
+  }
   for (const rule of sla.agreed ?? []) facts.push(['Agreed rule', ruleInWords(rule)]);
   return facts;
 }
 
 /** Uptime is always shown with its coverage. */
 export function uptimeInWords(predicate: UptimePredicate): string {
-  const { availabilityPpm } = predicate.figure;
+  const { availabilityPpm, countedMs } = predicate.figure;
   if (availabilityPpm === null) return formatPercent(null);
-  return `${formatPercent(availabilityPpm)} of the ${formatPercent(coverageOf(predicate))} of the time that was measured`;
+  return `${formatPercent(availabilityPpm)} over the ${formatSpan(countedMs)} measured (${formatPercent(coverageOf(predicate))} of the period)`;
 }
 
 /** The share of the period that counts, in parts per million. */

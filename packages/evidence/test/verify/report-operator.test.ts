@@ -116,7 +116,7 @@ describe('a report', () => {
     expect(Object.fromEntries(headlineFacts(predicate!, 0))).toMatchObject({
       Checked: '20 times, at intervals from 10 s to 10 min',
       Changes: '1 edit; changed in this period: the interval',
-      Completeness: expect.stringMatching(/does not prove .* log audit --monitor checkout/s),
+      Completeness: expect.stringMatching(/does not prove .* an audit/),
     });
     expect(historyOf(predicate!).at(-1)).toEqual({
       at: at(T0 + 100_000),

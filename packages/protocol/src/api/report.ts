@@ -18,6 +18,8 @@ export const ReportSummary = Strict({
   availabilityPpm: Nullable(Ppm),
   /** The share of the period that counts. */
   coveragePpm: Ppm,
+  /** The same as a length of time. Older servers omit it. */
+  measuredMs: Type.Optional(Millis),
   downMs: Millis,
   incidents: Count,
   /** The signed file holds the evidence of each. */

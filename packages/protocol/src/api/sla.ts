@@ -11,6 +11,19 @@ const Recipient = Type.String({
   examples: ['billing@example.com'],
 });
 
+export const ReportEmail = Strict({
+  /** An email channel: its server and sender are used. */
+  channel: Slug,
+  to: Type.Array(Recipient, { minItems: 1, maxItems: 32, uniqueItems: true }),
+});
+export type ReportEmail = Static<typeof ReportEmail>;
+
+export const ReportEmailOutcome = Strict({
+  recipient: Type.String(),
+  error: Nullable(Type.String({ description: 'Null if the mail server accepted the email.' })),
+});
+export type ReportEmailOutcome = Static<typeof ReportEmailOutcome>;
+
 /** A monitor with an SLA gets a signed report for each calendar month (UTC). */
 export const Sla = Strict({
   credits: Type.Array(
@@ -35,13 +48,7 @@ export const Sla = Strict({
     }),
   ),
   /** Absent: reports are signed and not sent. */
-  email: Type.Optional(
-    Strict({
-      /** An email channel: its server and sender are used. */
-      channel: Slug,
-      to: Type.Array(Recipient, { minItems: 1, maxItems: 32, uniqueItems: true }),
-    }),
-  ),
+  email: Type.Optional(ReportEmail),
 });
 export type Sla = Static<typeof Sla>;
 

@@ -104,7 +104,7 @@ function print(sla: SlaResource, { json }: JsonOption, { terminal }: Context): v
   const facts = [
     { name: 'Credits', text: credits.join(', ') || 'none' },
     {
-      name: 'Least coverage',
+      name: 'Minimum coverage',
       text: spec.minCoverage === undefined ? 'none' : `${spec.minCoverage} %`,
     },
     { name: 'Agreed revisions', text: spec.agreedRevisions?.join(', ') ?? 'any' },

@@ -93,7 +93,7 @@ describe('an uptime report', () => {
     expect(stderr).toContain('This takes on trust:');
     const last = stderr.trimEnd().split('\n').at(-1);
     expect(last).toBe(
-      'PASSED: uptime of checkout: 88.6792 % of the 88.3333 % of the time that was measured, 15 checks',
+      'PASSED: uptime of checkout: 88.6792 % over the 8 min 50 s measured (88.3333 % of the period), 15 checks',
     );
     expect(stdout).toMatch(/Down +1m, 1 incident/);
     const flags = ['--format', 'json', '--print-statement'];

@@ -38,6 +38,7 @@ import { pingRoutes } from './monitors/heartbeats/pings.ts';
 import { planRoutes } from './apply/routes.ts';
 import { proofLinkRoutes } from './incidents/proof-links.ts';
 import { reportLinkRoutes } from './evidence/report-links.ts';
+import { reportEmailRoutes } from './evidence/report-emails.ts';
 import { reportRoutes } from './evidence/reports.ts';
 import { revisionRoutes } from './monitors/revisions.ts';
 import { roundRoutes } from './history/rounds.ts';
@@ -89,6 +90,7 @@ export const ROUTES: readonly Routes[] = [
   baselineRoutes,
   reportRoutes,
   reportLinkRoutes,
+  reportEmailRoutes,
   slaRoutes,
   incidentRoutes,
   incidentActionRoutes,

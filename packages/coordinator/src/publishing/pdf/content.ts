@@ -32,6 +32,8 @@ export interface Section {
 
 export interface EvidenceDocument {
   readonly title: string;
+  /** The monitors in its title, headings and labels. The id stands in for a name that the font lacks. */
+  readonly names?: readonly { readonly name: string; readonly id: string }[];
   /** When its newest statement was signed. */
   readonly asOf: Date;
   readonly sections: readonly Section[];

@@ -20,7 +20,7 @@ const GRADE_INKS = { amber: '#7a4d00', blue: '#1f4e8c', green: '#0f6e3d' } as co
 type Pdf = PDFKit.PDFDocument;
 
 export async function renderPdf(document: EvidenceDocument): Promise<Buffer> {
-  const { title, asOf, sections, evidence, several } = document;
+  const { title, asOf, sections, evidence, several, names = [] } = document;
   // Loaded on first use: most coordinators never make a document.
   const [{ default: PdfDocument }, fontkit] = await Promise.all([
     import('pdfkit'),
@@ -30,6 +30,11 @@ export async function renderPdf(document: EvidenceDocument): Promise<Buffer> {
   const fontFile = fileURLToPath(import.meta.resolve('dejavu-fonts-ttf/ttf/DejaVuSans.ttf'));
   const font = fontkit.create(await readFile(fontFile)) as Font;
   const shown = (text: string): string => spelledFor(font, text);
+  const unprintable = names
+    .filter(({ name }) => shown(name) !== name)
+    .toSorted((a, b) => b.name.length - a.name.length);
+  const named = (text: string): string =>
+    shown(unprintable.reduce((rest, { name, id }) => rest.replace(name, id), text));
   const pdf = new PdfDocument({
     size: 'A4',
     margin: MARGIN,
@@ -37,14 +42,14 @@ export async function renderPdf(document: EvidenceDocument): Promise<Buffer> {
     pdfVersion: '1.7',
     lang: 'en',
     font: fontFile,
-    info: { Title: shown(title), Creator: 'TrustMonitor', CreationDate: asOf },
+    info: { Title: named(title), Creator: 'TrustMonitor', CreationDate: asOf },
   });
   const width = pdf.page.width - 2 * MARGIN;
-  writeText(pdf.fontSize(16).fillColor(INK), shown(title), MARGIN, MARGIN, width);
+  writeText(pdf.fontSize(16).fillColor(INK), named(title), MARGIN, MARGIN, width);
   for (const { heading, rows } of sections) {
-    writeHeading(pdf, heading);
+    writeHeading(pdf, named(heading));
     for (const [label, text, ...colour] of rows)
-      writeRow(pdf, [shown(label), shown(text), ...colour]);
+      writeRow(pdf, [named(label), shown(text), ...colour]);
   }
   for (const { name, bytes } of [evidence, ...(several?.others ?? [])]) {
     const attachment = {
@@ -75,10 +80,8 @@ function spelledFor(font: Font, text: string): string {
 
 function writeHeading(pdf: Pdf, heading: string): void {
   makeRoom(pdf, HEADING_ROOM);
-  pdf
-    .fontSize(12)
-    .fillColor(INK)
-    .text(heading, MARGIN, pdf.y + 16);
+  const width = pdf.page.width - 2 * MARGIN;
+  writeText(pdf.fontSize(12).fillColor(INK), heading, MARGIN, pdf.y + 16, width);
   const y = pdf.y + 2;
   pdf
     .lineWidth(0.5)
@@ -94,7 +97,7 @@ function writeRow(pdf: Pdf, [label, text, colour]: Row): void {
   const labelHeight = pdf.fontSize(TEXT_SIZE).heightOfString(label, { width: LABEL_WIDTH });
   makeRoom(pdf, Math.max(labelHeight, pdf.heightOfString(text, { width })));
   const { y, page } = pdf;
-  pdf.fillColor(MUTED).text(label, MARGIN, y, { width: LABEL_WIDTH });
+  writeText(pdf.fillColor(MUTED), label, MARGIN, y, LABEL_WIDTH);
   writeText(pdf.fillColor(colour === undefined ? INK : GRADE_INKS[colour]), text, left, y, width);
   pdf.y = Math.max(pdf.y, pdf.page === page ? y + labelHeight : 0) + 4;
 }

@@ -70,7 +70,7 @@ export function reportPage(
   const reports = documents.map((one) =>
     group === null
       ? markup`<section aria-label="Figures">${figuresOf(one)}</section>${sectionsOf(one)}`
-      : markup`<details><summary><b>${one.monitor}</b> <span class="soft">${one.brief}</span></summary><p>${fileOf(one)}</p>${sectionsOf(one)}</details>`,
+      : markup`<details><summary><b>${said(one.name)}</b> <span class="soft">${one.brief}</span></summary><p>${fileOf(one)}</p>${sectionsOf(one)}</details>`,
   );
   const ofVendor = monitors
     .slice(1)

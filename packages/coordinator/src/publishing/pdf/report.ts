@@ -1,7 +1,7 @@
-/** The content of a report's document, taken entirely from the attached signed files. */
+/** The content of a report's document, taken from the attached signed files, but for the monitors' names. */
 import {
+  auditFact,
   corrected,
-  coverageOf,
   dayOf,
   decodeUtf8,
   headlineFacts,
@@ -36,6 +36,8 @@ import {
 
 export interface ReportDocument extends EvidenceDocument {
   readonly monitor: string;
+  /** Its id, until `withName`. */
+  readonly name: string;
   /** Its first and last day. */
   readonly days: string;
   /** The main figures, and the same in one line. */
@@ -62,17 +64,18 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): ReportDocumen
     ['Partial (counted as up)', lasting(time.partialMs)],
     ['Degraded (counted as up)', lasting(time.degradedMs)],
     ['Maintenance (not counted)', lasting(time.maintenanceMs ?? 0)],
-    ['No verdict (not counted)', lasting(time.unknownMs + time.unmeasuredMs)],
+    ['Not measured (not counted)', lasting(time.unknownMs + time.unmeasuredMs)],
     asOfRow(file, predicate, root),
   ];
   const days = [...new Set([dayOf(from), dayOf(Date.parse(to) - 1)])].join(' to ');
   const figures = figuresOf(predicate);
   const { heading, rows } = verification(evidence, verified, root, [
+    auditFact(monitor),
     ['Taken on trust', listOf(TAKEN_ON_TRUST)],
   ]);
   const graded = rows.findIndex(([label]) => label === 'Evidence');
   return {
-    title: `Uptime of ${monitor}, ${days}`,
+    title: titleOf(monitor, days),
     asOf: new Date(recordedAt),
     sections: [
       // The grade and its notes belong on the first page, however many events follow.
@@ -82,9 +85,32 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): ReportDocumen
     ],
     evidence,
     monitor,
+    name: monitor,
     days,
     figures,
     brief: figures.map(([label, text]) => `${label.toLowerCase()}: ${text}`).join(', '),
+  };
+}
+
+const titleOf = (name = '', days = ''): string => `Uptime of ${name}, ${days}`;
+
+/** A name can change and no file signs it, so the summary says what the file does identify. */
+export function withName(document: ReportDocument, name: string): ReportDocument {
+  const { monitor, days, sections } = document;
+  if (name === monitor) return document;
+  const note: Row = [
+    'Name',
+    `the operator's label, which is not signed; the signed file has the target and the id ${monitor}`,
+  ];
+  return {
+    ...document,
+    name,
+    title: titleOf(name, days),
+    names: [{ name, id: monitor }],
+    sections: sections.map(({ heading, rows }) => ({
+      heading,
+      rows: rows.flatMap((row) => (row[0] === 'Target' ? [row, note] : [row])),
+    })),
   };
 }
 
@@ -94,11 +120,12 @@ function stepsOf({ chain, incident }: ReportFile['incidents'][number]): Incident
 }
 
 function figuresOf(predicate: UptimePredicate): Row[] {
-  const { figure, incidents, sla } = predicate;
+  const { figure, incidents, sla, from, to } = predicate;
+  const periodMs = Date.parse(to) - Date.parse(from);
   const credit = sla?.creditPpm ?? null;
   return [
     ['Uptime', figure.availabilityPpm === null ? 'no data' : formatPercent(figure.availabilityPpm)],
-    ['Measured', formatPercent(coverageOf(predicate))],
+    ['Time measured', `${formatSpan(figure.countedMs)} of ${formatSpan(periodMs)}`],
     ['Down', lasting(figure.downMs)],
     ['Incidents', String(incidents.length)],
     ...(credit === null ? [] : [['Credit', `${credit / 10_000} %`] as const]),
@@ -128,7 +155,7 @@ function eventsOf(predicate: UptimePredicate, steps: readonly IncidentSteps[]): 
 
 /** `group` is null for the report of one monitor. */
 export function selectionTitle(group: string | null, [first]: readonly ReportDocument[]): string {
-  return `Uptime of ${group ?? first?.monitor}, ${first?.days}`;
+  return titleOf(group ?? first?.name, first?.days);
 }
 
 /** For a group: an overview, then each monitor's report. */
@@ -140,13 +167,13 @@ export function selectionDocument(
   if (first === undefined) throw new TrustMonitorError('internal', 'a document has no report');
   if (group === null) return first;
   const overview: Row[] = [
+    ...reports.map(({ name, brief }): Row => [name, brief]),
     ['Completeness', COMPLETENESS],
-    ...reports.map(({ monitor, brief }): Row => [monitor, brief]),
   ];
   // The limits are the same for all, so only the last report states them.
-  const sections = reports.flatMap(({ monitor, sections: own }, i) =>
+  const sections = reports.flatMap(({ name, sections: own }, i) =>
     own.map(({ heading, rows }) => ({
-      heading: `${monitor}: ${heading}`,
+      heading: `${name}: ${heading}`,
       rows: i === others.length ? rows : rows.filter(([label]) => !LIMITS.has(label)),
     })),
   );
@@ -156,6 +183,7 @@ export function selectionDocument(
     asOf: new Date(Math.max(...reports.map(({ asOf }) => asOf.getTime()))),
     sections: [{ heading: 'Overview', rows: overview }, ...sections],
     evidence: first.evidence,
+    names: reports.flatMap(({ names = [] }) => names),
     several: {
       name: `uptime-${
         group
@@ -169,8 +197,8 @@ export function selectionDocument(
 }
 
 const COMPLETENESS =
-  'each monitor has its own signed file. None proves that no incident is left out, nor that the group ' +
-  'has no other monitors; to check the incidents, run trustmonitor log audit --monitor ID for each';
+  "each monitor has its own signed file. The names and the group's members are the operator's word; " +
+  "an audit of the operator's log checks that the files list every incident";
 const LIMITS = new Set(['Taken on trust', 'Not proven']);
 
 const lasting = (ms: number): string => (ms === 0 ? 'none' : formatSpan(ms));

@@ -45,6 +45,21 @@ export function listAdmissions(own: Side, vendor: Side): Fact[] {
   return [...measured, ...others];
 }
 
+/** Totals what the vendor reported. It may have reported more while its page was not read. */
+export function describeTotal(reportedMs: number, own: Side, vendor: Side): string {
+  let [readMs, unreadMs] = [0, 0];
+  for (const outage of own.outages) {
+    const during = measureTimeline(vendor.timeline, [], trimRecovery(outage, own));
+    readMs += during.measuredMs;
+    unreadMs += during.unmeasuredMs;
+  }
+  const total = reportedMs === 0 ? 'none' : formatSpan(reportedMs);
+  if (unreadMs === 0) return total;
+  return readMs === 0 && reportedMs === 0
+    ? 'unknown: the status page was not read during the downtime'
+    : `${total} while the status page was read; unknown for ${formatSpan(unreadMs)} of the downtime`;
+}
+
 const overlaps = (a: Span, b: Span): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;
 
 const showStart = ({ fromMs }: Span): string => `${dayOf(fromMs)}, ${timeOf(fromMs)} UTC`;

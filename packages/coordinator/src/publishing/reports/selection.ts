@@ -152,6 +152,7 @@ async function summaryOf(
     signedAt: stored === null ? null : predicate.recordedAt,
     availabilityPpm: figure.availabilityPpm,
     coveragePpm: coverageOf({ ...predicate, figure }),
+    measuredMs: figure.countedMs,
     downMs: figure.downMs,
     incidents: predicate.incidents.length,
     incidentIds: predicate.incidents.map(({ incident }) => incident),

@@ -6,7 +6,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
 import { selectMonitor, selectVendorIds } from '../../platform/store/monitors.ts';
 import type { Reach } from '../../platform/teams/index.ts';
-import { listAdmissions, type Fact, type Outage } from './admissions.ts';
+import { describeTotal, listAdmissions, type Fact, type Outage } from './admissions.ts';
 import { incidentsOf } from './make-report.ts';
 import { selectReportedMonitors, type ReportedMonitor } from './reports-table.ts';
 
@@ -38,16 +38,20 @@ export async function compareWithVendor(
   const { spans, measure } = await readTimelines(db, [monitor, vendor], { fromMs, toMs }, toMs);
   // Our maintenance does not change what the vendor said.
   const { timeMs, measuredMs } = measureTimeline(spans(vendor), [], period);
-  const reported = (ms: number): string => (measuredMs === 0 ? 'unknown' : showLength(ms));
+  const own = { timeline: spans(monitor), outages: ours };
+  const other = { timeline: spans(vendor), outages: theirs };
+  const [named] = await selectReportedMonitors(db, [vendor]);
+  const reported = (ms: number): string =>
+    measuredMs === 0 ? 'unknown' : describeTotal(ms, own, other);
   return [
-    ['Vendor', `${vendor}; time covered by readings of its page: ${showLength(measuredMs)}`],
+    [
+      'Vendor',
+      `${named?.name ?? vendor}; time covered by readings of its page: ${showLength(measuredMs)}`,
+    ],
     ['Downtime measured', showLength(measure(monitor, period).downMs)],
     ['Downtime admitted', reported(timeMs.down)],
     ['Degradation admitted', reported(timeMs.degraded)],
-    ...listAdmissions(
-      { timeline: spans(monitor), outages: ours },
-      { timeline: spans(vendor), outages: theirs },
-    ),
+    ...listAdmissions(own, other),
   ];
 }
 

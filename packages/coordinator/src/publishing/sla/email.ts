@@ -1,13 +1,21 @@
-/** Mails one monthly report to one recipient. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+/** Mails reports: each month, or on request. Every recipient gets a separate email. */
+import {
+  formatTimestamp,
+  TrustMonitorError,
+  type ReportEmail,
+  type ReportEmailOutcome,
+} from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { writeReport } from '../../alerting/messages/kinds/report.ts';
 import { renderPdf } from '../pdf/pdf.ts';
-import { reportDocument } from '../pdf/report.ts';
-import { reportFileOf } from '../reports/signed-report.ts';
-import { selectReport } from '../reports/reports-table.ts';
+import { loadDocument } from '../pdf/documents.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
+import { insertAudit, type Actor } from '../../platform/store/audit.ts';
+import { requireEmailChannel } from '../../platform/store/channels.ts';
+import { selectReport, type StoredReport } from '../reports/reports-table.ts';
+import { signAll, type Selection, type SelectionDeps } from '../reports/selection.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
 import { sendMail } from '../../alerting/channels/send-mail.ts';
 
@@ -17,17 +25,53 @@ interface EmailDeps {
   readonly secretBox: SecretBox;
 }
 
+async function writeLetter(
+  deps: EmailDeps,
+  choice: Pick<Selection, 'group' | 'period'>,
+  reports: readonly StoredReport[],
+) {
+  const document = await loadDocument(deps, choice, reports);
+  // Of a group, the overview: its PDF has the pages of each monitor.
+  const sections = choice.group === null ? document.sections : document.sections.slice(0, 1);
+  return writeReport({ ...document, sections }, await renderPdf(document));
+}
+
 /** Throws unless the server accepts the mail. The error message is safe to show. */
 export async function emailReport(
-  { monitor, from, to, recipient, channel: id }: ReportDelivery,
-  { database, keyRings, secretBox }: EmailDeps,
+  { monitor, from, to, recipient, channel }: ReportDelivery,
+  deps: EmailDeps,
 ): Promise<void> {
-  const report = await selectReport(database, monitor, {
-    fromMs: from.getTime(),
-    toMs: to.getTime(),
-  });
+  const period = { fromMs: from.getTime(), toMs: to.getTime() };
+  const report = await selectReport(deps.database, monitor, period);
   if (report === null) throw new TrustMonitorError('internal', 'the report is not stored');
-  const document = reportDocument(await reportFileOf(database, report, keyRings), keyRings.root);
-  const letter = writeReport(document, await renderPdf(document));
-  await sendMail({ database, secretBox }, id, { to: recipient, letter, id: report.digest });
+  const letter = await writeLetter(deps, { group: null, period }, [report]);
+  await sendMail(deps, channel, { to: recipient, letter, id: report.digest });
+}
+
+/** Throws only before anything is sent. Nothing is retried, because the caller sees each outcome. */
+export async function emailReportsNow(
+  selection: Selection,
+  { channel, to }: ReportEmail,
+  actor: Actor,
+  deps: EmailDeps & SelectionDeps,
+): Promise<ReportEmailOutcome[]> {
+  const { group, monitors, period } = selection;
+  await requireEmailChannel(deps.database, channel, '/email/channel');
+  const letter = await writeLetter(deps, selection, await signAll(selection, actor, deps));
+  await insertAudit(deps.database, {
+    actor,
+    action: 'report.emailed',
+    subject: group ?? monitors.map(({ monitor }) => monitor).join(),
+    detail: {
+      from: formatTimestamp(period.fromMs),
+      to: formatTimestamp(period.toMs),
+      recipients: to,
+    },
+  });
+  return Promise.all(
+    to.map(async (recipient) => ({
+      recipient,
+      error: await sendMail(deps, channel, { to: recipient, letter }).then(() => null, errorText),
+    })),
+  );
 }

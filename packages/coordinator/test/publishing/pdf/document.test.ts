@@ -17,7 +17,7 @@ import {
   type EvidenceDocument,
   type Row,
 } from '../../../src/publishing/pdf/content.ts';
-import { reportDocument } from '../../../src/publishing/pdf/report.ts';
+import { reportDocument, selectionDocument, withName } from '../../../src/publishing/pdf/report.ts';
 import { renderPdf } from '../../../src/publishing/pdf/pdf.ts';
 import { renderText } from '@trustmonitor/channels';
 import { writeReport as writeLetter } from '../../../src/alerting/messages/kinds/report.ts';
@@ -38,6 +38,7 @@ const rows = Array.from({ length: 120 }, (_, i): Row => [
   i === 50 ? 'line\n'.repeat(90) : ODD,
 ]);
 const [world, vouched] = [new World(), new World()];
+const report = reportDocument(reportFile(net, [bytes]), net.root);
 const DOCUMENTS = {
   edited: reportDocument(
     writeReport(world, 'proven-down', (honest) => honest),
@@ -45,7 +46,14 @@ const DOCUMENTS = {
   ),
   named: incidentDocument(vouched.incident(AGENTS, OPENED, RESOLVED), vouched.root),
   incident,
-  report: reportDocument(reportFile(net, [bytes]), net.root),
+  report,
+  group: selectionDocument(
+    'Shop',
+    [withName(report, 'Café & Bar'), withName(report, '東京')].map((one, i) => ({
+      ...one,
+      evidence: { ...one.evidence, name: `uptime-${i}` },
+    })),
+  ),
   long: { ...incident, title: ODD, sections: [{ heading: 'Rows', rows }] },
 };
 for (const [name, document] of Object.entries(DOCUMENTS)) {
@@ -63,10 +71,14 @@ test.for([
   [
     'report',
     [
-      '88.6792 % of the 88.3333 % of the time that was measured',
+      '88.6792 % over the 8 min 50 s measured (88.3333 % of the period)',
       'Incidents (1)',
       rootFingerprint(net.root),
     ],
+  ],
+  [
+    'group',
+    ['Café & Bar: Summary', 'checkout: Summary', "Name the operator's label, which is not signed"],
   ],
   ['long', ['row 119 Zürich Київ [U+6771] <b>&) [U+202E][U+0000]']],
 ] as const)(
@@ -91,9 +103,9 @@ test(
     expect(text).toContain('20 times, at intervals from 10 s to 10 min');
     expect(text).toContain('1 edit; changed in this period: the interval');
     expect(text).toContain('revision 2: interval changed from 10 s to 10 min');
-    expect(text).toMatch(
-      /does not prove that no incident is left out.* log audit --monitor checkout/,
-    );
+    expect(text).toContain('does not prove that it lists every incident');
+    expect(JSON.stringify(DOCUMENTS.edited.sections[0])).not.toMatch(/--token-file|lost/);
+    expect(textOf(DOCUMENTS.edited)).toContain('log audit --monitor checkout');
   },
 );
 

@@ -121,7 +121,7 @@ test.each([
     BROKEN,
     BROKEN,
     'The dark cannot be read',
-    'none',
+    'unknown: the status page was not read during the downtime',
     'Unknown: the status page was not read at that time.',
   ],
 ])('a vendor that is %s', async (vendor, first, later, line, admitted, delay) => {
@@ -154,10 +154,10 @@ test.each([
   expect(rows.get('31 January 2026, 12:04:00 UTC')?.split('\n')).toEqual([
     expect.stringContaining('Measured: down for 30 min (HTTP 500'),
     delay,
-    ...(admitted === 'none'
+    ...(vendor !== 'late'
       ? []
       : [expect.stringContaining(`Reported: down for 16 min (${REPORTS})`)]),
   ]);
   const attached = Buffer.from(claim!.several!.others[0]!.bytes);
-  expect(attached.includes(REPORTS)).toBe(admitted !== 'none');
+  expect(attached.includes(REPORTS)).toBe(vendor === 'late');
 });

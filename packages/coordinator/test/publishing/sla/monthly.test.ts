@@ -116,8 +116,8 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   expect(smtp.mails.map(({ to }) => to)).toEqual([['a@example.com'], ['b@example.com']]);
 
   const { text } = smtp.mails[1]!;
-  expect(text).toContain('Subject: Uptime of checkout, 1 February 2026 to 28 February 2026');
-  expect(text).toContain('Uptime: 98.0000 % of the 89.2857 %');
+  expect(text).toContain('Subject: Uptime of The checkout, 1 February 2026 to 28 February 2026');
+  expect(text).toContain('Uptime: 98.0000 % over the 25 d measured (89.2857 %');
   expect(text).toContain('SLA credit: 25 %');
   const attached = (extension: string) =>
     Buffer.from(

@@ -1,6 +1,7 @@
 /** Renders a verification as text or JSON. */
 import {
   corrected,
+  auditFact,
   headlineFacts,
   historyOf,
   NOT_PROVEN,
@@ -202,9 +203,9 @@ function uptimeFacts({ subject, predicate }: UptimeStatement, uncountedMs: numbe
     { name: 'Target', text: [...new Set(subject.map(({ name }) => name))].join(', ') },
     { name: 'From', text: instant(from) },
     { name: 'To', text: instant(to) },
-    ...headlineFacts(predicate, uncountedMs).map(([name, text]) => ({
+    ...[...headlineFacts(predicate, uncountedMs), auditFact(monitor)].map(([name, text]) => ({
       name,
-      text: text.replace('\n', ' '),
+      text,
     })),
     { name: 'Down', text: `${lasting(figure.downMs)}, ${plural(incidents.length, 'incident')}` },
     { name: 'Partial', text: lasting(time.partialMs) },

@@ -1,4 +1,4 @@
-/** A monthly report: the figures of its document, with the PDF and the signed file attached. */
+/** An uptime report: the figures of its document, with the PDF and the signed file attached. */
 import type { Letter } from '@trustmonitor/channels';
 import { fact } from '../story-facts.ts';
 
@@ -9,9 +9,11 @@ interface Report {
     readonly rows: readonly (readonly [label: string, text: string, ...unknown[]])[];
   }[];
   readonly evidence: { readonly name: string; readonly bytes: Uint8Array };
+  /** Several signed files travel only inside the PDF. */
+  readonly several?: { readonly name: string };
 }
 
-export function writeReport({ title, sections, evidence }: Report, pdf: Buffer): Letter {
+export function writeReport({ title, sections, evidence, several }: Report, pdf: Buffer): Letter {
   return {
     title,
     sections: sections.map(({ heading, rows }) => ({
@@ -19,8 +21,10 @@ export function writeReport({ title, sections, evidence }: Report, pdf: Buffer):
       facts: rows.map(([label, text]) => fact(label, text)),
     })),
     files: [
-      { filename: `${evidence.name}.pdf`, content: pdf },
-      { filename: `${evidence.name}.json`, content: Buffer.from(evidence.bytes) },
+      { filename: `${(several ?? evidence).name}.pdf`, content: pdf },
+      ...(several
+        ? []
+        : [{ filename: `${evidence.name}.json`, content: Buffer.from(evidence.bytes) }]),
     ],
   };
 }

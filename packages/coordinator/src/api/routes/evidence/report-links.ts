@@ -8,7 +8,7 @@ import { found } from '../../../platform/runtime/input-errors.ts';
 import { ReportCache } from '../../../publishing/pdf/report-cache.ts';
 import { noticePage, PAGE_POLICY, reportPage } from '../../../publishing/pdf/report-page.ts';
 import { selectionDocument } from '../../../publishing/pdf/report.ts';
-import { mergeVendor } from '../../../publishing/pdf/vendor.ts';
+import { addUnsigned } from '../../../publishing/pdf/documents.ts';
 import {
   selectReportLink,
   selectReportLinks,
@@ -94,7 +94,7 @@ function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
   const cache = new ReportCache();
   const documentsOf = async (link: ReportLink) => {
     const documents = await cache.documentsOf(await filesOf(link), keyRings.root);
-    return mergeVendor(database, { ...link, period: readPeriod(link) }, documents);
+    return addUnsigned(database, { ...link, period: readPeriod(link) }, documents);
   };
   const pageOf = async (link: ReportLink | null): Promise<[status: number, html: string]> => {
     if (link === null) return [404, noticePage('gone')];

@@ -13,12 +13,10 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { Instant } from '../../http/page.ts';
 import { found, requireInstant } from '../../../platform/runtime/input-errors.ts';
-import { mapInSlices } from '../../../platform/runtime/map-in-slices.ts';
-import { reportDocument, selectionDocument } from '../../../publishing/pdf/report.ts';
-import { mergeVendor } from '../../../publishing/pdf/vendor.ts';
+import { loadDocument } from '../../../publishing/pdf/documents.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
 import { periodOfMonth } from '../../../publishing/reports/period.ts';
-import { reportFileOf, reportFilesOf } from '../../../publishing/reports/signed-report.ts';
+import { reportFileOf } from '../../../publishing/reports/signed-report.ts';
 import {
   addVendor,
   selectionOf,
@@ -92,11 +90,7 @@ export function reportingParts(context: ApiContext): SelectionDeps {
 }
 
 async function signDocument(context: ApiContext, selection: Selection, actor: Actor) {
-  const { database, keyRings } = context;
-  const signed = await signAll(selection, actor, reportingParts(context));
-  const files = await reportFilesOf(database, signed, keyRings);
-  const documents = await mapInSlices(files, (bytes) => reportDocument(bytes, keyRings.root));
-  return selectionDocument(selection.group, await mergeVendor(database, selection, documents));
+  return loadDocument(context, selection, await signAll(selection, actor, reportingParts(context)));
 }
 
 export function reportRoutes(app: Router, context: ApiContext): void {

@@ -1,0 +1,102 @@
+/** Emails the report that the page shows, and says what became of each email. */
+import type {
+  ReportEmail,
+  ReportEmailOutcome,
+  ReportList,
+  SlaResource,
+} from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { write } from '../api/client.ts';
+import { RevealedByReports } from '../evidence/revealed.tsx';
+import { showToast } from '../model/toast.ts';
+import { Section } from '../parts/basics.tsx';
+import { Checkbox } from '../parts/field.tsx';
+import { Cancel, Submit } from '../parts/form.tsx';
+import { useMay } from '../session.tsx';
+import { EmailForm, NO_EMAIL } from './email-form.tsx';
+import { describeNext } from './monthly-email.tsx';
+import { periodInWords, type Period } from './months.ts';
+import { changeSla, whenWitnessed, type Subject } from './requests.ts';
+
+interface Props {
+  readonly subject: Subject;
+  readonly list: ReportList;
+  /** The monitor that can be reported every month; null for a group or a deleted one. */
+  readonly monthly: { readonly monitor: string; readonly sla: SlaResource | null } | null;
+  readonly onSigned: (period: Period) => void;
+  readonly onClose: () => void;
+}
+
+const addMonthly = (monitor: string, { channel, to }: ReportEmail) =>
+  changeSla(monitor, ({ email, ...terms }) => ({
+    ...terms,
+    email: { channel, to: [...new Set([...(email?.to ?? []), ...to])] },
+  }));
+
+export function EmailNow(props: Props) {
+  return (
+    <Section title="Email this report" aside={periodInWords(props.list)}>
+      {useMay('channels:write') ? (
+        <SendForm {...props} />
+      ) : (
+        <p>
+          Only people who may edit channels can email reports. Share a link, or download the PDF and
+          send it yourself.
+        </p>
+      )}
+    </Section>
+  );
+}
+
+function SendForm({ subject, list: { from, to, data }, monthly, onSigned, onClose }: Props) {
+  const mayEdit = useMay('monitors:write');
+  const [draft, setDraft] = useState<ReportEmail>({
+    ...(monthly?.sla?.spec.email ?? NO_EMAIL),
+    to: [],
+  });
+  const [isMonthly, setMonthly] = useState(false);
+  const [outcomes, setOutcomes] = useState<readonly ReportEmailOutcome[]>([]);
+  const send = async (email: ReportEmail): Promise<void> => {
+    const body = { ...subject, from, to, email };
+    const { deliveries } = await whenWitnessed(() => write('POST', '/v1/report-emails', body));
+    const sent = deliveries.flatMap(({ recipient, error }) => (error === null ? recipient : []));
+    setOutcomes(deliveries);
+    // Another attempt goes only to those who got nothing.
+    setDraft({ ...email, to: email.to.filter((one) => !sent.includes(one)) });
+    try {
+      if (isMonthly && monthly !== null && sent.length > 0)
+        await addMonthly(monthly.monitor, { ...email, to: sent });
+    } finally {
+      onSigned({ from, to });
+    }
+    if (sent.length < deliveries.length) return;
+    showToast(`Report sent to ${sent.join(', ')}.`);
+    onClose();
+  };
+  return (
+    <EmailForm value={draft} onValue={setDraft} work={send}>
+      {monthly !== null && mayEdit && (
+        <div>
+          <Checkbox label="Also send it every month" checked={isMonthly} onCheck={setMonthly} />
+          <p className="muted">{describeNext(monthly.sla)}</p>
+        </div>
+      )}
+      {'group' in subject && (
+        <p className="muted">To send a report every month, choose one of the group’s monitors.</p>
+      )}
+      <div role="status">
+        {outcomes.map(({ recipient, error }) => (
+          <p key={recipient} className={error === null ? undefined : 'warn'}>
+            {error === null ? `Sent to ${recipient}.` : `Not sent to ${recipient}: ${error}`}
+          </p>
+        ))}
+      </div>
+      <div className="actions">
+        <Submit>Send now</Submit>
+        <Cancel onClick={onClose} />
+      </div>
+      <h3>What the email reveals</h3>
+      <RevealedByReports reports={data} />
+    </EmailForm>
+  );
+}

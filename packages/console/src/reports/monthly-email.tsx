@@ -1,0 +1,90 @@
+/** Who gets a monitor's report every month, when the next goes out, and what was sent. */
+import type { MonitorResource, ReportEmail, SlaResource } from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { RevealedByMonitors } from '../evidence/revealed.tsx';
+import { showToast } from '../model/toast.ts';
+import { ActionButton } from '../parts/act.tsx';
+import { Section } from '../parts/basics.tsx';
+import { Cancel, Submit } from '../parts/form.tsx';
+import { Moment } from '../parts/time.tsx';
+import { useMay } from '../session.tsx';
+import { EmailForm, NO_EMAIL } from './email-form.tsx';
+import { periodInWords, runningMonth, sendingInWords } from './months.ts';
+import { changeSla, hasTerms } from './requests.ts';
+
+interface Props {
+  readonly monitor: MonitorResource;
+  readonly sla: SlaResource | null;
+  readonly onSaved: () => void;
+}
+
+export const describeNext = (sla: SlaResource | null): string =>
+  `Next: ${sendingInWords(sla?.next ?? runningMonth(Date.now()))}.`;
+
+export function MonthlyEmail({ monitor, sla, onSaved }: Props) {
+  const [mayEdit, mayEmail] = [useMay('monitors:write'), useMay('channels:write')];
+  const stored = sla?.spec.email;
+  const [draft, setDraft] = useState<ReportEmail | null>(null);
+  const save = async (email: ReportEmail): Promise<void> => {
+    await changeSla(monitor.id, (spec) => ({ ...spec, email }));
+    showToast('Monthly email saved.');
+    setDraft(null);
+    onSaved();
+  };
+  const stop = () =>
+    changeSla(monitor.id, ({ email: _ended, ...terms }) => (hasTerms(terms) ? terms : null));
+  return (
+    <Section
+      title="Monthly email"
+      aside={(stored ?? draft) === null ? undefined : describeNext(sla)}
+    >
+      {draft !== null ? (
+        <EmailForm value={draft} onValue={setDraft} work={save}>
+          {stored === undefined && <RevealedByMonitors monitors={[monitor]} />}
+          <div className="actions">
+            <Submit>Save recipients</Submit>
+            <Cancel onClick={() => setDraft(null)} />
+          </div>
+        </EmailForm>
+      ) : (
+        <div className="report-email">
+          <p>
+            {stored === undefined
+              ? 'Not emailed every month.'
+              : `Emailed every month to ${stored.to.join(', ')}.`}
+          </p>
+          {mayEdit && mayEmail && (
+            <div className="actions">
+              <button type="button" onClick={() => setDraft(stored ?? NO_EMAIL)}>
+                {stored === undefined ? 'Email every month' : 'Edit recipients'}
+              </button>
+              {stored !== undefined && (
+                <ActionButton confirm="Stop the monthly email?" work={() => stop().then(onSaved)}>
+                  Stop emailing
+                </ActionButton>
+              )}
+            </div>
+          )}
+        </div>
+      )}
+      {sla?.deliveries.map((one) => (
+        <Delivery key={one.from + one.recipient} {...one} />
+      ))}
+    </Section>
+  );
+}
+
+function Delivery({ recipient, sentAt, error, ...period }: SlaResource['deliveries'][number]) {
+  return (
+    <p className={error === null ? 'muted' : 'warn'}>
+      {periodInWords(period)}, <bdi>{recipient}</bdi>:{' '}
+      {sentAt === null ? (
+        (error ?? 'queued')
+      ) : (
+        <>
+          sent <Moment at={sentAt} />
+        </>
+      )}
+    </p>
+  );
+}
