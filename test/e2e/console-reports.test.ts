@@ -116,7 +116,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await preview.getByText(/^Signed \d/).waitFor();
   await page.getByRole('button', { name: 'Share link' }).click();
   const revealed = page.getByRole('region', { name: 'What the link reveals' });
-  await revealed.getByText('What the agents saw').click();
+  await revealed.getByText('What the agents saw', { exact: true }).click();
   await revealed.getByText('Failure detail').waitFor();
   expect((await revealed.locator('dt').allInnerTexts()).join('\n')).not.toMatch(/\.|[a-z][A-Z]/);
   expect(await revealed.innerText()).toContain(target.url);

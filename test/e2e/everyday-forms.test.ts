@@ -189,7 +189,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await field('Groups').fill('Payments');
     await field('Target, %').clear();
     await field('Target, %').pressSequentially('99.05');
+    await field('Notify').selectOption('nobody');
+    await page
+      .getByRole('group', { name: 'Who is paged' })
+      .getByText('No longer notified')
+      .waitFor();
     await review(page, 'forms-slo');
+    await field('Notify').selectOption('default');
     await press('Create SLO');
     await shows('SLO created.');
     expect(await read('/v1/slos/paying-customers')).toMatchObject({

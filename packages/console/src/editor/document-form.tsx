@@ -18,6 +18,8 @@ interface Props {
   readonly action: string;
   readonly save: (written: Fields) => Promise<void>;
   readonly fields: (props: WrittenProps) => ReactNode;
+  /** What saving would do, shown above its button. */
+  readonly preview?: (written: Fields) => ReactNode;
   /** Shown beside both views. */
   readonly aside?: (written: Fields) => ReactNode;
 }
@@ -56,6 +58,7 @@ export function DocumentForm(props: Props) {
             errorAt={faultsOf(act.error)}
           />
         )}
+        {props.preview?.(written)}
         <ErrorMessage error={yamlFault ?? act.error} />
         <div className="actions">
           <button

@@ -28,6 +28,17 @@ export function SloForm({ slo, onSaved }: Props) {
     showToast(slo === null ? 'SLO created.' : 'SLO saved.');
     onSaved();
   };
+  const ask = ({ selector, alerts }: Fields) => ({
+    slo: { id: slo?.id, selector: selector ?? {}, alerts: alerts ?? undefined },
+  });
+  // A new one is compared with the routing.
+  const preview = (written: Fields) => (
+    <PagedBox
+      event="A fast burn of its error budget"
+      question={ask(written)}
+      before={ask(slo === null ? { selector: written['selector'] } : initial)}
+    />
+  );
   return (
     <DocumentForm
       name={`slo ${slo?.id ?? ''}`}
@@ -37,6 +48,7 @@ export function SloForm({ slo, onSaved }: Props) {
       yamlLabel="SLO (YAML)"
       action={slo === null ? 'Create SLO' : 'Save changes'}
       fields={SloFields}
+      preview={preview}
       save={save}
     />
   );
@@ -53,7 +65,6 @@ const COUNTS = [
 ] as const;
 
 function SloFields(of: WrittenProps) {
-  const { selector = {}, alerts } = of.written;
   const hasLatency = of.written['latency'] !== undefined;
   return (
     <>
@@ -64,7 +75,6 @@ function SloFields(of: WrittenProps) {
       </div>
       <SelectorFields of={of} at="/selector" />
       <NotifySelect {...of} />
-      <PagedBox event="A fast burn of its error budget" question={{ slo: { selector, alerts } }} />
       <Fold
         of={of}
         title="Latency and what counts"

@@ -21,8 +21,8 @@ export const REPORT_SAMPLES = {
   }),
   'POST /v1/report-emails': () => ({
     path: '/v1/report-emails',
-    status: 422,
-    body: { monitor: 'shown', month: '2020-01', email: { channel: 'gone', to: ['a@example.com'] } },
+    status: 200,
+    body: { monitor: 'shown', month: '2020-01', email: { channel: 'mail', to: ['a@example.com'] } },
   }),
   'GET /v1/report-links': () => ({ path: '/v1/report-links', status: 200 }),
   'DELETE /v1/report-links/{id}': () => ({ path: '/v1/report-links/unknown', status: 204 }),

@@ -101,6 +101,8 @@ const pageOf = (id: string, select: object) => ({
 /** `spec` is that of the other team's monitor. */
 export const writesBeyond = (spec: MonitorResource['spec'], url: string) =>
   [
+    ['POST', '/v1/routing/preview', { slo: { selector: { monitors: ['zebra'] } } }],
+    ['POST', '/v1/routing/preview', { slo: { selector: PAY, alerts: [{ notify: 'zebra' }] } }],
     [
       'POST',
       '/v1/report-emails',

@@ -18,7 +18,11 @@ export const RoutingPreviewInput = Strict({
   source: Type.Optional(Source),
   /** Instead of a monitor: a fast burn of this SLO, as it would be saved. */
   slo: Type.Optional(
-    Strict({ selector: SloInput.properties.selector, alerts: SloInput.properties.alerts }),
+    Strict({
+      id: SloInput.properties.id,
+      selector: SloInput.properties.selector,
+      alerts: SloInput.properties.alerts,
+    }),
   ),
   /** Rules to try instead of the stored ones. They are not saved. */
   routing: Type.Optional(RoutingInput),

@@ -4,6 +4,8 @@ import {
   badField,
   completeAlert,
   completeMonitor,
+  completeSlo,
+  confine,
   isSelected,
   type Claim,
   type Monitor,
@@ -22,6 +24,8 @@ import {
 import { burnFacts, burnKey, commonOf, incidentFacts, warningFacts } from '../messages/facts.ts';
 import { requireCallees } from '../on-call/own-alerts.ts';
 import { requireOwnEscalation } from '../routing/escalations.ts';
+import { admitSlo } from '../slo/change.ts';
+import { selectSlo } from '../slo/slos-table.ts';
 import { newWarning } from '../sources/life.ts';
 import { reportTest } from '../sources/own-alerts.ts';
 import { inboundFacts } from '../warnings/inbound.ts';
@@ -63,15 +67,16 @@ async function imagineBurn(
   slo: NonNullable<RoutingPreviewInput['slo']>,
   reach: Reach,
 ): Promise<Imagined> {
-  const alerts = slo.alerts?.map(completeAlert) ?? null;
-  requireOwnChannels(reach, alerts, null);
-  await requireCallees(db, reach, alerts, null);
-  const members = (await selectSelectable(db)).filter(
-    (one) => reach.has(one) && isSelected(one, slo.selector),
+  // Neither the name nor the target affects routing.
+  const definition = completeSlo({ ...slo, name: KEY, target: 99 });
+  const { id: key, selector, alerts } = definition;
+  const claim = await admitSlo(db, reach, definition, await selectSlo(db, key));
+  const members = (await selectSelectable(db)).filter((one) =>
+    isSelected(one, confine(selector, claim)),
   );
   const covers = members.map(({ id }) => id);
-  const monitor = commonOf(burnKey(KEY, 'availability'), members);
-  const burning = { slo: KEY, sli: 'availability', severity: 'critical', settleMs: 0 } as const;
+  const monitor = commonOf(burnKey(key, 'availability'), members);
+  const burning = { slo: key, sli: 'availability', severity: 'critical', settleMs: 0 } as const;
   return {
     facts: burnFacts({ ...burning, monitor, alerts, covers, about: [] }),
     notRaised: members.length === 0 ? 'This SLO matches no monitor.' : null,

@@ -36,7 +36,7 @@ export async function previewRouting(
   const others = [...alerts].filter(
     ([, { facts: other }]) => other.kind === 'incident' && other.monitor?.id !== facts.monitor?.id,
   );
-  const config = (await readRouting(db, atMs, [], tree)).configAt(atMs, {
+  const config = (await readRouting(db, atMs, facts.covers ?? [], tree)).configAt(atMs, {
     alerts: [facts.alerts],
   });
   const news = [{ id: 0, step: 'opened', facts } as const];

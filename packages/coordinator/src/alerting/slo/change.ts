@@ -7,7 +7,7 @@ import { selectChannels } from '../../platform/store/channels.ts';
 import { lockSlos, selectSlo, type StoredSlo } from './slos-table.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import type { Actor } from '../../platform/store/audit.ts';
-import type { Database } from '../../platform/store/database.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { requireOwnChannels, type Reach } from '../../platform/teams/index.ts';
 import { requireCallees } from '../on-call/own-alerts.ts';
 
@@ -22,13 +22,19 @@ export function saveSlo(
     await shareLock(tx, 'telling');
     await lockSlos(tx);
     const stored = await selectSlo(tx, definition.id);
-    const claim = await claimSlo(tx, reach, definition);
-    requireOwnChannels(reach, definition.alerts, stored?.definition.alerts);
+    const claim = await admitSlo(tx, reach, definition, stored);
     check(stored);
-    requireSloChannels(definition, await selectChannels(tx));
-    await requireCallees(tx, reach, definition.alerts, stored?.definition.alerts);
     await writeSlo(tx, { definition, owner: null, claim }, stored, actor);
   });
+}
+
+/** Returns its teams. Throws for monitors or recipients that the caller cannot choose. */
+export async function admitSlo(db: Queryable, reach: Reach, slo: Slo, stored: StoredSlo | null) {
+  const claim = await claimSlo(db, reach, slo);
+  requireOwnChannels(reach, slo.alerts, stored?.definition.alerts);
+  requireSloChannels(slo, await selectChannels(db));
+  await requireCallees(db, reach, slo.alerts, stored?.definition.alerts);
+  return claim;
 }
 
 export function deleteSlo(

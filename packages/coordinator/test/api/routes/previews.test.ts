@@ -55,6 +55,23 @@ describe('the preview of routing', async () => {
     expect(await who({ monitor: 'blog', alert: 'warning' })).toEqual([['ops', '', 0]]);
   });
 
+  test('routes an SLO by what its monitors share, or to its own recipients', async () => {
+    const selector = { groups: ['Payments'] };
+    expect(await who({ slo: { selector }, routing })).toEqual([
+      ['ops', '/routes/0', 0],
+      ['pager', '/routes/0', 600_000],
+    ]);
+    expect(await who({ slo: { selector: {} }, routing })).toEqual([['ops', '', 0]]);
+    expect(await who({ slo: { selector, alerts: [{ notify: 'pager' }] } })).toEqual([
+      ['pager', null, 0],
+    ]);
+    expect(await who({ slo: { selector, alerts: [] } })).toEqual([]);
+    expect((await ask({ slo: { selector: { groups: ['None'] } } })).body.notRaised).toBe(
+      'This SLO matches no monitor.',
+    );
+    expect((await ask({ slo: { selector }, monitor: 'pay' })).text).toContain('combined only');
+  });
+
   test('says what holds an alert back, or keeps it from being raised', async () => {
     const until = new Date(Date.now() + 3_600_000).toISOString();
     await post('/v1/silences', { match: { monitors: ['pay'] }, until, reason: 'deploy' });
