@@ -32,6 +32,10 @@ const WORDS = new Map(
     rounds: 'checks',
     check: 'check fingerprint',
     final: 'last attempt',
+    assertions: 'assertion',
+    op: 'comparison',
+    retries: 'retry',
+    classes: 'on',
   }),
 );
 const ACRONYM = /\b(?:url|http|tls|dns|tcp|icmp|ip|id|json)\b/g;
