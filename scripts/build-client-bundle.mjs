@@ -1,10 +1,10 @@
 // Bundles the commands that only read files and call the API into one classic script, because V8
 // can keep the compiled code of such a script. `packages/cli/src/client-bundle.ts` loads it.
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { inSamePlace, OPTIONS, OUR_MODULES } from './bundling.mjs';
+import { onlyOurModules, OPTIONS, plainNamespaces } from './bundling.mjs';
 import { joinChunks } from './lazy-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
@@ -38,7 +38,7 @@ export async function buildClientBundle(folder) {
     splitting: true,
     format: 'esm',
     logOverride: { 'import-is-undefined': 'error' },
-    plugins: [without(leftOut), onlyAgentOfUndici, plainNamespaces],
+    plugins: [without(leftOut), onlyAgentOfUndici, plainNamespaces()],
   });
   const { script, rangesWithout } = await joinChunks(outputFiles, metafile, 'm0.js');
   const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);
@@ -77,16 +77,6 @@ function reachedFrom(file, inputs, avoided = new Set()) {
   return [...reached];
 }
 
-/** Libraries load none of our modules, so the search for large parts need not read them. */
-const onlyOurModules = {
-  name: 'only-our-modules',
-  setup(build) {
-    build.onResolve({ filter: /^[^.]/ }, ({ path, kind }) =>
-      kind === 'entry-point' || path.startsWith('@trustmonitor/') ? undefined : { external: true },
-    );
-  },
-};
-
 const without = (commands) => ({
   name: 'without-commands',
   setup(build) {
@@ -110,33 +100,5 @@ const onlyAgentOfUndici = {
     }));
     // It would load TLS and crypto. Our connections offer only HTTP/1.1.
     build.onLoad({ filter: /[\\/]undici[\\/].*client-h2\.js$/ }, () => ({ contents: '' }));
-  },
-};
-
-const GUARDS = /^import \{ (.*) \} from '(.*\/guard)\/index\.mjs'/m;
-const GUARD_FILES = { Guard: 'guard', EmitGuard: 'emit', GlobalsGuard: 'globals' };
-
-/** esbuild resolves only `import * as`. Through TypeBox's own namespaces, nothing is dropped and each call is slower. */
-const plainNamespaces = {
-  name: 'plain-namespaces',
-  setup(build) {
-    build.onLoad({ filter: OUR_MODULES }, async ({ path }) => ({
-      contents: inSamePlace(path, await readFile(path, 'utf8')).replace(
-        /^import Type(?:, \{\s*\})? from ['"]typebox['"]/m,
-        "import * as Type from 'typebox'",
-      ),
-    }));
-    const rewrite = (_statement, list, folder) =>
-      list
-        .split(', ')
-        .map((one) => one.split(' as '))
-        .map(
-          ([name, local = name]) =>
-            `import * as ${local} from '${folder}/${GUARD_FILES[name]}.mjs'`,
-        )
-        .join(';');
-    build.onLoad({ filter: /[\\/]typebox[\\/].*\.mjs$/ }, async ({ path }) => ({
-      contents: (await readFile(path, 'utf8')).replace(GUARDS, rewrite),
-    }));
   },
 };

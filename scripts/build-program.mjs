@@ -10,6 +10,7 @@ import { buildClientBundle } from './build-client-bundle.mjs';
 import { buildConsole } from './build-console.mjs';
 import { buildFunctions, FUNCTIONS } from './build-functions.mjs';
 import { buildPage, PAGE_FILE, PROOF_FILE } from './build-page.mjs';
+import { buildServices } from './build-services.mjs';
 import { buildVerifier } from './build-verifier.mjs';
 import { FONT, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
 import { isFresh } from './freshness.mjs';
@@ -24,10 +25,8 @@ const ENTRIES = {
     'packages/cli/dist/supervisor/demo-target/main.js',
   'packages/cli/dist/supervisor/chores/main': 'packages/cli/dist/supervisor/chores/main.js',
   'packages/cli/dist/verifier/verifier': 'packages/cli/dist/commands/evidence/verify/verifier.js',
-  'packages/coordinator/dist/main': 'packages/coordinator/dist/main.js',
 };
-/** A single file plus its version, because agents run on small machines. */
-const AGENT = { 'packages/agent/dist/main': 'packages/agent/dist/main.js' };
+const SERVICES = ['packages/agent/dist/main.js', 'packages/coordinator/dist/main.js'];
 
 /** Apart from the agent, which loads none of it. Playwright reads its own files, so it is copied. */
 const RUNNER_FOLDER = 'packages/probes/dist/browser/runner';
@@ -59,6 +58,7 @@ const SOURCES = [
   'package-lock.json',
   'scripts/build-client-bundle.mjs',
   'scripts/build-program.mjs',
+  'scripts/build-services.mjs',
   'scripts/bundling.mjs',
   'scripts/lazy-chunks.mjs',
 ];
@@ -74,7 +74,7 @@ export async function buildProgram() {
   try {
     const modules = [
       ...(await bundle(ENTRIES, true, partial)),
-      ...(await bundle(AGENT, false, partial)),
+      ...(await buildServices(SERVICES, partial)),
       ...(await bundle(RUNNER, false, partial)),
       join(ROOT, 'node_modules', FONT),
       join(ROOT, 'node_modules/playwright-core/index.js'),

@@ -26,7 +26,7 @@ export const OPTIONS = {
   logLevel: 'error',
 };
 
-export const OUR_MODULES = /\/packages\/[^/]+\/dist\/.*\.js$/;
+const OUR_MODULES = /\/packages\/[^/]+\/dist\/.*\.js$/;
 
 export const samePlaces = {
   name: 'same-places',
@@ -61,3 +61,41 @@ export function toAscii(code) {
   const escape = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return code.replaceAll(/[\u0080-\uffff]/g, escape);
 }
+
+/** Libraries load none of our modules, so the search for large parts need not read them. */
+export const onlyOurModules = {
+  name: 'only-our-modules',
+  setup(build) {
+    build.onResolve({ filter: /^[^.]/ }, ({ path, kind }) =>
+      kind === 'entry-point' || path.startsWith('@trustmonitor/') ? undefined : { external: true },
+    );
+  },
+};
+
+const GUARDS = /^import \{ (.*) \} from '(.*\/guard)\/index\.mjs'/m;
+const GUARD_FILES = { Guard: 'guard', EmitGuard: 'emit', GlobalsGuard: 'globals' };
+
+/** esbuild resolves only `import * as`. Through TypeBox's own namespaces, nothing is dropped and each call is slower. */
+export const plainNamespaces = (read = (path) => readFile(path, 'utf8')) => ({
+  name: 'plain-namespaces',
+  setup(build) {
+    build.onLoad({ filter: OUR_MODULES }, async ({ path }) => ({
+      contents: inSamePlace(path, await read(path)).replace(
+        /^import Type(?:, \{\s*\})? from ['"]typebox['"]/m,
+        "import * as Type from 'typebox'",
+      ),
+    }));
+    const rewrite = (_statement, list, folder) =>
+      list
+        .split(', ')
+        .map((one) => one.split(' as '))
+        .map(
+          ([name, local = name]) =>
+            `import * as ${local} from '${folder}/${GUARD_FILES[name]}.mjs'`,
+        )
+        .join(';');
+    build.onLoad({ filter: /[\\/]typebox[\\/].*\.mjs$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replace(GUARDS, rewrite),
+    }));
+  },
+});

@@ -19,6 +19,25 @@ const EXPORTS = /export\{([^}]*)\};?\s*$/;
  * gives the ranges of it that make a shorter script, for a run that imports none of some chunks.
  */
 export async function joinChunks(files, metafile, entry) {
+  const { functions, reachedWithout } = await toFunctions(files, metafile, entry);
+  const names = [...functions.keys()];
+  const fields = names.map((name) => `"./${name}":${functions.get(name)},\n`);
+  // `__root` is the equivalent of the checkout's root.
+  const opening = `(function(__require,__url,__beforeRequests){'use strict';
+const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${link})({\n`;
+  const closing = `},__require,${LAZY_BUILTINS})("./${entry}")})`;
+  const parts = [opening, ...fields, closing].map(toAscii);
+  return {
+    script: parts.join(''),
+    rangesWithout(avoided) {
+      const reached = reachedWithout(avoided);
+      return rangesOf(parts, [true, ...names.map((name) => reached.has(name)), true]);
+    },
+  };
+}
+
+/** The source of a function for each chunk that `entry` can reach, as `link` takes them. */
+export async function toFunctions(files, metafile, entry) {
   const texts = new Map(
     files.map(({ path, text }) => [basename(path), text.replaceAll(BARE_IMPORT, '')]),
   );
@@ -33,22 +52,11 @@ export async function joinChunks(files, metafile, entry) {
     return reached;
   };
   const libraries = librariesIn(metafile);
-  const names = [...reachedWithout([])];
-  const fields = names.map(
-    async (name) => `"./${name}":${await toFunction(texts.get(name), libraries.has(name))},\n`,
-  );
-  // `__root` is the equivalent of the checkout's root.
-  const opening = `(function(__require,__url,__beforeRequests){'use strict';
-const __root=__url.slice(0,__url.lastIndexOf('/packages/')+1);return(${link})({\n`;
-  const closing = `},__require,${LAZY_BUILTINS})("./${entry}")})`;
-  const parts = [opening, ...(await Promise.all(fields)), closing].map(toAscii);
-  return {
-    script: parts.join(''),
-    rangesWithout(avoided) {
-      const reached = reachedWithout(avoided);
-      return rangesOf(parts, [true, ...names.map((name) => reached.has(name)), true]);
-    },
-  };
+  const functions = [...reachedWithout([])].map(async (name) => [
+    name,
+    await toFunction(texts.get(name), libraries.has(name)),
+  ]);
+  return { functions: new Map(await Promise.all(functions)), reachedWithout };
 }
 
 /** The chunks without code of ours. Stack traces can do without their names. */
@@ -101,7 +109,7 @@ function toField(specifier, text) {
 }
 
 /** Runs in the script, so it uses nothing from this file. Returns the function that runs a chunk. */
-function link(chunks, requireBuiltin, lazyBuiltins) {
+export function link(chunks, requireBuiltin, lazyBuiltins) {
   const [loaded, deferred] = [new Map(), new Map()];
   const importChunk = async (name) => load(name);
 

@@ -27,39 +27,55 @@ const STOP_LIMIT_MS = 10_000;
 /** Agents learn of a new address together, and must not all pause together. */
 const MOVE_WITHIN_MS = 10_000;
 
-if (process.argv[2] === 'join') await runAndExit(joinFromInput);
-if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
+// Every intended end sets its own code.
+process.exitCode = EXIT_FAULT;
+void main();
 
-const environments =
-  process.argv[2] === 'several'
-    ? (JSON.parse(process.argv[3] ?? '') as Environment[]).map((own) => ({
-        ...process.env,
-        ...own,
-      }))
-    : [process.env];
-const agents = await Promise.all(
-  environments.map(async (env) => ({ env, config: await readSettings(env) })),
-).catch((error: unknown) => fail('trustmonitor agent', error, EXIT_USAGE));
-const output = openLogOutput();
-startWatchdog({ env: process.env });
+async function main(): Promise<void> {
+  if (process.argv[2] === 'join') await runAndExit(joinFromInput);
+  if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
 
-/** Resolves at the first signal; the second one ends the process. */
-const stopRequested = new Promise<NodeJS.Signals>((resolve) => {
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
-    process.once(signal, () => {
-      process.once(signal, () => process.exit(EXIT_FAULT));
-      resolve(signal);
-    });
-  }
-});
+  const environments =
+    process.argv[2] === 'several'
+      ? (JSON.parse(process.argv[3] ?? '') as Environment[]).map((own) => ({
+          ...process.env,
+          ...own,
+        }))
+      : [process.env];
+  const agents = await Promise.all(
+    environments.map(async (env) => ({ env, config: await readSettings(env) })),
+  ).catch((error: unknown) => fail('trustmonitor agent', error, EXIT_USAGE));
+  const output = openLogOutput();
+  startWatchdog({ env: process.env });
 
-await Promise.all(agents.map(({ env, config }) => run(env, config)));
-process.exit(0);
+  /** Resolves at the first signal; the second one ends the process. */
+  const stopRequested = new Promise<NodeJS.Signals>((resolve) => {
+    for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+      process.once(signal, () => {
+        process.once(signal, () => process.exit(EXIT_FAULT));
+        resolve(signal);
+      });
+    }
+  });
 
-async function run(env: Environment, config: AgentConfig): Promise<void> {
-  const log = pino({ level: config.logLevel, base: { agent: config.agent } }, output);
+  await Promise.all(
+    agents.map(({ env, config }) => {
+      const log = pino({ level: config.logLevel, base: { agent: config.agent } }, output);
+      return run(env, config, log, stopRequested);
+    }),
+  );
+  process.exit(0);
+}
+
+async function run(
+  env: Environment,
+  config: AgentConfig,
+  log: Logger,
+  stopRequested: Promise<NodeJS.Signals>,
+): Promise<void> {
   try {
-    for (let now = config; await runUntilStopped(now, log);) now = await readSettings(env);
+    for (let now = config; await runUntilStopped(now, log, stopRequested);)
+      now = await readSettings(env);
   } catch (error) {
     if (isTrustMonitorError(error, 'agent.running')) fail('trustmonitor agent', error, EXIT_FAULT);
     log.fatal({ err: error, ...adviceOf(error) }, 'agent cannot run');
@@ -68,7 +84,11 @@ async function run(env: Environment, config: AgentConfig): Promise<void> {
 }
 
 /** True if it must start again, at the server's new address. */
-async function runUntilStopped(settings: AgentConfig, log: Logger): Promise<boolean> {
+async function runUntilStopped(
+  settings: AgentConfig,
+  log: Logger,
+  stopRequested: Promise<NodeJS.Signals>,
+): Promise<boolean> {
   let onMoved = (): void => undefined;
   const moved = new Promise<void>((resolve) => (onMoved = resolve));
   const agent = await Promise.race([startAgent(settings, log, { onMoved }), stopRequested]);

@@ -25,6 +25,13 @@ import { validatorOf } from './http/validate.ts';
 
 export type Api = FastifyInstance;
 
+/** Without these, Fastify loads its own compilers, although ours replace them. */
+const NO_COMPILERS = { buildValidator: refuseToCompile, buildSerializer: refuseToCompile };
+
+function refuseToCompile(): never {
+  throw new Error('a route was added before the compilers were set');
+}
+
 export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<Api> {
   const context = { ...parts, directory: new PageDirectory(parts.database, parts.clock) };
   const { apiLimits, trustedProxies, corsOrigins } = context.settings;
@@ -35,6 +42,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<A
     // Even an empty list would make Fastify parse the forwarding headers.
     trustProxy: trustedProxies.length > 0 && [...trustedProxies],
     genReqId: () => makeUuid7(context.clock(), randomBytes(10)),
+    schemaController: { compilersFactory: NO_COMPILERS },
     forceCloseConnections: true,
     frameworkErrors: handleFrameworkError,
     clientErrorHandler: handleClientError,

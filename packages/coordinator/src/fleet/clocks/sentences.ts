@@ -11,8 +11,6 @@ const UNITS = [
   ['minute', 60_000],
 ] as const;
 
-const list = new Intl.ListFormat('en-GB');
-
 export interface ComparedClocks {
   readonly wrong: readonly WrongClock[];
   readonly unconfirmedMs: number;
@@ -38,13 +36,13 @@ export function clockSentences(
 }
 
 function sentence(clocks: readonly WrongClock[], offsetMs: number): string {
-  const names = list.format(clocks.map(nameOf));
+  const names = new Intl.ListFormat('en-GB').format(clocks.map(nameOf));
   const who = clocks.length === 1 ? `The clock of ${names} is` : `The clocks of ${names} are`;
   const silenced = clocks.filter(({ isSilenced }) => isSilenced === true).map(({ name }) => name);
   const effect =
     silenced.length === 0
       ? "Monitoring goes on by the network's time"
-      : `Votes of ${list.format(silenced)} do not count`;
+      : `Votes of ${new Intl.ListFormat('en-GB').format(silenced)} do not count`;
   return `${who} ${span(offsetMs)} ${offsetMs > 0 ? 'ahead' : 'behind'}. ${effect}`;
 }
 

@@ -10,7 +10,7 @@ export const WEEK_MS = 7 * DAY_MS;
 const MAX_ROWS = 20;
 const CHART_PIXELS = 80;
 const DAY_NAMES = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
-const DATE = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
+const DATE = { day: 'numeric', month: 'short', timeZone: 'UTC' } as const;
 const SOFT = 'color:#545d69;font-size:12px';
 
 export interface Time {
@@ -52,7 +52,8 @@ export function writeDigest({ daysMs, monitors, warnings }: Week, publicUrl: str
   const days = daysMs.map((_, i) => sumTimes(monitors.map((one) => one.days[i] ?? NO_TIME)));
   const total = sumTimes(days);
   const incidents = monitors.reduce((sum, one) => sum + one.incidents, 0);
-  const period = `${DATE.format(daysMs[0])} to ${DATE.format(daysMs.at(-1))}`;
+  const date = new Intl.DateTimeFormat('en-GB', DATE);
+  const period = `${date.format(daysMs[0])} to ${date.format(daysMs.at(-1))}`;
   const title =
     total.measuredMs === 0
       ? 'No measurements'

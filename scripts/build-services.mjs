@@ -1,0 +1,115 @@
+// Bundles the agent and the coordinator into one file each, in which a module stays compressed until
+// one of its exports is used. So a process holds only the code and schemas that its network needs,
+// and needs no disk to load the rest. The rule of `lazy-chunks.mjs` applies.
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { deflateRawSync } from 'node:zlib';
+import { onlyOurModules, OPTIONS, plainNamespaces, toAscii } from './bundling.mjs';
+import { link, toFunctions } from './lazy-chunks.mjs';
+import { ROOT } from './steps.mjs';
+
+const LAZY_BUILTINS = /^node:(?:child_process|dgram|http2)$/;
+/** Parts of Fastify that the coordinator replaces or never calls. They would share its chunk. */
+const UNUSED = [
+  '@fastify/ajv-compiler',
+  '@fastify/fast-json-stringify-compiler',
+  'light-my-request',
+];
+const LIBRARY_IMPORT = /^import \{([^}]*\w[^}]*)\} from ['"](?!\.|node:|@trustmonitor\/)(.+)['"]/gm;
+
+/** Writes each of `entries` to the same path below `folder`. Returns the absolute paths of all input files. */
+export async function buildServices(entries, folder) {
+  return (await Promise.all(entries.map((entry) => buildService(entry, folder)))).flat();
+}
+
+async function buildService(entry, folder) {
+  const { build } = await import('esbuild');
+  const options = { ...OPTIONS, format: 'esm', outdir: folder, write: false };
+  const ours = await build({ ...options, entryPoints: [entry], plugins: [onlyOurModules] });
+  const [{ inputs }] = Object.values(ours.metafile.outputs);
+  const used = Object.keys(inputs).filter((path) => inputs[path].bytesInOutput > 0);
+  const libraries = await separateLibraries(used);
+  const modules = new Set([entry, ...used, ...libraries.entries]);
+  const { outputFiles, metafile } = await build({
+    ...options,
+    // As an entry point, each module gets a chunk of its own.
+    entryPoints: [...modules].map((path, i) => ({ in: path, out: `m${i}` })),
+    external: [...OPTIONS.external, ...UNUSED],
+    splitting: true,
+    define: { 'import.meta.url': '__url' },
+    logOverride: { 'import-is-undefined': 'error' },
+    plugins: [libraries.plugin, plainNamespaces(libraries.read)],
+  });
+  const { functions } = await toFunctions(outputFiles, metafile, 'm0.js');
+  const lines = Object.entries(metafile.outputs)
+    .filter(([path]) => functions.has(basename(path)))
+    .map(([path, output]) => {
+      const code = deflateRawSync(toAscii(functions.get(basename(path)))).toString('base64');
+      return `./${basename(path)} ${largestInput(output)} ${code}`;
+    });
+  const file = join(folder, entry);
+  await mkdir(dirname(file), { recursive: true });
+  // V8 would copy a string literal, but a function's text is a slice of the source.
+  const table = `String(()=>{/*\n${lines.join('\n')}\n*/})`;
+  await writeFile(file, `(${start})(import.meta.url,${link},${LAZY_BUILTINS},${table});\n`);
+  const files = Object.keys(metafile.inputs).filter((path) => !path.startsWith('library:'));
+  return files.map((path) => join(ROOT, path));
+}
+
+/** What stack traces call the chunk. */
+function largestInput({ inputs }) {
+  const bySize = (a, b) => inputs[b].bytesInOutput - inputs[a].bytesInOutput;
+  return encodeURI(Object.keys(inputs).toSorted(bySize)[0] ?? 'exports');
+}
+
+/** Puts a module between each of ours and a library, which would otherwise run together with it. */
+async function separateLibraries(modules) {
+  const [sources, between] = [new Map(), []];
+  for (const path of modules.map((one) => join(ROOT, one))) {
+    const redirect = (_statement, list, library) => {
+      const contents = `export {${list.replaceAll(/ as \w+/g, '')}} from '${library}'`;
+      between.push({ contents, resolveDir: dirname(path) });
+      return `import {${list}} from 'library:${between.length - 1}'`;
+    };
+    sources.set(path, (await readFile(path, 'utf8')).replaceAll(LIBRARY_IMPORT, redirect));
+  }
+  const setup = (build) => {
+    build.onResolve({ filter: /^library:/ }, ({ path }) => ({
+      // Its chunk then counts as a library's.
+      path: path.replace('library:', 'node_modules/'),
+      namespace: 'library',
+    }));
+    build.onLoad({ filter: /^/, namespace: 'library' }, ({ path }) => between[basename(path)]);
+  };
+  return {
+    entries: between.map((_, i) => `library:${i}`),
+    plugin: { name: 'separate-libraries', setup },
+    read: (path) => sources.get(path) ?? readFile(path, 'utf8'),
+  };
+}
+
+/** Runs in the bundle, so it uses nothing from this file. */
+function start(url, linkChunks, lazyBuiltins, table) {
+  const require = process.getBuiltinModule('node:module').createRequire(url);
+  const { fileURLToPath } = require('node:url');
+  const { compileFunction } = require('node:vm');
+  const { inflateRawSync } = require('node:zlib');
+  // Libraries find their data files here.
+  const shared = new URL('../../shared/', url);
+  const scope = {
+    __root: new URL('../../', shared).href,
+    __url: `${shared.href}library.js`,
+    __filename: fileURLToPath(url),
+    __dirname: fileURLToPath(shared),
+  };
+  const chunks = {};
+  // Each line has a chunk's name, its source file, and its code: deflated, in base64.
+  for (const line of table.split('\n').slice(1, -1)) {
+    chunks[line.slice(0, line.indexOf(' '))] = (...args) => {
+      const [, filename, packed] = line.split(' ');
+      const code = `'use strict';return(${inflateRawSync(Buffer.from(packed, 'base64'))})`;
+      compileFunction(code, Object.keys(scope), { filename })(...Object.values(scope))(...args);
+    };
+  }
+  linkChunks(chunks, require, lazyBuiltins)('./m0.js');
+}
