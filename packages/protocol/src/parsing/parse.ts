@@ -1,7 +1,7 @@
 /** Parses untyped input into typed values, or throws an error that lists every invalid field. */
 import { type Static, type TObject, type TProperties, type TSchema } from 'typebox';
-import { Build, Check, type EvaluateResult } from 'typebox/schema';
 import { TrustMonitorError, type ErrorCode } from '../errors.ts';
+import { checkerOf } from './checker.ts';
 import { parseJsonText } from './json.ts';
 import { fieldErrorsOf } from './field-errors.ts';
 import { errorsOf } from './discriminated-errors.ts';
@@ -14,12 +14,6 @@ export interface Parser<T> {
   parseJson(text: string, what?: string): T;
   readonly check: (value: unknown) => value is T;
 }
-
-/**
- * A schema is interpreted this many times before it is compiled. Compiling takes 5 to 20 ms in a fresh process and an
- * interpreted check 10 to 100 us, so only long-running processes compile.
- */
-const INTERPRETED_CHECKS = 64;
 
 /** Invalid input throws an error with `code`. */
 export function parserOf<S extends TSchema>(
@@ -93,26 +87,4 @@ export function signedMessageParserOf<S extends TSchema>(
 function versionOf(value: unknown): number {
   const version = isObject(value) ? value['v'] : undefined;
   return typeof version === 'number' && Number.isInteger(version) && version > 0 ? version : 1;
-}
-
-function checkerOf<S extends TSchema>(schema: S): (value: unknown) => value is Static<S> {
-  let interpreted = 0;
-  let compiled: EvaluateResult | undefined;
-  return (value): value is Static<S> => {
-    if (compiled === undefined && interpreted < INTERPRETED_CHECKS) {
-      interpreted += 1;
-      return Check(schema, value);
-    }
-    compiled ??= compile(schema);
-    return compiled.Check(value);
-  };
-}
-
-function compile(schema: TSchema): EvaluateResult {
-  const compiled = Build(schema).Evaluate();
-  // Until the code is read, V8 keeps it as its fragments: 3 MB for a monitor.
-  compiled.Code().trim();
-  // TypeBox keeps those of its last build.
-  Build(true);
-  return compiled;
 }
