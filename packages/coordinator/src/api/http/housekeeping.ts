@@ -27,23 +27,24 @@ export function startHousekeeping(
   { database, clock, log }: ApiContext,
 ): void {
   const startedAt = clock();
-  const attempt = (work: Promise<void>): void => {
+  const attempt = (work: Promise<void>): Promise<void> =>
     work.catch((error: unknown) => log.warn({ err: error }, 'housekeeping of the API failed'));
+  // One after the other: together they would open every connection of the pool.
+  const prune = async (): Promise<void> => {
+    await attempt(pruneEvents(database, EVENT_HOURS, EVENT_ROWS));
+    await attempt(pruneIdempotency(database));
+    await attempt(pruneBans(database, RETENTION_DAYS));
+    await attempt(pruneTrafficBans(database, RETENTION_DAYS));
+    await attempt(pruneNotices(database, RETENTION_DAYS));
+    await attempt(pruneAlerts(database, RETENTION_DAYS));
+    await attempt(pruneWarnings(database, RETENTION_DAYS));
+    await attempt(pruneSessions(database));
+    await attempt(pruneSignInCodes(database));
+    await attempt(pruneCredentials(database));
   };
-  const pruning = onTicks(PRUNE_EVERY_MS, () => {
-    attempt(pruneEvents(database, EVENT_HOURS, EVENT_ROWS));
-    attempt(pruneIdempotency(database));
-    attempt(pruneBans(database, RETENTION_DAYS));
-    attempt(pruneTrafficBans(database, RETENTION_DAYS));
-    attempt(pruneNotices(database, RETENTION_DAYS));
-    attempt(pruneAlerts(database, RETENTION_DAYS));
-    attempt(pruneWarnings(database, RETENTION_DAYS));
-    attempt(pruneSessions(database));
-    attempt(pruneSignInCodes(database));
-    attempt(pruneCredentials(database));
-  });
+  const pruning = onTicks(PRUNE_EVERY_MS, () => void prune());
   const watching = onTicks(WATCH_EVERY_MS, () => {
-    if (clock() - startedAt >= WATCH_AFTER_MS) attempt(emitLostAgents(database, clock));
+    if (clock() - startedAt >= WATCH_AFTER_MS) void attempt(emitLostAgents(database, clock));
   });
   app.addHook('onClose', () => {
     pruning.stop();

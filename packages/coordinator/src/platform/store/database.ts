@@ -10,7 +10,7 @@ import {
   type SessionLimits,
 } from './connection.ts';
 import { asFault, isReadOnly, isUnanswered } from './faults.ts';
-import { FewConnections } from './few-connections.ts';
+import { FEW, FewConnections } from './few-connections.ts';
 
 /** What statements run on: the pool itself, or one client inside a transaction. */
 export interface Queryable {
@@ -46,8 +46,8 @@ const STATEMENT_TIMEOUT_MS = 30_000;
 const ANSWER_SHARE = 1.25;
 /** Idle time before TCP keepalive starts. The system then sends ten probes, a second apart. */
 const KEEP_ALIVE_MS = 10_000;
-/** Connecting costs the server more than a query, so keep connections between bursts. */
-const IDLE_MS = 60_000;
+/** Connections beyond the few of a quiet pool are closed after this time. */
+const IDLE_MS = 15_000;
 
 export interface DatabaseOptions {
   readonly url: string;
@@ -90,6 +90,7 @@ async function connect(
   const pool = new pg.Pool({
     connectionString: driverUrl(options.url),
     stream: () => new RacingSocket(),
+    min: FEW,
     max: options.poolSize ?? 8,
     connectionTimeoutMillis: 5_000,
     query_timeout: limits.statementTimeoutMs * ANSWER_SHARE,

@@ -5,7 +5,7 @@
  *     quiet -- a caller has waited PATIENCE_MS for one of FEW connections --> busy: nobody waits here
  *     busy --- BUSY_MS later -----------------------------------------------> quiet
  */
-const FEW = 2;
+export const FEW = 2;
 const PATIENCE_MS = 50;
 const BUSY_MS = 10_000;
 
