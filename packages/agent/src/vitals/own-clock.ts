@@ -3,10 +3,11 @@
  * clocks are what exposes a backdated round: the steady clock, which ignores steps and survives a
  * restart, or the system clock once the coordinator agrees with that.
  */
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatTimestamp, parseTimestamp, type Result } from '@trustmonitor/protocol';
 import { SteadyClock, clocksAgree, machineClocks, type ClockAnchor } from '@trustmonitor/timeouts';
+import { rewriteJson } from '../disk.ts';
 
 /** After a power cut the clock continues from the last anchor, which must still agree. */
 const SAVE_EVERY_MS = 30_000;
@@ -74,10 +75,7 @@ export class OwnClock {
   /** Without the file, a restart begins at the system clock, so a failure is no reason to stop. */
   async #save(): Promise<void> {
     this.#savedAt = performance.now();
-    const draft = `${this.#file}.tmp`;
-    await writeFile(draft, JSON.stringify(this.#steady.anchor()))
-      .then(() => rename(draft, this.#file))
-      .catch(() => undefined);
+    await rewriteJson(this.#file, this.#steady.anchor()).catch(() => undefined);
   }
 }
 

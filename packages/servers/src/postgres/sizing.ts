@@ -26,7 +26,9 @@ export async function sizedSettings(dataDirectory: string): Promise<Record<strin
     checkpoint_timeout: '30min',
     wal_compression: 'on',
     // Signs of life do not wait for the disk, and reach it with the next commit that does.
-    wal_writer_delay: '5s',
+    wal_writer_delay: '10s',
+    // Its launcher is a process, and nothing here subscribes.
+    max_logical_replication_workers: '0',
     // Otherwise every table of a few rows that change is vacuumed and analysed each minute.
     autovacuum_vacuum_threshold: '2000',
     autovacuum_analyze_threshold: '2000',

@@ -10,6 +10,9 @@
  * this by its monotonic clock, counted from before the renewal request. That only saves work:
  * safety comes from the epoch check in the deciding transaction.
  *
+ * Every second renewal waits for the disk, and only those keep it fresh. So a disk that hangs ends the
+ * leases, and a crash of the database undoes no renewal that it relies on.
+ *
  * An expired lease that no other coordinator took is simply renewed.
  *
  * Each renewal also registers the broker state (`broker-link.ts`):
@@ -50,6 +53,8 @@ const TIMES: LeaseTimes = { ttlMs: 10_000, stepMs: 2_000 };
 const MARGIN = 0.1;
 /** A coordinator that is silent for this fraction of a lease gets no shards. */
 const LIVE = 0.5;
+/** A renewal waits for the disk once this fraction of a lease has passed since the last that did. */
+const FLUSH_AFTER = 0.25;
 
 export interface KeeperDeps {
   /** Its own connection: a renewal must not wait for decisions. */
@@ -81,7 +86,7 @@ export class LeaseManager {
   /** The shards given to the tenant, with their epochs. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
-  #freshUntil = -Infinity;
+  #flushedAt = -Infinity;
   #shardCount = SHARD_COUNT;
 
   constructor(deps: KeeperDeps) {
@@ -91,7 +96,7 @@ export class LeaseManager {
 
   /** Whether its leases are known to be valid. */
   get isFresh(): boolean {
-    return performance.now() < this.#freshUntil;
+    return performance.now() < this.#flushedAt + this.#times.ttlMs * (1 - MARGIN);
   }
 
   /** The total in the network. */
@@ -134,9 +139,10 @@ export class LeaseManager {
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
     const broker = brokerLink.at(askedAt);
-    const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE);
+    const isFlushed = askedAt - this.#flushedAt >= this.#times.ttlMs * FLUSH_AFTER;
+    const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed);
     const { owned, leases, live, nowMs } = renewal;
-    this.#renewed(askedAt);
+    if (isFlushed) this.#renewed(askedAt);
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
     const view = { leases, live, me: me.id, nowMs };
@@ -151,7 +157,7 @@ export class LeaseManager {
 
   #renewed(askedAt: number): void {
     const wasFresh = this.isFresh;
-    this.#freshUntil = askedAt + this.#times.ttlMs * (1 - MARGIN);
+    this.#flushedAt = askedAt;
     if (!wasFresh) this.#deps.onFresh();
   }
 

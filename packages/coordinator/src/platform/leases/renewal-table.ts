@@ -1,5 +1,6 @@
 /** A coordinator's registration and leases, renewed in one statement: it runs every two seconds. */
 import type { Queryable } from '../store/database.ts';
+import { UNFLUSHED } from '../store/unflushed.ts';
 import type { BrokerState } from './broker-link.ts';
 import type { Registration } from './coordinators-table.ts';
 import type { LeaseRow, LiveCoordinator } from './plan.ts';
@@ -19,13 +20,14 @@ interface RenewalRow extends Omit<Renewal, 'owned'> {
   readonly owned: [shard: number, epoch: number][];
 }
 
-/** Also creates the registration. Its commit waits for the disk, so that a disk that hangs ends the leases. */
+/** Also creates the registration. Unless `isFlushed`, a crash of the database may undo it. */
 export async function renew(
   db: Queryable,
   { id, name }: Registration,
   broker: BrokerState,
   ttlSeconds: number,
   liveSeconds = ttlSeconds,
+  isFlushed = true,
 ): Promise<Renewal> {
   const { rows } = await db.query<RenewalRow>(
     `with registered as (
@@ -52,8 +54,9 @@ export async function renew(
                       where id <> $1
                         and expires_at > clock_timestamp() + make_interval(secs => $4 - $5)) as one
             ) as live,
-            date_part('epoch', clock_timestamp()) * 1000 as "nowMs"`,
-    [id, name, broker, ttlSeconds, liveSeconds],
+            date_part('epoch', clock_timestamp()) * 1000 as "nowMs",
+            case when not $6 then ${UNFLUSHED} end`,
+    [id, name, broker, ttlSeconds, liveSeconds, isFlushed],
   );
   const { owned = [], leases = [], live = [], nowMs = 0 } = rows[0] ?? {};
   return { owned: new Map(owned), leases, live, nowMs };

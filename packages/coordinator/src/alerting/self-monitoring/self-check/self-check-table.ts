@@ -1,4 +1,7 @@
-/** The self-check's alert event and message, and the one row that says when we last watched. */
+/**
+ * The self-check's alert event and message, and the one row that says when we last watched. A crash may undo
+ * an insert and give its id to a real alert, so nothing is deleted by its id alone.
+ */
 import type { AlertFacts } from '@trustmonitor/alerting';
 import { SELF_CHECK_CHANNEL } from '../../channels/outbox-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -21,7 +24,7 @@ const STAGED_ALERT: AlertFacts = {
 export async function insertStagedEvent(db: Queryable): Promise<string> {
   const { rows } = await db.query<{ id: string }>(
     `insert into alert_event (key, step, facts, message)
-     values ($1, 'acknowledged', $2, '{}') returning id`,
+     values ($1, 'acknowledged', $2, '{}') returning id, ${UNFLUSHED}`,
     [STAGED_ALERT.key, JSON.stringify(STAGED_ALERT)],
   );
   return rows[0]?.id ?? '';
@@ -40,14 +43,15 @@ export async function deleteStagedEvent(db: Queryable, id: string): Promise<void
   // A router that hangs may hold the row. Retention then drops it.
   await db.query(
     `delete from alert_event
-      where id in (select id from alert_event where id = $1 for update skip locked)`,
-    [id],
+      where id in (select id from alert_event where id = $1 and key = $2 for update skip locked)
+     returning ${UNFLUSHED}`,
+    [id, STAGED_ALERT.key],
   );
 }
 
 export async function insertStagedMessage(db: Queryable, payload: object): Promise<string> {
   const { rows } = await db.query<{ id: string }>(
-    `insert into outbox (channel, keys, payload) values ($1, '{}', $2) returning id`,
+    `insert into outbox (channel, keys, payload) values ($1, '{}', $2) returning id, ${UNFLUSHED}`,
     [SELF_CHECK_CHANNEL, JSON.stringify(payload)],
   );
   return rows[0]?.id ?? '';
@@ -63,7 +67,10 @@ export async function isStagedMessageTaken(db: Queryable, id: string): Promise<b
 }
 
 export async function deleteStagedMessage(db: Queryable, id: string): Promise<void> {
-  await db.query('delete from outbox where id = $1', [id]);
+  await db.query(`delete from outbox where id = $1 and channel = $2 returning ${UNFLUSHED}`, [
+    id,
+    SELF_CHECK_CHANNEL,
+  ]);
 }
 
 /** Leaves out deleted and paused monitors. */
