@@ -51,7 +51,8 @@ async function buildService(entry, folder) {
   await mkdir(dirname(file), { recursive: true });
   // V8 would copy a string literal, but a function's text is a slice of the source.
   const table = `String(()=>{/*\n${lines.join('\n')}\n*/})`;
-  await writeFile(file, `(${start})(import.meta.url,${link},${LAZY_BUILTINS},${table});\n`);
+  const call = `(${start})(import.meta.url,createRequire,${link},${LAZY_BUILTINS},${table})`;
+  await writeFile(file, `import{createRequire}from'node:module';${call};\n`);
   const files = Object.keys(metafile.inputs).filter((path) => !path.startsWith('library:'));
   return files.map((path) => join(ROOT, path));
 }
@@ -89,8 +90,8 @@ async function separateLibraries(modules) {
 }
 
 /** Runs in the bundle, so it uses nothing from this file. */
-function start(url, linkChunks, lazyBuiltins, table) {
-  const require = process.getBuiltinModule('node:module').createRequire(url);
+function start(url, createRequire, linkChunks, lazyBuiltins, table) {
+  const require = createRequire(url);
   const { fileURLToPath } = require('node:url');
   const { compileFunction } = require('node:vm');
   const { inflateRawSync } = require('node:zlib');

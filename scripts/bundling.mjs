@@ -38,7 +38,7 @@ export const samePlaces = {
 };
 
 /** Rewrites `import.meta` so that each of our modules sees its unbundled path. */
-export function inSamePlace(path, source) {
+function inSamePlace(path, source) {
   // The bundled verifier has its page beside it.
   const place = relative(ROOT, path).replace(
     '/dist/commands/evidence/verify/verifier.js',
