@@ -37,7 +37,8 @@ export function votingGroupFindings(agents: readonly Pick<AgentResource, 'group'
   const seen = `only two (${groups.join(', ')}): if either is lost, no outage can be confirmed`;
   return [
     warn(
-      'providers',
+      // Programs find it by this name in `--json`.
+      'voting groups',
       seen,
       'add an agent at a third: `trustmonitor agents invite --region REGION`',
     ),
