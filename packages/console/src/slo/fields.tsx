@@ -9,6 +9,7 @@ import { writtenSloOf } from '../model/written.ts';
 import type { Fields } from '../model/fields.ts';
 import { Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
 import { PagedBox } from '../recipients/preview.tsx';
+import { useIsLimited } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
 
 const NEW_SLO = { target: 99.9 };
@@ -31,14 +32,17 @@ export function SloForm({ slo, onSaved }: Props) {
   const ask = ({ selector, alerts }: Fields) => ({
     slo: { id: slo?.id, selector: selector ?? {}, alerts: alerts ?? undefined },
   });
+  // A team cannot have an SLO over all monitors.
+  const needsSelector = useIsLimited();
   // A new one is compared with the routing.
-  const preview = (written: Fields) => (
-    <PagedBox
-      event="A fast burn of its error budget"
-      question={ask(written)}
-      before={ask(slo === null ? { selector: written['selector'] } : initial)}
-    />
-  );
+  const preview = (written: Fields) =>
+    needsSelector && written['selector'] === undefined ? null : (
+      <PagedBox
+        event="A fast burn of its error budget"
+        question={ask(written)}
+        before={ask(slo === null ? { selector: written['selector'] } : initial)}
+      />
+    );
   return (
     <DocumentForm
       name={`slo ${slo?.id ?? ''}`}
