@@ -128,22 +128,7 @@ function Actions(props: RuleProps) {
           />
         </div>
       )}
-      <div className="pair">
-        <TextAt
-          of={of}
-          at="/remindEvery"
-          label="Remind every"
-          placeholder={unset('never')}
-          hint="such as 4h; until it is acknowledged"
-        />
-        <TextAt
-          of={of}
-          at="/ackTimeout"
-          label="Acknowledgement timeout"
-          placeholder={unset('never')}
-          hint="such as 4h; then it notifies again"
-        />
-      </div>
+      <Reminders {...props} />
       <Fold
         of={of}
         title="Grouping and quiet hours"
@@ -175,6 +160,35 @@ function Actions(props: RuleProps) {
         />
       </Fold>
     </>
+  );
+}
+
+/** Most rules inherit them. */
+function Reminders({ of, at }: RuleProps) {
+  const unset = at === '' ? 'never' : 'inherited';
+  const fields = (
+    <div className="pair">
+      <TextAt
+        of={of}
+        at="/remindEvery"
+        label="Remind every"
+        placeholder={unset}
+        hint="such as 4h; until it is acknowledged"
+      />
+      <TextAt
+        of={of}
+        at="/ackTimeout"
+        label="Acknowledgement timeout"
+        placeholder={unset}
+        hint="such as 4h; then it notifies again"
+      />
+    </div>
+  );
+  if (at === '') return fields;
+  return (
+    <Fold of={of} title="Reminders" places={['/remindEvery', '/ackTimeout']}>
+      {fields}
+    </Fold>
   );
 }
 

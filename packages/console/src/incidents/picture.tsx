@@ -104,7 +104,8 @@ const scaleOf =
 function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
   const { fromMs, toMs } = span;
   const xOf = scaleOf(span, width);
-  const lanesTop = FLAGS + PLOT + 14;
+  const hasLines = lanes.some(({ line }) => line.some(({ us }) => us !== null));
+  const lanesTop = FLAGS + (hasLines ? PLOT : LANE) + 14;
   const bottom = lanesTop + lanes.length * LANE_STEP;
   const openedMs = Date.parse(incident.openedAt);
   const endMs = incident.resolvedAt === null ? toMs : Date.parse(incident.resolvedAt);

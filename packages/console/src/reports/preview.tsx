@@ -3,6 +3,7 @@ import type { ReportList, ReportSummary } from '@trustmonitor/protocol';
 import { capitalised, duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Facts, numeric, Section, Table, type Fact } from '../parts/basics.tsx';
+import { Folded } from '../parts/fold.tsx';
 import { paths } from '../routes.ts';
 import { momentInWords, monthOf, periodInWords, type Period } from './months.ts';
 
@@ -64,17 +65,20 @@ export function MonitorPreview({ list }: { readonly list: ReportList }) {
           />
         </div>
       )}
-      {history.length > 0 && <h3>History</h3>}
-      <ol className="rows report-history">
-        {history.map(({ at, text }, i) => (
-          <li key={i}>
-            <time className="muted" dateTime={at}>
-              {momentInWords(at)}
-            </time>
-            <bdi className="grow">{capitalised(text)}</bdi>
-          </li>
-        ))}
-      </ol>
+      {history.length > 0 && (
+        <Folded title="History, as the report lists it">
+          <ol className="rows report-history">
+            {history.map(({ at, text }, i) => (
+              <li key={i}>
+                <time className="muted" dateTime={at}>
+                  {momentInWords(at)}
+                </time>
+                <bdi className="grow">{capitalised(text)}</bdi>
+              </li>
+            ))}
+          </ol>
+        </Folded>
+      )}
     </Section>
   );
 }
