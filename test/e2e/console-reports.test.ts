@@ -106,6 +106,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
     'the edit to be in the period',
     async () => {
       await page.reload();
+      await preview.getByText('History, as the report lists it').click();
       return (await preview.innerText()).includes('interval changed from 1 s to 10 min') || null;
     },
     120_000,
