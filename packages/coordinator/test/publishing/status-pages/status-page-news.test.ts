@@ -3,7 +3,11 @@ import { DAY_MS } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import type { PublicIncident } from '../../../src/publishing/status-pages/tables/status-pages-table.ts';
 import type { Occurrence } from '../../../src/publishing/status-pages/subscribers/maintenance-news.ts';
-import { newsFor, topicsOf } from '../../../src/publishing/status-pages/subscribers/news.ts';
+import {
+  hasRelapse,
+  newsFor,
+  topicsOf,
+} from '../../../src/publishing/status-pages/subscribers/news.ts';
 import { newsMessages } from '../../../src/publishing/status-pages/subscribers/texts.ts';
 import { stripMarkdown } from '../../../src/publishing/status-pages/render/markdown.ts';
 import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
@@ -56,6 +60,21 @@ function sent(
 const FLAPS = Array.from({ length: 8 }, (_, i) => outage(i * 6, i * 6 + 3));
 const FIRST_TWO = ['0: open 0', '3: end 0', '6: open 6', '9: end 6'];
 const note = (minute: number) => ({ ...INCIDENT.notes[0]!, id: 'note', at: at(minute) });
+
+test.each([
+  ['is down again', outage(11, null), 10, true],
+  ['is down again, and that is due too', outage(11, null), 11, false],
+  ['was briefly down again', outage(11, 12), 10, false],
+  ['has a neighbour that is down', outage(11, null, { monitor: 'web' }), 10, false],
+])('whether a recovery waits, if its monitor %s', (_, next, until, waits) => {
+  const parts = {
+    ...NOTHING,
+    monitors: [monitorOf('api'), monitorOf('web')],
+    incidents: [outage(0, 10), next],
+  };
+  const topics = topicsOf(pageView(PAGE, parts, ms(until + 2)), []);
+  expect(hasRelapse(newsFor(topics, null, ms(9), ms(until)), topics, ms(until))).toBe(waits);
+});
 
 describe('a flapping monitor', () => {
   test('is not sent from its third outage on, like the team’s alerts', () => {

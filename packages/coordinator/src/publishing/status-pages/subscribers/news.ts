@@ -134,3 +134,23 @@ export function newsFor(
     return stage === undefined ? [] : [{ occurrence: topic.occurrence, stage }];
   });
 }
+
+/** Whether the news has a recovery of something that is down again, by an outage that is not due by `untilMs`. */
+export function hasRelapse(
+  news: readonly PageUpdate[],
+  topics: readonly Topic[],
+  untilMs: number,
+): boolean {
+  const recovered = news.flatMap((one) =>
+    'story' in one && one.entries.some(({ isOver }) => isOver)
+      ? one.story.components.map(({ id }) => id)
+      : [],
+  );
+  return topics.some(
+    (topic) =>
+      'story' in topic &&
+      topic.story.resolvedAtMs === null &&
+      topic.story.components.some(({ id }) => recovered.includes(id)) &&
+      topic.entries.every(({ dueMs }) => dueMs > untilMs),
+  );
+}

@@ -18,7 +18,7 @@ import { deliver, type DeliveryDeps, type Message } from './deliver.ts';
 import { kindsOf } from '../definitions/subscriber-kinds.ts';
 import { recordFailure } from './failure.ts';
 import { loadNews } from './load-news.ts';
-import { newsFor } from './news.ts';
+import { hasRelapse, newsFor } from './news.ts';
 import {
   markIdle,
   markSent,
@@ -105,7 +105,11 @@ export class PageUpdates implements LeaderTask {
       for (const subscriber of queue) {
         if (this.#isStopping) return;
         const { secret, isConfirmed } = subscriber;
-        const news = newsFor(topics, subscriber.components, sinceOf(subscriber), untilMs);
+        const newsBy = (atMs: number) =>
+          newsFor(topics, subscriber.components, sinceOf(subscriber), atMs);
+        const news = newsBy(untilMs);
+        // "Resolved" must not be the last word during the next outage. Nothing waits more than twice as long for that.
+        if (hasRelapse(news, topics, untilMs) && newsBy(untilMs - settleMs).length === 0) continue;
         const messages = isConfirmed
           ? newsMessages(page, news, publicUrl, subscriber)
           : [confirmationMessage(page, publicUrl, secret)];
