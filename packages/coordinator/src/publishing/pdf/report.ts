@@ -56,11 +56,13 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): ReportDocumen
   const predicate = corrected(signed, uncountedMs);
   const { monitor, from, to, recordedAt, figure, time } = predicate;
   const evidence = { name: `uptime-${monitor}-${from.slice(0, 10)}`, bytes };
+  const headline = headlineFacts(signed, uncountedMs);
   const facts: Row[] = [
-    ...headlineFacts(signed, uncountedMs),
+    ...headline.slice(0, 1),
+    ['Down', lasting(figure.downMs)],
+    ...headline.slice(1),
     ['Target', [...new Set(subject.map(({ name }) => name))].join(', ')],
     ['Period', `${moment(from)} to ${moment(to)}`],
-    ['Down', lasting(figure.downMs)],
     ['Partial (counted as up)', lasting(time.partialMs)],
     ['Degraded (counted as up)', lasting(time.degradedMs)],
     ['Maintenance (not counted)', lasting(time.maintenanceMs ?? 0)],

@@ -31,9 +31,9 @@ async function writeLetter(
   reports: readonly StoredReport[],
 ) {
   const document = await loadDocument(deps, choice, reports);
-  // Of a group, the overview: its PDF has the pages of each monitor.
-  const sections = choice.group === null ? document.sections : document.sections.slice(0, 1);
-  return writeReport({ ...document, sections }, await renderPdf(document));
+  // The summary, or a group's overview. The rest is in the PDF.
+  const rows = document.sections[0]?.rows ?? [];
+  return writeReport({ ...document, rows, root: deps.keyRings.root }, await renderPdf(document));
 }
 
 /** Throws unless the server accepts the mail. The error message is safe to show. */
@@ -48,7 +48,7 @@ export async function emailReport(
   await sendMail(deps, channel, { to: recipient, letter, id: report.digest });
 }
 
-/** Throws only before anything is sent. Nothing is retried, because the caller sees each outcome. */
+/** Nothing is retried, because the caller sees each outcome. */
 export async function emailReportsNow(
   selection: Selection,
   { channel, to }: ReportEmail,
@@ -58,6 +58,14 @@ export async function emailReportsNow(
   const { group, monitors, period } = selection;
   await requireEmailChannel(deps.database, channel, '/email/channel');
   const letter = await writeLetter(deps, selection, await signAll(selection, actor, deps));
+  const outcomes = await Promise.all(
+    to.map(async (recipient) => ({
+      recipient,
+      error: await sendMail(deps, channel, { to: recipient, letter }).then(() => null, errorText),
+    })),
+  );
+  const recipients = outcomes.flatMap(({ recipient, error }) => (error === null ? recipient : []));
+  if (recipients.length === 0) return outcomes;
   await insertAudit(deps.database, {
     actor,
     action: 'report.emailed',
@@ -65,13 +73,8 @@ export async function emailReportsNow(
     detail: {
       from: formatTimestamp(period.fromMs),
       to: formatTimestamp(period.toMs),
-      recipients: to,
+      recipients,
     },
   });
-  return Promise.all(
-    to.map(async (recipient) => ({
-      recipient,
-      error: await sendMail(deps, channel, { to: recipient, letter }).then(() => null, errorText),
-    })),
-  );
+  return outcomes;
 }

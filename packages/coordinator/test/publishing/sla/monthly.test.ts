@@ -119,6 +119,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   expect(text).toContain('Subject: Uptime of The checkout, 1 February 2026 to 28 February 2026');
   expect(text).toContain('Uptime: 98.0000 % over the 25 d measured (89.2857 %');
   expect(text).toContain('SLA credit: 25 %');
+  expect(text).toContain('filename=root.json');
   const attached = (extension: string) =>
     Buffer.from(
       new RegExp(`filename=\\S+\\.${extension}\r\n\r\n([^-]+)`).exec(text)![1]!,
