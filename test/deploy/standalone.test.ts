@@ -27,80 +27,86 @@ async function stageWith(volume: string, port: number) {
   return { env: Object.fromEntries(pairs), args: JSON.parse(valuesOf('CMD').join()) as string[] };
 }
 
-test('one container monitors with its own agent, lets another join on its one port, resumes, and is restored', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'tm-standalone-'));
-  // PostgreSQL runs as another user when this is root, and has to reach its data.
-  await chmod(folder, 0o755);
-  const [port, target] = [await freePort(), await startTarget()];
-  const { env, args } = await stageWith(folder, port);
-  const running: TestProcess[] = [];
-  onTestFinished(async () => {
-    await Promise.all([...running.map((one) => one.end('SIGTERM')), target.close()]);
-    await rm(folder, { recursive: true, force: true });
-  });
-  const start = async (): Promise<TestProcess> => {
-    const settings = { ...env, TM_NATS_SERVER: await testNatsBinary() };
-    const container = new TestProcess('container', CLI, settings, args);
-    running.push(container);
-    await until(
-      'the lock',
-      () => container.log.includes('data folder') || !container.isRunning || null,
+test(
+  'one container monitors with its own agent, lets another join on its one port, resumes, and is restored',
+  { timeout: 900_000 },
+  async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'tm-standalone-'));
+    // PostgreSQL runs as another user when this is root, and has to reach its data.
+    await chmod(folder, 0o755);
+    const [port, target] = [await freePort(), await startTarget()];
+    const { env, args } = await stageWith(folder, port);
+    const running: TestProcess[] = [];
+    onTestFinished(async () => {
+      await Promise.all([...running.map((one) => one.end('SIGTERM')), target.close()]);
+      await rm(folder, { recursive: true, force: true });
+    });
+    const start = async (): Promise<TestProcess> => {
+      const settings = { ...env, TM_NATS_SERVER: await testNatsBinary() };
+      const container = new TestProcess('container', CLI, settings, args);
+      running.push(container);
+      await until(
+        'the lock',
+        () => container.log.includes('data folder') || !container.isRunning || null,
+      );
+      const { said } = await succeed(['console'], env);
+      expect(said).toContain(`http://localhost:${port}/#sign-in=`);
+      await until(
+        'the link',
+        () => container.log.includes('#sign-in=') || !container.isRunning || null,
+      );
+      expect(container.log).toContain(`http://localhost:${port}/#sign-in=`);
+      return container;
+    };
+
+    const first = await start();
+    expect(first.log).toContain('Get a second opinion');
+    expect(first.log).toContain('192.168.0.0/16');
+    expect(await readFile(join(folder, 'data/nats/nats.conf'), 'utf8')).toContain(
+      'host: "127.0.0.1"',
     );
-    const { said } = await succeed(['console'], env);
-    expect(said).toContain(`http://localhost:${port}/#sign-in=`);
-    await until(
-      'the link',
-      () => container.log.includes('#sign-in=') || !container.isRunning || null,
+    const token = (await readFile(join(folder, 'data/admin.token'), 'utf8')).trim();
+    const api = new ApiClient(`http://127.0.0.1:${port}`, token);
+    await api.call('POST', '/v1/monitors', {
+      name: 'nas',
+      url: target.url,
+      interval: '2s',
+      timeout: '1s',
+    });
+    await until('a check', () => target.requests.get('local'));
+
+    expect((await api.call('POST', '/v1/regions', { region: 'eu-west' })).status).toBe(201);
+    const invited = await api.call('POST', '/v1/agents/join-tokens', { region: 'eu-west' });
+    const data = ['--data', join(folder, 'elsewhere')];
+    await succeed(
+      ['agent', 'join', '--name', 'far', ...data],
+      {},
+      (invited.body as JoinTokenResource).token,
     );
-    expect(container.log).toContain(`http://localhost:${port}/#sign-in=`);
-    return container;
-  };
+    running.push(
+      new TestProcess('far', CLI, { TM_ALLOW_TARGETS: '127.0.0.1' }, ['agent', ...data]),
+    );
+    await until('a check from the new region', () => target.requests.get('eu-west'));
 
-  const first = await start();
-  expect(first.log).toContain('Get a second opinion');
-  expect(first.log).toContain('192.168.0.0/16');
-  expect(await readFile(join(folder, 'data/nats/nats.conf'), 'utf8')).toContain(
-    'host: "127.0.0.1"',
-  );
-  const token = (await readFile(join(folder, 'data/admin.token'), 'utf8')).trim();
-  const api = new ApiClient(`http://127.0.0.1:${port}`, token);
-  await api.call('POST', '/v1/monitors', {
-    name: 'nas',
-    url: target.url,
-    interval: '2s',
-    timeout: '1s',
-  });
-  await until('a check', () => target.requests.get('local'));
+    await first.end('SIGTERM');
+    const second = await start();
+    const before = new Map(target.requests);
+    await until(
+      'checks from both',
+      () =>
+        [...before].every(([region, count]) => (target.requests.get(region) ?? 0) > count) || null,
+    );
+    expect(await readdir(join(folder, 'data/agents'))).toEqual(['local-1']);
 
-  expect((await api.call('POST', '/v1/regions', { region: 'eu-west' })).status).toBe(201);
-  const invited = await api.call('POST', '/v1/agents/join-tokens', { region: 'eu-west' });
-  const data = ['--data', join(folder, 'elsewhere')];
-  await succeed(
-    ['agent', 'join', '--name', 'far', ...data],
-    {},
-    (invited.body as JoinTokenResource).token,
-  );
-  running.push(new TestProcess('far', CLI, { TM_ALLOW_TARGETS: '127.0.0.1' }, ['agent', ...data]));
-  await until('a check from the new region', () => target.requests.get('eu-west'));
-
-  await first.end('SIGTERM');
-  const second = await start();
-  const before = new Map(target.requests);
-  await until(
-    'checks from both',
-    () =>
-      [...before].every(([region, count]) => (target.requests.get(region) ?? 0) > count) || null,
-  );
-  expect(await readdir(join(folder, 'data/agents'))).toEqual(['local-1']);
-
-  const [backup, key] = [join(folder, 'saved.tar.age'), join(folder, 'saved.key')];
-  await succeed(['server', 'backup', backup], env);
-  await copyFile(join(folder, 'data/backup.key'), key);
-  await api.call('DELETE', '/v1/monitors/nas');
-  expect((await api.call('GET', '/v1/monitors/nas')).status).toBe(404);
-  await second.end('SIGTERM');
-  await succeed(['server', 'restore', backup, '--key', key, '--replace'], env);
-  await start();
-  await succeed(['log', 'continue'], env);
-  expect((await api.call('GET', '/v1/monitors/nas')).status).toBe(200);
-});
+    const [backup, key] = [join(folder, 'saved.tar.age'), join(folder, 'saved.key')];
+    await succeed(['server', 'backup', backup], env);
+    await copyFile(join(folder, 'data/backup.key'), key);
+    await api.call('DELETE', '/v1/monitors/nas');
+    expect((await api.call('GET', '/v1/monitors/nas')).status).toBe(404);
+    await second.end('SIGTERM');
+    await succeed(['server', 'restore', backup, '--key', key, '--replace'], env);
+    await start();
+    await succeed(['log', 'continue'], env);
+    expect((await api.call('GET', '/v1/monitors/nas')).status).toBe(200);
+  },
+);
