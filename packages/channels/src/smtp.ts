@@ -78,7 +78,7 @@ function adviseOnSecurity({ code, message }: NodemailerError, channel: Channel):
     /STARTTLS|wrong version number|Greeting never|TLS.*time|^Timeout$/i.test(message);
   if (!isMismatch || /certificate/i.test(message)) return '';
   const { port, security } = serverOf(channel);
-  return `. Check the channel's Security option: it is "${security}" on port ${port}. Port 465 usually needs "tls", 587 "starttls", and a local relay "none".`;
+  return `. Check the channel's Security option: it is "${security}" on port ${port}. Port 465 usually needs "tls", 587 "starttls", and a local relay "none"`;
 }
 
 function inTurn<T>(channel: Channel, lane: Lane, send: () => Promise<T>): Promise<T> {

@@ -3,6 +3,8 @@ import type { Channel, WeeklyDigestInput } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
+import { Link } from '../navigation.tsx';
+import { paths } from '../routes.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Select } from '../parts/field.tsx';
@@ -19,7 +21,11 @@ export function DigestSection({ channels }: { readonly channels: readonly Channe
   return (
     <Section title="Weekly digest" aside="Uptime and incidents by email, Mondays at 06:00 UTC">
       <ErrorMessage error={error} retry={reload} />
-      {senders.length === 0 && <p className="muted">Add an email channel to send it.</p>}
+      {senders.length === 0 && (
+        <p className="muted">
+          <Link to={paths.notifications}>Add an email channel</Link> to send it.
+        </p>
+      )}
       {mayWrite && data !== null && (senders.length > 0 || data.spec !== null) && (
         <DigestForm
           key={JSON.stringify(data.spec)}

@@ -12,6 +12,7 @@ import { ErrorMessage } from '../parts/basics.tsx';
 import { ActionForm, Submit } from '../parts/form.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
+import { useMay } from '../session.tsx';
 import { AlertTiles } from '../alerts/alert-tiles.tsx';
 import { SharedMachines } from '../parts/shared-machines.tsx';
 
@@ -28,6 +29,7 @@ type Lights = ReadonlyMap<string, Seen>;
 
 export function FirstRun({ regions }: { readonly regions: readonly RegionResource[] }) {
   const made = useWelcome();
+  const mayCreate = useMay('monitors:write');
   const [lights, setLights] = useState<Lights>(new Map());
   // Subscribe early: the first votes may arrive before the monitor's id does.
   useLive((event) => {
@@ -36,6 +38,13 @@ export function FirstRun({ regions }: { readonly regions: readonly RegionResourc
     setLights((before) => new Map(before).set(`${monitor} ${region}`, { tone: vote, latencyUs }));
   });
   const alive = regions.filter((region) => region.alive > 0);
+  if (!mayCreate)
+    return (
+      <div className="first">
+        <h1>No monitors of your own yet</h1>
+        <p className="lead">Ask an editor or an admin to add one.</p>
+      </div>
+    );
   return (
     <div className="first">
       {made === null ? <UrlForm regions={alive.length} /> : <Welcome id={made} />}

@@ -99,7 +99,7 @@ const TASKS: readonly Command[] = [
   task('Run a check', paths.check, 'check', 'checks:run', 'test'),
   task('Schedule maintenance', paths.maintenance, 'maintenance', 'maintenance:write'),
   task('Import monitors', paths.import, 'download', 'monitors:write', 'uptime kuma'),
-  task('Add channel', paths.notifications, 'bell', 'channels:write', 'slack email webhook'),
+  task('Add channel', paths.notifications, 'bell', 'channels:write', 'slack email smtp webhook'),
   task('Add rotation', paths.onCall, 'phone', 'channels:write', 'on call rota schedule'),
   task('Add override', paths.onCall, 'phone', 'incidents:write', 'on call swap shift cover'),
   task('Add agent or region', paths.regions, 'regions', 'agents:write'),

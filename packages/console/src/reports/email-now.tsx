@@ -95,6 +95,7 @@ function SendForm({ subject, list: { from, to, data }, monthly, onSigned, onClos
         <Submit>Send now</Submit>
         <Cancel onClick={onClose} />
       </div>
+      <p className="muted">Signing and sending can take half a minute.</p>
       <h3>What the email reveals</h3>
       <RevealedByReports reports={data} />
     </EmailForm>

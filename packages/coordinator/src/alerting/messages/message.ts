@@ -26,6 +26,12 @@ export function messageOf(item: Item, message: AlertMessage, context: ItemContex
   return { ...message, type, ...repeated(item, message, context) };
 }
 
+const ESCALATED = 'Not acknowledged';
+
+/** For a place that shows the present state beside it. */
+export const withoutEscalation = (summary: string): string =>
+  summary.replace(new RegExp(`^${ESCALATED}: `), '');
+
 /** Repeats the original message. */
 function repeated(
   { step }: Item,
@@ -34,9 +40,7 @@ function repeated(
 ): Partial<Pick<AlertMessage, 'at' | 'summary'>> {
   if (step !== 'reminder' && step !== 'escalated') return {};
   const why =
-    step === 'reminder'
-      ? `Ongoing since ${since.slice(0, 16).replace('T', ' ')} UTC`
-      : 'Not acknowledged';
+    step === 'reminder' ? `Ongoing since ${since.slice(0, 16).replace('T', ' ')} UTC` : ESCALATED;
   return { at: formatTimestamp(atMs), summary: `${why}: ${summary}` };
 }
 

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { escapeHtml } from '@trustmonitor/channels';
 import { isWaiting, type AckLink, type LinkedAlert } from '../../../alerting/delivery/ack-link.ts';
 import { isFlapping } from '../../../alerting/messages/kinds/flapping.ts';
+import { withoutEscalation } from '../../../alerting/messages/message.ts';
 import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
 
 const STYLE = `
@@ -83,7 +84,7 @@ function item(alert: LinkedAlert): string {
     isOutage && !isWaiting(alert)
       ? `<a class="next" href="${escapeHtml(url)}?do=update">Post update</a>`
       : '';
-  return `<li class="${tone}"><p dir="auto">${escapeHtml(message.summary)}</p>
+  return `<li class="${tone}"><p dir="auto">${escapeHtml(withoutEscalation(message.summary))}</p>
 <p class="soft">${escapeHtml(state)}<a href="${escapeHtml(url)}">Show details</a></p>${update}</li>`;
 }
 
