@@ -67,7 +67,7 @@ function listChanges(
   // These rounds were under way when the monitor was paused.
   if (found.state === 'paused' && found.revision !== scheduled.revision) return [];
   const { definition, state: before } = scheduled;
-  const changes: Change[] = [];
+  const changes = endLooseSpan(found);
   let open = { ...found, isConfirmed: before.incident?.kind === 'down' };
   for (const [i, round] of rounds.entries()) {
     const step = steps.get(round.id);
@@ -100,6 +100,10 @@ function endIfClockWentBack({ tracedAtMs }: OpenSpan, { closedAt }: ClosedRound)
   return tracedAtMs !== null && tracedAtMs > closedAt
     ? [{ atMs: tracedAtMs, state: 'unwatched' }]
     : [];
+}
+
+function endLooseSpan({ hasLooseEnd, standsUntilMs }: OpenSpan): Change[] {
+  return hasLooseEnd && standsUntilMs !== null ? [{ atMs: standsUntilMs, state: 'unwatched' }] : [];
 }
 
 /** A record lists the first round and the latest ones. Verifiers let each stand for this long (`provenDown`). */

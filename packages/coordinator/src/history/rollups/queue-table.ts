@@ -17,7 +17,7 @@ export interface DirtyMinutes {
 
 /**
  * The minutes that were written to and have ended by `before`, each once, from at most `limit` notes. Those
- * before `since` or after `until` (an agent can invent round ids) are left out.
+ * before `since` are left out. Those after `until` do not wait: the clock was set back, or an agent invented a round id.
  *
  * A note goes with its first monitor. Nearly all are written by one coordinator about its own monitors.
  */
@@ -34,7 +34,7 @@ export async function selectDirtyMinutes(
      dirty as (
        select minute, json_agg(monitor) as monitors
          from (select distinct minute, unnest(monitors) as monitor from note
-                where minute >= $1 and minute < $2) as each_once group by minute)
+                where minute >= $1 and minute < '9999-01-01') as each_once group by minute)
      select (select json_agg(id) from note) as notes,
             (select json_agg(json_build_array(minute, monitors) order by minute) from dirty) as minutes`,
     [since, before, until, limit, shards],
@@ -53,16 +53,16 @@ export async function selectDirtyMinutes(
 export async function deleteNotes(
   tx: Queryable,
   notes: readonly string[],
-  { since, until }: { since: Date; until: Date },
+  since: Date,
 ): Promise<void> {
   await tx.query(
     `with gone as (delete from rollup_dirty where ${NOTE_ID} = any ($1::text[]) returning *)
      insert into block_due (monitor, hour, due_at)
      select distinct unnest(monitors), date_bin('1 hour', minute, 'epoch'), minute + interval '3 hours' from gone
-      where case when minute not between $2 and $3 then exists (
+      where case when minute < $2 then exists (
         select from journal where id >= uuid7_floor(minute) and id < uuid7_floor(minute + interval '1 minute')) end
      on conflict do nothing`,
-    [notes, since, until],
+    [notes, since],
   );
 }
 

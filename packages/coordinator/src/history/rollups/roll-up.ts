@@ -95,7 +95,7 @@ export async function rollUpMinutes(
       written += count;
       if (count === 0 || !(await pace())) return written;
     }
-    await deleteNotes(database, notes, range);
+    await deleteNotes(database, notes, since);
   }
 }
 

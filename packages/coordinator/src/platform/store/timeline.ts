@@ -29,6 +29,8 @@ export interface OpenSpan extends MonitorChange {
   /** When the last round closed, and the last one that the timeline has. */
   readonly lastRoundAtMs: number | null;
   readonly tracedAtMs: number | null;
+  /** The last round ran on a clock that was set back, and nothing has ended its span, which is an earlier one. */
+  readonly hasLooseEnd: boolean;
   /** It is down, and an open incident says so. */
   readonly isConfirmed: boolean;
   /** If it is paused: the monitor's revision, unless it is deleted. */
@@ -40,6 +42,10 @@ export const OPEN_SPANS = `
   select m.monitor, coalesce(t.at_ms, 0)::float8 as "atMs", coalesce(t.state, 'unwatched') as state,
          ${epochMs('s.stands_until')} as "standsUntilMs", ${epochMs('s.last_round_at')} as "lastRoundAtMs",
          ${epochMs('s.traced_at')} as "tracedAtMs",
+         case when t.at_ms > ${epochMs('s.stands_until')} and s.traced_at = s.last_round_at then (
+                select state in ('up', 'degraded', 'partial') from timeline
+                 where monitor = m.monitor and at_ms <= (${epochMs('s.stands_until')})::bigint
+                 order by at_ms desc limit 1) end is true as "hasLooseEnd",
          case when t.state = 'down' then (select verdict = 'down' from incident
                 where monitor = m.monitor and resolved_at is null) end is true as "isConfirmed",
          case when t.state = 'paused' then (select revision from monitor

@@ -232,6 +232,10 @@ test.each([-10, 10])(
     await packDue(database, UNTIL + 3 * HOUR);
     expect(await sql.count('rollup_dirty')).toBe(0);
     expect(await selectRound(database, round.id)).toEqual(round);
+    // The earlier one is past the retention of minutes.
+    expect(await sql.count(VERDICT_MINUTES, 'at = $1', [new Date(T0 + days * DAY)])).toBe(
+      Number(days > 0),
+    );
   },
 );
 

@@ -85,6 +85,11 @@ class Life {
     return this;
   }
 
+  restartAt(atMs: number): void {
+    this.nowMs = atMs;
+    this.#scheduled = { ...this.#scheduled, state: { ...this.#scheduled.state, clock: atMs } };
+  }
+
   /** Several rounds in one commit. Their results take `lateMs` to arrive. */
   async check(all: readonly Seen[], lateMs = 10, gapMs = 1): Promise<void> {
     const decisions = new Decisions();
@@ -272,4 +277,17 @@ test('the rounds of an earlier release that held the monitor meanwhile are count
   expect(await backfillTimelines(database)).toEqual(new Map());
   await database.query('delete from round where monitor = $1', [life.id]);
   expect(await life.measure()).toMatchObject({ up: 31_000, down: 7_000, unmeasured: 0 });
+});
+
+test('a stop on a clock that was set back is not uptime', async () => {
+  const life = await new Life().edit(30);
+  for (const minute of [60, 0, 65]) {
+    life.restartAt(T0 + minute * 60_000);
+    await life.check(['up']);
+  }
+  const hour = { fromMs: T0, toMs: T0 + 3_600_000 };
+  const { spans } = await readTimelines(database, [life.id], hour, life.nowMs);
+  expect(spans(life.id).filter(({ verdict }) => verdict === 'up')).toEqual([
+    { verdict: 'up', fromMs: T0, toMs: T0 + 60_000 },
+  ]);
 });
