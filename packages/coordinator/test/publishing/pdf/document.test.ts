@@ -19,10 +19,15 @@ import {
 } from '../../../src/publishing/pdf/content.ts';
 import { reportDocument, selectionDocument, withName } from '../../../src/publishing/pdf/report.ts';
 import { renderPdf } from '../../../src/publishing/pdf/pdf.ts';
-import { renderText } from '@trustmonitor/channels';
-import { writeReport as writeLetter } from '../../../src/alerting/messages/kinds/report.ts';
 
-const textOf = (document: EvidenceDocument) => renderText(writeLetter(document, Buffer.alloc(0)));
+const textOf = ({ title, sections }: EvidenceDocument) =>
+  [
+    title,
+    ...sections.flatMap(({ heading, rows }) => [
+      heading,
+      ...rows.map(([label, text]) => `${label}: ${text}`),
+    ]),
+  ].join('\n');
 
 const cwd = mkdtempSync(join(tmpdir(), 'tm-document-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
