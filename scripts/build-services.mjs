@@ -68,8 +68,7 @@ async function separateLibraries(modules) {
   const [sources, between] = [new Map(), []];
   for (const path of modules.map((one) => join(ROOT, one))) {
     const redirect = (_statement, list, library) => {
-      const contents = `export {${list.replaceAll(/ as \w+/g, '')}} from '${library}'`;
-      between.push({ contents, resolveDir: dirname(path) });
+      between.push({ contents: passOn(list, library), resolveDir: dirname(path) });
       return `import {${list}} from 'library:${between.length - 1}'`;
     };
     sources.set(path, (await readFile(path, 'utf8')).replaceAll(LIBRARY_IMPORT, redirect));
@@ -87,6 +86,14 @@ async function separateLibraries(modules) {
     plugin: { name: 'separate-libraries', setup },
     read: (path) => sources.get(path) ?? readFile(path, 'utf8'),
   };
+}
+
+/** As copies. A re-export would lead past this module, which initialises a library that others `require`. */
+function passOn(list, library) {
+  const names = list.replaceAll(/ as \w+/g, '').match(/[\w$]+/g);
+  const copy = (name, i) =>
+    `import {${name} as i${i}} from '${library}'; const e${i} = i${i}; export {e${i} as ${name}};`;
+  return names.map(copy).join('');
 }
 
 /** Runs in the bundle, so it uses nothing from this file. */

@@ -7,6 +7,8 @@ import { AGENT } from '../support/program.ts';
 
 const START = "linkChunks(chunks, require, lazyBuiltins)('./m0.js');";
 const LOAD_OTHERS = `const others = Object.keys(chunks).filter((name) => name !== './m0.js');
+  // Those that are imported on demand, each before any other.
+  for (const name of others) if (name.startsWith('./m')) linkChunks(chunks, require, lazyBuiltins)(name);
   console.log(others.map(linkChunks(chunks, require, lazyBuiltins)).length);`;
 
 test.each(['agent', 'coordinator'])('every module of the bundled %s can be loaded', (name) => {
