@@ -9,7 +9,8 @@ import {
 } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
-import { allRows, type RollupTable } from '../../../src/platform/store/blocks/rollup-block.ts';
+import type { RollupTable } from '../../../src/platform/store/blocks/rollup-rows.ts';
+import { allRows } from '../../../src/platform/store/blocks/rollup-block.ts';
 import { packDue } from '../../../src/history/rollups/pack.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';

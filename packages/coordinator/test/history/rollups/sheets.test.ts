@@ -57,10 +57,15 @@ function store(database: Database, minute: number, monitors = MONITORS, seed = m
 async function answers(database: Database): Promise<string[][]> {
   const of = { grid: gridOf(END, [HOUR_MS, DAY_MS]), excluded: [] };
   const limits = MONITORS.map((monitor) => ({ monitor, bucket: 220 }));
-  const history = async (level: 'minute' | 'hour') =>
-    Object.values(
-      await readRows(database, { monitor: 'm-1', level, fromMs: T0, toMs: END }),
-    ).flat();
+  const history = async (level: 'minute' | 'hour') => {
+    const { regions, verdicts } = await readRows(database, {
+      monitor: 'm-1',
+      level,
+      fromMs: T0,
+      toMs: END,
+    });
+    return [...regions, ...verdicts];
+  };
   return [
     await history('minute'),
     await history('hour'),
