@@ -149,7 +149,7 @@ interface HeadProps {
 function Head({ counts, held, regions, total, open }: HeadProps) {
   const mayWrite = useMay('monitors:write');
   const query = useQuery();
-  const { tone, words } = headlineOf(counts, useContext(Firing).length);
+  const { tone, words } = headlineOf(counts, useContext(Firing).alerts.length);
   const online = regions.filter((region) => region.alive > 0).length;
   return (
     <PageHead

@@ -22,13 +22,13 @@ export function WallPage() {
   const query = useQuery();
   const { data, error } = useMonitorList('24h');
   const incidents = new Map(useOpenIncidents().data?.map((one) => [one.monitor, one]));
-  const isStale = useLiveState() === 'lost' || error !== null;
+  const { alerts, hasFailed } = useContext(Firing);
+  const isStale = useLiveState() === 'lost' || error !== null || hasFailed;
   const nowMs = useNow(60_000);
   useEffect(keepScreenOn, []);
   const monitors = inOrder((data ?? []).filter(matcherOf(readFilters(query))));
-  const { length } = useContext(Firing);
   // A filtered wall is about its monitors alone.
-  const firing = monitors.length === data?.length ? length : 0;
+  const firing = monitors.length === data?.length ? alerts.length : 0;
   const none = {
     tone: 'pending',
     words: data === null ? 'Loading…' : 'No monitors match',

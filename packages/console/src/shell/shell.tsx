@@ -24,7 +24,7 @@ interface ShellProps {
 
 export function Shell({ route, onSignOut, children }: ShellProps) {
   const { needsAccount } = useSession();
-  const { firing, hasFailed } = useReadFiring();
+  const firing = useReadFiring();
   const main = useRouteFocus(route);
   if (route.page === 'wall') return <Firing value={firing}>{children}</Firing>;
   return (
@@ -37,7 +37,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
         <main id="main" tabIndex={-1} key={route.page} ref={main}>
           <SectionTabs page={route.page} />
           <OwnProblems />
-          {hasFailed && ['overview', 'incidents'].includes(route.page) && (
+          {firing.hasFailed && ['overview', 'incidents'].includes(route.page) && (
             <p className="duty-warning">Firing alerts may be missing here: reading them failed.</p>
           )}
           {needsAccount === true && route.page === 'overview' && (

@@ -21,16 +21,16 @@ const MAX_CARDS = 4;
 const NONE: readonly WarningResource[] = [];
 
 /** The shell reads them once, so that its count and the pages agree. */
-export const Firing = createContext(NONE);
+export const Firing = createContext({ alerts: NONE, hasFailed: false });
 
 export function useReadFiring() {
   const path = route('/v1/warnings', { state: 'open', severity: PAGING, limit: MAX_COUNTED });
   const { data, error } = useFirstPage(useMay('incidents:read') ? path : null, WARNINGS_REFRESH);
-  return { firing: data ?? NONE, hasFailed: error !== null };
+  return { alerts: data ?? NONE, hasFailed: error !== null };
 }
 
 export function FiringAlerts() {
-  const alerts = unacknowledgedFirst(useContext(Firing));
+  const alerts = unacknowledgedFirst(useContext(Firing).alerts);
   if (alerts.length === 0) return null;
   return (
     <section className="outages" aria-label="Firing alerts">
