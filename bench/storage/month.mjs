@@ -4,7 +4,7 @@ import {
   archiveLog,
 } from '../../packages/coordinator/dist/history/retention/retention.js';
 import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
+import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitions } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import {

@@ -1,5 +1,5 @@
 // What a steady round takes on disk: while it is new, and once it is packed.
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
+import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { DAY_MS, HOUR_MS, RETENTION, sizesOf, total, withDatabase } from './database.mjs';

@@ -1,6 +1,6 @@
 // What storing, rolling up and packing add to the write-ahead log.
 import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
-import { packDue } from '../../packages/coordinator/dist/history/rollups/pack.js';
+import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { DAY_MS, HOUR_MS, RETENTION, valueOf, withDatabase, withServer } from './database.mjs';

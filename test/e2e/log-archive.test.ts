@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
-import { packDue } from '../../packages/coordinator/src/history/rollups/pack.ts';
+import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
 import {
   applyRetention,
   archiveLog,

@@ -9,8 +9,20 @@ export type {
   Witness,
 } from './cause/scene.ts';
 export { isWorse, severityOf, type Severity } from './severity.ts';
-export { CHANGE_NAMES, effectOf, type ChangeName, type Effect } from './life/changes.ts';
-export { LIVES, closingOf, lifeOf, type Closing, type Life, type Meaning } from './life/life.ts';
+export {
+  CHANGE_NAMES,
+  effectOf,
+  type ChangeName,
+  type Effect,
+} from './monitor-lifecycle/changes.ts';
+export {
+  LIVES,
+  closingOf,
+  lifeOf,
+  type Closing,
+  type Life,
+  type Meaning,
+} from './monitor-lifecycle/life.ts';
 export { estimateOf, type Estimate } from './baseline/estimate.ts';
 export { estimateOfHour, type HourOfDay } from './baseline/hour.ts';
 export type { HourlyEstimate } from './baseline/region.ts';

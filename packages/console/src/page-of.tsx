@@ -36,7 +36,7 @@ const DeclaredPage = lazyPart(
 
 // These need the descriptions of the check types, with their schemas.
 const EditorPage = lazyPart(
-  async () => (await import('./editor/editor.tsx')).EditorPage,
+  async () => (await import('./monitor-editor/editor.tsx')).EditorPage,
   <Loading />,
 );
 const MonitorPage = lazyPart(

@@ -15,7 +15,7 @@ import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './alerting/self-monitoring/dead-man.ts';
 import type { GateSettings } from './publishing/deploy-gate/gate.ts';
 import { readStages } from './publishing/deploy-gate/stages-file.ts';
-import { readLimits } from './api/http/limits.ts';
+import { readLimits } from './api/http/rate-and-size-limits.ts';
 import { readOidcSettings } from './manage/sign-in/oidc/settings.ts';
 import { readConfirmedDate } from './fleet/clocks/index.ts';
 import type { RemoteWriteSettings } from './publishing/metrics/remote-write/receiver.ts';

@@ -6,7 +6,7 @@ import { unlessTurnedAway } from './http/turned-away.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { warnOfRevocations } from './revocation/revocation.ts';
 import { Run } from './run.ts';
-import { cluesIn } from './why/answer.ts';
+import { cluesIn } from './diagnosis/answer.ts';
 
 /** `steps` reads the response, and throws a `ProbeFailure` if there is none. */
 export async function attempt(

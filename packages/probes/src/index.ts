@@ -14,5 +14,10 @@ export { readPlugins, type Plugin, type Plugins } from './plugins/catalogue.ts';
 export { createPluginHost, type PluginHost } from './plugins/host.ts';
 export { PROBES } from './registry.ts';
 export { runCheck, type Random } from './run-check.ts';
-export { investigate, planFor, type InvestigationContext, type Plan } from './why/investigate.ts';
+export {
+  investigate,
+  planFor,
+  type InvestigationContext,
+  type Plan,
+} from './diagnosis/investigate.ts';
 export { validateCheck } from './validate/check.ts';

@@ -1,7 +1,7 @@
 /** Admits a vote to its round, or refuses it with a reason. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
-import { roundOf } from './overlap.ts';
+import { roundOf } from './overlap-timeouts.ts';
 import type { RefusalReason } from './events.ts';
 import type { CountedVote, OpenRound } from './types.ts';
 

@@ -3,8 +3,8 @@ import type { Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import { weighFailures } from './intermittent.ts';
 import { awaitsOwn } from './lan.ts';
-import { leaveOutSilent } from './outside.ts';
-import { OPENS_WITHIN_MS, heldUntil, slowSince } from './overlap.ts';
+import { leaveOutSilent } from './outside-regions.ts';
+import { OPENS_WITHIN_MS, heldUntil, slowSince } from './overlap-timeouts.ts';
 import { paceAfter } from './late-answers.ts';
 import { followReason } from './reason.ts';
 import {

@@ -11,7 +11,7 @@
  *     visible    none       while the voter waits for a job's first ping
  *                unknown    after two undecided rounds in a row, or one that the target turned away,
  *                           until a round agrees with the standing or another standing is confirmed
- *                degraded   while the standing is up and failures are intermittent (`grey.ts`)
+ *                degraded   while the standing is up and failures are intermittent (`grey-failure.ts`)
  *                otherwise  the standing
  *
  * An incident is open exactly while the standing is `down`, or a `partial` that opened one or followed
@@ -19,8 +19,8 @@
  */
 import type { Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
-import { FULL_GREY, NO_GREY, addHealthy, addPassed, extraRounds } from './grey.ts';
-import { confirmsFrom } from './overlap.ts';
+import { FULL_GREY, NO_GREY, addHealthy, addPassed, extraRounds } from './grey-failure.ts';
+import { confirmsFrom } from './overlap-timeouts.ts';
 import {
   agreeingRounds,
   decidingRounds,

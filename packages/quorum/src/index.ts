@@ -1,7 +1,7 @@
 export { decideRound, requiredOf } from './decide-round.ts';
 export { wouldOpen } from './confirm-change.ts';
 export { initialState, nextWake, step, suspend } from './step.ts';
-export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap.ts';
+export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap-timeouts.ts';
 export { LONGEST_HOLD_MS } from './late-answers.ts';
 export { regionsOutside } from './lan.ts';
 export { isHeldBack } from './second-opinion.ts';

@@ -10,7 +10,7 @@
  * failures pass in it, because requests at one instant are not independent.
  *
  * A passed failure weighs ln(0.30 / 0.005) = 4.1 and a success ln(0.70 / 0.995) = -0.35, about twelve to one.
- * `test/sim/intermittent.test.ts` holds the figures. `grey.ts` differs: it judges verdicts, to delay confirmation.
+ * `test/sim/intermittent.test.ts` holds the figures. `grey-failure.ts` differs: it judges verdicts, to delay confirmation.
  */
 import { change, type Draft } from './draft.ts';
 import { wasTurnedAway } from './turned-away.ts';

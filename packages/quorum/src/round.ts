@@ -9,7 +9,7 @@
  *     primary  -- the first of them abstains ----------> primary   ask the next one in turn
  *     primary  -- any other vote, or it is late -------> verify    ask all others; votes stay
  *     verify   -- half time, some silent --------------> verify    ask those again
- *     verify   -- late, and it may be down ------------> verify    ask the next round ahead (`overlap.ts`)
+ *     verify   -- late, and it may be down ------------> verify    ask the next round ahead (`overlap-timeouts.ts`)
  *     verify   -- nothing outstanding can change it ---> closed    early, or after `lingerMs` if some are silent
  *     verify   -- the deadline ------------------------> closed    the silent abstain
  *
@@ -29,8 +29,8 @@
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import type { EngineEvent } from './events.ts';
-import { leaves, membersInside } from './outside.ts';
-import { hasAskedAll, spareIdAt } from './overlap.ts';
+import { leaves, membersInside } from './outside-regions.ts';
+import { hasAskedAll, spareIdAt } from './overlap-timeouts.ts';
 import { NO_ANSWER } from './second-opinion.ts';
 import { requiredOf } from './decide-round.ts';
 import { holdsBack, isRateLimited, wasReached } from './turned-away.ts';

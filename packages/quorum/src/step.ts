@@ -5,14 +5,14 @@
  *
  * See `round.ts` (who is asked, when a round closes), `decide-round.ts` (what its
  * votes decide), `streak.ts` (when rounds agree), `confirm-change.ts` (verdict and incident),
- * `grey.ts` (failures that come and go), `overlap.ts` (targets that hang),
+ * `grey-failure.ts` (failures that come and go), `overlap-timeouts.ts` (targets that hang),
  * `intermittent.ts` (many failing requests), `reason.ts` (an incident's reason),
- * `second-opinion.ts` (borrowed places), `outside.ts` and `lan.ts` (private targets).
+ * `second-opinion.ts` (borrowed places), `outside-regions.ts` and `lan.ts` (private targets).
  */
 import { change, type Draft } from './draft.ts';
-import { NO_GREY } from './grey.ts';
-import { learnFrom } from './outside.ts';
-import { lateAt } from './overlap.ts';
+import { NO_GREY } from './grey-failure.ts';
+import { learnFrom } from './outside-regions.ts';
+import { lateAt } from './overlap-timeouts.ts';
 import { takeOpinion, withPastRound } from './close-round.ts';
 import { askEarly, castVotes, endOverduePhase, openRound, resendWhenDue } from './round.ts';
 import type { EngineEvent, Stepped } from './events.ts';

@@ -17,7 +17,7 @@
  *
  * So an outage of varying severity is never mistaken for health, nor rated worse than all agreeing
  * rounds support. Towards `partial`, one group must also fail in every round. Failures that move
- * between groups are handled by `grey.ts`.
+ * between groups are handled by `grey-failure.ts`.
  */
 import type { DecisionPolicy, Verdict } from '@trustmonitor/protocol';
 import { failingGroups } from './decide-round.ts';

@@ -24,7 +24,7 @@ export interface EngineConfig {
   readonly settleMs: number;
   /** How long a decided round waits for outstanding votes. */
   readonly lingerMs: number;
-  /** Whether a late round asks for more without waiting: see `overlap.ts`. */
+  /** Whether a late round asks for more without waiting: see `overlap-timeouts.ts`. */
   readonly overlaps?: boolean;
   /** The pause between rounds after a failure has passed. Absent: `intermittent.ts` is off. */
   readonly lookMs?: number;
@@ -49,7 +49,7 @@ export interface CountedVote {
   readonly step?: number;
   /** Why the vote abstains, if the target refused to be measured: see `turned-away.ts`. */
   readonly turnedAway?: 'blocked' | 'rate_limited' | 'feed_unreadable';
-  /** The region is outside the target's private network: see `outside.ts`. */
+  /** The region is outside the target's private network: see `outside-regions.ts`. */
   readonly outside?: true;
   /** Where the own agent finds the target, or that another got its answer there: see `lan.ts`. Rounds do not keep it. */
   readonly finds?: Lan['finds'] | 'public';
@@ -182,7 +182,7 @@ export interface OpenIncident {
   readonly openedAt: number;
 }
 
-/** Failures that came and went without being confirmed: see `grey.ts`. */
+/** Failures that came and went without being confirmed: see `grey-failure.ts`. */
 export interface Grey {
   readonly score: number;
   readonly on: boolean;
@@ -257,7 +257,7 @@ export interface MonitorState {
   readonly pausedUntil?: number;
   /** Recent finished rounds, newest first, to distinguish late votes from foreign ones. */
   readonly pastRounds: readonly Uuid7[];
-  /** Regions that are no members, and when they are asked again: see `outside.ts`. */
+  /** Regions that are no members, and when they are asked again: see `outside-regions.ts`. */
   readonly outside?:
     | { readonly regions: readonly string[]; readonly askAt: number; readonly waitMs?: number }
     | undefined;

@@ -1,6 +1,6 @@
 /** Reasons to hold back a notification. The first that applies wins. */
 import { isSelected } from '@trustmonitor/protocol';
-import { LIVES, type Life } from '../life/life.ts';
+import { LIVES, type Life } from '../monitor-lifecycle/life.ts';
 import { isWorse } from '../severity.ts';
 import type { Causes, Dependent } from './causes.ts';
 import { LASTS_AFTER_MS, STANDS_AFTER_MS, findLastWord, standsAt } from './flapping.ts';

@@ -24,7 +24,7 @@
  * events are processed in order, so that a short incident still sends both notifications. Timers come
  * last.
  */
-import { LIVES } from '../life/life.ts';
+import { LIVES } from '../monitor-lifecycle/life.ts';
 import { ackEndsAt, acknowledge, expireAck } from './acknowledgement.ts';
 import { rerouted } from './reroute.ts';
 import { FlappingAlerts } from './flapping-alerts.ts';

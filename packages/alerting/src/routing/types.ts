@@ -8,7 +8,7 @@ import type {
   ConfinedSelector,
   Verdict,
 } from '@trustmonitor/protocol';
-import type { Life } from '../life/life.ts';
+import type { Life } from '../monitor-lifecycle/life.ts';
 import type { Severity } from '../severity.ts';
 
 /** A monitor's own recipients, which bypass the routing tree. */

@@ -4,7 +4,7 @@
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver, Delivery } from '../channel.ts';
-import { sendToEach } from '../each.ts';
+import { sendToEach } from '../each-recipient.ts';
 import { isRecovery, type Story } from '../story.ts';
 import { formWithPicture } from '../picture.ts';
 import { post, under, type Answer, type Judgement } from '../post.ts';

@@ -1,7 +1,7 @@
 /** Twilio: a text message (Messages) or a call (Calls) to each number. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Arrival, Attempt, Deliver, Receipt } from '../channel.ts';
-import { sendToEach } from '../each.ts';
+import { sendToEach } from '../each-recipient.ts';
 import type { Story } from '../story.ts';
 import {
   FORM,

@@ -2,7 +2,7 @@
 import { getVersioned, putVersioned } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { History } from '../changes/history.tsx';
-import { DocumentForm } from '../editor/document-form.tsx';
+import { DocumentForm } from '../monitor-editor/document-form.tsx';
 import { yamlOf } from '../model/written.ts';
 import { LoadState, Section } from '../parts/basics.tsx';
 import { RoutingFields } from './rule.tsx';

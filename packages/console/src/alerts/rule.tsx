@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { Link } from '../navigation.tsx';
 import { StepFields } from '../recipients/steps.tsx';
 import { paths } from '../routes.ts';
-import { SelectorFields } from '../editor/selector-fields.tsx';
+import { SelectorFields } from '../monitor-editor/selector-fields.tsx';
 import { useMonitorList } from '../api/overview.ts';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import { plural } from '../model/words.ts';

@@ -3,8 +3,8 @@ import { useState, type SubmitEvent } from 'react';
 import { EMPTY, checkOfDraft, type Draft } from '../model/draft.ts';
 import { PageHead, Section } from '../parts/basics.tsx';
 import { CheckResult, useCheck } from '../parts/check-result.tsx';
-import { Assertions, Regions } from '../editor/form.tsx';
-import { Target } from '../editor/target.tsx';
+import { Assertions, Regions } from '../monitor-editor/form.tsx';
+import { Target } from '../monitor-editor/target.tsx';
 
 export function CheckPage() {
   const [draft, setDraft] = useState<Draft>(EMPTY);

@@ -2,9 +2,9 @@
 import { route } from '@trustmonitor/client';
 import type { SloDetail } from '@trustmonitor/protocol';
 import { Unchecked, write } from '../api/client.ts';
-import { NotifySelect } from '../editor/channels.tsx';
-import { DocumentForm } from '../editor/document-form.tsx';
-import { SelectorFields } from '../editor/selector-fields.tsx';
+import { NotifySelect } from '../monitor-editor/channels.tsx';
+import { DocumentForm } from '../monitor-editor/document-form.tsx';
+import { SelectorFields } from '../monitor-editor/selector-fields.tsx';
 import { writtenSloOf } from '../model/written.ts';
 import type { Fields } from '../model/fields.ts';
 import { Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';

@@ -8,8 +8,8 @@ import {
 } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { channelOf, isSecretField, textOfChannel } from '../../src/channels/channels.ts';
-import { placeOf } from '../../src/editor/places.ts';
-import { warningsByKind } from '../../src/editor/warning-settings.ts';
+import { placeOf } from '../../src/monitor-editor/places.ts';
+import { warningsByKind } from '../../src/monitor-editor/warning-settings.ts';
 import { noWindow, windowOf } from '../../src/maintenance/quiet-time.ts';
 import { describeCron } from '../../src/maintenance/recurrence.ts';
 import { suggestedType } from '../../src/model/address.ts';

@@ -13,7 +13,7 @@ import {
   type CoordinatorOptions,
   type RunningCoordinator,
 } from '../../src/coordinator.ts';
-import { DEFAULT_LIMITS } from '../../src/api/http/limits.ts';
+import { DEFAULT_LIMITS } from '../../src/api/http/rate-and-size-limits.ts';
 import { ApiClient } from './api-client.ts';
 import { Sql, template } from './database.ts';
 import './example-names.ts';

@@ -6,7 +6,7 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { channelIdOf, type StoredChannel } from '../../platform/store/channels.ts';
 import { unsealChannel } from '../channels/channels.ts';
 import { deliver, type Message } from '../channels/registry.ts';
-import { backOffSeconds } from '../channels/retry.ts';
+import { backOffSeconds } from '../channels/delivery-backoff.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 
 const SEND_TIMEOUT_MS = 10_000;

@@ -39,7 +39,7 @@ import { deliver } from '../channels/registry.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { findPersonalChannel } from '../on-call/people.ts';
 import { reachOfChannel, teamMessage } from './team-message.ts';
-import { retryInSeconds } from '../channels/retry.ts';
+import { retryInSeconds } from '../channels/delivery-backoff.ts';
 import { markOvertaken } from './late-message.ts';
 
 const SEND_TIMEOUT_MS = 10_000;

@@ -7,7 +7,7 @@ import {
   type Order,
   type Place,
 } from '../../platform/store/monitor-lists.ts';
-import { readCursor, invalidCursor } from './page.ts';
+import { readCursor, invalidCursor } from './pagination.ts';
 
 export const MonitorSelection = {
   group: Type.Optional(writtenText(Type.String({ maxLength: 200 }))),

@@ -9,7 +9,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { limitExceeded, type ApiLimits } from './limits.ts';
+import { limitExceeded, type ApiLimits } from './rate-and-size-limits.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 

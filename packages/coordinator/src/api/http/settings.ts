@@ -4,7 +4,7 @@ import type { GateSettings } from '../../publishing/deploy-gate/gate.ts';
 import type { ShownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
 import type { OidcSettings } from '../../manage/sign-in/oidc/settings.ts';
 import type { TlsSettings } from './tls-settings.ts';
-import type { ApiLimits } from './limits.ts';
+import type { ApiLimits } from './rate-and-size-limits.ts';
 
 export interface ApiSettings extends InstallerSettings, ShownSettings {
   readonly network: string;

@@ -5,7 +5,7 @@ import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import type { Guard } from '../http/defence/guard.ts';
 import { lift } from '../../manage/bans/lift.ts';
-import { paginate, BY_UUID } from '../http/page.ts';
+import { paginate, BY_UUID } from '../http/pagination.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 
 const Path = Strict({ id: Uuid7 });

@@ -4,7 +4,7 @@ import Type from 'typebox';
 import { selectAuditPage, type StoredAudit } from '../../platform/store/audit.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../http/page.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../http/pagination.ts';
 
 const Word = Type.Optional(Type.String({ minLength: 1, maxLength: 200 }));
 const Query = Strict({

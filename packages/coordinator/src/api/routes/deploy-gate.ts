@@ -22,7 +22,7 @@ import {
 } from '../../publishing/deploy-gate/gate-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../http/page.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../http/pagination.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 
 const ListQuery = Strict({

@@ -20,7 +20,14 @@ import {
 } from '../../history/deployments/deployments-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { Instant, instantOf, paginate, BY_UUID, TimeRange, timeRangeOf } from '../http/page.ts';
+import {
+  Instant,
+  instantOf,
+  paginate,
+  BY_UUID,
+  TimeRange,
+  timeRangeOf,
+} from '../http/pagination.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { recordDeployment } from '../../history/deployments/record.ts';
 

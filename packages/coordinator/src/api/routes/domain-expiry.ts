@@ -2,7 +2,7 @@
 import { DomainResource, PageOf, PageQuery } from '@trustmonitor/protocol';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { paginate } from '../http/page.ts';
+import { paginate } from '../http/pagination.ts';
 import { selectDomains, type StoredDomain } from '../../alerting/domain-expiry/domains-table.ts';
 
 const BY_NAME = { key: 'domain', pattern: /^[\w.-]{1,253}$/ } as const;

@@ -3,7 +3,7 @@ import { LIVE_EVENT_TYPES, LiveEvent, Slug, Strict } from '@trustmonitor/protoco
 import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { limitExceeded } from '../http/limits.ts';
+import { limitExceeded } from '../http/rate-and-size-limits.ts';
 import { asReleased } from '../http/released/clients.ts';
 import { OutStream, sseEvent } from '../http/stream.ts';
 import { EventFeed, type EventSource, type NumberedEvent } from '../../publishing/events/feed.ts';

@@ -24,7 +24,7 @@ import { statusesOf } from '../../alerting/slo/status.ts';
 import { selectSlo } from '../../alerting/slo/slos-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints, type Endpoints } from '../http/endpoints.ts';
-import { paginate } from '../http/page.ts';
+import { paginate } from '../http/pagination.ts';
 import { acceptEitherForm } from '../http/written.ts';
 import { requireSameId } from '../../platform/runtime/input-errors.ts';
 import { saveSlo, deleteSlo, requireUnowned, noSlo } from '../../alerting/slo/change.ts';

@@ -9,7 +9,7 @@ import { isAdminIn, reachFor } from '../http/access/auth.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { asReleased } from '../http/released/clients.ts';
-import { limitExceeded, type ApiLimits } from '../http/limits.ts';
+import { limitExceeded, type ApiLimits } from '../http/rate-and-size-limits.ts';
 import { requireMonitor } from '../../manage/monitors/change.ts';
 import { OutStream, sseEvent } from '../http/stream.ts';
 import {

@@ -14,7 +14,7 @@ import {
 import { ofMonitor, reachIn, type TeamRule } from '../http/access/teams.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { BY_UUID, paginate } from '../http/page.ts';
+import { BY_UUID, paginate } from '../http/pagination.ts';
 import { selectChanges } from '../../manage/versions/changes.ts';
 import { callerIn } from '../http/access/auth.ts';
 import { reachOf } from '../../platform/teams/index.ts';

@@ -15,7 +15,7 @@ import { selectDeliveriesByKey } from '../../alerting/channels/deliveries-table.
 import { selectAlert } from '../../alerting/messages/alerts-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { BY_UUID, paginate } from '../http/page.ts';
+import { BY_UUID, paginate } from '../http/pagination.ts';
 import { showTrack } from './incidents/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { acknowledgeWarnings, unacknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';

@@ -258,7 +258,7 @@ export class Scheduler {
 
 /**
  * When the first region is unusually late, a round does not wait for its timeout. It asks the other regions early
- * (`hedged`), and may then ask for the confirming round too (`ahead`): see `packages/quorum/src/overlap.ts`.
+ * (`hedged`), and may then ask for the confirming round too (`ahead`): see `packages/quorum/src/overlap-timeouts.ts`.
  */
 export function hasAskedEarly({ round }: MonitorState): boolean {
   return round !== null && (round.hedged !== undefined || round.ahead !== undefined);

@@ -5,7 +5,7 @@
  *     hour due, and over           -> its minutes' block written, and the hour from that
  *     day due, over, no hour due   -> day written from its hours
  *
- * Once an hour is written, its rounds are packed (`pack.ts`). Each coordinator does this for its
+ * Once an hour is written, its rounds are packed (`pack-rounds.ts`). Each coordinator does this for its
  * shards (`share-table.ts`).
  *
  * A bucket is always rebuilt from all its parts, so rollups are idempotent and a late result only

@@ -8,7 +8,7 @@ import type { Clocks } from '../../platform/runtime/clock.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { packRollups } from './pack-rollups.ts';
-import { packDue } from './pack.ts';
+import { packDue } from './pack-rounds.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { enableJournal } from '../../platform/store/journal/journal-table.ts';
 import { selectShare, type Shards } from './share-table.ts';

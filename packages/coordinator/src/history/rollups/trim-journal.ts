@@ -1,6 +1,6 @@
 /**
  * Drops the journal's hours that are in blocks. A round's commit queues its minute, and each step of `roll-up.ts` and
- * `pack.ts` queues the next before it is dequeued. So an hour for which nothing is queued is packed.
+ * `pack-rounds.ts` queues the next before it is dequeued. So an hour for which nothing is queued is packed.
  */
 import { HOUR_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { hourOf } from '../../platform/store/blocks/blocks-table.ts';

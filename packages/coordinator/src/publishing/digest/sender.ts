@@ -6,7 +6,7 @@ import { writeDigest, type Week } from '../../alerting/messages/kinds/digest.ts'
 import { dueWeekEndMs, readWeek } from './week.ts';
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
-import { backOffSeconds } from '../../alerting/channels/retry.ts';
+import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
 
 interface DigestDeps extends TaskDeps {
   readonly secretBox: SecretBox;

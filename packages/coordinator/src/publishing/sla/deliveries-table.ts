@@ -1,7 +1,7 @@
 /** The emails of monthly reports: one for each recipient, retried until a server takes it. */
 import type { SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { backOffSeconds } from '../../alerting/channels/retry.ts';
+import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
 
 export interface ReportDelivery {
   readonly monitor: string;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { retryInSeconds } from '../../../src/alerting/channels/retry.ts';
+import { retryInSeconds } from '../../../src/alerting/channels/delivery-backoff.ts';
 
 const failed = (
   retryAfterSeconds: number | null = null,

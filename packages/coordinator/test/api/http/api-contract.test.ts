@@ -15,7 +15,7 @@ import { Value } from 'typebox/value';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
-import { DEFAULT_LIMITS } from '../../../src/api/http/limits.ts';
+import { DEFAULT_LIMITS } from '../../../src/api/http/rate-and-size-limits.ts';
 import { testNetwork } from '../../support/network.ts';
 import { readDocument } from '../../support/openapi-document.ts';
 

@@ -9,7 +9,7 @@ import {
   LIMITS,
   readLimits,
   type LimitName,
-} from '../../../src/api/http/limits.ts';
+} from '../../../src/api/http/rate-and-size-limits.ts';
 import { quick, type Answer, type ApiClient } from '../../support/api-client.ts';
 import { Listener } from '../../support/listener.ts';
 import { testNetwork } from '../../support/network.ts';

@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import type { TSchema } from 'typebox';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { ApiContext } from '../../../src/api/http/context.ts';
-import { readLimits } from '../../../src/api/http/limits.ts';
+import { readLimits } from '../../../src/api/http/rate-and-size-limits.ts';
 import { EventFeed } from '../../../src/publishing/events/feed.ts';
 import { eventRoutes } from '../../../src/api/routes/events.ts';
 import { validatorOf } from '../../../src/api/http/validate.ts';

@@ -6,7 +6,7 @@ import { appendToLog } from '../../../src/core/signing/log.ts';
 import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../../src/history/evidence/log/pace.ts';
 import { consistencyPath, proofsOfBatches } from '../../../src/history/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
-import { packDue } from '../../../src/history/rollups/pack.ts';
+import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import {
   insertLogEntries,

@@ -18,7 +18,7 @@ import { selectRoundsWithin } from '../../../src/publishing/reports/rounds-table
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
 import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency-table.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
-import { packDue } from '../../../src/history/rollups/pack.ts';
+import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { selectLastGood } from '../../../src/platform/store/last-good.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';

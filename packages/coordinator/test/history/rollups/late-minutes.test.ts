@@ -1,7 +1,7 @@
 /** A result that arrives hours late changes its own minute, and no other. */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
-import { packDue } from '../../../src/history/rollups/pack.ts';
+import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertBatches, insertResults } from '../../../src/platform/store/results.ts';

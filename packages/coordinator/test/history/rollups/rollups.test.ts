@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import type { RollupTable } from '../../../src/platform/store/blocks/rollup-rows.ts';
 import { allRows } from '../../../src/platform/store/blocks/rollup-block.ts';
-import { packDue } from '../../../src/history/rollups/pack.ts';
+import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/results.ts';

@@ -4,7 +4,7 @@ import rateLimit from '@fastify/rate-limit';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ApiContext } from '../context.ts';
-import { limitExceeded, type ApiLimits } from '../limits.ts';
+import { limitExceeded, type ApiLimits } from '../rate-and-size-limits.ts';
 import { addressOf, mayBeBanned, subjectOf } from './caller.ts';
 import type { Guard } from './guard.ts';
 import { SharedCounts, type Counted } from './shared-counts.ts';

@@ -17,7 +17,7 @@ import { selectChannelPage, type StoredChannel } from '../../../platform/store/c
 import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
-import { keeping, paginate, BY_SLUG } from '../../http/page.ts';
+import { keeping, paginate, BY_SLUG } from '../../http/pagination.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';
 import { vapidKeysOf } from '../../../alerting/channels/vapid.ts';

@@ -15,7 +15,7 @@ import {
 import { requireChannel } from '../../../alerting/channels/change-channel.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate } from '../../http/page.ts';
+import { paginate } from '../../http/pagination.ts';
 import { sendTest, testSettings } from '../../../alerting/channels/test-channel.ts';
 
 const Path = Strict({ id: Slug });

@@ -13,7 +13,7 @@ import { selectSelectable } from '../../../platform/store/selectable-table.ts';
 import { selectSilencePage, type StoredSilence } from '../../../alerting/routing/silences-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { keeping, paginate, BY_UUID } from '../../http/page.ts';
+import { keeping, paginate, BY_UUID } from '../../http/pagination.ts';
 import { createSilence, stopSilence, requireSilence } from '../../../alerting/routing/silences.ts';
 import { ofClaimed, reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';

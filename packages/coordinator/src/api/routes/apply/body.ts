@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { limitExceeded, type ApiLimits, type LimitName } from '../../http/limits.ts';
+import { limitExceeded, type ApiLimits, type LimitName } from '../../http/rate-and-size-limits.ts';
 import type { Router } from '../../http/context.ts';
 
 export function readPlans(app: Router, limits: ApiLimits): void {

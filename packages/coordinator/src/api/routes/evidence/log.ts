@@ -24,7 +24,7 @@ import {
 } from '../../../platform/store/log.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate } from '../../http/page.ts';
+import { paginate } from '../../http/pagination.ts';
 import { noLog } from '../../../history/evidence/evidence.ts';
 import { findGap } from '../../../history/evidence/gap/find-gap.ts';
 import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';

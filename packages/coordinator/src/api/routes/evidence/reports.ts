@@ -11,7 +11,7 @@ import {
 import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { Instant } from '../../http/page.ts';
+import { Instant } from '../../http/pagination.ts';
 import { found, requireInstant } from '../../../platform/runtime/input-errors.ts';
 import { loadDocument } from '../../../publishing/pdf/documents.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';

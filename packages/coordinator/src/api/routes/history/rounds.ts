@@ -24,7 +24,7 @@ import { selectRound, selectRoundPage, type StoredRound } from '../../../platfor
 import { traceUrlOf } from '../../../alerting/messages/links.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/page.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/pagination.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { requireMonitor } from '../../../manage/monitors/change.ts';
 import { ofMonitor, ofOwner } from '../../http/access/teams.ts';

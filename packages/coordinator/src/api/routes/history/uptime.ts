@@ -13,7 +13,7 @@ import { selectMonitorRows, type MonitorRow } from '../../../platform/store/moni
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { MonitorSelection, filterOf } from '../../http/monitor-selection.ts';
-import { Instant, instantOf } from '../../http/page.ts';
+import { Instant, instantOf } from '../../http/pagination.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';
 

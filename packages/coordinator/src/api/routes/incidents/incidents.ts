@@ -23,7 +23,7 @@ import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { MonitorSelection, labelsOf } from '../../http/monitor-selection.ts';
-import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/page.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/pagination.ts';
 import { sendPdf, evidenceResponse, sendBundle, sendSigstore } from '../evidence/send-evidence.ts';
 import { noEvidence } from '../../../alerting/incidents/no-evidence.ts';
 import { loadIncidents, loadIncidentDetail } from './show.ts';

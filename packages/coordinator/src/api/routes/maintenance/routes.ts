@@ -20,7 +20,7 @@ import {
 import { selectWindow, selectWindowPage } from '../../../history/maintenance/maintenance-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
-import { keeping, paginate, BY_SLUG } from '../../http/page.ts';
+import { keeping, paginate, BY_SLUG } from '../../http/pagination.ts';
 import { acceptEitherForm } from '../../http/written.ts';
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';
 import { ofClaimed, reachIn } from '../../http/access/teams.ts';

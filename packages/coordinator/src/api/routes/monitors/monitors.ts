@@ -46,7 +46,7 @@ import {
   filterOf,
   orderOf,
 } from '../../http/monitor-selection.ts';
-import { limitOf, pageOf } from '../../http/page.ts';
+import { limitOf, pageOf } from '../../http/pagination.ts';
 import {
   PreconditionHeaders,
   requireCondition,

@@ -5,7 +5,7 @@ import { selectRevisionPage } from '../../../platform/store/revisions.ts';
 import { mapInSlices } from '../../../platform/runtime/map-in-slices.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate } from '../../http/page.ts';
+import { paginate } from '../../http/pagination.ts';
 import { showRevision } from './show-monitor.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { ofMonitor } from '../../http/access/teams.ts';

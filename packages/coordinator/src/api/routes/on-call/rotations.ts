@@ -26,7 +26,7 @@ import {
   requireRotation,
   saveRotation,
 } from '../../../alerting/on-call/rotations.ts';
-import { BY_SLUG, paginate } from '../../http/page.ts';
+import { BY_SLUG, paginate } from '../../http/pagination.ts';
 import { selectFiled } from '../../../alerting/on-call/filed-channels.ts';
 
 const Path = Strict({ id: Slug });

@@ -7,7 +7,7 @@ import {
 } from '../../../alerting/self-monitoring/notices/notices-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate, BY_UUID } from '../../http/page.ts';
+import { paginate, BY_UUID } from '../../http/pagination.ts';
 
 const Query = Strict({
   ...PageQuery.properties,

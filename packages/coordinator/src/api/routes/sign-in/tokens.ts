@@ -11,7 +11,7 @@ import {
 import { selectTokenPage, type ListedToken } from '../../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate, BY_UUID } from '../../http/page.ts';
+import { paginate, BY_UUID } from '../../http/pagination.ts';
 import { createToken, revoke, requireToken } from '../../../manage/sign-in/tokens.ts';
 import { callerIn } from '../../http/access/auth.ts';
 

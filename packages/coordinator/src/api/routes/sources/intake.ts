@@ -15,7 +15,7 @@ import { Intake } from '../../../alerting/sources/intake.ts';
 import { readKeyId } from '../../../alerting/sources/keys.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { limitExceeded } from '../../http/limits.ts';
+import { limitExceeded } from '../../http/rate-and-size-limits.ts';
 import { isTooLarge } from '../../http/problems.ts';
 
 const Accepted = Strict({

@@ -29,7 +29,7 @@ import { digestOfState } from '../../../platform/runtime/state-digest.ts';
 import { callerIn } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { BY_SLUG, paginate } from '../../http/page.ts';
+import { BY_SLUG, paginate } from '../../http/pagination.ts';
 import { PreconditionHeaders, etagOfDigest, requireUnchanged } from '../../http/preconditions.ts';
 import { dropReadOnly } from '../../http/written.ts';
 

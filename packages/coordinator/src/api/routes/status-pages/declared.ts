@@ -12,7 +12,7 @@ import {
 import Type from 'typebox';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
-import { BY_UUID, paginate } from '../../http/page.ts';
+import { BY_UUID, paginate } from '../../http/pagination.ts';
 import {
   changeDeclared,
   declare,

@@ -27,7 +27,7 @@ import { requireStatusPage } from '../../../publishing/status-pages/definitions/
 import { requireOtherHost } from '../../../publishing/status-pages/definitions/write.ts';
 import { selectStatusPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
 import { requireScope } from '../../http/access/auth.ts';
-import { paginate, BY_SLUG } from '../../http/page.ts';
+import { paginate, BY_SLUG } from '../../http/pagination.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
 import { hostnameOf } from './domains.ts';
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';

@@ -4,7 +4,7 @@ import { requireStatusPage } from '../../../publishing/status-pages/definitions/
 import { selectSubscriberList } from '../../../publishing/status-pages/tables/subscribers-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate, BY_UUID } from '../../http/page.ts';
+import { paginate, BY_UUID } from '../../http/pagination.ts';
 import { removeSubscriber } from '../../../publishing/status-pages/subscribers/remove.ts';
 import { ofPage } from './teams.ts';
 

@@ -11,7 +11,7 @@ import Type from 'typebox';
 import { selectTrafficBanPage } from '../../../alerting/traffic/bans/bans-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { paginate, BY_UUID } from '../../http/page.ts';
+import { paginate, BY_UUID } from '../../http/pagination.ts';
 import { liftBan, requireBan } from '../../../alerting/traffic/bans/lift.ts';
 
 const Path = Strict({ id: Uuid7 });

@@ -4,7 +4,7 @@ import Type from 'typebox';
 import { trafficOf, trafficSources } from '../../../alerting/traffic/figures.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { instantOf } from '../../http/page.ts';
+import { instantOf } from '../../http/pagination.ts';
 import { outOfReach, type TeamGuard } from '../../http/access/teams.ts';
 
 const ofService: TeamGuard = async ({ params }, reach, db) => {

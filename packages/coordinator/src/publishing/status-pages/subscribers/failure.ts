@@ -5,7 +5,7 @@ import { errorText } from '../../../platform/runtime/errors.ts';
 import { insertAudit, SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { markFailed, markSuspended } from '../tables/subscribers-table.ts';
-import { backOffSeconds } from '../../../alerting/channels/retry.ts';
+import { backOffSeconds } from '../../../alerting/channels/delivery-backoff.ts';
 
 const MAX_ERROR = 400;
 

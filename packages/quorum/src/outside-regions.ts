@@ -8,7 +8,7 @@
 import { OWN_REGION, type Member } from '@trustmonitor/protocol';
 import { change, type Draft } from './draft.ts';
 import { isOnTrial, learn, showsOutside } from './lan.ts';
-import { roundOf } from './overlap.ts';
+import { roundOf } from './overlap-timeouts.ts';
 import { requiredOf } from './decide-round.ts';
 import type { EngineEvent } from './events.ts';
 import type { ClosedRound, CountedVote, MonitorState, OpenRound } from './types.ts';

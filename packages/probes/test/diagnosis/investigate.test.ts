@@ -8,8 +8,8 @@ import type { Answer } from 'dns-packet';
 import { because } from '@trustmonitor/testkit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createGuard } from '../../src/index.ts';
-import { compareNames } from '../../src/why/names.ts';
-import { tracePath } from '../../src/why/path.ts';
+import { compareNames } from '../../src/diagnosis/names.ts';
+import { tracePath } from '../../src/diagnosis/path.ts';
 import { startDnsServer, type Reply } from '../support/dns-server.ts';
 import { using } from '../support/probing.ts';
 

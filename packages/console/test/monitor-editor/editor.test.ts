@@ -7,7 +7,7 @@ import {
 } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { checkOf } from '../../src/model/written.ts';
-import { pathTo, schemasAt } from '../../src/editor/yaml-completion.ts';
+import { pathTo, schemasAt } from '../../src/monitor-editor/yaml-completion.ts';
 import {
   ONE_OFF_KINDS,
   EMPTY,
@@ -22,7 +22,7 @@ import {
 import { withFields } from '../../src/model/fields.ts';
 import { withRecipients } from '../../src/model/alerts.ts';
 import { listed, moveGroup, moveTo, shownGroups } from '../../src/status-pages/page-draft.ts';
-import { authOf, httpWith, writtenAuth } from '../../src/editor/http-options.ts';
+import { authOf, httpWith, writtenAuth } from '../../src/monitor-editor/http-options.ts';
 import { isTyping } from '../../src/model/keys.ts';
 import { stepTimes } from '../../src/monitor-page/step-times.ts';
 import {

@@ -13,7 +13,7 @@
  * 5 s of its id's time, so its id is dated shortly before the previous round's deadline.
  */
 import type { Verdict } from '@trustmonitor/protocol';
-import { extraRounds } from './grey.ts';
+import { extraRounds } from './grey-failure.ts';
 import { lateAfterMs } from './late-answers.ts';
 import { agreeingRounds, levelOf } from './streak.ts';
 import { mayBeDown } from './decide-round.ts';
