@@ -2,7 +2,7 @@
 import {
   applyRetention,
   archiveLog,
-} from '../../packages/coordinator/dist/history/retention/retention.js';
+} from '../../packages/coordinator/dist/history/retention/drop-expired.js';
 import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
 import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
 import { rollUp } from '../../packages/coordinator/dist/history/rollups/roll-up.js';

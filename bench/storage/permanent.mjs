@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { TILE_WIDTH, digestOf } from '../../packages/evidence/dist/index.js';
 import { appendToLog } from '../../packages/coordinator/dist/core/signing/log.js';
-import { archiveLog } from '../../packages/coordinator/dist/history/retention/retention.js';
+import { archiveLog } from '../../packages/coordinator/dist/history/retention/drop-expired.js';
 import { packDue } from '../../packages/coordinator/dist/history/rollups/pack-rounds.js';
 import { REGIONS, some } from './checks.mjs';
 import { sizesOf, total, withDatabase } from './database.mjs';

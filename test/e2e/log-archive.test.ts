@@ -9,7 +9,7 @@ import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rou
 import {
   applyRetention,
   archiveLog,
-} from '../../packages/coordinator/src/history/retention/retention.ts';
+} from '../../packages/coordinator/src/history/retention/drop-expired.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';

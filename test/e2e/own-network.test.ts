@@ -4,7 +4,7 @@
  */
 // @module-tag scenario
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { applyRetention } from '../../packages/coordinator/src/history/retention/retention.ts';
+import { applyRetention } from '../../packages/coordinator/src/history/retention/drop-expired.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { DAY_MS } from '../../packages/coordinator/src/platform/store/partitions.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';

@@ -36,7 +36,8 @@ import {
   wholeNumber,
   type Environment,
 } from './platform/runtime/environment.ts';
-import { SETTINGS, type DefaultedName, type Retention } from './platform/settings-and-defaults.ts';
+import type { Retention } from './platform/retention-periods.ts';
+import { SETTINGS, type DefaultedName } from './platform/settings-and-defaults.ts';
 import { invalid } from './platform/runtime/setting-problem.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerting/messages/links.ts';
 import type { ApiSettings } from './api/http/settings.ts';

@@ -69,7 +69,7 @@ export {
   warningKindsFor,
   warningLimitMs,
   type WarningName,
-} from './monitors/warnings.ts';
+} from './monitors/warning-thresholds.ts';
 export * from './monitors/written-monitor.ts';
 
 // These modules are partly internal.

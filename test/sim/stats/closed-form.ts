@@ -10,7 +10,7 @@ export function atLeast(k: number, n: number, p: number): number {
 /**
  * False incidents per round with independent failures, to first order: a round is down by
  * chance, and so is the one that confirms it. What it leaves out is that failures in the rounds
- * before make the engine ask for more than two (`grey.ts`), so it is an upper bound but for
+ * before make the engine ask for more than two (`grey-failure.ts`), so it is an upper bound but for
  * terms of higher order in p.
  */
 export function falseIncidents(n: number, k: number, p: number, mode: 'rotate' | 'all'): number {

@@ -1,5 +1,6 @@
 /** Every setting of the coordinator. Its readers take their defaults from here, and docs/configuration.md is generated from it. */
 import { SHARD_COUNT } from '@trustmonitor/protocol';
+import { RETENTION_SETTINGS } from './retention-periods.ts';
 
 export interface SettingDescription {
   /** Whole sentences, in Markdown. */
@@ -88,10 +89,7 @@ const STORAGE = {
     fallback: `${SHARD_COUNT}`,
     what: '16, 32, 64, 128 or 256: [how many coordinators](own-servers.md#more-than-16-coordinators) can share the work.',
   },
-  TM_RETENTION_RAW_DAYS: { fallback: '14', what: 'How long rounds, results and batches are kept.' },
-  TM_RETENTION_MINUTE_DAYS: { fallback: '7', what: 'The same for minute rollups.' },
-  TM_RETENTION_HOUR_DAYS: { fallback: '180', what: 'The same for hour rollups.' },
-  TM_RETENTION_DELIVERY_DAYS: { fallback: '90', what: 'The same for the delivery log.' },
+  ...RETENTION_SETTINGS,
   TM_CONFIRM_DATE: {
     what: 'Today’s date in UTC, to accept a [jump of the clock](reliability.md#wrong-clocks).',
   },
@@ -194,15 +192,3 @@ export type SettingName = keyof typeof SETTINGS;
 export type DefaultedName = {
   [Name in SettingName]: (typeof SETTINGS)[Name] extends { fallback: string } ? Name : never;
 }[SettingName];
-
-/** Retention periods in days. Daily rollups and incident evidence are kept permanently. */
-export interface Retention {
-  readonly rawDays: number;
-  readonly minuteDays: number;
-  readonly hourDays: number;
-  /** For notifications, counted from when they were delivered or abandoned. */
-  readonly deliveryDays: number;
-}
-
-/** The link in a personal message needs its row, which retention keeps at least so long. */
-export const LINK_DAYS = 14;

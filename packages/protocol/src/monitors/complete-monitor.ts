@@ -24,7 +24,7 @@ import { Strict } from '../schema.ts';
 import { isEverything } from '../selectors/selection.ts';
 import { completeMonitorLevel } from '../resources/service-level.ts';
 import { completeTraffic, isTrafficAssertion } from '../assertions/traffic-assertion.ts';
-import { completeWarnings } from './warnings.ts';
+import { completeWarnings } from './warning-thresholds.ts';
 import { completeWarn } from './warn-lines.ts';
 import type { Fields } from '../check-definitions/written-fields.ts';
 import { badField } from '../parsing/bad-field.ts';

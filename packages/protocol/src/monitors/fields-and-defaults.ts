@@ -18,7 +18,7 @@ import { Dependency } from '../selectors/selector.ts';
 import { ServiceLevelInput } from '../resources/service-level.ts';
 import { writtenText } from '../parsing/text.ts';
 import { formatTrafficAssertion } from '../assertions/traffic-assertion.ts';
-import { WarningsInput, writtenWarnings } from './warnings.ts';
+import { WarningsInput, writtenWarnings } from './warning-thresholds.ts';
 import { writtenAssertion } from '../check-definitions/written-fields.ts';
 import { writtenLevel } from '../resources/written-slo.ts';
 import { DurationInput } from '../parsing/bad-field.ts';

@@ -11,7 +11,7 @@ import { Nullable, Slug, Strict } from '../schema.ts';
 import { Dependency } from '../selectors/selector.ts';
 import { ServiceLevel } from '../resources/service-level.ts';
 import { TrafficAssertion } from '../assertions/traffic-assertion.ts';
-import { WarningSettings } from './warnings.ts';
+import { WarningSettings } from './warning-thresholds.ts';
 import { Lenient } from './judgements.ts';
 
 /** One revision of a monitor, with all defaults filled in. */

@@ -21,7 +21,7 @@ import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import { findPersonalChannel, type Person } from '../on-call/people.ts';
 import { claimedId, isSigned } from '../../platform/runtime/signed-id.ts';
-import { LINK_DAYS } from '../../platform/settings-and-defaults.ts';
+import { LINK_DAYS } from '../../platform/retention-periods.ts';
 
 const VALID_MS = LINK_DAYS * DAY_MS;
 /** These post to the link itself, from a button or a program. */

@@ -1,6 +1,7 @@
 /** The settings that the console shows. Addresses of other services may hold credentials, so they are only on or off. */
 import type { ServerSetting } from '@trustmonitor/protocol';
-import type { Retention, SettingName } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
+import type { SettingName } from '../../platform/settings-and-defaults.ts';
 
 export interface ShownSettings {
   readonly publicUrl: string;

@@ -1,7 +1,7 @@
 /** Attributes the spent availability budget to incidents and to unconfirmed failures. */
 import { spendingOf, type BadSlice, type Grid } from '@trustmonitor/alerting';
 import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
-import { firstKeptMs } from '../../history/retention/retention.ts';
+import { firstKeptMs } from '../../history/retention/drop-expired.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { SumsOf } from '../../history/uptime/slo-sums-table.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
@@ -9,7 +9,7 @@ import { readTimelines, type Timelines } from '../../history/timeline/timelines.
 import { badVerdictsOf, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 
 /** Far more than it takes to exhaust a budget. */
 const MAX_INCIDENTS = 1_000;

@@ -17,11 +17,11 @@ import {
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import { firstKeptMs } from '../../history/retention/retention.ts';
+import { firstKeptMs } from '../../history/retention/drop-expired.ts';
 import { isPermanent } from '../../core/votes/verify-batch.ts';
 import { BanIntake, type BanIntakeDeps } from './bans/intake.ts';
 import { insertReport } from './traffic-table.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 
 export interface TrafficIntakeDeps extends BanIntakeDeps {
   readonly bus: Bus;

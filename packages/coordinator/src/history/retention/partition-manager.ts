@@ -2,7 +2,7 @@
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clocks } from '../../platform/runtime/clock.ts';
-import { applyRetention, archiveLog } from './retention.ts';
+import { applyRetention, archiveLog } from './drop-expired.ts';
 import { selectOldestPending } from './retention-table.ts';
 import { IN_ROWS_MS } from '../../platform/store/blocks/rollup-block.ts';
 import type { Database } from '../../platform/store/database.ts';
@@ -13,7 +13,7 @@ import {
   rewriteSparse,
   selectWholeSince,
 } from '../../platform/store/partitions.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 
 const EVERY_MS = 3_600_000;
 

@@ -3,7 +3,7 @@ import { selectPacked } from '../../platform/store/blocks/blocks-table.ts';
 import type { PartitionedTable } from '../../platform/store/partitions.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { keepAsRows } from '../rollups/packing-table.ts';
-import { LINK_DAYS } from '../../platform/settings-and-defaults.ts';
+import { LINK_DAYS } from '../../platform/retention-periods.ts';
 
 /**
  * Rounds since `sinceMs` that evidence needs or may need: those cited by a record, or in a streak

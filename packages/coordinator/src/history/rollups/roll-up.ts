@@ -41,7 +41,7 @@ import {
   type CoarseLevel,
   type MonitorBucket,
 } from './rollups-table.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 
 const MINUTE_MS = 60_000;
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */

@@ -14,7 +14,7 @@ import { enableJournal } from '../../platform/store/journal/journal-table.ts';
 import { selectShare, type Shards } from './share-table.ts';
 import type { Pace } from './steps.ts';
 import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 
 const EVERY_MS = 20_000;
 /** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */

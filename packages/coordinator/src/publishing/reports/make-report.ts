@@ -35,7 +35,7 @@ import { predicateOf } from '../../history/evidence/evidence.ts';
 import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/record-chain-table.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import { readStableTimeline } from '../../history/timeline/timelines.ts';
-import { firstKeptMs } from '../../history/retention/retention.ts';
+import { firstKeptMs } from '../../history/retention/drop-expired.ts';
 import { termsFor } from './terms.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -49,7 +49,7 @@ import {
 } from './reports-table.ts';
 import { maintenanceOfPeriod } from './maintenance.ts';
 import { logSigned, signing, type SigningDeps } from '../../core/signing/documents.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 import { countRounds } from './rounds-table.ts';
 
 /** The limit of the statement's schema. */

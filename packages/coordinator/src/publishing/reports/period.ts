@@ -1,7 +1,7 @@
 /** The periods of reports. Those of monthly reports are calendar months in UTC. */
 import type { Span } from '@trustmonitor/evidence';
 import { TrustMonitorError, formatTimestamp, DAY_MS } from '@trustmonitor/protocol';
-import { firstKeptMs } from '../../history/retention/retention.ts';
+import { firstKeptMs } from '../../history/retention/drop-expired.ts';
 
 /** A decision is committed within this time after its round closes. */
 const SETTLE_MS = 3_000;

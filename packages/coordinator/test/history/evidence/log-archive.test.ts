@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { appendToLog } from '../../../src/core/signing/log.ts';
 import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../../src/history/evidence/log/pace.ts';
 import { consistencyPath, proofsOfBatches } from '../../../src/history/evidence/log/proofs.ts';
-import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
+import { applyRetention, archiveLog } from '../../../src/history/retention/drop-expired.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import {

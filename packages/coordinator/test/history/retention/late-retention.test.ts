@@ -3,7 +3,7 @@ import { createTestDatabase } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { PartitionManager } from '../../../src/history/retention/partition-manager.ts';
-import { applyRetention } from '../../../src/history/retention/retention.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
 import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';

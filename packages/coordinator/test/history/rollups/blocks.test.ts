@@ -17,7 +17,7 @@ import { selectVerdictSpans } from '../../../src/history/timeline/legacy-rounds-
 import { selectRoundsWithin } from '../../../src/publishing/reports/rounds-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
 import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency-table.ts';
-import { applyRetention, archiveLog } from '../../../src/history/retention/retention.ts';
+import { applyRetention, archiveLog } from '../../../src/history/retention/drop-expired.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { selectLastGood } from '../../../src/platform/store/last-good.ts';

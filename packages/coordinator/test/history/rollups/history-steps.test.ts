@@ -1,7 +1,7 @@
 /** Rollups of many monitors: interrupted, beside commits and beside retention. */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
-import { applyRetention } from '../../../src/history/retention/retention.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
 import { runStep } from '../../../src/history/rollups/steps.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { selectHourLatencies } from '../../../src/alerting/anomalies/baselines-table.ts';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import { unpackParts } from '../../../src/history/rollups/rollup-blocks-table.ts';
-import { applyRetention } from '../../../src/history/retention/retention.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { readRows } from '../../../src/history/rollups/read.ts';
 import {
   selectRegionMinutes,

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { readBudgetUses } from '../../../src/alerting/slo/budget-use.ts';
 import { selectExhausted } from '../../../src/alerting/slo/exhausted-table.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';
-import { applyRetention } from '../../../src/history/retention/retention.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { backfillTimelines } from '../../../src/history/timeline/backfill.ts';
 import {

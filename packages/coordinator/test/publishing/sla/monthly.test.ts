@@ -11,7 +11,7 @@ import { periodOfMonth } from '../../../src/publishing/reports/period.ts';
 import { MonthlyReporter } from '../../../src/publishing/sla/reporter.ts';
 import { selectSla, upsertSla } from '../../../src/publishing/reports/sla-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
-import { applyRetention } from '../../../src/history/retention/retention.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { findEvidenceNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';

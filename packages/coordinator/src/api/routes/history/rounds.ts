@@ -13,7 +13,7 @@ import {
   uuid7Time,
   type Warning,
 } from '@trustmonitor/protocol';
-import { firstKeptMs } from '../../../history/retention/retention.ts';
+import { firstKeptMs } from '../../../history/retention/drop-expired.ts';
 import { selectFirstMonitorAt } from '../../../platform/store/monitors.ts';
 import {
   selectResults,

@@ -1,7 +1,7 @@
 /** Retention drops expired data while evidence remains verifiable. */
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { applyRetention } from '../../../src/history/retention/retention.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import {
   insertCheckpoint,

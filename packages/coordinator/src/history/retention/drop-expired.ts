@@ -1,7 +1,7 @@
 /**
  * Drops expired data: raw rounds, results and their batches, minute and hour rollups, delivered or
  * abandoned notifications, and unneeded checkpoints. Incident evidence is copied out first, and log
- * leaves are never dropped. The periods are the settings `TM_RETENTION_*` in `platform/settings-and-defaults.ts`.
+ * leaves are never dropped. The periods are in `platform/retention-periods.ts`.
  *
  * Results are dropped before rounds, because the rounds record which results existed. Checkpoints
  * follow batches, because the remaining batches determine which are needed.
@@ -35,7 +35,7 @@ import {
   sweepCheckpoints,
   type Pending,
 } from './retention-table.ts';
-import type { Retention } from '../../platform/settings-and-defaults.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 
 const ROWS_AT_ONCE = 5_000;
 const TILES_AT_ONCE = 100;

@@ -1,0 +1,20 @@
+/** How long data is kept. `history/retention/` drops what is older. */
+
+export const RETENTION_SETTINGS = {
+  TM_RETENTION_RAW_DAYS: { fallback: '14', what: 'How long rounds, results and batches are kept.' },
+  TM_RETENTION_MINUTE_DAYS: { fallback: '7', what: 'The same for minute rollups.' },
+  TM_RETENTION_HOUR_DAYS: { fallback: '180', what: 'The same for hour rollups.' },
+  TM_RETENTION_DELIVERY_DAYS: { fallback: '90', what: 'The same for the delivery log.' },
+} as const;
+
+/** Retention periods in days. Daily rollups and incident evidence are kept permanently. */
+export interface Retention {
+  readonly rawDays: number;
+  readonly minuteDays: number;
+  readonly hourDays: number;
+  /** For notifications, counted from when they were delivered or abandoned. */
+  readonly deliveryDays: number;
+}
+
+/** The link in a personal message needs its row, which retention keeps at least so long. */
+export const LINK_DAYS = 14;
