@@ -1,10 +1,10 @@
 /** Describes certificates that expire soon, since a result's own fields lack their lifetimes and names. */
-import { DAY_MS, formatTimestamp, type Finding } from '@trustmonitor/protocol';
+import { formatTimestamp, WARNING_LIMITS_MS, type Finding } from '@trustmonitor/protocol';
 import { excerpt } from '../failure.ts';
 import type { Peer } from './certificates.ts';
 
-/** The default limit of the certificate warning. Results of other certificates stay as small as they are. */
-const SOON_MS = 21 * DAY_MS;
+/** Results of other certificates stay as small as they are. */
+const SOON_MS = WARNING_LIMITS_MS.certificate;
 const MAX_FINDINGS = 8;
 
 /** Adds the peer's expiring certificates to those of earlier connections. */
