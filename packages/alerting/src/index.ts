@@ -46,7 +46,7 @@ export {
   occurrencesFrom,
   requireSchedule,
   type Occurrence,
-} from './maintenance/occurrences.ts';
+} from './maintenance/cron-occurrences.ts';
 export {
   endBurnAlert,
   burnPairOf,

@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import type { DnsCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { excerpt, ProbeFailure, toProbeFailure } from '../failure.ts';
-import { answersOf, rcodeOf } from '../dns/record-types.ts';
+import { answersOf, rcodeOf } from '../dns/format-answers.ts';
 import { questionName, splitPort } from '../net/host-name.ts';
 import { askNameServer, type NameServer, type Question, type Reply } from '../net/name-server.ts';
 import { type Candidates, Race } from '../net/race.ts';

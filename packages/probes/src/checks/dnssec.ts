@@ -10,7 +10,7 @@ import { attempt } from '../attempt.ts';
 import { Chain, type Signed } from '../dnssec/chain.ts';
 import { canonicalName, type RecordSet, recordSetsIn } from '../dnssec/records.ts';
 import { ProbeFailure } from '../failure.ts';
-import { rcodeOf } from '../dns/record-types.ts';
+import { rcodeOf } from '../dns/format-answers.ts';
 import { questionName } from '../net/host-name.ts';
 import type { Question } from '../net/name-server.ts';
 import type { Probe } from '../probe.ts';

@@ -7,7 +7,7 @@ import type { Answer, DecodedPacket } from 'dns-packet';
 import { parse } from 'tldts';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
-import { answersOf, rcodeOf } from '../dns/record-types.ts';
+import { answersOf, rcodeOf } from '../dns/format-answers.ts';
 import { isPublicName, splitPort } from '../net/host-name.ts';
 import { askNameServer, type Question } from '../net/name-server.ts';
 import type { ResolverSettings } from '../probe.ts';

@@ -7,7 +7,7 @@
 import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ProbeFailure, toProbeFailure } from '../failure.ts';
-import { rcodeOf } from '../dns/record-types.ts';
+import { rcodeOf } from '../dns/format-answers.ts';
 import { splitPort } from './host-name.ts';
 import { askNameServer, type Question } from './name-server.ts';
 

@@ -14,7 +14,7 @@ import {
 } from 'dns-packet';
 import type { DnsCheck } from '@trustmonitor/protocol';
 import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
-import { rcodeOf } from '../dns/record-types.ts';
+import { rcodeOf } from '../dns/format-answers.ts';
 
 /** UDP loses packets silently. */
 const RESEND_AFTER_MS = 1_000;

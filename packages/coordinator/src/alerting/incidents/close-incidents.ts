@@ -25,7 +25,7 @@ import {
 import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { interruptTimelines } from '../../platform/store/timeline.ts';
-import { signAmendment } from '../../core/signing/amendment.ts';
+import { signAmendment } from '../../core/signing/close-without-recovery.ts';
 import { extendChain, selectChain } from '../../core/signing/record-chain-table.ts';
 import type { RingReference } from '../../core/signing/sign-record.ts';
 import { logSigned } from '../../core/signing/documents.ts';

@@ -22,7 +22,7 @@ import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-t
 import type { Queryable } from '../../../platform/store/database.ts';
 import { lockIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
 import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
-import { signAmendment } from '../../../core/signing/amendment.ts';
+import { signAmendment } from '../../../core/signing/close-without-recovery.ts';
 import { predicateOf } from '../evidence.ts';
 import { appendToLog } from '../../../core/signing/log.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
