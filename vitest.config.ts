@@ -9,7 +9,7 @@ const BUILT = /\/packages\/[^/]+\/dist\//;
 
 // Tests load what the compiler has built, which is once for all workers: vitest would compile the
 // sources again in each. Here the build is brought up to date; it says itself what does not compile.
-spawnSync(process.execPath, [join(import.meta.dirname, 'scripts/compile.mjs')], {
+spawnSync(process.execPath, [join(import.meta.dirname, 'scripts/compile.mjs'), '--noCheck'], {
   stdio: 'inherit',
 });
 

@@ -62,7 +62,8 @@ async function build() {
   // The console and the pages build from source, in parallel. If both fail, the compiler's error is clearer.
   const sites = buildConsole().then(buildPage);
   const [result] = await Promise.all([
-    withSeconds('building (tsc -b)', compile),
+    // Checking types would double the time, and `npm run check` does it.
+    withSeconds('building (tsc -b)', () => compile(['--noCheck'])),
     sites.catch(() => undefined),
   ]);
   if (result.ok) {

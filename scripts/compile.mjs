@@ -1,4 +1,4 @@
-// Compiles the packages, and any further projects that are named: `node scripts/compile.mjs [PROJECT...]`.
+// Compiles the packages, and any further projects that are named: `node scripts/compile.mjs [--noCheck] [PROJECT...]`.
 // The client's types are generated from the coordinator's routes, so the coordinator comes first.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,17 +15,18 @@ const SOURCES = ['packages/coordinator/src', 'packages/protocol/src', GENERATOR]
 
 const node = (...args) => runQuietly(process.execPath, args);
 // More checkers take twice the CPU time, and are no faster on two cores.
-const tsc = (...projects) => node(COMPILER, '-b', '--checkers', '1', ...projects);
+const tsc = (...args) => node(COMPILER, '-b', '--checkers', '1', ...args);
 
 /** @returns {Promise<{ ok: boolean, output: string }>} */
-export async function compile(projects = []) {
+export async function compile(args) {
+  const flags = args.filter((one) => one.startsWith('--'));
   const hasTypes = await isFresh(join(ROOT, 'packages/client/src/openapi.ts'), []);
   if (!hasTypes || !(await isFresh(DOCUMENT, SOURCES))) {
-    const coordinator = await tsc('packages/coordinator');
+    const coordinator = await tsc('packages/coordinator', ...flags);
     const generated = coordinator.ok ? await node(join(ROOT, GENERATOR)) : coordinator;
     if (!generated.ok) return generated;
   }
-  const built = await tsc('tsconfig.build.json', ...projects);
+  const built = await tsc('tsconfig.build.json', ...args);
   if (built.ok) await noteCommit();
   return built;
 }
