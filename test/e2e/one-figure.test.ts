@@ -257,11 +257,12 @@ test('after a restore that lost an outage', async () => {
   await turn('open');
   const { id } = await turn('resolved');
   await api.evidence(id);
-  const { downMs } = await readOverview();
+  const to = formatTimestamp(Date.now());
+  const { downMs } = await readOverview(to);
   // The witnesses get their copies of the records before they cosign what follows.
-  await readReport(formatTimestamp(Date.now()));
+  await readReport(to);
   await restartWithCopy(`${DATABASE}_backup`, DATABASE);
-  expect((await readOverview()).downMs).toBeLessThan(downMs);
+  expect((await readOverview(to)).downMs).toBeLessThan(downMs);
 
   await until(
     'the lost incident',
@@ -271,7 +272,13 @@ test('after a restore that lost an outage', async () => {
     },
     LIMIT_MS,
   );
-  expect(await expectOneFigure()).toBe(downMs);
+  const addedMs = (await expectOneFigure()) - downMs;
+  expect((await readOverview(to)).downMs).toBe(downMs);
+  // A starved target can miss a round, whose verdict stands for two intervals. Nothing else may add downtime.
+  const missed = (await api.rounds('shop')).data.filter(
+    ({ openedAt, verdict }) => verdict === 'down' && openedAt > to,
+  );
+  expect(addedMs).toBeLessThanOrEqual(missed.length * 4_000);
   const { token } = await call<CreatedToken>('/v1/tokens', {
     name: 'customer',
     scopes: ['evidence:shop:read'],

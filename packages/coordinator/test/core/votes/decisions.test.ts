@@ -1,7 +1,7 @@
 /** From votes to verdicts: who counts, how often, and for what. */
 import { formatTimestamp, makeUuid7, type Job } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
@@ -104,9 +104,16 @@ describe.concurrent('quorum', () => {
 
 // One after the other: each changes what the same agent says of itself.
 describe('membership', () => {
+  /** What an agent says counts only while its keepalives go on. */
+  async function keepSaying(abilities: object): Promise<void> {
+    const say = () => network.agent('eu-1').beat(abilities);
+    await say();
+    const timer = setInterval(() => void say().catch(() => undefined), 1_000);
+    onTestFinished(() => clearInterval(timer));
+  }
+
   test('a region whose agents cannot run such checks is no member', async () => {
-    const eu = network.agent('eu-1');
-    await eu.beat({ unsupported: ['icmp'] });
+    await keepSaying({ unsupported: ['icmp'] });
     network.voteAll('ping', 'up');
     await api.create('ping', { ...THREE, type: 'icmp', url: undefined, host: '127.0.0.1' });
     await api.verdict('ping', 'up');
@@ -115,7 +122,7 @@ describe('membership', () => {
   });
 
   test('a region whose agents lack the plugin is no member', async () => {
-    await network.agent('eu-1').beat({ laterChecks: ['plugin'], plugins: ['redis'] });
+    await keepSaying({ laterChecks: ['plugin'], plugins: ['redis'] });
     network.voteAll('router', 'up');
     const check = { type: 'plugin', plugin: 'snmp', url: undefined };
     await api.create('router', { ...THREE, ...check });
@@ -129,7 +136,7 @@ describe('membership', () => {
   });
 
   test('a region whose agents are too old for the check type is no member and gets no job', async () => {
-    await network.agent('eu-1').beat({ unsupported: ['icmp'], laterChecks: [] });
+    await keepSaying({ unsupported: ['icmp'], laterChecks: [] });
     network.voteAll('order', 'up');
     const steps = [{ name: 'Order', request: { url: 'https://shop.example/' } }];
     const check = { type: 'journey', steps, url: undefined };
