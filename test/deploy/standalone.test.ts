@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { JoinTokenResource } from '@trustmonitor/protocol';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { succeed } from '../support/installed.ts';
 import { TestProcess } from '../support/process.ts';
@@ -37,6 +37,10 @@ test(
     const [port, target] = [await freePort(), await startTarget()];
     const { env, args } = await stageWith(folder, port);
     const running: TestProcess[] = [];
+    onTestFailed(() => {
+      const lines = [JSON.stringify([...target.requests]), ...running.map(({ log }) => log)];
+      process.stderr.write(lines.join('\n'));
+    });
     onTestFinished(async () => {
       await Promise.all([...running.map((one) => one.end('SIGTERM')), target.close()]);
       await rm(folder, { recursive: true, force: true });

@@ -32,7 +32,9 @@ export class TestProcess {
 
   /** The newest lines of its log. */
   get log(): string {
-    return `--- ${this.#name}\n${this.#log.join('')}`;
+    const { signalCode, exitCode } = this.#child;
+    const end = this.isRunning ? '' : `, ended with ${signalCode ?? exitCode}`;
+    return `--- ${this.#name}${end}\n${this.#log.join('')}`;
   }
 
   get pid(): number {

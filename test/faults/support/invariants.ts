@@ -72,15 +72,20 @@ async function becomesSteady(
     'the network to be steady',
     async () => {
       const agents = (await api.agents()).data;
-      if (agents.some((agent) => agent.state !== 'alive' || (agent.spooledBatches ?? 0) > 20)) {
-        return null;
-      }
+      expect(
+        agents.filter((agent) => agent.state !== 'alive' || (agent.spooledBatches ?? 0) > 20),
+        'agents that are lost or behind',
+      ).toEqual([]);
       const states = await sql.rows<{ monitor: string; verdict: string }>(
         'select monitor, verdict from monitor_state',
       );
       const verdicts = new Map(states.map(({ monitor, verdict }) => [monitor, verdict]));
       const isTrue = (id: string) => verdicts.get(id) === (truth.isDown(id) ? 'down' : 'up');
-      return truth.monitors.every(isTrue) ? true : null;
+      expect(
+        truth.monitors.find((id) => !isTrue(id)),
+        'a wrong verdict',
+      ).toBeUndefined();
+      return true;
     },
     limitMs,
   );
