@@ -272,13 +272,12 @@ test('after a restore that lost an outage', async () => {
     },
     LIMIT_MS,
   );
-  const addedMs = (await expectOneFigure()) - downMs;
+  const restoredMs = await expectOneFigure();
   expect((await readOverview(to)).downMs).toBe(downMs);
-  // A starved target can miss a round, whose verdict stands for two intervals. Nothing else may add downtime.
-  const missed = (await api.rounds('shop')).data.filter(
+  const failed = (await api.rounds('shop')).data.filter(
     ({ openedAt, verdict }) => verdict === 'down' && openedAt > to,
   );
-  expect(addedMs).toBeLessThanOrEqual(missed.length * 4_000);
+  expect(restoredMs, `rounds that failed since: ${JSON.stringify(failed)}`).toBe(downMs);
   const { token } = await call<CreatedToken>('/v1/tokens', {
     name: 'customer',
     scopes: ['evidence:shop:read'],
