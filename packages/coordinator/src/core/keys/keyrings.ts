@@ -51,7 +51,7 @@ export interface KeyRingSnapshot {
 /** A decision used an outdated key ring, and must be retried. */
 export class RingSuperseded extends Error {}
 
-/** Call while the log is locked, so that no newer version can commit first (see `loop/commit.ts`). */
+/** Call while the log is locked. Logging a key ring takes that lock too, so nothing is logged after its key is revoked. */
 export async function requireNewestRing(tx: Queryable, ring: { version: number }): Promise<void> {
   if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
 }

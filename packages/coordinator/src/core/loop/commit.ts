@@ -5,13 +5,12 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockAndFindClosed } from '../../platform/store/incidents.ts';
 import { appendToJournal, isJournalEnabled } from '../../platform/store/journal/journal-table.ts';
-import { selectNewestVersion } from '../../platform/store/keyrings.ts';
 import type { Loggable } from '../../platform/store/log.ts';
 import { advanceStates, upsertStates } from '../../platform/store/monitor-states.ts';
 import { lockScheduledMonitors } from '../../platform/store/monitors.ts';
 import { insertBatches, insertResults } from '../../platform/store/results.ts';
 import { insertRounds } from '../../platform/store/rounds.ts';
-import { RingSuperseded } from '../keys/keyrings.ts';
+import { requireNewestRing } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
 import { expireAt, extendTimelines } from '../rounds/timeline.ts';
@@ -45,10 +44,10 @@ export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps
     await requireOpenIncidents(tx, decisions);
     const batches = await storeBatches(tx, decisions);
     await storeRounds(tx, decisions, deps.clock());
-    await requireSameMonitors(tx, decisions);
+    await requireStillScheduled(tx, decisions);
     const records = await recordIncidents(tx, decisions.incidents, deps);
-    if (deps.isLogged)
-      await appendUnlessRingChanged(tx, [...batches, ...records], deps.ring.version);
+    if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
+    await requireNewestRing(tx, deps.ring);
     await insertEvents(tx, listLiveEvents(decisions));
   });
 }
@@ -72,7 +71,7 @@ async function requireOpenIncidents(tx: Queryable, decisions: Decisions): Promis
  * No incident may open for a monitor that was paused or deleted meanwhile, or that a change of type moved to another
  * shard. The others stay locked until the transaction ends.
  */
-async function requireSameMonitors(tx: Queryable, { incidents }: Decisions): Promise<void> {
+async function requireStillScheduled(tx: Queryable, { incidents }: Decisions): Promise<void> {
   const concerned = incidents.map(({ scheduled }) => scheduled);
   const ids = concerned.map(({ definition }) => definition.id);
   const shards = await lockScheduledMonitors(tx, ids);
@@ -127,16 +126,6 @@ async function storeStates(
     tx,
     states.filter(({ monitor }) => !advanced.has(monitor)),
   );
-}
-
-/** Logging a key ring takes the log's lock too, so no vote is logged after the version that revokes its key. */
-async function appendUnlessRingChanged(
-  tx: Queryable,
-  entries: Loggable[],
-  version: number,
-): Promise<void> {
-  await appendToLog(tx, entries);
-  if ((await selectNewestVersion(tx)) > version) throw new RingSuperseded();
 }
 
 function listRoundRows({ rounds }: Decisions): Parameters<typeof insertRounds>[1] {

@@ -22,19 +22,26 @@ export interface FailedCommitDeps extends TurnDeps {
 export async function runTurnSafely(turn: Turn, deps: FailedCommitDeps): Promise<void> {
   if (turn.received.length + turn.due.length === 0) return;
   try {
+    await runWholeOrSplit(turn, deps);
+  } catch (error) {
+    if (!(error instanceof RingSuperseded)) throw error;
+    await runTurnSafely({ ...turn, keys: await deps.reloadKeys() }, deps);
+  }
+}
+
+async function runWholeOrSplit(turn: Turn, deps: FailedCommitDeps): Promise<void> {
+  try {
     await runTurn(turn, deps);
   } catch (error) {
-    if (isDatabaseAway(error)) throw error;
-    if (error instanceof RingSuperseded) {
-      await runTurnSafely({ ...turn, keys: await deps.reloadKeys() }, deps);
-    } else if (turn.received.length + turn.due.length > 1) await runOneByOne(turn, error, deps);
+    if (!mayBeBadInput(error)) throw error;
+    if (turn.received.length + turn.due.length > 1) await runOneByOne(turn, error, deps);
     else await setAside(turn, error, deps);
   }
 }
 
-/** The writer retries until the loop stops, so this ends the turn. */
-const isDatabaseAway = (error: unknown): boolean =>
-  isTrustMonitorError(error, 'postgres.unavailable');
+/** The writer waits for the database until the loop stops, so `postgres.unavailable` ends the turn. */
+const mayBeBadInput = (error: unknown): boolean =>
+  !(error instanceof RingSuperseded || isTrustMonitorError(error, 'postgres.unavailable'));
 
 async function runOneByOne(turn: Turn, error: unknown, deps: FailedCommitDeps): Promise<void> {
   deps.log.warn({ err: error }, 'a turn is written in parts');
@@ -73,7 +80,7 @@ async function storeByMonitor(
 ): Promise<void> {
   let isStored = true;
   for (const monitor of new Set(batch.opened.leaves.map(({ result }) => result.monitor))) {
-    const store = (counts: boolean) => storePart(turn, batch, { monitor, counts }, deps);
+    const store = (mayCount: boolean) => storePart(turn, batch, { monitor, mayCount }, deps);
     isStored = ((await store(true)) || (await store(false))) && isStored;
   }
   if (deps.ownership.holds(batch)) deps.receipts.answerParts(batch.opened, isStored);
@@ -89,12 +96,7 @@ async function storePart(
     await decideAndAct({ ...turn, part }, [batch], deps);
     return true;
   } catch (error) {
-    if (isDatabaseAway(error)) throw error;
-    if (error instanceof RingSuperseded) {
-      // Verified against an outdated key ring: store it without counting it.
-      const keys = await deps.reloadKeys();
-      return storePart({ ...turn, keys }, batch, { ...part, counts: false }, deps);
-    }
+    if (!mayBeBadInput(error)) throw error;
     deps.stats.setAside += 1;
     deps.log.error({ err: error, ...part }, 'cannot store these results');
     return false;

@@ -16,10 +16,10 @@ export interface VoteDeps {
 /** Selects all of a batch's results or one monitor's, and whether they may vote. */
 export interface BatchPart {
   readonly monitor: string | null;
-  readonly counts: boolean;
+  readonly mayCount: boolean;
 }
 
-const WHOLE_BATCH: BatchPart = { monitor: null, counts: true };
+const WHOLE_BATCH: BatchPart = { monitor: null, mayCount: true };
 
 type Batch = Pick<VerifiedBatch, 'opened' | 'shard' | 'arrivedAtMs'>;
 
@@ -32,7 +32,7 @@ export function countVotes(
   keepBatch(decisions, batch.opened, batch.shard);
   for (const { result, text, index } of batch.opened.leaves) {
     if (part.monitor !== null && result.monitor !== part.monitor) continue;
-    const counted = countVote(decisions, result, batch, deps, part.counts);
+    const counted = countVote(decisions, result, batch, deps, part.mayCount);
     decisions.results.push({ result, leaf: text, batch: batch.opened.digest, index, counted });
   }
 }

@@ -9,6 +9,7 @@ const network = await testNetwork([
   ...THREE,
   { agent: 'ghost-1', region: 'ghost', group: 'ghosts', enrolled: false },
   { agent: 'old-1', region: 'old', group: 'old', revoked: true },
+  { agent: 'stolen-1', region: 'stolen', group: 'stolen' },
 ]);
 await network.start();
 const { api, sql } = network;
@@ -154,6 +155,28 @@ describe('rejected with a reason and not stored', () => {
     const job = await jobOf('revoked');
     const sealed = old.send(old.resultOf(job));
     expect(await refusal(sealed.digest, old)).toContain('revoked');
+  });
+
+  test('a batch whose key is revoked while it is stored in parts', async () => {
+    await sql.rows(`
+      alter table result add constraint no_poison check (monitor <> 'poison');
+      create function hold() returns trigger language plpgsql
+        as 'begin perform pg_advisory_xact_lock(52); return null; end';
+      create trigger hold after insert on result
+        for each row when (new.monitor = 'first-part') execute function hold()`);
+    const release = await sql.hold('select pg_advisory_xact_lock(52)');
+    const stolen = network.agent('stolen-1');
+    const job = await jobOf('first-part');
+    const sealed = stolen.send(
+      stolen.resultOf(job),
+      stolen.resultOf(job, { monitor: 'poison', attempt: 2 }),
+    );
+    await until('the first part to wait', () =>
+      sql.count('pg_locks', 'objid = 52 and not granted'),
+    );
+    expect((await api.call('POST', '/v1/agents/stolen-1/revoke')).status).toBe(200);
+    await release();
+    expect(await refusal(sealed.digest, stolen)).toContain('revoked');
   });
 });
 
