@@ -22,11 +22,12 @@ export function signAmendment(
 ): StoredRecord | null {
   if (previous === null || signer === null) return null;
   const statement = parseStatement(payloadOf(previous.envelope, PAYLOAD_TYPES.record));
+  const { relayed: _relayed, ...predicate } = statement.predicate;
   const recordedAtMs = Math.max(clock(), previous.recordedAtMs);
   const amended: IncidentStatement = {
     ...statement,
     predicate: {
-      ...statement.predicate,
+      ...predicate,
       step: 'amend',
       previous: previous.digest,
       resolvedAt: formatTimestamp(recordedAtMs),

@@ -100,6 +100,11 @@ async function gradeOf(incident: string) {
   return report.grade!;
 }
 
+const predicatesOf = async (incident: string) =>
+  (await network.api.incident(incident)).records.map(
+    ({ envelope }) => (JSON.parse(atob(envelope.payload)) as IncidentStatement).predicate,
+  );
+
 let ownGrade = 0;
 
 test('it is off by default, and a failure from one region is notified as unconfirmed', async () => {
@@ -135,9 +140,7 @@ test('an outage and its end are confirmed by three groups, for four tests, at th
   );
   expect(globalping.used).toBe(4);
 
-  const predicates = (await network.api.incident(id)).records.map(
-    ({ envelope }) => (JSON.parse(atob(envelope.payload)) as IncidentStatement).predicate,
-  );
+  const predicates = await predicatesOf(id);
   expect(
     predicates.map(({ members, relayed }) => [members.length, relayed?.map(({ vote }) => vote)]),
   ).toEqual([
@@ -191,6 +194,18 @@ test('two probes in one network are one voting group', async () => {
   broken.add('twins');
   await fails('twins');
   expect((await paged('twins'))['summary']).toContain('2 of 2 networks agree, 1 of them');
+});
+
+test('the record that closes an incident by hand repeats no relayed votes', async () => {
+  broken.add('retired');
+  await fails('retired');
+  const { id } = await network.api.incidentOf('retired', 'open');
+  await network.api.call('POST', `/v1/incidents/${id}/resolve`, { body: { reason: 'retired' } });
+  expect((await predicatesOf(id)).map(({ step, relayed }) => [step, relayed?.length])).toEqual([
+    ['open', 2],
+    ['amend', undefined],
+  ]);
+  expect((await gradeOf(id)).notes.join()).toContain('relayed from globalping');
 });
 
 test('secrets, bodies and private targets are never sent', async () => {
