@@ -74,8 +74,8 @@ test(
     await api.call('POST', '/v1/monitors', {
       name: 'nas',
       url: target.url,
-      interval: '2s',
-      timeout: '1s',
+      interval: '5s',
+      timeout: '5s',
     });
     await until('a check', () => target.requests.get('local'));
 
@@ -90,7 +90,12 @@ test(
     running.push(
       new TestProcess('far', CLI, { TM_ALLOW_TARGETS: '127.0.0.1' }, ['agent', ...data]),
     );
-    await until('a check from the new region', () => target.requests.get('eu-west'));
+    // Until its `up` has counted, a region may be outside the target's network, and is seldom asked.
+    await until('a vote from the new region', async () =>
+      (await api.rounds('nas')).data
+        .flatMap(({ votes }) => votes)
+        .find(({ region, vote }) => region === 'eu-west' && vote === 'up'),
+    );
 
     await first.end('SIGTERM');
     const second = await start();

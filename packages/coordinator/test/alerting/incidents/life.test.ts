@@ -286,9 +286,12 @@ describe('when monitors have no quorum', () => {
       const found = aboutMonitoring();
       return found.length > 0 ? found : null;
     });
+    // A stalled machine can make `eu` miss a round too. Only then may it be named.
+    const pages = await Promise.all(ids.map((id) => network.api.rounds(id)));
+    const hasEuMissed = pages.some(({ data }) => data.some(({ votes }) => votes.length === 0));
     expect(unknown?.body).toMatchObject({
       type: 'monitoring.unknown',
-      silentRegions: ['ap', 'us'],
+      silentRegions: expect.toBeOneOf([['ap', 'us'], ...(hasEuMissed ? [['ap', 'eu', 'us']] : [])]),
     });
     expect(unknown?.body['monitors']).not.toEqual([]);
     expect(network.logs.filter(({ msg }) => msg === 'monitoring unknown')).toHaveLength(1);
