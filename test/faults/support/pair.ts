@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { shardOf } from '@trustmonitor/protocol';
 import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
 import { createTestDatabase, testNats } from '@trustmonitor/testkit';
-import { afterAll, beforeEach } from 'vitest';
+import { afterAll, beforeEach, onTestFailed } from 'vitest';
 import { showLogsOnFailure, type Replica } from '../../support/network.ts';
 import { COMPILED_COORDINATOR } from '../../support/program.ts';
 import { until } from '../../support/until.ts';
@@ -79,7 +79,13 @@ export async function startPair() {
   ];
   await watch(world, 'steady');
   await watch(world, 'failing');
-  beforeEach(() => showLogsOnFailure(network, REGIONS));
+  beforeEach(() => {
+    showLogsOnFailure(network, REGIONS);
+    onTestFailed(() => {
+      const added = replicas.filter(({ name }) => name !== 'coordinator');
+      process.stderr.write(added.map((one) => one.process.log).join('\n'));
+    });
+  });
 
   /** Replaces a dead coordinator, so that there are two again. */
   async function replace(gone: Named): Promise<void> {
