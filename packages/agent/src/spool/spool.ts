@@ -29,10 +29,12 @@
  */
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureFolder, unwritable } from '../data-directory.ts';
 import { readSlice, syncFolder, writeSliceSynced, writeSynced } from '../disk.ts';
+import { errnoOf } from '../errors.ts';
 import { openAside, type Aside } from './aside.ts';
 import {
   decodeMessage,
@@ -67,6 +69,9 @@ const ASIDE_SHARE = 0.125;
 /** A file is removed as a whole, so it is also at most a small share of the spool. */
 const FILE_BYTES = 256 << 10;
 const FILE_SHARE = 1 / 16;
+/** These pass, and say nothing about the file. Waiting for any other error could block newer batches for ever. */
+const SHORTAGES = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
+const READ_AGAIN_MS = 1_000;
 
 export class Spool {
   readonly #folder: string;
@@ -151,8 +156,7 @@ export class Spool {
     if (place === undefined) return null;
     const { file, entry } = place;
     const { name } = file;
-    const path = join(this.#folder, name);
-    const stored = await readSlice(path, entry.offset, entry.bytes).catch(() => null);
+    const stored = await this.#readStored(name, entry);
     const message = stored && decodeMessage(entry, stored);
     if (message !== null) return message;
     // An append may just have renamed the file.
@@ -181,6 +185,18 @@ export class Spool {
       this.#log.error({ err: error, batch: batch.seq }, 'refused batch cannot be set aside');
     });
     this.settle(batch);
+  }
+
+  async #readStored(file: string, { offset, bytes }: SpoolEntry): Promise<Buffer | null> {
+    for (;;) {
+      try {
+        return await readSlice(join(this.#folder, file), offset, bytes);
+      } catch (error) {
+        if (!SHORTAGES.has(errnoOf(error) ?? '')) return null;
+        this.#log.warn({ err: error, file }, 'spool cannot be read for now; retrying');
+        await sleep(READ_AGAIN_MS, undefined, { ref: false });
+      }
+    }
   }
 
   get #nextSeq(): number {

@@ -1,3 +1,4 @@
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   mkdir,
@@ -12,6 +13,7 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { nameDraft } from '../../src/spool/recover.ts';
@@ -302,6 +304,29 @@ describe('damage', () => {
     expect(again.head?.seq).toBe(1);
     expect((await readdir(folder)).some((name) => name.endsWith('.tmp'))).toBe(false);
   });
+});
+
+test('a batch outlasts a lack of file descriptors', async () => {
+  await (await openSpool()).keep([batch(1, 3)]);
+  const script = `
+    import { closeSync, openSync } from 'node:fs';
+    import { Spool } from '${new URL('../../dist/spool/spool.js', import.meta.url).href}';
+    const taken = [];
+    const release = () => taken.splice(0).forEach((one) => closeSync(one));
+    const spool = await Spool.open(process.argv[1], ${MAX_BYTES}, { info() {}, warn: release, error: release });
+    const running = setInterval(() => {}, 1000);
+    try { for (;;) taken.push(openSync('/dev/null')); } catch {}
+    const message = await spool.read(spool.unsettled()[0]);
+    console.log(JSON.stringify([message && [...message], spool.unsettled().length, taken.length]));
+    clearInterval(running);`;
+  const node = [process.execPath, '--input-type=module', '-e', script, folder];
+  const { stdout } = await promisify(execFile)('sh', [
+    '-c',
+    'ulimit -n 1024; exec "$@"',
+    'sh',
+    ...node,
+  ]);
+  expect(JSON.parse(stdout)).toEqual([[1, 1, 1], 1, 0]);
 });
 
 test('refused batches are set aside up to a size limit, evicting the oldest', async () => {
