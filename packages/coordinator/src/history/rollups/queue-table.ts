@@ -87,7 +87,10 @@ export async function selectSheets(
   return new Map(rows.map(({ monitor, sheet }) => [monitor, sheet]));
 }
 
-/** Queues an hour that is not due, and its day. A monitor gets the offered sheet if the hour has no minutes yet. */
+/**
+ * Queues an hour that is not due, and its day. A monitor gets the offered sheet if the hour has no minutes yet. It is
+ * left out if the hour has outlived its minutes, and so cannot be built again.
+ */
 export async function insertDue(
   tx: Queryable,
   hour: Date,
@@ -95,16 +98,26 @@ export async function insertDue(
 ): Promise<SheetsByMonitor> {
   if (offered.size === 0) return new Map();
   const { rows } = await tx.query<Omit<DueOnSheet, 'at'>>(
-    `with days as (
+    `with offered as materialized (
+       select id, sheet, coalesce(
+                (select true from rollup_block where monitor = o.id and level = 'hour' and at = $3),
+                (select true from verdict_minute
+                  where monitor = o.id and at >= $3 and at < $3::timestamptz + interval '1 hour' order by at limit 1),
+                false) as has_minutes
+         from unnest($1::text[], $2::uuid[]) as o (id, sheet)),
+     whole as (
+       select * from offered o where has_minutes or coalesce(
+         (select false from verdict_hour where monitor = o.id and at = $3),
+         (select false from rollup_block
+           where monitor = o.id and level = 'day' and at = date_bin('24 hours', $3, 'epoch')
+             and extract(hour from $3 at time zone 'UTC') = any (verdict_slots)),
+         true)),
+     days as (
        insert into rollup_due (level, monitor, at)
-       select 'day', unnest($1::text[]), date_bin('24 hours', $3::timestamptz, 'epoch') on conflict do nothing)
+       select 'day', id, date_bin('24 hours', $3, 'epoch') from whole on conflict do nothing)
      insert into rollup_due (level, monitor, at, sheet)
-     select 'hour', id, $3, case when (select has_sheets from journal_enabled) and coalesce(
-              (select false from rollup_block where monitor = o.id and level = 'hour' and at = $3),
-              (select false from verdict_minute
-                where monitor = o.id and at >= $3 and at < $3 + interval '1 hour' order by at limit 1),
-              true) then sheet end
-       from unnest($1::text[], $2::uuid[]) as o (id, sheet)
+     select 'hour', id, $3, case when (select has_sheets from journal_enabled) and not has_minutes then sheet end
+       from whole
      returning monitor, sheet`,
     [textArray([...offered.keys()]), plainArray([...offered.values()]), hour],
   );

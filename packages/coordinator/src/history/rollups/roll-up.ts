@@ -48,7 +48,6 @@ const MINUTE_MS = 60_000;
 const MINUTE_SETTLES_MS = 15_000;
 /** The last hour is not packed, and late results seldom make a bucket due again. */
 const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
-const NEVER_PACKED_MS = 10 * MINUTE_MS;
 const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
 
 /** Enough for a whole minute (two for each commit), so that no monitor's minute is built twice. */
@@ -91,7 +90,7 @@ export async function rollUpMinutes(
     if (notes.length === 0) return written;
     for (let at = 0; at < minutes.length; at += MINUTES_AT_ONCE) {
       const chunk = minutes.slice(at, at + MINUTES_AT_ONCE);
-      const count = await runStep(database, (tx) => rollMinutes(tx, chunk, nowMs));
+      const count = await runStep(database, (tx) => rollMinutes(tx, chunk));
       written += count;
       if (count === 0 || !(await pace())) return written;
     }
@@ -110,19 +109,14 @@ export async function rollUpCoarse(
   return hours + (await repeatStep(database, pace, (tx) => rollCoarse(tx, 'day', nowMs, shards)));
 }
 
-async function rollMinutes(
-  tx: Queryable,
-  minutes: readonly MonitorBucket[],
-  nowMs: number,
-): Promise<number> {
+async function rollMinutes(tx: Queryable, minutes: readonly MonitorBucket[]): Promise<number> {
   const monitors = minutes.map(({ monitor }) => monitor);
   await lockMonitors(tx, monitors);
   const found = await selectLooseRounds(tx, minutes, MINUTE_MS);
   const wanted = new Set(minutes.map(bucketKey));
-  const late = minutes
-    .filter(({ at }) => at.getTime() <= nowMs - NEVER_PACKED_MS)
-    .map(({ monitor, at }) => ({ monitor, hour: hourOf(at.getTime()) }));
-  for await (const packed of readBlocks(tx, late)) {
+  // Even the current hour may be packed, if the clock was set back.
+  const hours = minutes.map(({ monitor, at }) => ({ monitor, hour: hourOf(at.getTime()) }));
+  for await (const packed of readBlocks(tx, hours)) {
     found.push(...packed.filter(({ round }) => wanted.has(bucketKeyOf(round, MINUTE_MS))));
   }
   const roundsOf = grouped(await withResultRows(tx, found), ({ round }) =>

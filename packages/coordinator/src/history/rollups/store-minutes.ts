@@ -8,6 +8,7 @@ import { grouped } from '../../platform/runtime/grouped.ts';
 import { hourOf } from '../../platform/store/blocks/blocks-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { SummedMinute } from './minutes.ts';
+import { insertDueHours } from './packing-table.ts';
 import { insertDue, selectSheets } from './queue-table.ts';
 import { selectDueBlocks, unpackParts } from './rollup-blocks-table.ts';
 import { upsertMinutes } from './rollups-table.ts';
@@ -25,9 +26,13 @@ export async function storeMinutes(tx: Queryable, all: readonly SummedMinute[]):
     const known = await selectSheets(tx, hour, monitors);
     const added = monitors.filter((monitor) => !known.has(monitor));
     const opened = await insertDue(tx, hour, assignSheets(added, hourMs));
-    const placed = minutes.map((minute) => {
-      return { minute, sheet: known.get(minute.monitor) ?? opened.get(minute.monitor) };
-    });
+    const sheets = new Map([...known, ...opened]);
+    // Their rollups stay as they are, but the journal keeps only what is queued.
+    const outlived = added.flatMap((monitor) => (opened.has(monitor) ? [] : { monitor, hour }));
+    if (outlived.length > 0) await insertDueHours(tx, outlived);
+    const placed = minutes
+      .filter(({ monitor }) => sheets.has(monitor))
+      .map((minute) => ({ minute, sheet: sheets.get(minute.monitor) }));
     await upsertSheets(
       tx,
       placed.flatMap(({ minute, sheet }) => (sheet ? { minute, sheet } : [])),

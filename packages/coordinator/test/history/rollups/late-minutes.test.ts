@@ -1,6 +1,7 @@
 /** A result that arrives hours late changes its own minute, and no other. */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
@@ -44,4 +45,25 @@ test('packed hours between a late result and the current minute keep their count
   ]);
   const totals = `select sum(up)::int as up, sum(down)::int as down from ${VERDICT_MINUTES}`;
   expect(await sql.rows(totals)).toEqual([{ up: 481, down: 120 }]);
+});
+
+const readDay = () => sql.rows('select up::int, down::int from verdict_day');
+
+test('a clock that is set back into a packed hour adds to its counts', async () => {
+  const backMs = T0 + HOUR_MS + 5_000;
+  await insertRounds(database, [{ ...roundAt(backMs), verdict: 'up' }]);
+  await rollUp(database, KEEP, backMs + 2 * MINUTE_MS);
+  await rollUp(database, KEEP, T0 + 2 * DAY_MS);
+  expect(await readDay()).toEqual([{ up: 482, down: 120 }]);
+});
+
+test('an hour whose minutes have expired keeps its counts when they are kept longer again', async () => {
+  const nowMs = T0 + 10 * DAY_MS;
+  await packDue(database, nowMs);
+  await applyRetention(database, { ...KEEP, hourDays: 180, deliveryDays: 90 }, nowMs);
+  const before = await readDay();
+  await insertRounds(database, [roundAt(T0 + HOUR_MS + 10_000)]);
+  await rollUp(database, { ...KEEP, minuteDays: 30 }, nowMs);
+  expect(await readDay()).toEqual(before);
+  expect(await sql.count('block_due')).toBe(1);
 });
