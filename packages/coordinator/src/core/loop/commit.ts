@@ -6,7 +6,7 @@ import { insertEvents } from '../../platform/store/events.ts';
 import { lockAndFindClosed } from '../../platform/store/incidents.ts';
 import { appendToJournal, isJournalEnabled } from '../../platform/store/journal/journal-table.ts';
 import type { Loggable } from '../../platform/store/log.ts';
-import { advanceStates, upsertStates } from '../../platform/store/monitor-states.ts';
+import { advanceStates, upsertStates, type StateRow } from '../../platform/store/monitor-states.ts';
 import { lockScheduledMonitors } from '../../platform/store/monitors.ts';
 import { insertBatches, insertResults } from '../../platform/store/results.ts';
 import { insertRounds } from '../../platform/store/rounds.ts';
@@ -115,10 +115,10 @@ async function storeStates(
   decisions: Decisions,
   eventful: ReadonlySet<string>,
 ): Promise<void> {
-  const states = listStateRows(decisions);
+  const states = listStateRows(decisions, eventful);
   const advanced = await advanceStates(
     tx,
-    states.filter(({ monitor }) => !eventful.has(monitor)),
+    states.filter(({ isSteady }) => isSteady),
   );
   const rounds = decisions.rounds.filter(({ scheduled }) => !advanced.has(scheduled.definition.id));
   await extendTimelines(tx, { rounds, incidents: decisions.incidents });
@@ -143,13 +143,14 @@ function listRoundRows({ rounds }: Decisions): Parameters<typeof insertRounds>[1
 }
 
 /** State is persisted only when a round closes; an open round is not worth storing. */
-function listStateRows({ rounds, states }: Decisions): Parameters<typeof upsertStates>[1] {
+function listStateRows({ rounds, states }: Decisions, eventful: ReadonlySet<string>): StateRow[] {
   const lastRound = new Map(
     rounds.map(({ scheduled, effect }) => [
       scheduled.definition.id,
       {
         shard: scheduled.shard,
         lastRound: effect.round.id,
+        isSteady: !eventful.has(scheduled.definition.id),
         lastRoundAtMs: effect.round.closedAt,
         standsUntilMs: expireAt(uuid7Time(effect.round.id), scheduled.definition),
       },

@@ -10,6 +10,8 @@ export interface StateRow {
   readonly shard: number;
   readonly state: MonitorState;
   readonly lastRound: Uuid7;
+  /** Whether all of the turn's rounds went to the journal. */
+  readonly isSteady: boolean;
   readonly lastRoundAtMs: number;
   /** When that round's verdict expires. */
   readonly standsUntilMs: number;
@@ -22,18 +24,19 @@ export interface StateRow {
 export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Promise<void> {
   if (rows.length === 0) return;
   await tx.query(
-    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until)
+    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until, steady_round, rotation)
      select decided.monitor, decided.state, decided.verdict, decided.last_round_at,
-            decided.last_round_at, decided.stands_until
+            decided.last_round_at, decided.stands_until, decided.round, (decided.state ->> 'rotation')::bigint
        from unnest($1::text[], $2::text[]::jsonb[], $3::text[], $4::timestamptz[],
-                   $5::smallint[], $6::timestamptz[])
-         as decided (monitor, state, verdict, last_round_at, shard, stands_until)
+                   $5::smallint[], $6::timestamptz[], $7::uuid[])
+         as decided (monitor, state, verdict, last_round_at, shard, stands_until, round)
       -- As a join, this reads all monitors in every turn.
       where decided.shard = (select shard from monitor where id = decided.monitor)
      on conflict (monitor) do update
        set state = excluded.state, verdict = excluded.verdict,
            last_round_at = excluded.last_round_at, traced_at = excluded.traced_at,
-           stands_until = excluded.stands_until, updated_at = now(), steady_round = null, rotation = null`,
+           stands_until = excluded.stands_until, updated_at = now(),
+           steady_round = excluded.steady_round, rotation = excluded.rotation`,
     [
       textArray(rows.map((row) => row.monitor)),
       textArray(rows.map((row) => JSON.stringify(row.state))),
@@ -41,6 +44,7 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
       timeArray(rows.map((row) => row.lastRoundAtMs)),
       rows.map((row) => row.shard),
       timeArray(rows.map((row) => row.standsUntilMs)),
+      rows.map((row) => (row.isSteady ? row.lastRound : null)),
     ],
   );
 }

@@ -1,6 +1,8 @@
 /** Database faults at every step: nothing is lost or duplicated. */
 import type { CreatedToken } from '@trustmonitor/protocol';
-import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { findLastingOutages } from '../../../src/alerting/self-monitoring/notices/unrecorded-table.ts';
+import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver } from '../../support/receiver.ts';
@@ -102,6 +104,27 @@ test('a steady round is stored once and is no row, even if the response to its C
   expect(await sql.count('result', 'round = $1 and counted', [id])).toBe(0);
   expect((await api.call('GET', `/v1/rounds/${id}`)).body).toMatchObject({ id, verdict: 'up' });
   await expectReceiptedIsStored();
+});
+
+test('a steady round after a gap ends an outage that could not be recorded', async () => {
+  // Each verdict has expired when the next round comes.
+  await sql.rows(`
+    create function expire() returns trigger language plpgsql
+      as 'begin new.stands_until = new.last_round_at; return new; end';
+    create trigger expire before insert or update on monitor_state
+      for each row when (new.monitor = 'gaps') execute function expire()`);
+  const database = await openDatabase({ url: network.config.databaseUrl });
+  onTestFinished(() => database.close());
+  network.voteAll('gaps', 'up');
+  await api.create('gaps', { mode: 'rotate', interval: '2s', timeout: '2s' });
+  await api.verdict('gaps', 'up');
+  const notice = { topic: 'outage.unrecorded', subject: 'gaps', sinceMs: Date.now() };
+  await until('a later round', async () =>
+    (await api.rounds('gaps')).data.some(
+      ({ openedAt, verdict }) => verdict === 'up' && Date.parse(openedAt) > notice.sinceMs,
+    ),
+  );
+  expect(await findLastingOutages(database, [notice as never])).toEqual([]);
 });
 
 test('repeatedly killed connections lose and duplicate nothing', async () => {
