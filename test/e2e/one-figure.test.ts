@@ -254,6 +254,13 @@ test('around a window of a few seconds', async () => {
 
 test('after a restore that lost an outage', async () => {
   await restartWithCopy(DATABASE, `${DATABASE}_backup`);
+  // Records do not show an undecided round between two failures, which a start may have.
+  const startedAt = formatTimestamp(Date.now());
+  await until('a check', async () =>
+    (await api.rounds('shop')).data.find(
+      ({ openedAt, verdict }) => verdict === 'up' && openedAt > startedAt,
+    ),
+  );
   await turn('open');
   const { id } = await turn('resolved');
   await api.evidence(id);

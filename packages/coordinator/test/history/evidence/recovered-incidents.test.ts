@@ -22,7 +22,13 @@ const MIDNIGHT = Date.UTC(2026, 2, 10);
 const DIGEST = 'ab'.repeat(32);
 const signer = generateSigner();
 
-function step(monitor: string, incident: string, openedAtMs: number, resolvedAtMs?: number) {
+function step(
+  monitor: string,
+  incident: string,
+  openedAtMs: number,
+  resolvedAtMs?: number,
+  roundsAtMs = [resolvedAtMs ?? openedAtMs],
+) {
   const at = formatTimestamp(resolvedAtMs ?? openedAtMs);
   const isOpen = resolvedAtMs === undefined;
   const verdict = isOpen ? 'down' : 'up';
@@ -37,7 +43,12 @@ function step(monitor: string, incident: string, openedAtMs: number, resolvedAtM
     openedAt: formatTimestamp(openedAtMs),
     resolvedAt: isOpen ? null : at,
     recordedAt: at,
-    rounds: [{ round: incident, openedAt: at, closedAt: at, verdict }],
+    rounds: roundsAtMs.map((ms) => ({
+      round: newId(ms),
+      openedAt: formatTimestamp(ms),
+      closedAt: formatTimestamp(ms),
+      verdict,
+    })),
     policy: monitorOf(monitor).policy,
     members: [{ region: 'eu', group: 'eu' }],
     keyring: { version: 1, digest: DIGEST },
@@ -98,4 +109,20 @@ test('one that was open when the server was lost ends when witnesses last saw th
 
   expect((await selectIncident(database, id))?.resolvedAtMs).toBe(from + 100 * MINUTE);
   expect(await readSpans('cart')).toEqual([['down', 100, 200]]);
+});
+
+test('a long pause between the rounds of a recovery is down, as the records prove', async () => {
+  await insertMonitor(database, 'blog', { interval: '1m' });
+  const id = newId(MIDNIGHT);
+  const [firstUp, end] = [MIDNIGHT + 10 * MINUTE, MIDNIGHT + 30 * MINUTE];
+  await recoverIncidents(database, [
+    step('blog', id, MIDNIGHT),
+    step('blog', id, MIDNIGHT, end, [firstUp, end]),
+  ]);
+
+  const { confirmAfterMs } = monitorOf('blog').policy;
+  expect(await readSpans('blog')).toEqual([
+    ['down', 0, 10],
+    ['down', (12 * MINUTE + confirmAfterMs) / MINUTE, 30],
+  ]);
 });

@@ -3,14 +3,16 @@
  * votes are lost, so they get no evidence, and signed reports count their downtime as unproven.
  * Nobody is notified.
  */
-import { parseStatement, payloadOf, type VerdictSpan } from '@trustmonitor/evidence';
+import { parseStatement, payloadOf, provenDown, type VerdictSpan } from '@trustmonitor/evidence';
 import {
   PAYLOAD_TYPES,
   formatTimestamp,
   parseTimestamp,
+  uuid7Time,
   type Envelope,
   type IncidentPredicate,
   type IncidentStatement,
+  type Monitor,
 } from '@trustmonitor/protocol';
 import {
   insertIncidentNote,
@@ -50,10 +52,10 @@ export async function recoverIncidents(database: Database, records: readonly Giv
   for (const [monitor, steps] of grouped(all, ({ statement }) => statement.predicate.monitor)) {
     await database.transaction(async (tx) => {
       await lock(tx, 'history');
-      const name = (await selectMonitor(tx, monitor))?.definition.name;
-      if (name === undefined) return;
+      const definition = (await selectMonitor(tx, monitor))?.definition;
+      if (definition === undefined) return;
       for (const own of grouped(steps, ({ statement }) => statement.predicate.incident).values()) {
-        for (const span of await recoverIncident(tx, name, own))
+        for (const span of await recoverIncident(tx, definition, own))
           await overwriteSpan(tx, monitor, span);
       }
     });
@@ -61,7 +63,7 @@ export async function recoverIncidents(database: Database, records: readonly Giv
 }
 
 /** Returns its outages, unless it was recovered before. */
-async function recoverIncident(tx: Queryable, monitorName: string, steps: readonly Step[]) {
+async function recoverIncident(tx: Queryable, definition: Monitor, steps: readonly Step[]) {
   const [first, last] = [steps[0], steps.at(-1)];
   if (first === undefined || last === undefined) return [];
   const {
@@ -76,10 +78,8 @@ async function recoverIncident(tx: Queryable, monitorName: string, steps: readon
     resolvedAt === null
       ? Math.max(parseTimestamp(recordedAt), last.witnessedUntilMs)
       : parseTimestamp(resolvedAt);
-  const outages = outagesOf(
-    steps.map(({ statement }) => statement.predicate),
-    endMs,
-  );
+  const predicates = steps.map(({ statement }) => statement.predicate);
+  const outages = [...listProven(predicates, definition, endMs), ...outagesOf(predicates, endMs)];
   const notes = await selectIncidentNotes(tx, [id]);
   if (notes.some(({ actor, note }) => actor === SYSTEM.name && note?.startsWith(NOTED))) return [];
   // One that was open in the backup ends by a record of this log.
@@ -93,7 +93,7 @@ async function recoverIncident(tx: Queryable, monitorName: string, steps: readon
         outages.some((one) => one.verdict === 'down') || verdict === 'down' ? 'down' : 'partial',
       verdict,
       summary: {
-        monitorName,
+        monitorName: definition.name,
         target: subject[0]?.name ?? '',
         regionsDown: [...new Set(down)].toSorted(),
         regions: predicate.members.map(({ region }) => region),
@@ -118,10 +118,26 @@ async function recoverIncident(tx: Queryable, monitorName: string, steps: readon
 
 const NOTED = 'The server was restored from a backup. Its witnesses had seen';
 
+/** No figure may count less, as where a recovery's rounds are far apart. */
+function listProven(
+  [first, ...later]: readonly IncidentPredicate[],
+  monitor: Monitor,
+  endMs: number,
+): VerdictSpan[] {
+  if (first?.step !== 'open') return [];
+  return provenDown([first, ...later], { revisions: [monitor] })
+    .map(({ fromMs, toMs }): VerdictSpan => ({
+      verdict: 'down',
+      fromMs,
+      toMs: Math.min(toMs, endMs),
+    }))
+    .filter(({ fromMs, toMs }) => fromMs < toMs);
+}
+
 /** Each record's verdict stands from its first round until the next one's. */
 function outagesOf(steps: readonly IncidentPredicate[], endMs: number): VerdictSpan[] {
   const starts = steps.map(({ resolvedAt, rounds: [first], recordedAt }) =>
-    parseTimestamp(first?.openedAt ?? resolvedAt ?? recordedAt),
+    first === undefined ? parseTimestamp(resolvedAt ?? recordedAt) : uuid7Time(first.round),
   );
   return steps.flatMap(({ verdict }, i) => {
     const [fromMs = endMs, toMs = endMs] = [starts[i], starts[i + 1]];
