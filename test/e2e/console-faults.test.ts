@@ -93,6 +93,7 @@ describe('the console', async () => {
   const known = new Map<string, () => Answer>([
     ['GET /v1/session/ways', () => ({ oidc: null })],
     ['DELETE /v1/session', () => ({ status: 503, detail: 'The database is unavailable.' })],
+    ['POST /v1/routing/preview', () => ({ notRaised: null, recipients: [] })],
     ['GET /v1/borrowed-places', () => ({ globalping: { enabled: false }, functions: [] })],
     ['GET /v1/regions', () => ({ data: [regionOf('eu'), regionOf('us')], nextCursor: null })],
     [
@@ -270,6 +271,7 @@ describe('the console', async () => {
     await page.getByRole('button', { name: 'Reload page' }).waitFor();
     server.renew(/^never$/);
     await page.getByRole('button', { name: 'Reload page' }).click();
+    await page.getByText('No channel gets this alert.').waitFor();
     await page.getByLabel('Name').waitFor();
   });
 
