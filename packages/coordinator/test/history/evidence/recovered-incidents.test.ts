@@ -27,7 +27,7 @@ function step(
   incident: string,
   openedAtMs: number,
   resolvedAtMs?: number,
-  roundsAtMs = [resolvedAtMs ?? openedAtMs],
+  { roundsAtMs = [resolvedAtMs ?? openedAtMs], changes = {} } = {},
 ) {
   const at = formatTimestamp(resolvedAtMs ?? openedAtMs);
   const isOpen = resolvedAtMs === undefined;
@@ -53,6 +53,7 @@ function step(
     members: [{ region: 'eu', group: 'eu' }],
     keyring: { version: 1, digest: DIGEST },
     votes: [],
+    ...changes,
   };
   const subject = [{ name: 'https://shop.example/', digest: { sha256: DIGEST } }];
   const { envelope } = signRecord(
@@ -117,12 +118,32 @@ test('a long pause between the rounds of a recovery is down, as the records prov
   const [firstUp, end] = [MIDNIGHT + 10 * MINUTE, MIDNIGHT + 30 * MINUTE];
   await recoverIncidents(database, [
     step('blog', id, MIDNIGHT),
-    step('blog', id, MIDNIGHT, end, [firstUp, end]),
+    step('blog', id, MIDNIGHT, end, { roundsAtMs: [firstUp, end] }),
   ]);
 
   const { confirmAfterMs } = monitorOf('blog').policy;
   expect(await readSpans('blog')).toEqual([
     ['down', 0, 10],
     ['down', (12 * MINUTE + confirmAfterMs) / MINUTE, 30],
+  ]);
+});
+
+test('so is one on the way to a partial outage', async () => {
+  await insertMonitor(database, 'docs', { interval: '1m' });
+  const id = newId(MIDNIGHT);
+  const roundsAtMs = [MIDNIGHT + 10 * MINUTE, MIDNIGHT + 30 * MINUTE];
+  const changes = { step: 'update', verdict: 'partial', resolvedAt: null };
+  await recoverIncidents(database, [
+    step('docs', id, MIDNIGHT),
+    step('docs', id, MIDNIGHT, roundsAtMs[1], { roundsAtMs, changes }),
+    step('docs', id, MIDNIGHT, MIDNIGHT + 40 * MINUTE),
+  ]);
+
+  const expired = (12 * MINUTE + monitorOf('docs').policy.confirmAfterMs) / MINUTE;
+  expect(await readSpans('docs')).toEqual([
+    ['down', 0, 10],
+    ['partial', 10, expired],
+    ['down', expired, 30],
+    ['partial', 30, 40],
   ]);
 });

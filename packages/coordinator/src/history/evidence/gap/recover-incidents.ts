@@ -79,7 +79,9 @@ async function recoverIncident(tx: Queryable, definition: Monitor, steps: readon
       ? Math.max(parseTimestamp(recordedAt), last.witnessedUntilMs)
       : parseTimestamp(resolvedAt);
   const predicates = steps.map(({ statement }) => statement.predicate);
-  const outages = [...listProven(predicates, definition, endMs), ...outagesOf(predicates, endMs)];
+  const outages = [...listProven(predicates, definition, endMs), ...outagesOf(predicates, endMs)]
+    // Later spans overwrite earlier ones, and `down` must win.
+    .toSorted((a, b) => Number(a.verdict === 'down') - Number(b.verdict === 'down'));
   const notes = await selectIncidentNotes(tx, [id]);
   if (notes.some(({ actor, note }) => actor === SYSTEM.name && note?.startsWith(NOTED))) return [];
   // One that was open in the backup ends by a record of this log.
