@@ -1,6 +1,6 @@
 /** Sums up one minute of a monitor. Only results of closed rounds count, so an agent cannot invent a round. */
 import { histogramOf } from '@trustmonitor/alerting';
-import type { Result } from '@trustmonitor/protocol';
+import { DAY_MS, type Result } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type {
   MinuteSums,
@@ -11,6 +11,9 @@ import { isAnswer } from '../../platform/store/latency.ts';
 import type { WholeRound } from '../../platform/store/stored-round.ts';
 import { listFinalResults, type MonitorBucket } from '../../platform/store/whole-rounds.ts';
 import { addFigures, byVerdict } from './summary.ts';
+
+/** An agent may sign any duration. A day's sum must fit a `bigint`, or it would stop all rollups and packing. */
+const LONGEST_US = 30 * DAY_MS * 1_000;
 
 export type SummedMinute = MonitorBucket & MinuteSums;
 
@@ -37,7 +40,9 @@ export function sumMinute(rounds: readonly WholeRound[]): MinuteSums {
 
 function sumRegion(region: string, seen: readonly Seen[]): Omit<RegionRow, 'atMs'> {
   const results = seen.map(({ result }) => result);
-  const latenciesUs = results.filter(isAnswer).map(({ phases }) => phases.totalUs);
+  const latenciesUs = results
+    .filter(isAnswer)
+    .map(({ phases }) => Math.min(phases.totalUs, LONGEST_US));
   const { buckets, counts } = histogramOf(latenciesUs);
   return {
     region,

@@ -89,7 +89,7 @@ export async function selectSheets(
 
 /**
  * Queues an hour that is not due, and its day. A monitor gets the offered sheet if the hour has no minutes yet. It is
- * left out if the hour has outlived its minutes, and so cannot be built again.
+ * left out if the hour has outlived its minutes, or the day its hours, and so cannot be built again.
  */
 export async function insertDue(
   tx: Queryable,
@@ -99,7 +99,7 @@ export async function insertDue(
   if (offered.size === 0) return new Map();
   const { rows } = await tx.query<Omit<DueOnSheet, 'at'>>(
     `with offered as materialized (
-       select id, sheet, coalesce(
+       select id, sheet, date_bin('24 hours', $3::timestamptz, 'epoch') as day, coalesce(
                 (select true from rollup_block where monitor = o.id and level = 'hour' and at = $3),
                 (select true from verdict_minute
                   where monitor = o.id and at >= $3 and at < $3::timestamptz + interval '1 hour' order by at limit 1),
@@ -108,13 +108,15 @@ export async function insertDue(
      whole as (
        select * from offered o where has_minutes or coalesce(
          (select false from verdict_hour where monitor = o.id and at = $3),
-         (select false from rollup_block
-           where monitor = o.id and level = 'day' and at = date_bin('24 hours', $3, 'epoch')
-             and extract(hour from $3 at time zone 'UTC') = any (verdict_slots)),
+         (select extract(hour from $3 at time zone 'UTC') <> all (verdict_slots) from rollup_block
+           where monitor = o.id and level = 'day' and at = o.day),
+         (select exists (select from verdict_hour
+                          where monitor = o.id and at >= o.day and at < o.day + interval '24 hours')
+            from verdict_day where monitor = o.id and at = o.day),
          true)),
      days as (
        insert into rollup_due (level, monitor, at)
-       select 'day', id, date_bin('24 hours', $3, 'epoch') from whole on conflict do nothing)
+       select 'day', id, day from whole on conflict do nothing)
      insert into rollup_due (level, monitor, at, sheet)
      select 'hour', id, $3, case when (select has_sheets from journal_enabled) and not has_minutes then sheet end
        from whole

@@ -2,6 +2,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
+import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
@@ -57,13 +58,37 @@ test('a clock that is set back into a packed hour adds to its counts', async () 
   expect(await readDay()).toEqual([{ up: 482, down: 120 }]);
 });
 
-test('an hour whose minutes have expired keeps its counts when they are kept longer again', async () => {
-  const nowMs = T0 + 10 * DAY_MS;
-  await packDue(database, nowMs);
-  await applyRetention(database, { ...KEEP, hourDays: 180, deliveryDays: 90 }, nowMs);
-  const before = await readDay();
-  await insertRounds(database, [roundAt(T0 + HOUR_MS + 10_000)]);
-  await rollUp(database, { ...KEEP, minuteDays: 30 }, nowMs);
-  expect(await readDay()).toEqual(before);
-  expect(await sql.count('block_due')).toBe(1);
+test.each([
+  { hours: 'rows', isPacked: false, hourDays: 180, left: [6, 0] },
+  { hours: 'packed', isPacked: true, hourDays: 180, left: [0, 1] },
+  { hours: 'expired', isPacked: true, hourDays: 8, left: [0, 0] },
+])(
+  'a day keeps its counts when expired minutes are to be kept longer, and its hours are $hours',
+  async ({ isPacked, hourDays, left }) => {
+    const nowMs = T0 + 11 * DAY_MS;
+    await packDue(database, nowMs);
+    if (isPacked) await packRollups(database, nowMs);
+    await applyRetention(database, { ...KEEP, hourDays, deliveryDays: 90 }, nowMs);
+    expect([await sql.count('verdict_hour'), await sql.count('rollup_block')]).toEqual(left);
+    await insertRounds(database, [roundAt(T0 + HOUR_MS + 10_000)]);
+    await rollUp(database, { ...KEEP, minuteDays: 30 }, nowMs);
+    expect(await readDay()).toEqual([{ up: 482, down: 120 }]);
+    expect(await sql.count('block_due')).toBe(1);
+  },
+);
+
+test('durations whose sum fits no column do not stop rollups', async () => {
+  const fromMs = T0 + 20 * DAY_MS;
+  const rounds = Array.from({ length: 1_100 }, (_, i) => roundAt(fromMs + i * 1_000));
+  await insertRounds(database, rounds);
+  const phases = { ...resultOf({}).phases, totalUs: Number.MAX_SAFE_INTEGER };
+  const { batch, rows } = batchOf(
+    ...rounds.map(({ id }) => resultOf({ round: id, outcome: 'up', phases })),
+  );
+  await insertBatches(database, [batch]);
+  await insertResults(database, rows);
+  await rollUp(database, KEEP, fromMs + 2 * DAY_MS);
+  expect(
+    await sql.rows('select up::int from rollup_day where at = $1', [new Date(fromMs)]),
+  ).toEqual([{ up: 1_100 }]);
 });
