@@ -260,7 +260,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     await field('Field 1, value').fill('The "web" team');
     await review(page, 'first-sight-template');
     await press('Add channel');
-    await page.getByText('Test delivered').waitFor();
+    await page.getByText('Test delivered, and template saved.').waitFor();
     const { body } = await api.call<{ body: string }>('GET', '/v1/channels/template');
     expect(body.body.replace(/\n */g, '')).toBe(
       String.raw`{"text": {{ title | json }},"meta": {"team": "The \"web\" team"}}`,
