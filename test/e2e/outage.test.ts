@@ -32,14 +32,16 @@ describe('a healthy target', () => {
   test('is checked from all regions at first, then from one region at a time', async () => {
     await using target = await outages.watch('healthy');
     await outages.verdictOf('healthy', 'up');
-    const first = (await api.rounds('healthy')).data.at(-1);
+    // On a busy machine, votes can miss their round's deadline.
+    const listDecided = async () =>
+      (await api.rounds('healthy')).data.filter(({ verdict }) => verdict !== 'unknown');
+    const first = (await listDecided()).at(-1);
     expect(first?.members.map(({ region }) => region).toSorted()).toEqual(REGIONS);
     // Two of three decide; the third vote may come after the round was closed.
     expect(first?.votes.length).toBeGreaterThanOrEqual(2);
 
     const turns = await until('four rotating rounds', async () => {
-      const { data } = await api.rounds('healthy');
-      const rotating = data.filter(({ votes }) => votes.length === 1);
+      const rotating = (await listDecided()).filter(({ votes }) => votes.length === 1);
       return rotating.length >= 4 ? rotating : null;
     });
     expect(new Set(turns.map(({ votes }) => votes[0]?.region)).size).toBe(3);
