@@ -77,6 +77,9 @@ export async function buildProgram() {
       ...(await buildServices(SERVICES, partial)),
       ...(await bundle(RUNNER, false, partial)),
       join(ROOT, 'node_modules', FONT),
+      // The console's typeface and icons.
+      join(ROOT, 'node_modules/@fontsource-variable/inter/wght.css'),
+      join(ROOT, 'node_modules/@tabler/icons/icons.json'),
       join(ROOT, 'node_modules/playwright-core/index.js'),
     ];
     await buildClientBundle(join(partial, 'packages/cli/dist/client'));

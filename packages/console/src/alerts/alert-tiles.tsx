@@ -7,6 +7,7 @@ import { canSubscribe, subscribeThisBrowser } from '../channels/push-subscriptio
 import { Link } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
+import { Logo } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -47,7 +48,9 @@ export function AlertTiles() {
               disabled={act.isBusy}
               onClick={() => choose(kind)}
             >
-              <b>{title}</b>
+              <b>
+                <Logo type={kind} /> {title}
+              </b>
               <span>{hint}</span>
             </button>
           ),

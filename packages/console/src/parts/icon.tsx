@@ -45,3 +45,8 @@ export function Icon({ name }: { readonly name: IconName }) {
     </svg>
   );
 }
+
+/** The icon of a type of monitor, channel or source. A type without one gets a bell. */
+export function Logo({ type }: { readonly type: string }) {
+  return <span className={`logo logo-${type}`} aria-hidden="true" />;
+}

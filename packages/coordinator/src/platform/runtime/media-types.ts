@@ -12,6 +12,7 @@ const TYPES: Readonly<Record<string, string>> = {
   png: 'image/png',
   jpg: 'image/jpeg',
   webp: 'image/webp',
+  woff2: 'font/woff2',
 };
 
 export function mediaTypeOf(path: string): string {

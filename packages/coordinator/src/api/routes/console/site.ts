@@ -8,7 +8,7 @@ import { mediaTypeOf } from '../../../platform/runtime/media-types.ts';
 const compress = promisify(gzip);
 
 /** A single segment, which prevents path traversal. */
-const ASSET_NAME = /^[\w-][\w.-]*\.(?:html|js|css|svg|json|webmanifest)$/;
+const ASSET_NAME = /^[\w-][\w.-]*\.(?:html|js|css|svg|woff2|json|webmanifest)$/;
 
 export interface SiteFile {
   readonly type: string;
