@@ -23,7 +23,7 @@ export interface Gap {
 }
 
 /** After a short gap, a ping that may be lost delays an alert by this much at most. */
-const NEXT_PING_MS = 900_000;
+export const NEXT_PING_MS = 900_000;
 
 /** The deadline after a gap: see `ping-availability.ts`. */
 export function postpone(

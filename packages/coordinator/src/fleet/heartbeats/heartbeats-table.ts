@@ -1,4 +1,5 @@
 /** The state and deadlines of heartbeat monitors. */
+import type { Span } from '@trustmonitor/evidence';
 import type { Queryable } from '../../platform/store/database.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 import { dueAfter, postpone, type Expected, type Gap } from './expected.ts';
@@ -116,6 +117,26 @@ export async function selectHeartbeats(
     [monitors],
   );
   return new Map(rows.map(({ monitor, ...heartbeat }) => [monitor, heartbeat]));
+}
+
+/** Each monitor's maintenance since its last success, counted from the announcement, with neighbours merged. */
+export async function selectMaintenanceSince(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<(Span & { readonly monitor: string })[]> {
+  if (monitors.length === 0) return [];
+  const { rows } = await db.query<Span & { monitor: string }>(
+    `select monitor, ${epochMs('lower(span)')} as "fromMs", ${epochMs('upper(span)')} as "toMs"
+       from (select h.monitor, unnest(range_agg(tstzrange(greatest(o.starts_at, s.recorded_at), o.ends_at))) as span
+               from heartbeat h
+               join maintenance_occurrence o on h.monitor = any(o.monitors)
+                and o.ends_at > coalesce(h.last_ok_at, h.due_at - h.window_ms * interval '1 ms')
+               join maintenance_statement s on s.occurrence = o.id and s.step = 'plan'
+              where h.monitor = any($1::text[]) and o.ends_at > greatest(o.starts_at, s.recorded_at)
+              group by h.monitor) as merged`,
+    [monitors],
+  );
+  return rows;
 }
 
 /** Resets the state of a new or recreated monitor. */

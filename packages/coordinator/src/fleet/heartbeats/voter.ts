@@ -19,6 +19,7 @@ import {
   parseNote,
   sealBatch,
   type Signer,
+  type Span,
 } from '@trustmonitor/evidence';
 import {
   DUTY_SHARD,
@@ -35,6 +36,7 @@ import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { selectNewestBatch } from '../../platform/store/results.ts';
 import { judge } from './judge.ts';
+import { extendDeadlines, readMaintenance } from './maintenance.ts';
 import type { PingAvailability } from './ping-availability.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 
@@ -118,7 +120,10 @@ export class PushVoter {
     const heardUntilMs = clock();
     await listening.note();
     const heartbeats = await selectHeartbeats(database, monitors);
-    const results = asks.flatMap((ask) => this.#resultOf(ask, heartbeats, heardUntilMs) ?? []);
+    const windows = await readMaintenance(database, heartbeats, heardUntilMs);
+    const results = asks.flatMap(
+      (ask) => this.#resultOf(ask, heartbeats, windows, heardUntilMs) ?? [],
+    );
     if (results.length === 0) return;
     const { message, digest, seq } = this.#seal(results, await newestSeen(database));
     const receipt = this.#receipt();
@@ -152,12 +157,14 @@ export class PushVoter {
   #resultOf(
     { scheduled, effect }: About<Ask>,
     heartbeats: ReadonlyMap<string, StoredHeartbeat>,
+    windows: ReadonlyMap<string, readonly Span[]>,
     heardUntilMs: number,
   ): ResultV1 | null {
     const { id, check } = scheduled.definition;
     const heartbeat = heartbeats.get(id);
     if (check.type !== 'heartbeat' || heartbeat === undefined) return null;
     const now = this.#deps.clock();
+    const deadlines = extendDeadlines(check.heartbeat, heartbeat, windows.get(id) ?? []);
     return {
       v: 1,
       network: this.#deps.network,
@@ -167,7 +174,7 @@ export class PushVoter {
       check: scheduled.checkDigest,
       round: effect.round,
       ...NOTHING_PROBED,
-      ...judge(check.heartbeat, heartbeat, heardUntilMs),
+      ...judge(check.heartbeat, { ...heartbeat, ...deadlines }, heardUntilMs),
       startedAt: formatTimestamp(now),
     };
   }

@@ -59,6 +59,32 @@ describe('a job', () => {
     expect((await network.api.incidents('punctual')).data).toEqual([]);
   });
 
+  test('that is stopped for maintenance is not late until its period after the end', async () => {
+    const path = pathOf(await write('stopped', { ...QUICK, heartbeat: DAILY.heartbeat }));
+    const [from, to] = [new Date(Date.now() - 60_000), new Date(Date.now() + 3_600_000)];
+    const body = {
+      id: 'reboot',
+      selector: { monitors: ['stopped'] },
+      reason: 'Reboot',
+      from,
+      until: to,
+    };
+    expect(await ping(path)).toBe(200);
+    await network.api.verdict('stopped', 'up');
+    expect((await network.api.call('POST', '/v1/maintenance', { body })).status).toBe(201);
+    await sql.rows(
+      `update heartbeat set due_at = now() + interval '1 s' where monitor = 'stopped'`,
+    );
+    const due = await dueAt('stopped');
+    await until('a round after it was due', async () => {
+      const [newest] = (await network.api.rounds('stopped')).data;
+      return Date.parse(newest!.openedAt) > due;
+    });
+    await network.api.call('POST', '/v1/maintenance/reboot/end');
+    expect(await nextVerdicts('stopped', 2)).not.toContain('down');
+    expect((await network.api.incidents('stopped')).data).toEqual([]);
+  });
+
   test('that falls silent is down, with evidence, until it reports again', async () => {
     const path = pathOf(await write('silent', QUICK));
     expect(await ping(path)).toBe(200);

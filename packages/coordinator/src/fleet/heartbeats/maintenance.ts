@@ -1,0 +1,43 @@
+/**
+ * A job may be stopped for maintenance, so a deadline that maintenance touches starts again at its end.
+ * That happens once after each ping: otherwise a nightly window would hide a dead job permanently.
+ */
+import type { Span } from '@trustmonitor/evidence';
+import { grouped } from '../../platform/runtime/grouped.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { NEXT_PING_MS, dueAfter, type Expected } from './expected.ts';
+import { selectMaintenanceSince, type StoredHeartbeat } from './heartbeats-table.ts';
+
+type Deadlines = Pick<StoredHeartbeat, 'dueAtMs' | 'runDueAtMs'>;
+
+/** Pure. `windows` neither overlap nor touch. */
+export function extendDeadlines(
+  expected: Expected,
+  { dueAtMs, runDueAtMs }: Deadlines,
+  windows: readonly Span[],
+): Deadlines {
+  // A rare job whose ping was not due in the window keeps its deadline, or its alert would be days late.
+  const isFrequent = 'periodMs' in expected && expected.periodMs <= NEXT_PING_MS;
+  const extend = (deadlineMs: number): number => {
+    const ends = windows
+      .filter(
+        ({ fromMs, toMs }) =>
+          fromMs < deadlineMs && (isFrequent || toMs > deadlineMs - expected.graceMs),
+      )
+      .map(({ toMs }) => dueAfter(expected, toMs));
+    return Math.max(deadlineMs, ...ends);
+  };
+  return { dueAtMs: extend(dueAtMs), runDueAtMs: runDueAtMs === null ? null : extend(runDueAtMs) };
+}
+
+/** The maintenance that may extend the deadlines that have passed, by monitor. */
+export async function readMaintenance(
+  db: Queryable,
+  heartbeats: ReadonlyMap<string, Deadlines>,
+  nowMs: number,
+): Promise<ReadonlyMap<string, readonly Span[]>> {
+  const overdue = [...heartbeats]
+    .filter(([, { dueAtMs, runDueAtMs }]) => Math.min(dueAtMs, runDueAtMs ?? Infinity) < nowMs)
+    .map(([monitor]) => monitor);
+  return grouped(await selectMaintenanceSince(db, overdue), ({ monitor }) => monitor);
+}
