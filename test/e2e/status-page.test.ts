@@ -48,6 +48,9 @@ function viewOf(verdict: 'up' | 'down') {
     regionsDown: 3,
     regions: 3,
     resolvedAt: verdict === 'up' ? new Date(NOW) : null,
+    beganAtMs: NOW - 600_000,
+    endedAtMs: verdict === 'up' ? NOW : null,
+    isPlanned: false,
     steps: [
       {
         at: new Date(NOW - 590_000).toISOString(),

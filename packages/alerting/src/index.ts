@@ -42,6 +42,7 @@ export {
 } from './maintenance/maintenance-of.ts';
 export { isReadDifferently, nextJobRun, nextRun, requireRuns, type CronSchedule } from './cron.ts';
 export {
+  longestOccurrenceMs,
   nextOccurrence,
   occurrencesFrom,
   requireSchedule,

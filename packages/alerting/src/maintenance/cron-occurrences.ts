@@ -1,6 +1,15 @@
-/** The occurrences of a maintenance schedule. Durations are elapsed time, unaffected by clock changes. */
-import { parseTimestamp, type MaintenanceSchedule } from '@trustmonitor/protocol';
+/** The occurrences of a maintenance schedule. A duration is elapsed time, and an end time follows the clocks. */
+import {
+  DAY_MS,
+  HOUR_MS,
+  MINUTE_MS,
+  parseTimestamp,
+  type MaintenanceSchedule,
+} from '@trustmonitor/protocol';
 import { CRON_HINT, nextRun, refused, requireRuns } from '../cron.ts';
+import { instantOf, minutesOf, wallTimeOf } from '../wall-time.ts';
+
+type Recurring = Extract<MaintenanceSchedule, { type: 'cron' }>;
 
 export interface Occurrence {
   /** Milliseconds since the epoch. */
@@ -27,17 +36,28 @@ export function occurrencesFrom(
   // `nextRun` returns a time at least a second after its argument.
   let next = nextRun(schedule, fromMs - 1_000);
   while (next !== null && next < toMs) {
-    if (next >= fromMs) found.push({ fromMs: next, untilMs: next + schedule.durationMs });
+    const untilMs = findEnd(schedule, next);
+    // The clocks may skip a whole occurrence.
+    if (next >= fromMs && untilMs > next) found.push({ fromMs: next, untilMs });
     next = nextRun(schedule, next);
   }
   return found;
 }
 
+function findEnd({ durationMs, endTime, timezone }: Recurring, startMs: number): number {
+  if (endTime === undefined) return startMs + durationMs;
+  const midnightMs = Math.floor(wallTimeOf(startMs, timezone) / DAY_MS) * DAY_MS;
+  const endMs = minutesOf(endTime) * MINUTE_MS;
+  const isOvernight = durationMs > endMs;
+  return instantOf(midnightMs + (isOvernight ? DAY_MS : 0) + endMs, timezone);
+}
+
+/** No occurrence lasts longer, even when the clocks go back. */
+export const longestOccurrenceMs = ({ durationMs, endTime }: Recurring): number =>
+  durationMs + (endTime === undefined ? 0 : HOUR_MS);
+
 /** When a recurring window begins next, later than `nowMs`; null for never. */
-export function nextOccurrence(
-  schedule: Extract<MaintenanceSchedule, { type: 'cron' }>,
-  nowMs: number,
-): number | null {
+export function nextOccurrence(schedule: Recurring, nowMs: number): number | null {
   return nextRun(schedule, nowMs);
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { maintenanceOf, occurrencesFrom, requireSchedule } from '@trustmonitor/alerting';
-import type { MaintenanceSchedule } from '@trustmonitor/protocol';
+import { completeMaintenance, type MaintenanceSchedule } from '@trustmonitor/protocol';
 
 const at = (text: string) => Date.parse(text);
 const cron = (
@@ -15,6 +15,20 @@ const starts = (schedule: MaintenanceSchedule, from: string, to: string) =>
   ]);
 
 describe('occurrences', () => {
+  test('with an end time end at that time of day when the clocks change', () => {
+    const about = { id: 'w', selector: {}, reason: 'Closed', timezone: 'Europe/Berlin' };
+    const lengths = (cron: string, endTime: string, from: string, to: string) =>
+      starts(completeMaintenance({ ...about, cron, endTime }).schedule, from, to).map(
+        ([, minutes]) => Number(minutes) / 60,
+      );
+    expect(lengths('0 18 * * *', '08:00', '2026-03-27', '2026-03-30')).toEqual([14, 13, 14]);
+    expect(lengths('0 8 * * *', '08:00', '2026-10-23', '2026-10-26')).toEqual([24, 25, 24]);
+    expect(lengths('0 1 * * *', '05:00', '2026-10-24T12:00Z', '2026-10-25T12:00Z')).toEqual([5]);
+    expect(() => lengths('0 6,18 * * *', '08:00', '2026-03-27', '2026-03-30')).toThrow(
+      'one minute and one hour',
+    );
+  });
+
   test('follow local time across both daylight saving changes', () => {
     const nights = cron('30 1 * * *');
     // 01:30 is UTC+1 before, UTC+2 after; each lasts an hour of real time across the change.

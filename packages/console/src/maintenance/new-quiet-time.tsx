@@ -25,6 +25,11 @@ const SCHEDULES = [
   ['cron', 'by a cron expression'],
 ] as const;
 
+const ENDS = [
+  ['duration', 'after a fixed time'],
+  ['endTime', 'at a time of day'],
+] as const;
+
 const EFFECTS = [
   ['excluded', 'excluded'],
   ['counted', 'included'],
@@ -101,7 +106,12 @@ function Recurring({ field }: FieldsProps) {
       ) : (
         <Field label="Starts at" type="time" {...field('time')} required />
       )}
-      <Field label="Duration" {...field('duration')} required placeholder="2h" />
+      <Select label="Ends" {...field('ends')} options={ENDS} />
+      {field('ends').value === 'endTime' ? (
+        <Field label="End time" type="time" {...field('endTime')} required />
+      ) : (
+        <Field label="Duration" {...field('duration')} required placeholder="2h" />
+      )}
       <ZoneSelect {...field('timezone')} />
     </>
   );

@@ -13,7 +13,9 @@ export interface WindowText extends Omit<Recurrence, 'schedule'> {
   readonly from: string;
   readonly until: string;
   readonly cron: string;
+  readonly ends: 'duration' | 'endTime';
   readonly duration: string;
+  readonly endTime: string;
   readonly timezone: string;
 }
 
@@ -28,7 +30,9 @@ export const noWindow = (timezone: string): WindowText => ({
   time: '03:00',
   weekdays: ['0'],
   monthDay: '1 * *',
+  ends: 'duration',
   duration: '1h',
+  endTime: '04:00',
   timezone,
 });
 
@@ -42,7 +46,7 @@ function whenOf({ schedule, ...text }: WindowText) {
   if (schedule === 'once') return { from: instantOf(text.from), until: instantOf(text.until) };
   return {
     cron: schedule === 'cron' ? text.cron.trim() : cronOf({ ...text, schedule }),
-    duration: text.duration.trim(),
+    ...(text.ends === 'endTime' ? { endTime: text.endTime } : { duration: text.duration.trim() }),
     timezone: text.timezone.trim(),
   };
 }
@@ -52,5 +56,7 @@ const instantOf = (local: string): string => new Date(local).toISOString();
 /** Describes the recurrence; empty for a one-off window. */
 export function recurrenceOf({ schedule }: Pick<MaintenanceResource, 'schedule'>): string {
   if (schedule.type === 'once') return '';
-  return `${describeCron(schedule.cron)} (${schedule.timezone}), for ${duration(schedule.durationMs)}`;
+  const { cron, timezone, durationMs, endTime } = schedule;
+  const end = endTime === undefined ? `for ${duration(durationMs)}` : `until ${endTime}`;
+  return `${describeCron(cron)} (${timezone}), ${end}`;
 }

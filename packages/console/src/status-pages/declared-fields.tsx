@@ -72,12 +72,12 @@ export function DeclaredFields({ page, scope, onChange }: FieldsProps) {
         <fieldset>
           <legend>Merge measured incidents into it</legend>
           <div className="boxes">
-            {measured.map(({ id, monitorName, openedAt, state }) =>
+            {measured.map(({ id, monitorName, openedAt, beganAt = openedAt, state }) =>
               box(
                 'incidents',
                 id,
                 <span>
-                  <bdi>{monitorName}</bdi>, <Moment at={openedAt} /> ({state})
+                  <bdi>{monitorName}</bdi>, <Moment at={beganAt} /> ({state})
                 </span>,
               ),
             )}

@@ -126,7 +126,13 @@ function Editor({ initial: given }: { readonly initial: Read }) {
       {form.notice}
       <div className="public-page" style={{ borderTopColor: accent }}>
         <header>
-          <LogoField logo={page.logo} onChange={(logo) => change({ logo })} />
+          <LogoField
+            label="Logo"
+            logo={page.logo}
+            onChange={(logo) =>
+              change(logo === undefined ? { logo, darkLogo: undefined } : { logo })
+            }
+          />
           <input
             className="title"
             aria-label="Title"
@@ -147,7 +153,7 @@ function Editor({ initial: given }: { readonly initial: Read }) {
         />
         <PageGroups
           page={page}
-          shown={shownGroups(page.groups, monitors)}
+          shown={shownGroups(page.groups, monitors, page.names)}
           monitors={monitors}
           onChange={change}
         />

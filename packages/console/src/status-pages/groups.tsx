@@ -1,4 +1,4 @@
-/** Renames and reorders a status page's groups, and moves monitors between them. */
+/** Renames and reorders a status page's groups, and moves monitors within and between them. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState, type DragEvent } from 'react';
 import {
@@ -49,67 +49,95 @@ interface GroupProps extends GroupsProps {
   readonly at: number;
 }
 
-function Group(props: GroupProps) {
-  const { page, onChange, group, at } = props;
-  const { groups, names = {} } = page;
-  const { name, members, isListed } = group;
+/** Makes an element take dragged monitors: a group at its end, or a row in place of its `target`. */
+function useDrop({ page, monitors, group, at, onChange }: GroupProps, target?: Member) {
   const [isOver, setOver] = useState(false);
-  const move = (monitor: string, to: number | null): void =>
-    onChange({ groups: moveTo(groups, monitor, to) });
-  const rename = (monitor: string, to: string): void => {
-    const { [monitor]: _before, ...others } = names;
-    onChange({ names: to === '' ? others : { ...others, [monitor]: to } });
-  };
-  const take = (event: DragEvent): void => {
+  const onDrop = (event: DragEvent): void => {
     event.preventDefault();
+    event.stopPropagation();
     setOver(false);
-    const monitor = event.dataTransfer.getData(DRAGGED);
-    if (monitor !== '') move(monitor, at);
+    const id = event.dataTransfer.getData(DRAGGED);
+    const member = monitors.find(({ monitor }) => monitor === id);
+    if (member !== undefined) onChange({ groups: moveTo(page.groups, member, at, target) });
   };
-  const allow = (event: DragEvent): void => {
-    if (!isListed || !event.dataTransfer.types.includes(DRAGGED)) return;
+  const onDragOver = (event: DragEvent): void => {
+    if (!group.isListed || !event.dataTransfer.types.includes(DRAGGED)) return;
     event.preventDefault();
+    event.stopPropagation();
     setOver(true);
   };
+  return { isOver, onDrop, onDragOver, onDragLeave: () => setOver(false) };
+}
+
+function Group(props: GroupProps) {
+  const { name, members } = props.group;
+  const { isOver, ...drop } = useDrop(props);
   return (
     <section
       className={isOver ? 'page-group drop-target' : 'page-group'}
       aria-label={name}
-      onDragOver={allow}
-      onDragLeave={() => setOver(false)}
-      onDrop={take}
+      {...drop}
     >
       <GroupHead {...props} />
       <ul>
-        {members.map(({ monitor, name: own, state }) => (
-          <li
-            key={monitor}
-            draggable={isListed}
-            onDragStart={({ dataTransfer }) => dataTransfer.setData(DRAGGED, monitor)}
-          >
-            <Mark tone={state} size={15} />
-            <details className="page-member">
-              <summary>
-                <bdi>{names[monitor] ?? own}</bdi>
-              </summary>
-              <div>
-                <input
-                  aria-label={`Public name of ${own}`}
-                  placeholder="Name for visitors"
-                  value={names[monitor] ?? ''}
-                  onChange={({ target }) => rename(monitor, target.value)}
-                />
-                {isListed && (
-                  <MoveMenu {...props} label={`Move ${own}`} onMove={(to) => move(monitor, to)} />
-                )}
-              </div>
-            </details>
-          </li>
+        {members.map((member, place) => (
+          <MemberRow key={member.monitor} {...props} member={member} place={place} />
         ))}
         <ComponentRows {...componentsOf(props)} />
       </ul>
       <GroupFoot {...props} />
     </section>
+  );
+}
+
+function MemberRow(props: GroupProps & { readonly member: Member; readonly place: number }) {
+  const { page, onChange, group, at, member, place } = props;
+  const { groups, names = {} } = page;
+  const { monitor, name, state } = member;
+  const { isOver, ...drop } = useDrop(props, member);
+  const move = (to: number | null, target?: Member): void =>
+    onChange({ groups: moveTo(groups, member, to, target) });
+  const shift = (by: 1 | -1): void => {
+    const neighbour = group.members[place + by];
+    if (neighbour !== undefined) move(at, neighbour);
+  };
+  const rename = (to: string): void => {
+    const { [monitor]: _before, ...others } = names;
+    onChange({ names: to === '' ? others : { ...others, [monitor]: to } });
+  };
+  return (
+    <li
+      className={isOver ? 'drop-target' : undefined}
+      draggable={group.isListed}
+      onDragStart={({ dataTransfer }) => dataTransfer.setData(DRAGGED, monitor)}
+      {...drop}
+    >
+      <Mark tone={state} size={15} />
+      <details className="page-member">
+        <summary>
+          <bdi>{names[monitor] ?? name}</bdi>
+        </summary>
+        <div>
+          <input
+            aria-label={`Public name of ${name}`}
+            placeholder="Name for visitors"
+            value={names[monitor] ?? ''}
+            onChange={({ target }) => rename(target.value)}
+          />
+          {group.isListed && <MoveMenu {...props} label={`Move ${name}`} onMove={move} />}
+          {group.isListed && group.members.length > 1 && (
+            <>
+              <button type="button" aria-label={`Show ${name} earlier`} onClick={() => shift(-1)}>
+                ↑
+              </button>
+              <button type="button" aria-label={`Show ${name} later`} onClick={() => shift(1)}>
+                ↓
+              </button>
+            </>
+          )}
+        </div>
+      </details>
+    </li>
   );
 }
 
@@ -144,7 +172,7 @@ function GroupFoot(props: GroupProps) {
         {group.isListed && (
           <AddMenu
             {...props}
-            onAdd={(monitor) => onChange({ groups: moveTo(groups, monitor, at) })}
+            onAdd={(member) => onChange({ groups: moveTo(groups, member, at) })}
           />
         )}
       </div>
@@ -164,7 +192,12 @@ function GroupFoot(props: GroupProps) {
 }
 
 /** Offers the monitors that the page does not show. */
-function AddMenu({ group, shown, monitors, onAdd }: GroupProps & { onAdd: (id: string) => void }) {
+function AddMenu({
+  group,
+  shown,
+  monitors,
+  onAdd,
+}: GroupProps & { onAdd: (member: Member) => void }) {
   const onPage = new Set(shown.flatMap(({ members }) => members.map(({ monitor }) => monitor)));
   const others = monitors.filter(({ monitor }) => !onPage.has(monitor));
   if (others.length === 0) return null;
@@ -172,7 +205,9 @@ function AddMenu({ group, shown, monitors, onAdd }: GroupProps & { onAdd: (id: s
     <select
       aria-label={`Add a monitor to ${group.name}`}
       value=""
-      onChange={({ target }) => onAdd(target.value)}
+      onChange={({ target }) =>
+        others.filter(({ monitor }) => monitor === target.value).forEach(onAdd)
+      }
     >
       <option value="">+ Add monitor</option>
       {others.map(({ monitor, name }) => (

@@ -1,17 +1,21 @@
 /** A status page's logo picker. The preview is a canvas, since the CSP allows only our own images. */
 import { useEffect, useRef, useState, type ChangeEvent } from 'react';
+import { asError } from '../model/errors.ts';
 
-const TYPES = 'image/png,image/jpeg,image/webp';
+const TYPES = 'image/png,image/jpeg,image/webp,image/svg+xml';
 /** The limit in the coordinator's `logo.ts`. */
 const MAX_BYTES = 65_536;
 const HEIGHT = 44;
+/** Three times the height on the page, for dense screens. */
+const RASTER_HEIGHT = 120;
 
 interface LogoProps {
+  readonly label: string;
   readonly logo: string | undefined;
   readonly onChange: (logo: string | undefined) => void;
 }
 
-export function LogoField({ logo, onChange }: LogoProps) {
+export function LogoField({ label, logo, onChange }: LogoProps) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const [fault, setFault] = useState<string | null>(null);
   const isOwn = logo?.startsWith('data:') === true;
@@ -22,25 +26,21 @@ export function LogoField({ logo, onChange }: LogoProps) {
   const choose = ({ target }: ChangeEvent<HTMLInputElement>): void => {
     const file = target.files?.[0];
     if (file === undefined) return;
-    if (file.size > MAX_BYTES) {
-      setFault(`The logo has ${Math.ceil(file.size / 1_024)} KiB. Choose one of at most 64 KiB.`);
-      return;
-    }
     setFault(null);
-    const reader = new FileReader();
-    reader.addEventListener('load', () => {
-      if (typeof reader.result === 'string') onChange(reader.result);
-    });
-    reader.readAsDataURL(file);
+    readLogo(file).then(onChange, (error: unknown) => setFault(asError(error).message));
   };
   return (
     <span className="logo-field">
       <label>
-        {isOwn ? <canvas ref={canvas} height={HEIGHT} /> : <span>+ Logo</span>}
-        <input type="file" accept={TYPES} aria-label="Logo" onChange={choose} />
+        {isOwn ? <canvas ref={canvas} height={HEIGHT} /> : <span>+ {label}</span>}
+        <input type="file" accept={TYPES} aria-label={label} onChange={choose} />
       </label>
       {logo !== undefined && (
-        <button type="button" aria-label="Remove logo" onClick={() => onChange(undefined)}>
+        <button
+          type="button"
+          aria-label={`Remove ${label.toLowerCase()}`}
+          onClick={() => onChange(undefined)}
+        >
           ×
         </button>
       )}
@@ -51,6 +51,37 @@ export function LogoField({ logo, onChange }: LogoProps) {
       )}
     </span>
   );
+}
+
+/** As a data URL. */
+async function readLogo(file: File): Promise<string> {
+  if (!TYPES.split(',').includes(file.type))
+    throw new Error('Choose a PNG, JPEG, WebP or SVG image.');
+  const image = file.type === 'image/svg+xml' ? await rasterise(file) : file;
+  if (image.size > MAX_BYTES) {
+    throw new Error(
+      `The logo has ${Math.ceil(image.size / 1_024)} KiB. Choose one of at most 64 KiB.`,
+    );
+  }
+  const bytes = new Uint8Array(await image.arrayBuffer());
+  return `data:${image.type};base64,${btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))}`;
+}
+
+/** The server takes no SVG, which can contain scripts. As an image, it runs none and loads nothing. */
+async function rasterise(svg: File): Promise<Blob> {
+  const image = new Image();
+  image.src = URL.createObjectURL(svg);
+  try {
+    await image.decode();
+    const width = Math.round((image.naturalWidth / image.naturalHeight) * RASTER_HEIGHT);
+    const canvas = new OffscreenCanvas(width, RASTER_HEIGHT);
+    canvas.getContext('2d')?.drawImage(image, 0, 0, width, RASTER_HEIGHT);
+    return await canvas.convertToBlob({ type: 'image/png' });
+  } catch (cause) {
+    throw new Error('This SVG cannot be converted. Save it as a PNG, and choose that.', { cause });
+  } finally {
+    URL.revokeObjectURL(image.src);
+  }
 }
 
 async function draw(canvas: HTMLCanvasElement, url: string): Promise<void> {

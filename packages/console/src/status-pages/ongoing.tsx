@@ -50,7 +50,7 @@ function Row({
   incident,
   onPosted,
 }: Pick<Props, 'onPosted'> & { readonly incident: OngoingIncident }) {
-  const { id, declared, title, impact, phase, openedAt } = incident;
+  const { id, declared, title, impact, phase, openedAt, beganAt = openedAt } = incident;
   const mayPost = useMay('incidents:write');
   const [isPosting, setPosting] = useState(false);
   const close = (): void => {
@@ -65,7 +65,7 @@ function Row({
           <bdi>{title}</bdi>
         </Link>
         <p className="muted">
-          {phase === null ? IMPACTS.none : PHASES[phase]} · since <Moment at={openedAt} />
+          {phase === null ? IMPACTS.none : PHASES[phase]} · since <Moment at={beganAt} />
         </p>
       </div>
       {mayPost && !isPosting && (

@@ -4,6 +4,8 @@ import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useAll, useResource } from '../api/resource.ts';
 import { readSites, type PageChanges } from './page-draft.ts';
+import { PageFooter } from './footer.tsx';
+import { LogoField } from './logo.tsx';
 import { optionsOf } from './labels.ts';
 import { newIdOf } from '../model/new-id.ts';
 import { Section } from '../parts/basics.tsx';
@@ -38,6 +40,7 @@ export function PageOptions(props: OptionsProps) {
       <div>
         <Updates {...props} />
         <Appearance {...props} />
+        <PageFooter {...props} />
         <Domain {...props} />
         {(props.page.access ?? 'public') === 'public' && <Embedding {...props} />}
       </div>
@@ -69,6 +72,15 @@ function Appearance({ page, accent, change }: OptionsProps) {
           onValue={(language) => change({ language })}
         />
       </div>
+      {page.logo !== undefined && (
+        <div className="dark-logo">
+          <LogoField
+            label="Logo for dark mode"
+            logo={page.darkLogo}
+            onChange={(darkLogo) => change({ darkLogo })}
+          />
+        </div>
+      )}
       <div className="boxes">
         <Checkbox
           label="Show response times"

@@ -2,6 +2,7 @@
 import {
   NO_MONITOR,
   isInGroup,
+  orderInGroup,
   selectsMonitors,
   type MonitorUptime,
   type Selector,
@@ -39,24 +40,39 @@ function isListed({ select }: Groups[number]): boolean {
 }
 
 /** Each monitor in the first group that selects it, as the page shows it. */
-export function shownGroups(groups: Groups, monitors: readonly Member[]): ShownGroup[] {
+export function shownGroups(
+  groups: Groups,
+  monitors: readonly Member[],
+  names?: StatusPage['names'],
+): ShownGroup[] {
   const taken = new Set<string>();
+  const all = monitors.map((member) => ({ ...member, id: member.monitor }));
   return groups.map((group) => {
-    const members = monitors.filter(
-      ({ monitor, ...rest }) => !taken.has(monitor) && isInGroup({ id: monitor, ...rest }, group),
-    );
+    const some = all.filter((one) => !taken.has(one.id) && isInGroup(one, group));
+    const members = orderInGroup(some, group, names);
     for (const { monitor } of members) taken.add(monitor);
     return { name: group.name, members, isListed: isListed(group) };
   });
 }
 
-/** Moves a monitor to group `to`. Null removes it from the page, unless a rule selects it. */
-export function moveTo(groups: Groups, monitor: string, to: number | null): Groups {
+type Listed = Pick<Member, 'monitor' | 'name'>;
+
+/** A list may name a monitor by its id or by its name. */
+const isEntryOf = ({ monitor, name }: Listed, entry: string): boolean =>
+  entry === monitor || entry === name;
+
+/**
+ * Moves a monitor to the end of group `to`, or to the place of `target` in it. Null removes it from the page, unless a
+ * rule selects it.
+ */
+export function moveTo(groups: Groups, member: Listed, to: number | null, target?: Listed): Groups {
   return groups.map((group, i) => {
     if (!isListed(group)) return group;
     const before = selectsMonitors(group.select) ? (group.select.monitors ?? []) : [];
-    const others = before.filter((id) => id !== monitor);
-    const monitors = i === to ? [...others, monitor] : others;
+    const others = before.filter((entry) => !isEntryOf(member, entry));
+    const place = target === undefined ? -1 : before.findIndex((entry) => isEntryOf(target, entry));
+    const monitors =
+      i === to ? others.toSpliced(place < 0 ? others.length : place, 0, member.monitor) : others;
     return { ...group, select: selecting(monitors) };
   });
 }

@@ -232,10 +232,22 @@ describe('a status page that is edited in place', () => {
 
   test('shows each monitor once, and moves it from group to group', () => {
     expect(shown(groups)).toEqual(['a', 'b', 'c']);
-    expect(shown(moveTo(groups, 'a', 1) as typeof groups)).toEqual(['', 'ab', 'c']);
+    expect(shown(moveTo(groups, member('a'), 1) as typeof groups)).toEqual(['', 'ba', 'c']);
     // An unlisted monitor falls to the rule.
-    expect(shown(moveTo(groups, 'a', null) as typeof groups)).toEqual(['', 'b', 'ac']);
+    expect(shown(moveTo(groups, member('a'), null) as typeof groups)).toEqual(['', 'b', 'ac']);
     expect(shown(moveGroup(groups, 2, -1) as typeof groups)).toEqual(['a', 'bc', '']);
+  });
+
+  test('moves a monitor to the place of another', () => {
+    const one = [{ name: 'All', select: { monitors: ['c', 'a', 'b'] } }];
+    const drop = (id: string, on: string) =>
+      shown(moveTo(one, member(id), 0, member(on)) as typeof groups);
+    expect([shown(one), drop('b', 'c'), drop('c', 'a'), drop('a', 'a')].flat()).toEqual([
+      'cab',
+      'bca',
+      'acb',
+      'cab',
+    ]);
   });
 
   test('converts a rule to a list of monitors', () => {

@@ -44,6 +44,9 @@ export const INCIDENT = {
   kind: 'down' as const,
   openedAt: new Date(NOW - 3_600_000),
   resolvedAt: null,
+  beganAtMs: NOW - 3_600_000,
+  endedAtMs: null,
+  isPlanned: false,
   regionsDown: 4,
   regions: 5,
   steps: [

@@ -1,4 +1,4 @@
-/** Inlines the image files that status pages name as their `logo`. */
+/** Inlines the image files that status pages name as their logos. */
 import { isMap, isScalar, isSeq, type Document } from 'yaml';
 import type { FaultAtOffset } from './fault.ts';
 import type { ReadFile } from './host.ts';
@@ -12,6 +12,8 @@ const TYPES: Readonly<Record<string, string>> = {
   '.jpg': 'image/jpeg',
   '.jpeg': 'image/jpeg',
 };
+
+export const LOGO_FIELDS = ['logo', 'darkLogo'] as const;
 
 /** What a file may write in place of a URL. */
 export const LogoPath = {
@@ -44,8 +46,10 @@ export function readLogoFiles(
   readFile: ReadFile,
 ): FaultAtOffset[] {
   const pages = document.get('statusPages');
-  return (isSeq(pages) ? pages.items : []).flatMap((page) => {
-    const node = isMap(page) ? page.get('logo', true) : null;
+  const nodes = (isSeq(pages) ? pages.items : []).flatMap((page) =>
+    isMap(page) ? LOGO_FIELDS.map((field) => page.get(field, true)) : [],
+  );
+  return nodes.flatMap((node) => {
     if (!isScalar(node) || typeof node.value !== 'string') return [];
     const read = logoUrlOf(node.value, file, readFile);
     if ('what' in read) return [{ offset: node.range?.[0] ?? 0, what: read.what }];

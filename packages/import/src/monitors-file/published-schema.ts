@@ -13,7 +13,11 @@ import { API_VERSION } from './sections.ts';
 
 const FiledStatusPage = {
   ...StatusPage,
-  properties: { ...StatusPage.properties, logo: { anyOf: [StatusPage.properties.logo, LogoPath] } },
+  properties: {
+    ...StatusPage.properties,
+    logo: { anyOf: [StatusPage.properties.logo, LogoPath] },
+    darkLogo: { anyOf: [StatusPage.properties.darkLogo, LogoPath] },
+  },
 };
 
 /** Rules that need the completed monitor (quorum, assertions) are left to `validate`. */

@@ -54,6 +54,8 @@ export const QuorumHistory = Strict({
   measuredMs: Count,
   /** Excluded maintenance. Absent if there was none. */
   excludedMs: Type.Optional(Count),
+  /** The verdicts during that maintenance, which `timeMs` leaves out. */
+  excludedTimeMs: Type.Optional(byVerdict(Count)),
   /** The share of time that is unknown or unmeasured. It never affects uptime. */
   unknownShare: Share,
   /** Share of the measured time in which it was not down; null when nothing was measured. */

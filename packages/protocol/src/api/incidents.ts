@@ -7,6 +7,7 @@ import { HOLD_KINDS, reminderAt } from '../resources/routing.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict } from '../votes/verdict.ts';
 import { DeliveryState } from './channels.ts';
+import { InMaintenanceResource } from './maintenance.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
 import { writtenText } from '../parsing/text.ts';
 
@@ -22,8 +23,20 @@ export const IncidentResource = Strict({
   verdict: Verdict,
   /** Its most severe verdict. */
   kind: Type.Enum(['down', 'partial']),
+  /** When checks confirmed the failure, and the recovery. */
   openedAt: Timestamp,
   resolvedAt: Nullable(Timestamp),
+  /** Its first failed check, or the end of the maintenance that it outlasts. */
+  beganAt: Type.Optional(Timestamp),
+  /** The first check of its recovery; null while it is open. */
+  endedAt: Type.Optional(Nullable(Timestamp)),
+  planned: Type.Optional(
+    Type.Boolean({
+      description: 'It began in maintenance and has not outlasted it, so it is no outage.',
+    }),
+  ),
+  /** The maintenance in which its checks began to fail. */
+  maintenance: Type.Optional(InMaintenanceResource),
   /** Once it is resolved: its down and partial time, from its first failed check to the first of its recovery. */
   outageMs: Type.Optional(Type.Integer({ minimum: 0 })),
   /** Regions that saw it down, and all members, in the round that opened it. */
@@ -41,6 +54,23 @@ export const IncidentResource = Strict({
   ),
 });
 export type IncidentResource = Static<typeof IncidentResource>;
+
+type Timed = Pick<IncidentResource, 'openedAt' | 'resolvedAt' | 'beganAt' | 'endedAt' | 'outageMs'>;
+
+/** For "since" and "began". Releases up to 0.6.0 send only the times of confirmation. */
+export const outageStart = ({ beganAt, openedAt }: Timed): string => beganAt ?? openedAt;
+
+/** For "ended"; null while the incident is open. */
+export const outageEnd = ({ endedAt, resolvedAt }: Timed): string | null => endedAt ?? resolvedAt;
+
+/** For "lasted", in ms: without the maintenance before it, and without time that was not measured. */
+export function outageLength(incident: Timed, nowMs: number): number {
+  const { beganAt, outageMs } = incident;
+  if (beganAt === undefined && outageMs !== undefined) return outageMs;
+  const end = outageEnd(incident);
+  const spanMs = (end === null ? nowMs : Date.parse(end)) - Date.parse(outageStart(incident));
+  return Math.min(spanMs, outageMs ?? Infinity);
+}
 
 /** A diagnostic that may explain an incident. It never affects the verdict. */
 export const IncidentFinding = Strict({

@@ -38,3 +38,10 @@ export const InMaintenanceResource = Strict({
   until: Timestamp,
   reason: Type.String(),
 });
+
+export const Planned = Type.Optional(
+  Type.Boolean({
+    description:
+      'True while the monitor is in maintenance and has no outage. People then see "maintenance" instead of its state.',
+  }),
+);

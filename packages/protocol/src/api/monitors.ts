@@ -4,7 +4,7 @@ import { Monitor } from '../monitors/monitor.ts';
 import { Nullable, Sha256Hex, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { AnomalyResource } from './anomalies.ts';
 import { Verdict } from '../votes/verdict.ts';
-import { InMaintenanceResource } from './maintenance.ts';
+import { InMaintenanceResource, Planned } from './maintenance.ts';
 import { PatchOf } from './patch.ts';
 import { OwnerName } from './owner.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
@@ -43,6 +43,7 @@ export const MonitorResource = Strict({
   flapping: Nullable(Strict({ since: Timestamp })),
   /** The active window that ends last. */
   inMaintenance: Nullable(InMaintenanceResource),
+  planned: Planned,
   lastRoundAt: Nullable(Timestamp),
   createdAt: Timestamp,
   updatedAt: Timestamp,

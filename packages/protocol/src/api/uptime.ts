@@ -1,6 +1,7 @@
 /** All monitors at a glance, over one period. */
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { InMaintenanceResource, Planned } from './maintenance.ts';
 import { OwnerName } from './owner.ts';
 import { OwningTeams } from '../selectors/selector.ts';
 
@@ -10,6 +11,9 @@ export const MonitorUptime = Strict({
   group: Nullable(Type.String()),
   labels: Type.Record(Type.String(), Type.String()),
   state: Type.Enum(['up', 'degraded', 'partial', 'down', 'unknown', 'pending', 'paused']),
+  /** The active window that ends last. */
+  inMaintenance: Type.Optional(Nullable(InMaintenanceResource)),
+  planned: Planned,
   /** While it is `unknown`: why its regions did not vote, in the words of their agents. */
   unknownReason: Type.Optional(Type.String()),
   /** Share of the measured time in which it was not down; null where nothing was measured. */

@@ -1,6 +1,6 @@
 /** Maintenance windows: their input form in YAML and the API, and their stored form. */
 import Type, { type Static } from 'typebox';
-import { MINUTE_MS, formatDuration, parseDuration } from '../values/duration.ts';
+import { DAY_MS, MINUTE_MS, formatDuration, parseDuration } from '../values/duration.ts';
 import { Millis, Slug, Strict, Timestamp } from '../schema.ts';
 import { Selector } from '../selectors/selector.ts';
 import { Instant, formatTimestamp, parseInstant, CronOf, Timezone } from '../values/time.ts';
@@ -23,11 +23,20 @@ export type MaintenanceEffect = Static<typeof MaintenanceEffect>;
 
 const Cron = CronOf('0 3 * * 0');
 
+const EndTime = Type.String({
+  pattern: '^(?:[01][0-9]|2[0-3]):[0-5][0-9]$',
+  patternErrorMessage: 'must be a time of day, such as 08:00',
+  description:
+    'Instead of `duration`: each occurrence ends when the clocks of `timezone` next show this time.',
+  examples: ['08:00'],
+});
+
 const When = {
   from: Type.Optional(Instant()),
   until: Type.Optional(Instant()),
   cron: Type.Optional(Cron),
   duration: Type.Optional(DurationInput),
+  endTime: Type.Optional(EndTime),
   timezone: Type.Optional(Timezone),
 };
 const About = {
@@ -35,7 +44,7 @@ const About = {
   uptime: Type.Optional(MaintenanceEffect),
 };
 
-/** Either `from` and `until`, or `cron`, `duration` and `timezone`. */
+/** Either `from` and `until`, or `cron`, `timezone` and one of `duration` and `endTime`. */
 export const MaintenanceInput = Strict({ id: Slug, selector: Selector, ...When, ...About });
 export type MaintenanceInput = Static<typeof MaintenanceInput>;
 
@@ -49,7 +58,14 @@ export const nestedWindowId = (monitor: string, position: number): string =>
 
 export const MaintenanceSchedule = Type.Union([
   Strict({ type: Type.Literal('once'), from: Timestamp, until: Timestamp }),
-  Strict({ type: Type.Literal('cron'), cron: Cron, durationMs: Millis, timezone: Timezone }),
+  Strict({
+    type: Type.Literal('cron'),
+    cron: Cron,
+    /** With `endTime`: the length on days when the clocks do not change. */
+    durationMs: Millis,
+    endTime: Type.Optional(EndTime),
+    timezone: Timezone,
+  }),
 ]);
 export type MaintenanceSchedule = Static<typeof MaintenanceSchedule>;
 
@@ -81,26 +97,47 @@ export function writtenMaintenance(window: MaintenanceWindow): MaintenanceInput 
       ? { from: schedule.from, until: schedule.until }
       : {
           cron: schedule.cron,
-          duration: formatDuration(schedule.durationMs),
+          ...(schedule.endTime === undefined
+            ? { duration: formatDuration(schedule.durationMs) }
+            : { endTime: schedule.endTime }),
           timezone: schedule.timezone,
         };
   return { id, selector, ...when, reason, ...(uptime === 'counted' ? { uptime } : {}) };
 }
 
 function scheduleOf(input: MaintenanceInput): MaintenanceSchedule {
-  const { from, until, cron, duration, timezone } = input;
+  const { from, until, cron, duration, endTime, timezone } = input;
   if (cron === undefined) {
     if (from === undefined) throw missing('/from', 'or cron is required');
     if (until === undefined) throw missing('/until', 'is required');
-    refuseFields(input, ['duration', 'timezone'], 'requires cron');
+    refuseFields(input, ['duration', 'endTime', 'timezone'], 'requires cron');
     return once(instantAt(from, '/from'), instantAt(until, '/until'));
   }
   refuseFields(input, ['from', 'until'], 'cannot be combined with cron');
-  if (duration === undefined) throw missing('/duration', 'is required');
+  if (endTime !== undefined) {
+    refuseFields(input, ['duration'], 'cannot be combined with endTime');
+    if (timezone === undefined) throw missing('/timezone', 'is required');
+    return { type: 'cron', cron, durationMs: measureUntil(cron, endTime), endTime, timezone };
+  }
+  if (duration === undefined) throw missing('/duration', 'or endTime is required');
   if (timezone === undefined) throw missing('/timezone', 'is required');
   const durationMs = parseDuration(duration, '/duration');
   requireLength(durationMs, '/duration');
   return { type: 'cron', cron, durationMs, timezone };
+}
+
+/** From the start to the next `endTime`, which is a day later if both are the same. */
+function measureUntil(cron: string, endTime: string): number {
+  const [, minute, hour] = /^\s*(\d+)\s+(\d+)\s/.exec(cron) ?? [];
+  if (minute === undefined) {
+    throw badField(
+      '/cron',
+      'must have one minute and one hour to go with endTime, as in "0 18 * * 1-5"',
+    );
+  }
+  const [endHour = 0, endMinute = 0] = endTime.split(':').map(Number);
+  const ms = ((endHour - Number(hour)) * 60 + endMinute - Number(minute)) * MINUTE_MS;
+  return ms > 0 ? ms : ms + DAY_MS;
 }
 
 function once(fromMs: number, untilMs: number): MaintenanceSchedule {

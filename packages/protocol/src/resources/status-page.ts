@@ -20,9 +20,31 @@ const Address = Type.String({
   examples: ['https://shop.example/'],
 });
 
+const Logo = (description: string) =>
+  Type.Optional(
+    Type.String({
+      // 64 KiB in base64, plus the prefix.
+      maxLength: 87_420,
+      pattern:
+        '^(?:https?://[^\\s"<>]{1,2040}|data:image/(?:png|webp|jpeg);base64,[A-Za-z0-9+/]+={0,2})$',
+      description,
+    }),
+  );
+
+const Link = Strict({
+  label: Line,
+  url: Type.String({
+    maxLength: 500,
+    pattern: '^(?:https?://|mailto:)[^\\s"<>]+$',
+    patternErrorMessage:
+      'must be an address such as https://shop.example/help or mailto:help@shop.example',
+    examples: ['https://shop.example/help'],
+  }),
+});
+
 const Group = Strict({
   name: Line,
-  /** Without it the group has no monitors. */
+  /** Without it the group has no monitors. They stand in the order of `monitors`, and then by name. */
   select: Type.Optional(Selector),
   components: Type.Optional(
     Type.Array(Strict({ id: Slug, name: Line }), {
@@ -42,16 +64,19 @@ export const StatusPage = Strict({
   description: Type.Optional(writtenText(Type.String({ maxLength: 500 }))),
   /** The title's link. */
   homepage: Type.Optional(Address),
-  logo: Type.Optional(
-    Type.String({
-      // 64 KiB in base64, plus the prefix.
-      maxLength: 87_420,
-      pattern:
-        '^(?:https?://[^\\s"<>]{1,2040}|data:image/(?:png|webp|jpeg);base64,[A-Za-z0-9+/]+={0,2})$',
-      description:
-        'PNG, WebP or JPEG as a data URL, of at most 64 KiB: a file of the page, exported with it. ' +
-        "Or an image's address, which visitors' browsers load it from.",
+  logo: Logo(
+    'PNG, WebP or JPEG as a data URL, of at most 64 KiB: a file of the page, exported with it. ' +
+      "Or an image's address, which visitors' browsers load it from.",
+  ),
+  darkLogo: Logo('Replaces `logo` for visitors in dark mode, and has the same form.'),
+  links: Type.Optional(
+    Type.Array(Link, {
+      maxItems: 8,
+      description: 'Links at the foot of every page, such as support, imprint and privacy.',
     }),
+  ),
+  footer: Type.Optional(
+    writtenText(Type.String({ maxLength: 500, description: 'Plain text below the links.' })),
   ),
   /** `#rrggbb`, of links and of the line above the page. */
   accent: Type.Optional(Colour),

@@ -152,5 +152,7 @@ export const OngoingIncident = Strict({
   /** Null for an announcement. */
   phase: Nullable(UpdatePhase),
   openedAt: Timestamp,
+  /** As the page shows it: for a measured incident, the start of its outage. */
+  beganAt: Type.Optional(Timestamp),
 });
 export type OngoingIncident = Static<typeof OngoingIncident>;

@@ -106,3 +106,21 @@ export const isInGroup = (
   monitor: Selectable,
   { select }: { readonly select?: Selector },
 ): boolean => selectsMonitors(select) && isSelected(monitor, select);
+
+/** A group's monitors in the order of its list, and then by their public names, with `Node 2` before `Node 10`. */
+export function orderInGroup<T extends Selectable>(
+  members: readonly T[],
+  { select }: { readonly select?: Selector },
+  names: Readonly<Record<string, string>> = {},
+): T[] {
+  const collator = new Intl.Collator('en', { numeric: true });
+  const selectors = (select?.monitors ?? []).map((pattern) => ({ monitors: [pattern] }));
+  return members
+    .map((member) => ({
+      member,
+      place: selectors.findIndex((one) => isSelected(member, one)),
+      name: (Object.hasOwn(names, member.id) ? names[member.id] : member.name) ?? member.id,
+    }))
+    .sort((a, b) => a.place - b.place || collator.compare(a.name, b.name))
+    .map(({ member }) => member);
+}

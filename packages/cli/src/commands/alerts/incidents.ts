@@ -5,6 +5,9 @@ import {
   formatSpan,
   IncidentNoteResource,
   IncidentResource,
+  outageEnd,
+  outageLength,
+  outageStart,
   ProofLinkResource,
   type IncidentAlert,
   type IncidentDetail,
@@ -15,7 +18,7 @@ import type { Context } from '../../platform/context.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Fact } from '../../platform/output/table.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import { instant, lasted, regionShare, warningText } from '../../platform/output/words.ts';
+import { instant, regionShare, warningText } from '../../platform/output/words.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 import { ackLengthOption, describeAck } from './acknowledgement.ts';
 import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
@@ -189,12 +192,14 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
     { title: 'MONITOR', cell: ({ monitor }) => monitor },
     {
       title: 'STATE',
-      cell: ({ state, kind }) =>
-        state === 'open'
+      cell: ({ state, kind, planned }) => {
+        if (planned === true) return `${state}: maintenance`;
+        return state === 'open'
           ? { text: `open: ${kind}`, colour: kind === 'down' ? 'red' : 'yellow' }
-          : { text: `resolved: was ${kind}`, colour: 'green' },
+          : { text: `resolved: was ${kind}`, colour: 'green' };
+      },
     },
-    { title: 'OPENED', cell: ({ openedAt }) => instant(openedAt) },
+    { title: 'BEGAN', cell: (incident) => instant(outageStart(incident)) },
     {
       title: 'LASTED',
       cell: (incident) => formatLength(incident, nowMs),
@@ -208,20 +213,29 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
   ]);
 }
 
-function formatLength({ outageMs, openedAt, resolvedAt }: IncidentResource, nowMs: number): string {
-  return outageMs === undefined ? lasted(openedAt, resolvedAt, nowMs) : formatSpan(outageMs);
-}
+const formatLength = (incident: IncidentResource, nowMs: number): string =>
+  formatSpan(Math.max(0, outageLength(incident, nowMs)));
 
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
-  const { id, kind, regionsDown, openedAt, resolvedAt, acknowledged: ack } = incident;
-  const isOpen = incident.state === 'open';
+  const { id, kind, regionsDown, state, maintenance, acknowledged: ack } = incident;
+  const end = outageEnd(incident);
   const span = formatLength(incident, Date.now());
   const facts: Fact[] = [
     { name: 'Incident', text: id },
     { name: 'Monitor', text: `${incident.monitorName} (${incident.monitor})` },
     { name: 'Target', text: incident.target },
-    { name: 'State', text: isOpen ? 'open' : 'resolved', colour: isOpen ? 'red' : 'green' },
+    incident.planned === true
+      ? { name: 'State', text: `${state}, planned` }
+      : { name: 'State', text: state, colour: end === null ? 'red' : 'green' },
+    ...(maintenance
+      ? [
+          {
+            name: 'Maintenance',
+            text: `${maintenance.reason}, until ${instant(maintenance.until)}`,
+          },
+        ]
+      : []),
     { name: 'Verdict', text: `${kind}: ${incident.reason}` },
     ...((incident.cause ?? null) === null ? [] : [{ name: 'Cause', text: incident.cause ?? '' }]),
     ...((incident.users ?? null) === null ? [] : [{ name: 'Users', text: incident.users ?? '' }]),
@@ -230,11 +244,11 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       text: `${regionShare(regionsDown.length, incident.regions.length)}: ${regionsDown.join(', ')}`,
     },
     ...secondOpinionFacts(incident),
-    { name: 'Opened', text: instant(openedAt) },
+    { name: 'Began', text: instant(outageStart(incident)) },
     ...(ack ? [{ name: 'Acknowledged', text: describeAck(ack.by, ack.until) }] : []),
     {
-      name: 'Resolved',
-      text: isOpen ? `not yet, for ${span}` : `${instant(resolvedAt)}, after an outage of ${span}`,
+      name: 'Ended',
+      text: end === null ? `not yet, for ${span}` : `${instant(end)}, after an outage of ${span}`,
     },
   ];
   terminal.facts(facts);

@@ -55,6 +55,7 @@ interface AddOptions extends ApiDataOptions, SelectorOptions {
   readonly until?: string;
   readonly for?: string;
   readonly cron?: string;
+  readonly endTime?: string;
   readonly timezone?: string;
   readonly reason: string;
   readonly counted?: boolean;
@@ -69,6 +70,12 @@ function addCommand(context: Context): Command {
     .option('--until <time>', 'when it ends, RFC 3339')
     .addOption(new Option('--for <duration>', 'duration: 30m, 2h').conflicts('until'))
     .addOption(new Option('--cron <expression>', 'recurring schedule').conflicts(['from', 'until']))
+    .addOption(
+      new Option(
+        '--end-time <time>',
+        'with --cron: the time of day at which it ends, such as 08:00',
+      ).conflicts(['for', 'from', 'until']),
+    )
     .option('--timezone <name>', 'time zone of the cron expression (UTC)')
     .requiredOption('--reason <text>', 'public description')
     .option('--counted', 'its time counts in uptime figures')
@@ -89,11 +96,13 @@ function addCommand(context: Context): Command {
 
 /** Throws `config.invalid` if the monitors or the duration are missing. */
 function windowOf(id: string, options: AddOptions, nowMs: number): MaintenanceInput {
-  const { reason, counted, cron, timezone = 'UTC' } = options;
+  const { reason, counted, cron, endTime, timezone = 'UTC' } = options;
   const rest = { reason, ...(counted === true ? { uptime: 'counted' as const } : {}) };
   requireSelection(options);
   const about = { id, selector: selectorOf(options), ...rest };
+  if (cron === undefined && endTime !== undefined) throw missing('--cron', 'when it recurs');
   if (cron === undefined) return { ...about, ...onceOf(options, nowMs) };
+  if (endTime !== undefined) return { ...about, cron, endTime, timezone };
   if (options.for === undefined) throw missing('--for', 'how long each occurrence is');
   return { ...about, cron, duration: options.for, timezone };
 }

@@ -9,7 +9,7 @@ import {
 
 export function summariseMonitor(monitor: MonitorResource) {
   const { id, name, group, labels, check, enabled, shown, openIncident, lastRoundAt } = monitor;
-  const { inMaintenance, flapping, unable, unknownReason, owner } = monitor;
+  const { inMaintenance, planned, flapping, unable, unknownReason, owner } = monitor;
   const state = enabled ? (shown.state ?? 'pending') : 'paused';
   const what = {
     id,
@@ -26,6 +26,7 @@ export function summariseMonitor(monitor: MonitorResource) {
     unknownReason,
     openIncident,
     inMaintenance,
+    ...(planned === true && { planned }),
     flapping,
     unable,
     lastRoundAt,

@@ -76,8 +76,9 @@ function printMonitor(
   terminal.facts(votes);
 }
 
-function stateCell({ shown, enabled, verdict, flapping }: MonitorResource): Cell {
+function stateCell({ shown, enabled, verdict, flapping, planned }: MonitorResource): Cell {
   if (!enabled) return { text: 'paused', colour: 'dim' };
+  if (planned === true) return { text: `maintenance (${verdict ?? 'pending'})` };
   if (flapping !== null) return { text: `${verdict ?? 'pending'}, flapping`, colour: 'yellow' };
   if (shown.reason === 'verdict') return verdictCell(shown.state);
   return { text: `${shown.state} (anomaly)`, colour: 'yellow' };

@@ -1,4 +1,4 @@
-/** Reads a status page file and embeds its logo. */
+/** Reads a status page file and embeds its logos. */
 import {
   inputParserOf,
   parseNamingSlips,
@@ -7,7 +7,7 @@ import {
 } from '@trustmonitor/protocol';
 import { parseDocument } from 'yaml';
 import { readTextFile } from '../../platform/read-within.ts';
-import { logoUrlOf, coerceTypes } from '@trustmonitor/import/monitors-file';
+import { LOGO_FIELDS, logoUrlOf, coerceTypes } from '@trustmonitor/import/monitors-file';
 import { readNamedFile } from '../../platform/monitors-file/read-sources.ts';
 
 const parser = inputParserOf(StatusPage);
@@ -20,7 +20,7 @@ export async function readStatusPage(file: string): Promise<StatusPage> {
   };
   const text = await readTextFile(file, refused);
   try {
-    return parser.parse(withLogo(parseNamingSlips(text, valueOf), file), file);
+    return parser.parse(withLogos(parseNamingSlips(text, valueOf), file), file);
   } catch (error) {
     return refused(error);
   }
@@ -35,10 +35,14 @@ function valueOf(text: string): unknown {
   return document.toJS();
 }
 
-function withLogo(page: unknown, file: string): unknown {
-  if (typeof page !== 'object' || page === null || !('logo' in page)) return page;
-  if (typeof page.logo !== 'string') return page;
-  const read = logoUrlOf(page.logo, file, readNamedFile);
-  if ('what' in read) throw new Error(`/logo: ${read.what}`);
-  return { ...page, logo: read.url };
+function withLogos(page: unknown, file: string): unknown {
+  if (typeof page !== 'object' || page === null) return page;
+  const logos = LOGO_FIELDS.flatMap((field) => {
+    const logo = (page as Record<string, unknown>)[field];
+    if (typeof logo !== 'string') return [];
+    const read = logoUrlOf(logo, file, readNamedFile);
+    if ('what' in read) throw new Error(`/${field}: ${read.what}`);
+    return [[field, read.url] as const];
+  });
+  return logos.length === 0 ? page : { ...page, ...Object.fromEntries(logos) };
 }

@@ -26,7 +26,7 @@ describe('incidents', () => {
     const { stdout, stderr, code } = await tmWith(['incidents'], () => page(INCIDENT));
     const [header, row] = stdout.split('\n');
     expect([code, stderr]).toEqual([0, '']);
-    expect(header).toMatch(/^INCIDENT +MONITOR +STATE +OPENED +LASTED +SEEN BY +REASON$/);
+    expect(header).toMatch(/^INCIDENT +MONITOR +STATE +BEGAN +LASTED +SEEN BY +REASON$/);
     expect(row).toMatch(
       /shop +open: down +2026-01-31 12:00:00Z .* 2 of 3 +HTTP 500 Internal Server Error$/,
     );

@@ -1,9 +1,10 @@
 /** Builds messages from the router's output, for one alert or a group. */
 import type { Item } from '@trustmonitor/alerting';
 import { formatTimestamp } from '@trustmonitor/protocol';
+import type { Outage } from '../../history/timeline/outages.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { isFlapping } from './kinds/flapping.ts';
-import { isIncident } from './kinds/incident.ts';
+import { isIncident, type IncidentMessage } from './kinds/incident.ts';
 import { isWarning } from './kinds/warning.ts';
 import { findKind, type AlertMessage, type GroupMessage } from './story.ts';
 
@@ -39,9 +40,26 @@ function repeated(
   { atMs }: ItemContext,
 ): Partial<Pick<AlertMessage, 'at' | 'summary'>> {
   if (step !== 'reminder' && step !== 'escalated') return {};
-  const why =
-    step === 'reminder' ? `Ongoing since ${since.slice(0, 16).replace('T', ' ')} UTC` : ESCALATED;
+  const why = step === 'reminder' ? describeOngoing(since) : ESCALATED;
   return { at: formatTimestamp(atMs), summary: `${why}: ${summary}` };
+}
+
+const describeOngoing = (since: string): string =>
+  `Ongoing since ${since.slice(0, 16).replace('T', ' ')} UTC`;
+
+/** Adds the times that people read. `since` stays the time of the confirmation. */
+export function withOutage(message: IncidentMessage, outage: Outage): IncidentMessage {
+  const { endedAtMs, outageMs, maintenance, isPlanned } = outage;
+  const beganAt = formatTimestamp(outage.beganAtMs);
+  const isOver = message.type === 'incident.resolved' && endedAtMs !== null;
+  return {
+    ...message,
+    summary: message.summary.replace(describeOngoing(message.since), describeOngoing(beganAt)),
+    beganAt,
+    ...(isOver && { endedAt: formatTimestamp(endedAtMs) }),
+    ...(isOver && outageMs !== undefined && { outageMs }),
+    ...(maintenance && !isPlanned && { maintenance: maintenance.reason }),
+  };
 }
 
 export function groupMessages<T extends Grouped>(

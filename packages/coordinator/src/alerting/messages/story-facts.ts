@@ -1,6 +1,11 @@
 /** The building blocks of a story, shared by all message types, without markup. Pure. */
 import type { Fact, Link, Story } from '@trustmonitor/channels';
-import { formatSpan, type Timestamp } from '@trustmonitor/protocol';
+import {
+  formatSpan,
+  outageLength,
+  type IncidentResource,
+  type Timestamp,
+} from '@trustmonitor/protocol';
 import type { Acknowledgement, NamedMonitor } from './kind.ts';
 import type { LocalTime } from './local-time.ts';
 
@@ -19,11 +24,16 @@ export function formatUtc(at: Timestamp): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
 }
 
-type Span = Pick<Story, 'since' | 'at'> & { readonly outageMs?: number };
+type Span = Pick<Story, 'since' | 'at'> &
+  Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs'>;
+
+export const findStart = ({ beganAt, since }: Span): Timestamp => beganAt ?? since;
 
 /** `1 h 5 min` */
-export const formatLength = ({ since, at, outageMs }: Span): string =>
-  formatSpan(outageMs ?? Date.parse(at) - Date.parse(since));
+export const formatLength = (span: Span): string =>
+  formatSpan(
+    outageLength({ ...span, openedAt: span.since, resolvedAt: null }, Date.parse(span.at)),
+  );
 
 /** `Since 03:12 CET.` or `Began at 03:12 CET, and lasted 5 min.` */
 export function describeSpan(span: Span, isOver: boolean, time: LocalTime): string {
@@ -43,7 +53,7 @@ export const regionFacts = (regions: readonly string[]): Fact[] =>
 
 export function timeFacts(span: Span, isOver: boolean): Fact[] {
   return [
-    fact('Since', formatUtc(span.since)),
+    fact('Since', formatUtc(findStart(span))),
     ...factIf('Lasted', isOver ? formatLength(span) : null),
   ];
 }

@@ -1,11 +1,12 @@
 /** Adds to the messages of incidents what has become known since they were written. */
 import type { RoutingState } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
-import { addOutageTimes } from '../../history/timeline/outages.ts';
+import { addOutages, type Outage } from '../../history/timeline/outages.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectExplanations } from '../causes/around-table.ts';
 import { selectAlertMessages } from '../messages/alerts-table.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
+import { withOutage } from '../messages/message.ts';
 import { quoteServer } from '../messages/server-says.ts';
 import { readBudgetUses } from '../slo/budget-use.ts';
 import { readVendorLines } from './vendor-lines.ts';
@@ -36,17 +37,16 @@ export async function loadCompletions(
     const serverSays = quoteServer(findings, message);
     const vendorSays = vendors.get(message.monitor.id);
     const cost = costs.get(message.monitor.id);
-    const outageMs = isResolved(message) ? outages.get(message.incident) : undefined;
+    const outage = outages.get(message.incident);
     const own = symptoms.filter(
       ({ by, words }) => by === message.monitor.id && (cost === undefined || words !== BURNS),
     );
     const effects = [...new Set([cost ?? [], own.map(({ words }) => words)].flat())];
     return {
-      ...message,
+      ...(outage === undefined ? message : withOutage(message, outage)),
       ...(cause !== null && { cause }),
       ...(serverSays !== undefined && { serverSays }),
       ...(vendorSays !== undefined && { vendorSays }),
-      ...(outageMs !== undefined && { outageMs }),
       ...(effects.length > 0 && { effects }),
     };
   };
@@ -68,15 +68,13 @@ function readOutages(
   tx: Queryable,
   messages: readonly IncidentMessage[],
   turn: Turn,
-): Promise<Map<string, number | undefined>> {
-  const resolved = messages.filter(isResolved).map(({ incident }) => ({ id: incident }));
-  return tryMeasure(tx, resolved, turn, async () => {
-    const timed = await addOutageTimes(tx, resolved);
-    return new Map(timed.map(({ id, outageMs }) => [id, outageMs]));
+): Promise<Map<string, Outage>> {
+  const incidents = messages.map(({ incident }) => ({ id: incident }));
+  return tryMeasure(tx, incidents, turn, async () => {
+    const outages = await addOutages(tx, incidents, turn.atMs);
+    return new Map(outages.map((outage) => [outage.id, outage]));
   });
 }
-
-const isResolved = ({ type }: IncidentMessage): boolean => type === 'incident.resolved';
 
 /** No message fails with its figures. */
 async function tryMeasure<T>(

@@ -15,7 +15,7 @@ import {
   type StoredDeployment,
 } from './deployments-table.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
-import { addOutageTimes } from '../timeline/outages.ts';
+import { addOutages } from '../timeline/outages.ts';
 
 /** Bounds memory; more deployments or incidents than a service has in a year. */
 const MAX_ROWS = 20_000;
@@ -53,7 +53,7 @@ export async function doraMetricsOf(
     ...request,
     nowMs,
     deployments: deployments.map(asDeployed),
-    incidents: await addOutageTimes(db, incidents),
+    incidents: await addOutages(db, incidents, nowMs),
   });
   return {
     service,

@@ -44,6 +44,13 @@ export async function selectWindowsById(
   return new Map(rows.map((row) => [row.definition.id, row]));
 }
 
+export async function selectRecurringWindows(db: Queryable): Promise<StoredWindow[]> {
+  const { rows } = await db.query<StoredWindow>(
+    `${SELECT} and definition -> 'schedule' ->> 'type' = 'cron' order by id`,
+  );
+  return rows;
+}
+
 /** Those whose ids end as `nestedWindowId` makes them, by id. */
 export async function selectNumberedWindows(db: Queryable): Promise<StoredWindow[]> {
   const { rows } = await db.query<StoredWindow>(`${SELECT} and id ~ '-m[0-9]+$' order by id`);

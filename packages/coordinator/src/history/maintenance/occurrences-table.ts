@@ -126,6 +126,40 @@ export async function selectOccurrencesWithin(
   return selectWhere(db, clauses, [monitor, new Date(fromMs), new Date(toMs), limit]);
 }
 
+/** An occurrence, from its announcement if that came after its start. */
+export interface MaintenanceSpan extends Span {
+  readonly window: string;
+  readonly reason: string;
+}
+
+/** For each period, by its `id`: the occurrences of its monitor that touch it, in the order of their starts. */
+export async function selectMaintenanceDuring(
+  db: Queryable,
+  periods: readonly (Span & { readonly id: string; readonly monitor: string })[],
+): Promise<(MaintenanceSpan & { readonly id: string })[]> {
+  if (periods.length === 0) return [];
+  const { rows } = await db.query<MaintenanceSpan & { id: string }>(
+    `with period as (
+       select id, monitor, to_timestamp(from_ms / 1000) as from_at, to_timestamp(to_ms / 1000) as to_at
+         from unnest($1::text[], $2::text[], $3::float8[], $4::float8[]) as p (id, monitor, from_ms, to_ms))
+     select p.id, o.window_id as "window", o.definition ->> 'reason' as reason,
+            ${epochMs('greatest(o.starts_at, s.recorded_at)')} as "fromMs", ${epochMs('o.ends_at')} as "toMs"
+       from maintenance_occurrence o
+       join maintenance_statement s on s.occurrence = o.id and s.step = 'plan'
+       cross join unnest(o.monitors) as m (monitor)
+       join period p on p.monitor = m.monitor and o.ends_at > p.from_at and o.starts_at <= p.to_at
+      where o.ends_at > (select min(from_at) from period) and o.ends_at > o.starts_at
+      order by "fromMs", o.id`,
+    [
+      periods.map(({ id }) => id),
+      periods.map(({ monitor }) => monitor),
+      periods.map(({ fromMs }) => fromMs),
+      periods.map(({ toMs }) => toMs),
+    ],
+  );
+  return rows;
+}
+
 export interface ExcludedTime extends Span {
   readonly monitor: string;
 }

@@ -2,6 +2,7 @@
  * Announces occurrences of recurring windows a day ahead. It runs on one coordinator at a time; if
  * two overlap, the window's lock serialises them.
  */
+import { longestOccurrenceMs } from '@trustmonitor/alerting';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
@@ -43,7 +44,10 @@ export class MaintenancePlanner extends PeriodicTask<PlannerDeps> {
       const { plannedUntilMs } = window;
       const nowMs = clock();
       // Catch up on occurrences that were due while no planner ran.
-      const fromMs = Math.max(plannedUntilMs, nowMs - window.definition.schedule.durationMs);
+      const fromMs = Math.max(
+        plannedUntilMs,
+        nowMs - longestOccurrenceMs(window.definition.schedule),
+      );
       await announceDue(tx, window, fromMs, nowMs, { network, signer, ring, isLogged });
     });
   }

@@ -1,5 +1,5 @@
 /** Stores, announces and ends maintenance windows. */
-import { requireSchedule } from '@trustmonitor/alerting';
+import { longestOccurrenceMs, requireSchedule } from '@trustmonitor/alerting';
 import {
   MAINTENANCE_KIND,
   TrustMonitorError,
@@ -101,7 +101,10 @@ function plannedFrom(
   nowMs: number,
 ): number {
   if (schedule.type === 'once') return parseTimestamp(schedule.from);
-  return Math.min(nowMs, Math.max(nowMs - schedule.durationMs, begunUntilMs ?? -Infinity));
+  return Math.min(
+    nowMs,
+    Math.max(nowMs - longestOccurrenceMs(schedule), begunUntilMs ?? -Infinity),
+  );
 }
 
 export function isPast({ schedule }: MaintenanceWindow, nowMs: number): boolean {

@@ -30,10 +30,12 @@ export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null 
   };
 }
 
+export type Times = Availability & Pick<QuorumHistory, 'excludedTimeMs'>;
+
 /** Counts and latencies from the rollups, and times from the timeline. Null if neither has anything. */
 export function quorumHistory(
   { verdicts, regions }: HistoryRows,
-  { timeMs, measuredMs, excludedMs, unmeasuredMs, uptime }: Availability,
+  { timeMs, measuredMs, excludedMs, excludedTimeMs, unmeasuredMs, uptime }: Times,
 ): QuorumHistory | null {
   if (verdicts.length === 0 && measuredMs + excludedMs + timeMs.unknown === 0) return null;
   return {
@@ -41,6 +43,7 @@ export function quorumHistory(
     timeMs,
     measuredMs,
     ...(excludedMs > 0 && { excludedMs }),
+    ...(excludedMs > 0 && excludedTimeMs && { excludedTimeMs }),
     unknownShare: shareOf(unmeasuredMs, measuredMs + unmeasuredMs) ?? 0,
     uptime,
     latency: latencyOf(regions),

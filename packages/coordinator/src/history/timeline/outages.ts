@@ -1,32 +1,93 @@
-/** How long an incident's outage lasted. It begins before the incident opens, and ends before that is resolved. */
-import { measureTimeline } from '@trustmonitor/evidence';
+/**
+ * What an incident is to its readers. Every surface that says since, began, ended or lasted reads it here.
+ *
+ * An incident opens and is resolved when checks confirm a change. Its outage begins earlier, with the first failed
+ * check, and ends with the first good one, as in the timeline.
+ *
+ *     it began outside maintenance                     -> an outage, also during later maintenance
+ *     it began in maintenance, and has not outlasted it -> planned
+ *     it outlasts its maintenance                      -> an outage from the end of that
+ *     the team posts a status update about it          -> an outage from then on
+ */
+import { measureTimeline, overlap, type Span, type Timeline } from '@trustmonitor/evidence';
 import type { Uuid7 } from '@trustmonitor/protocol';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectOutagePeriods } from './timeline-table.ts';
+import { selectMaintenanceDuring, type MaintenanceSpan } from '../maintenance/occurrences-table.ts';
+import { selectOutagePeriods, type OutagePeriod } from './timeline-table.ts';
 import { QUICK, readSpans } from './timelines.ts';
 
-export interface Lasted {
+export interface Outage {
+  readonly beganAtMs: number;
+  /** Null while the incident is open. */
+  readonly endedAtMs: number | null;
+  /** It is part of its maintenance, and no outage. */
+  readonly isPlanned: boolean;
+  /** The maintenance in which its checks began to fail; of several in a row, the last. */
+  readonly maintenance?: MaintenanceSpan;
   /** Its down and partial time, also in maintenance. Absent while it is open, or its past awaits the backfill. */
   readonly outageMs?: number;
 }
 
-export async function addOutageTimes<T extends { readonly id: Uuid7 }>(
+/** Leaves out an incident that does not exist. */
+export async function addOutages<T extends { readonly id: Uuid7 }>(
   db: Queryable,
   incidents: readonly T[],
-): Promise<(T & Lasted)[]> {
-  const periods = await selectOutagePeriods(
-    db,
-    incidents.map(({ id }) => id),
+  nowMs: number,
+): Promise<(T & Outage)[]> {
+  const ids = incidents.map(({ id }) => id);
+  const periods = await selectOutagePeriods(db, ids);
+  const whole = periods.map((one) => ({ ...one, toMs: one.resolvedAtMs ?? nowMs }));
+  const ended = whole.filter(({ resolvedAtMs }) => resolvedAtMs !== null);
+  const { spans, incomplete } = await readSpans(db, ended, Number.MAX_SAFE_INTEGER, QUICK);
+  const windows = grouped(await selectMaintenanceDuring(db, whole), ({ id }) => id);
+  const outages = new Map(
+    periods.map((period) => {
+      const timeline = incomplete.has(period.monitor) ? [] : spans(period.monitor);
+      return [period.id, judgeOutage(period, timeline, windows.get(period.id) ?? [], nowMs)];
+    }),
   );
-  if (periods.length === 0) return [...incidents];
-  const { spans, incomplete } = await readSpans(db, periods, Number.MAX_SAFE_INTEGER, QUICK);
-  const times = new Map(
-    periods
-      .filter(({ monitor }) => !incomplete.has(monitor))
-      .map((one) => [one.id, measureTimeline(spans(one.monitor), [], one).timeMs]),
-  );
-  return incidents.map((incident) => {
-    const { down = 0, partial = 0 } = times.get(incident.id) ?? {};
-    return down + partial === 0 ? incident : { ...incident, outageMs: down + partial };
+  return incidents.flatMap((incident) => {
+    const outage = outages.get(incident.id);
+    return outage === undefined ? [] : [{ ...incident, ...outage }];
   });
+}
+
+/** Pure. `windows`: its monitor's maintenance, in the order of their starts. */
+export function judgeOutage(
+  { fromMs, resolvedAtMs, updatedAtMs }: Omit<OutagePeriod, 'id' | 'monitor'>,
+  timeline: Timeline,
+  windows: readonly MaintenanceSpan[],
+  nowMs: number,
+): Outage {
+  const end =
+    resolvedAtMs === null
+      ? { endedAtMs: null }
+      : measureEnd(timeline, { fromMs, toMs: resolvedAtMs });
+  const outage = { ...end, beganAtMs: fromMs, isPlanned: false };
+  const maintenance = findCover(windows, fromMs);
+  if (maintenance === undefined) return outage;
+  const beganAtMs = Math.max(fromMs, Math.min(maintenance.toMs, updatedAtMs ?? Infinity));
+  const hasOutlasted = end.endedAtMs === null ? nowMs >= beganAtMs : end.endedAtMs > beganAtMs;
+  if (hasOutlasted) return { ...outage, maintenance, beganAtMs };
+  return { ...outage, maintenance, isPlanned: updatedAtMs === null };
+}
+
+function measureEnd(timeline: Timeline, period: Span): Pick<Outage, 'endedAtMs' | 'outageMs'> {
+  const { down, partial } = measureTimeline(timeline, [], period).timeMs;
+  const last = timeline.findLast(
+    (span) => (span.verdict === 'down' || span.verdict === 'partial') && overlap(span, period) > 0,
+  );
+  if (last === undefined) return { endedAtMs: period.toMs };
+  return { endedAtMs: Math.min(last.toMs, period.toMs), outageMs: down + partial };
+}
+
+/** The last of the windows that follow each other without a gap from this time on. */
+function findCover(windows: readonly MaintenanceSpan[], atMs: number): MaintenanceSpan | undefined {
+  let cover: MaintenanceSpan | undefined;
+  for (const window of windows) {
+    const untilMs = cover?.toMs ?? atMs;
+    if (window.fromMs <= untilMs && window.toMs > untilMs) cover = window;
+  }
+  return cover;
 }

@@ -77,18 +77,25 @@ export async function lockLegacySpan(
   return rows[0] ?? null;
 }
 
-interface OutagePeriod extends MonitorSpan {
+export interface OutagePeriod {
   readonly id: Uuid7;
+  readonly monitor: string;
+  /** The start of the span in which it opened, or of its first failed round. */
+  readonly fromMs: number;
+  readonly resolvedAtMs: number | null;
+  /** When its first status update was posted. */
+  readonly updatedAtMs: number | null;
 }
 
-/** Of those incidents that are resolved: from the start of the span in which each opened, or of its first failed round. */
 export async function selectOutagePeriods(
   db: Queryable,
   incidents: readonly Uuid7[],
 ): Promise<OutagePeriod[]> {
   if (incidents.length === 0) return [];
   const { rows } = await db.query<OutagePeriod>(
-    `select id, monitor, ${epochMs('resolved_at')} as "toMs",
+    `select id, monitor, ${epochMs('resolved_at')} as "resolvedAtMs",
+            (select ${epochMs('min(at)')} from incident_note
+              where incident = i.id and is_public) as "updatedAtMs",
             greatest(
               least(opened_ms, (summary #>> '{explanation,failedAtMs}')::float8,
                     (select case when state = 'down' then at_ms end from timeline
@@ -98,7 +105,7 @@ export async function selectOutagePeriods(
                 where monitor = i.monitor and id < i.id and resolved_at <= i.opened_at
                 order by id desc limit 1)) as "fromMs"
        from incident i, lateral (select ${epochMs('opened_at')}::bigint as opened_ms) as opened
-      where id = any ($1::uuid[]) and resolved_at is not null`,
+      where id = any ($1::uuid[])`,
     [incidents],
   );
   return rows;

@@ -44,6 +44,8 @@ export const QUICK: Effort = { mostDerived: 25 };
 export interface ReadOptions extends Effort {
   /** Where the parts begin and end that will be measured. Default: only the whole period is. */
   readonly cutsMs?: (monitor: string) => readonly number[];
+  /** Leaves no maintenance out. */
+  readonly countsMaintenance?: boolean;
 }
 
 export interface Timelines {
@@ -61,13 +63,14 @@ export async function readTimelines(
   monitors: readonly string[],
   period: Span,
   nowMs: number,
-  { mostDerived = Infinity, cutsMs = () => [] }: ReadOptions = {},
+  { mostDerived = Infinity, cutsMs = () => [], countsMaintenance = false }: ReadOptions = {},
 ): Promise<Timelines> {
   const past = { fromMs: period.fromMs, toMs: Math.min(period.toMs, nowMs) };
   const derivation = new Derivation(mostDerived);
   const accounts = new Map<string, Account>();
   for (const some of partsOf([...new Set(monitors)], MONITORS_AT_ONCE)) {
-    const windows = grouped(await selectExcludedTimes(db, some, period), ({ monitor }) => monitor);
+    const times = countsMaintenance ? [] : await selectExcludedTimes(db, some, period);
+    const windows = grouped(times, ({ monitor }) => monitor);
     const opened = await mapInSlices(some, (monitor) => ({
       monitor,
       tally: new Tally(past, cutsMs(monitor)),

@@ -1,5 +1,5 @@
 /** A monitor's history, in aligned buckets and over windows. */
-import type { Availability, Span } from '@trustmonitor/evidence';
+import type { Span } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   formatTimestamp,
@@ -14,7 +14,7 @@ import type { HistoryRows, HistorySubject, Level } from '../rollups/history-tabl
 import { WIDTH_MS, readRows } from '../rollups/read.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
-import { quorumHistory, regionHistory } from '../rollups/summary.ts';
+import { byVerdict, quorumHistory, regionHistory, type Times } from '../rollups/summary.ts';
 import { readTimelines } from '../timeline/timelines.ts';
 
 const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<
@@ -43,13 +43,24 @@ async function readTimes(
   period: Span,
   nowMs: number,
   startsMs: readonly number[] = [],
-): Promise<(part: Span) => Availability> {
+): Promise<(part: Span) => Times> {
   const cutsMs = () => [...startsMs, createdAt.getTime()];
-  const { measure } = await readTimelines(database, [id], period, nowMs, { cutsMs });
-  return ({ fromMs, toMs }) => ({
-    ...measure(id, { fromMs, toMs }),
-    unmeasuredMs: measure(id, { fromMs: Math.max(fromMs, createdAt.getTime()), toMs }).unmeasuredMs,
-  });
+  const { measure, excluded } = await readTimelines(database, [id], period, nowMs, { cutsMs });
+  const whole =
+    excluded.length === 0
+      ? { measure }
+      : await readTimelines(database, [id], period, nowMs, { cutsMs, countsMaintenance: true });
+  return ({ fromMs, toMs }) => {
+    const counted = measure(id, { fromMs, toMs });
+    const { timeMs } = whole.measure(id, { fromMs, toMs });
+    const lived = { fromMs: Math.max(fromMs, createdAt.getTime()), toMs };
+    return {
+      ...counted,
+      // A round may have closed between the two reads.
+      excludedTimeMs: byVerdict((one) => Math.max(0, timeMs[one] - counted.timeMs[one])),
+      unmeasuredMs: measure(id, lived).unmeasuredMs,
+    };
+  };
 }
 
 /** Throws `input.invalid` if the range is invalid, empty or has too many buckets. */
@@ -93,7 +104,7 @@ function bucketsOf(
   rows: HistoryRows,
   regions: readonly string[],
   { startsMs, width, toMs }: { startsMs: readonly number[]; width: number; toMs: number },
-  measure: (part: Span) => Availability,
+  measure: (part: Span) => Times,
 ): Promise<History['buckets']> {
   const bucketOf = ({ atMs }: { readonly atMs: number }) => floorTo(atMs, width);
   const verdicts = grouped(rows.verdicts, bucketOf);

@@ -289,3 +289,12 @@ export async function countOpenIncidents(
   );
   return rows[0]?.n ?? 0;
 }
+
+export async function selectOpenIncidents(
+  db: Queryable,
+): Promise<Pick<StoredIncident, 'id' | 'monitor'>[]> {
+  const { rows } = await db.query<Pick<Row, 'id' | 'monitor'>>(
+    'select id, monitor from incident where resolved_at is null',
+  );
+  return rows;
+}

@@ -1,5 +1,5 @@
 /** Recipients of the weekly digest, and the rows that it is made of. */
-import type { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
+import type { Uuid7, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 
 interface Recipient {
@@ -84,8 +84,8 @@ export async function markFailed(
 export interface DigestMonitor {
   readonly id: string;
   readonly name: string;
-  /** The number that were open at any time in the week. */
-  readonly incidents: number;
+  /** Those that were open at any time in the week. */
+  readonly incidents: readonly Uuid7[];
 }
 
 /** Includes monitors that were deleted since the week began. */
@@ -95,10 +95,10 @@ export async function selectDigestMonitors(
   until: Date,
 ): Promise<DigestMonitor[]> {
   const { rows } = await db.query<DigestMonitor>(
-    `select m.id, r.definition ->> 'name' as name, coalesce(i.count, 0)::int as incidents
+    `select m.id, r.definition ->> 'name' as name, coalesce(i.ids, '{}') as incidents
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-       left join (select monitor, count(*) from incident
+       left join (select monitor, array_agg(id::text) as ids from incident
                    where opened_at < $2 and (resolved_at is null or resolved_at > $1) group by monitor) i
          on i.monitor = m.id
       where m.deleted_at is null or m.deleted_at > $1

@@ -1,5 +1,6 @@
 /** The figures of one week, Monday to Sunday in UTC, counted as everywhere else. */
 import { DAY_MS } from '@trustmonitor/protocol';
+import { addOutages } from '../../history/timeline/outages.ts';
 import { readTimelines } from '../../history/timeline/timelines.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -28,8 +29,12 @@ export async function readWeek(db: Queryable, toMs: number): Promise<Week> {
     const { measuredMs, downMs } = measure(id, { fromMs: dayMs, toMs: dayMs + DAY_MS });
     return { measuredMs, badMs: downMs };
   };
+  const opened = all.flatMap((one) => one.incidents.map((id) => ({ id })));
+  const outages = await addOutages(db, opened, toMs);
+  const planned = new Set(outages.flatMap(({ id, isPlanned }) => (isPlanned ? id : [])));
   const measured = await mapInSlices(all, (one) => ({
     ...one,
+    incidents: one.incidents.filter((id) => !planned.has(id)).length,
     days: daysMs.map((dayMs) => measureDay(one.id, dayMs)),
   }));
   const monitors = measured.filter(

@@ -17,7 +17,8 @@ import { selectImportedHistory } from '../../history/imported/imported-table.ts'
 import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
 import { DAYS, measureDays } from './view/day-view.ts';
 import { selectOccurrencesAround } from './subscribers/maintenance-table.ts';
-import { AHEAD_MS, pageView, type PageView } from './view/view.ts';
+import { AHEAD_MS, pageView, selectedFor, type PageView } from './view/view.ts';
+import { projectWindows } from './view/project-windows.ts';
 import { awaitSlice, mapInSlices } from '../../platform/runtime/yield.ts';
 
 const MAX_PAST_WINDOWS = 500;
@@ -68,7 +69,7 @@ export async function loadSite(
 
 async function loadView(database: Database, page: StatusPage, nowMs: number): Promise<PageView> {
   const from = new Date((Math.floor(nowMs / DAY_MS) - DAYS + 1) * DAY_MS);
-  const { ids, ...shown } = await loadIncidents(database, page, from);
+  const { ids, ...shown } = await loadIncidents(database, page, from, nowMs);
   const midnightsMs = Array.from({ length: DAYS }, (_, i) => from.getTime() + i * DAY_MS);
   const { measure } = await readTimelines(
     database,
@@ -85,7 +86,9 @@ async function loadView(database: Database, page: StatusPage, nowMs: number): Pr
       return [id, own] as const;
     }),
   );
-  const windows = (await selectAnnounced(database, nowMs)).map(publicWindow);
+  const announced = (await selectAnnounced(database, nowMs)).map(publicWindow);
+  const own = selectedFor(page, shown.monitors).flat();
+  const windows = [...announced, ...(await projectWindows(database, own, announced, nowMs))];
   const span = { fromMs: from.getTime(), toMs: nowMs };
   const past = (await selectPast(database, ids, span, MAX_PAST_WINDOWS)).map(publicWindow);
   const cancelled = await loadCancelled(database, ids, nowMs);

@@ -1,5 +1,6 @@
 /** The first draft of a post-mortem. It holds only what is public already, so no internal note leaks. */
 import type { Uuid7 } from '@trustmonitor/protocol';
+import { addOutages } from '../../history/timeline/outages.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
@@ -18,7 +19,7 @@ export async function draftPostmortem(db: Queryable, id: Uuid7, nowMs: number): 
   const declared = await selectDeclared(db, id);
   if (declared === null) return draftOfMeasured(db, id, nowMs);
   const { page } = await requireStatusPage(db, declared.page);
-  const parts = await loadIncidents(db, page, new Date(declared.resolvedAtMs ?? nowMs));
+  const parts = await loadIncidents(db, page, new Date(declared.resolvedAtMs ?? nowMs), nowMs);
   const view = pageView(page, { ...parts, windows: [], past: [] }, nowMs);
   const source = found(view.declared.find((one) => one.id === id) ?? null, `incident ${id}`);
   const story = declaredStory(source, view.words);
@@ -42,7 +43,12 @@ async function draftOfMeasured(db: Queryable, id: Uuid7, nowMs: number): Promise
     { since: new Date(nowMs), also: [id] },
     10,
   );
-  const incident = found(all.find((one) => one.id === id) ?? null, `incident ${id}`);
+  const [own = null] = await addOutages(
+    db,
+    all.filter((one) => one.id === id),
+    nowMs,
+  );
+  const incident = found(own, `incident ${id}`);
   const words = wordsOf({});
   const component = { id: monitor, name: 'The service' };
   return draftOf(
@@ -53,10 +59,10 @@ async function draftOfMeasured(db: Queryable, id: Uuid7, nowMs: number): Promise
 }
 
 function draftOf(story: Story, words: Words, nowMs: number): string {
-  const { title, timeline, openedAtMs } = story;
+  const { title, timeline, beganAtMs } = story;
   const { summary, timeline: heading, cause, changes } = words.postmortem;
   const span = formatMinutes(measureStory(story, nowMs), words);
-  const when = fill(words.incident.lasted, { time: formatTime(openedAtMs), span });
+  const when = fill(words.incident.lasted, { time: formatTime(beganAtMs), span });
   const lines = timeline
     .filter(({ phase }) => phase !== 'postmortem')
     .map(

@@ -1,10 +1,11 @@
 /** What subscribers are notified of, and when. */
+import { renderText } from '@trustmonitor/channels';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import type { PublicIncident } from '../../../src/publishing/status-pages/tables/status-pages-table.ts';
 import type { Occurrence } from '../../../src/publishing/status-pages/subscribers/maintenance-news.ts';
 import {
   hasRelapse,
+  isOvertaken,
   newsFor,
   topicsOf,
 } from '../../../src/publishing/status-pages/subscribers/news.ts';
@@ -16,11 +17,9 @@ import { INCIDENT, NOTHING, NOW, PAGE, monitorOf } from '../../support/public-pa
 const ms = (minute: number) => NOW + minute * 60_000;
 const at = (minute: number) => new Date(ms(minute)).toISOString();
 
-function outage(
-  from: number,
-  until: number | null,
-  more: Partial<PublicIncident> = {},
-): PublicIncident {
+type Incident = PageParts['incidents'][number];
+
+function outage(from: number, until: number | null, more: Partial<Incident> = {}): Incident {
   const open = { at: at(from), step: 'open', verdict: 'down', digest: `open ${from}` } as const;
   const end = {
     at: at(until ?? 0),
@@ -31,6 +30,8 @@ function outage(
   const times = {
     openedAt: new Date(ms(from)),
     resolvedAt: until === null ? null : new Date(ms(until)),
+    beganAtMs: ms(from),
+    endedAtMs: until === null ? null : ms(until),
   };
   return {
     ...INCIDENT,
@@ -124,14 +125,41 @@ describe('maintenance', () => {
     untilMs: ms(120),
     cancelledAtMs: null,
   };
+  const maintenance = { window: 'disks', reason: 'New disks', fromMs: ms(60), toMs: ms(120) };
 
   test('is sent when it is scheduled, begins and ends, and holds back its outages', () => {
-    expect(sent({ incidents: [outage(70, 80), outage(110, 130)] }, [window])).toEqual([
+    const incidents = [
+      outage(70, 80, { maintenance, isPlanned: true }),
+      outage(110, 130, { maintenance, beganAtMs: ms(120) }),
+    ];
+    expect(sent({ incidents }, [window])).toEqual([
       '1: scheduled',
       '60: in_progress',
       '120: open 110',
       '120: completed',
       '130: end 110',
+    ]);
+  });
+
+  test('does not leave an outage standing that proves to be planned after it was sent', () => {
+    const late = outage(110, 125, { maintenance, isPlanned: true, endedAtMs: ms(119) });
+    expect(sent({ incidents: [late] })).toEqual(['125: end 110']);
+  });
+
+  test('comes before a later outage in one message', () => {
+    const view = pageView(
+      PAGE,
+      {
+        ...NOTHING,
+        monitors: [monitorOf('web')],
+        incidents: [outage(61, null, { monitor: 'web' })],
+      },
+      ms(65),
+    );
+    const news = newsFor(topicsOf(view, [window]), null, ms(59), ms(62));
+    expect(news.map((one) => ('story' in one ? one.story.id : one.stage))).toEqual([
+      'in_progress',
+      'i61',
     ]);
   });
 
@@ -219,10 +247,36 @@ test('the news of one region names no regions, and its subject has the state', (
   expect(JSON.stringify(message)).not.toContain('region');
 });
 
-test('an update that is due before the recovery is not called resolved', () => {
-  const incidents = [outage(0, 9, { notes: [note(8)] })];
-  const view = pageView(PAGE, { ...NOTHING, monitors: [monitorOf('api')], incidents }, ms(10));
-  const news = newsFor(topicsOf(view, []), null, ms(7), ms(8));
+function writeMail(incident: Incident, since: number, until: number) {
+  const view = pageView(
+    PAGE,
+    { ...NOTHING, monitors: [monitorOf('api')], incidents: [incident] },
+    ms(until + 2),
+  );
+  const news = newsFor(topicsOf(view, []), null, ms(since), ms(until));
   const [message] = newsMessages(PAGE, news, 'https://tm.example', { kind: 'email', secret: 's' });
-  expect(message?.letter.subject).toBe('Shop: The api was down');
+  return {
+    waits: isOvertaken(news, ms(until)),
+    text: renderText(message!.letter),
+    subject: message!.letter.subject,
+  };
+}
+
+test('an outage is a sentence, with the time of its first failed check', () => {
+  const { text, waits } = writeMail(outage(2, null, { beganAtMs: ms(0) }), 1, 2);
+  expect(text).toContain('The api has been down since 2026-11-21 12:00 UTC.');
+  expect(waits).toBe(false);
+});
+
+test('an update that the recovery overtakes waits for it, and loses its phase', () => {
+  const notes = [{ ...note(8), phase: 'investigating' as const }];
+  const incident = outage(2, 9, { notes, beganAtMs: ms(0), endedAtMs: ms(7) });
+  const [early, merged] = [writeMail(incident, 7, 8), writeMail(incident, 7, 9)];
+  expect([early.waits, early.subject]).toEqual([true, 'Shop: The api was down']);
+  expect([merged.waits, merged.subject]).toEqual([false, 'Shop: Resolved: The api was down']);
+  expect(merged.text).toContain(
+    'The api is working again. The outage lasted 7 min, from 2026-11-21 12:00 UTC to 2026-11-21 12:07 UTC.',
+  );
+  expect(merged.text).toContain('Earlier update: We know why');
+  expect(early.text + merged.text).not.toMatch(/investigating/i);
 });

@@ -2,7 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
-import { NOW, monitorOf, dayOf, daysBy, PAGE, NOTHING } from '../../support/public-page.ts';
+import {
+  INCIDENT,
+  NOW,
+  monitorOf,
+  dayOf,
+  daysBy,
+  PAGE,
+  NOTHING,
+} from '../../support/public-page.ts';
 
 describe('a view', () => {
   test('shows a monitor in the first group that selects it, under its public name', () => {
@@ -21,6 +29,23 @@ describe('a view', () => {
       ['Interfaces', ['Programming interface']],
       ['Shop', ['The web']],
     ]);
+  });
+
+  test('keeps the order of a list, and sorts what a rule selects naturally', () => {
+    const monitors = ['node-10', 'node-2', 'web'].map((id) => monitorOf(id));
+    const order = (select: object, names = {}) =>
+      pageView(
+        { ...PAGE, names, groups: [{ name: 'All', select }] },
+        { ...NOTHING, monitors },
+        NOW,
+      ).groups[0]!.components.map(({ id }) => id);
+    expect(order({ monitors: ['The web', 'node-10', 'node-2'] })).toEqual([
+      'web',
+      'node-10',
+      'node-2',
+    ]);
+    expect(order({ monitors: ['web', 'node-*'] })).toEqual(['web', 'node-2', 'node-10']);
+    expect(order({}, { web: 'Apps' })).toEqual(['web', 'node-2', 'node-10']);
   });
 
   test('shows the worst state, and never reports unknown as operational', () => {
@@ -72,6 +97,9 @@ describe('a view', () => {
         { ...window, id: 'other', selector: { monitors: ['elsewhere'] } },
       ],
     };
+    const stateWith = (isPlanned: boolean) =>
+      pageView(PAGE, { ...parts, incidents: [{ ...INCIDENT, isPlanned }] }, NOW).state;
+    expect([stateWith(true), stateWith(false)]).toEqual(['maintenance', 'down']);
     const view = pageView(PAGE, parts, NOW);
     expect(view.groups[0]!.components.map(({ state }) => state)).toEqual([
       'maintenance',

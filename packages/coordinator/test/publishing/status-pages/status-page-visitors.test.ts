@@ -114,9 +114,60 @@ test.each([
   ['/domain', { domain: 'https://status.example/' }],
   ['/embedOrigins', { ...LOCKED, embedOrigins: ['https://shop.example'] }],
   ['/embedOrigins/0', { embedOrigins: ['https://shop.example; script-src *'] }],
+  ['/links/0/url', { links: [{ label: 'Help', url: 'help.html' }] }],
+  ['/darkLogo', { darkLogo: 'https://shop.example/white.png' }],
   ['/updates/channel', { updates: { channel: 'missing' } }],
 ])('a page is refused at %s with %o', async (pointer, fields) => {
   expect((await put('refused', fields)).body).toMatchObject({ status: 422, errors: [{ pointer }] });
+});
+
+test('a wrong address is a page for visitors, and a problem for programs', async () => {
+  await put('known', { language: 'de' });
+  for (const path of ['missing/', 'missing/history.html', 'known/typo', 'known/%zz', '%zz']) {
+    const response = await visit(path, { accept: 'text/html' });
+    expect([path, response.ok, response.headers.get('content-type')]).toEqual([
+      path,
+      false,
+      'text/html; charset=utf-8',
+    ]);
+  }
+  expect(await (await visit('known/typo')).text()).toContain('Seite nicht gefunden');
+  expect(await (await visit('missing/api/v2/status.json')).json()).toMatchObject({
+    code: 'not_found',
+  });
+});
+
+test('a page has its own links, footer and logo for dark mode', async () => {
+  const logo = `data:image/png;base64,${btoa('\x89PNG\r\n\x1a\n')}`;
+  const links = [{ label: 'Help & advice', url: 'mailto:help@shop.example' }];
+  await put('own', { logo, darkLogo: logo, links, footer: '<Shop> Ltd' });
+  for (const path of ['own/', 'own/subscribe']) {
+    expect(await (await visit(path)).text()).toMatch(
+      /"mailto:help@shop.example">.*Help &amp; advice.*&lt;Shop&gt; Ltd/,
+    );
+  }
+  expect(await (await visit('own/')).text()).toContain('<source srcset="logo-dark.png"');
+  expect((await visit('own/logo-dark.png')).status).toBe(200);
+});
+
+test('recurring maintenance is shown 30 days ahead, each occurrence once', async () => {
+  const hour = (new Date().getUTCHours() + 12) % 24;
+  const when = { cron: `0 ${hour} * * *`, duration: '1h', timezone: 'UTC' };
+  const body = {
+    id: 'nights',
+    selector: { monitors: ['checkout'] },
+    reason: 'Nightly backup',
+    ...when,
+  };
+  await api.call('POST', '/v1/maintenance', { body });
+  await put('ahead');
+  const count = async (path: string, text: string) =>
+    (await (await visit(`ahead/${path}`)).text()).split(text).length - 1;
+  expect(await count('calendar.ics', 'BEGIN:VEVENT')).toBe(30);
+  expect(await count('api/v2/scheduled-maintenances/upcoming.json', 'scheduled_for')).toBe(30);
+  expect([await count('', 'Nightly backup'), await count('', 'And 29 more.')]).toEqual([1, 1]);
+  expect(await count('feed.atom', 'Nightly backup')).toBe(1);
+  await api.call('DELETE', '/v1/maintenance/nights');
 });
 
 test('a custom domain serves its page and nothing else', async () => {

@@ -228,6 +228,8 @@ describe('the files', () => {
       monitor: `service-${i % 50}`,
       openedAt: new Date(NOW - i * 14_400_000),
       resolvedAt: i < 50 ? null : new Date(NOW - i * 14_400_000 + 600_000),
+      beganAtMs: NOW - i * 14_400_000,
+      endedAtMs: i < 50 ? null : NOW - i * 14_400_000 + 600_000,
       // The first is long, with many updates.
       notes: Array.from({ length: i === 0 ? 60 : 1 }, (__, n) => ({
         ...INCIDENT.notes[0]!,

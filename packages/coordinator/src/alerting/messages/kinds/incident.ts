@@ -11,6 +11,7 @@ import {
   ackFacts,
   fact,
   factIf,
+  findStart,
   formatLength,
   linksTo,
   listFact,
@@ -53,7 +54,13 @@ export interface IncidentMessage {
   readonly verdictNow?: Verdict;
   /** Once it is resolved: how long the outage lasted, as the API says. */
   readonly outageMs?: number;
+  /** When checks confirmed it. */
   readonly since: Timestamp;
+  /** When the outage began and, once it is resolved, ended, as the API says. */
+  readonly beganAt?: Timestamp;
+  readonly endedAt?: Timestamp;
+  /** The reason of the maintenance in which its checks began to fail. */
+  readonly maintenance?: string;
   readonly regionsDown: readonly string[];
   readonly regions: readonly string[];
   /** Present if borrowed places were asked. */
@@ -140,11 +147,12 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
   );
   return {
     title,
-    lead: `Since ${time.show(message.since)}${describeWitnesses(message)}.${describeQuote(serverSays)}`,
+    lead: `Since ${time.show(findStart(message))}${describeWitnesses(message)}.${describeQuote(serverSays)}`,
     facts: [
       ...facts,
       ...ackFacts(message, time),
       ...factIf('Note', message.acknowledged?.note),
+      ...factIf('Began in maintenance', message.maintenance),
       ...factIf('Cause', shortenCause(message)),
       ...factIf('Users', message.users),
       ...factIf(
@@ -192,7 +200,7 @@ function shortenCause({ cause, serverSays }: IncidentMessage): string | null {
 
 function describeEnd(message: IncidentMessage, time: LocalTime): Words {
   const { monitor, verdict, verdictNow, trace, summary } = message;
-  const lead = `The outage began at ${time.show(message.since)}: ${time.convert(message.reason)}`;
+  const lead = `The outage began at ${time.show(findStart(message))}: ${time.convert(message.reason)}`;
   const length = formatLength(message);
   if (verdictNow !== undefined) {
     const state = `is ${describeVerdict(verdictNow)} again; an earlier outage ended after ${length}`;

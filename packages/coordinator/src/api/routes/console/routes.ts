@@ -44,7 +44,7 @@ export const CONSOLE_PATHS = [
 const LINKED: Readonly<Record<string, string>> = { '/': '/v1/notices', '/regions': '/v1/agents' };
 
 const POLICY =
-  "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; manifest-src 'self'; " +
+  "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' blob:; manifest-src 'self'; " +
   "font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
 export function consoleRoutes(app: Router): void {

@@ -9,6 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { QUICK, readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
+import { readMaintenanceState } from '../../../history/uptime/maintenance-state.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import { selectMonitorRows, type MonitorRow } from '../../../platform/store/monitor-lists.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
@@ -50,11 +51,15 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
         ...QUICK,
         cutsMs: (id) => born.get(id) ?? [],
       });
+      const maintenance = await readMaintenanceState(database, nowMs);
       return {
         from: formatTimestamp(span.fromMs),
         to: formatTimestamp(span.toMs),
         total: rows.length,
-        data: await mapInSlices(rows, (row) => show(row, timelines, span)),
+        data: await mapInSlices(rows, (row) => ({
+          ...show(row, timelines, span),
+          ...maintenance(row),
+        })),
       };
     },
   });

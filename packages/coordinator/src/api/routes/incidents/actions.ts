@@ -10,13 +10,13 @@ import {
   Uuid7,
   readAckInput,
 } from '@trustmonitor/protocol';
-import { selectAcks, type IncidentNote } from '../../../platform/store/incident-notes-table.ts';
+import type { IncidentNote } from '../../../platform/store/incident-notes-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { acknowledge, addNote, unacknowledge } from '../../../alerting/incidents/notes.ts';
 import { resolveByHand } from '../../../alerting/incidents/resolve.ts';
 import { ESCALATE_SUMMARY, escalateByHand } from '../alerts/escalate.ts';
-import { showIncident, showUntil } from './show.ts';
+import { loadIncident, showUntil } from './show.ts';
 import { ofIncident, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
 
@@ -97,7 +97,7 @@ export function incidentActionRoutes(app: Router, context: ApiContext): void {
       const { id } = request.params;
       const closed = await resolveByHand(context, id, request.body.reason, request.actor);
       const redact = await redactorFor(database, reachIn(request));
-      return showIncident(redact(closed), (await selectAcks(database, [id])).get(id));
+      return loadIncident(database, redact(closed), context.clock());
     },
   });
 }

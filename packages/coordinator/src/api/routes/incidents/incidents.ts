@@ -83,7 +83,7 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       const page = await paginate(query, BY_UUID, async (after, limit) => {
         const place = { after, isOldestFirst: query.sort === 'openedAt' };
         const rows = await selectIncidentPage(database, filter, place, limit);
-        return loadIncidents(database, rows.map(redact));
+        return loadIncidents(database, rows.map(redact), context.clock());
       });
       if (query.total !== true) return page;
       return { ...page, total: await countIncidents(database, filter) };

@@ -24,6 +24,7 @@ import { selectRecords, type StoredRecord } from '../../../platform/store/record
 import { selectCosignedPlaces, type CosignedPlace } from '../../../platform/store/checkpoints.ts';
 import { selectWarnings, type StoredWarnings } from '../../../platform/store/results.ts';
 import { selectProofLink, type ProofLink } from '../../../alerting/incidents/proof-links-table.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
 import type { ApiContext } from '../../http/context.ts';
 import { showPlace } from '../evidence/show-checkpoint.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -32,13 +33,13 @@ import { roundsOf } from '../../../history/evidence/evidence.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
 import { usersSentence } from '../../../alerting/messages/incident-details.ts';
 import { usersFindings } from '../../../alerting/traffic/users.ts';
-import { addOutageTimes, type Lasted } from '../../../history/timeline/outages.ts';
+import { addOutages, type Outage } from '../../../history/timeline/outages.ts';
 
-export function showIncident(
-  incident: StoredIncident & Lasted,
+function showIncident(
+  incident: StoredIncident & Outage,
   ack: IncidentNote | undefined,
 ): IncidentResource {
-  const { summary, resolvedAtMs, outageMs } = incident;
+  const { summary, resolvedAtMs, outageMs, endedAtMs, maintenance } = incident;
   return {
     id: incident.id,
     monitor: incident.monitor,
@@ -49,6 +50,16 @@ export function showIncident(
     kind: incident.kind,
     openedAt: formatTimestamp(incident.openedAtMs),
     resolvedAt: resolvedAtMs === null ? null : formatTimestamp(resolvedAtMs),
+    beganAt: formatTimestamp(incident.beganAtMs),
+    endedAt: endedAtMs === null ? null : formatTimestamp(endedAtMs),
+    planned: incident.isPlanned,
+    ...(maintenance && {
+      maintenance: {
+        window: maintenance.window,
+        until: formatTimestamp(maintenance.toMs),
+        reason: maintenance.reason,
+      },
+    }),
     ...(outageMs !== undefined && { outageMs }),
     regionsDown: [...summary.regionsDown],
     regions: [...summary.regions],
@@ -65,12 +76,22 @@ export function showIncident(
 export async function loadIncidents(
   db: Queryable,
   rows: readonly StoredIncident[],
+  nowMs: number,
 ): Promise<IncidentResource[]> {
   const acks = await selectAcks(
     db,
     rows.map(({ id }) => id),
   );
-  return (await addOutageTimes(db, rows)).map((row) => showIncident(row, acks.get(row.id)));
+  return (await addOutages(db, rows, nowMs)).map((row) => showIncident(row, acks.get(row.id)));
+}
+
+export async function loadIncident(
+  db: Queryable,
+  row: StoredIncident,
+  nowMs: number,
+): Promise<IncidentResource> {
+  const [incident = null] = await loadIncidents(db, [row], nowMs);
+  return found(incident, `incident ${row.id}`);
 }
 
 /** More than any incident has, unless a channel fails for days. */
@@ -85,7 +106,6 @@ export async function loadIncidentDetail(
   const digests = records.map(({ digest }) => digest);
   const places = await selectCosignedPlaces(db, digests);
   const notes = await selectIncidentNotes(db, [id]);
-  const ack = (await selectAcks(db, [id])).get(id);
   const deliveries = await selectDeliveriesOf(db, id, MAX_DELIVERIES_SHOWN);
   const alert = await selectAlert(db, id);
   const warnings = await selectWarnings(db, roundsOf(records));
@@ -94,14 +114,13 @@ export async function loadIncidentDetail(
   const monitor = await selectMonitor(db, incident.monitor);
   const users =
     monitor && usersSentence(await usersFindings(db, monitor.definition, openedAtMs, resolvedAtMs));
-  const [timed = incident] = await addOutageTimes(db, [incident]);
   const timeline = [
     ...records.map(recordEntry),
     ...notes.map(noteEntry),
     ...deliveries.map(deliveryEntry),
   ];
   return {
-    ...showIncident(timed, ack),
+    ...(await loadIncident(db, incident, clock())),
     records: records.map((record) => showRecord(record, places.get(record.digest))),
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
     alerts: alert?.tracks.map((track) => showTrack(track, deliveries)) ?? [],
@@ -123,13 +142,13 @@ export function showProofLink(
 
 /** Deduplicated: a warning usually repeats in every round. */
 function uniqueWarnings(stored: readonly StoredWarnings[]): (Warning & { region: string })[] {
-  const found = new Map<string, Warning & { region: string }>();
+  const unique = new Map<string, Warning & { region: string }>();
   for (const { region, warnings } of stored) {
     for (const { code, detail } of warnings) {
-      found.set(JSON.stringify([region, code, detail]), { region, code, detail });
+      unique.set(JSON.stringify([region, code, detail]), { region, code, detail });
     }
   }
-  return [...found.values()];
+  return [...unique.values()];
 }
 
 export const showNextStep = (alert: AlertState | null, nowMs: number) =>

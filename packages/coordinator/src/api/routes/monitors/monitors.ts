@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { Static, TSchema } from 'typebox';
-import { runningWindows } from '../../../history/maintenance/running.ts';
+import { readMaintenanceState } from '../../../history/uptime/maintenance-state.ts';
 import {
   createMonitor,
   deleteMonitor,
@@ -96,12 +96,14 @@ function readRoutes(api: Endpoints, context: ApiContext): void {
       const ids = page.data.map(({ id }) => id);
       const stored = await selectMonitors(database, ids);
       const byId = new Map(stored.map((monitor) => [monitor.definition.id, monitor]));
-      const running = await runningWindows(database, context.clock());
+      const maintenance = await readMaintenanceState(database, context.clock());
       // A monitor may have been deleted between the two statements.
       const data = ids.flatMap((id) => byId.get(id) ?? []);
       return {
         ...page,
-        data: await mapInSlices(data, (monitor) => showMonitor(monitor, context, request, running)),
+        data: await mapInSlices(data, (monitor) =>
+          showMonitor(monitor, context, request, maintenance),
+        ),
         ...(query.total === true ? { total: await countMonitors(database, filter) } : {}),
       };
     },

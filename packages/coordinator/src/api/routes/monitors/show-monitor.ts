@@ -1,5 +1,4 @@
 /** Converts stored monitors to API resources. */
-import type { PlannedWindow } from '@trustmonitor/alerting';
 import {
   checkKindOf,
   isProbed,
@@ -13,7 +12,10 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { showUnconfirmed } from '../../../alerting/messages/second-opinion.ts';
-import { runningWindows, shownMaintenance } from '../../../history/maintenance/running.ts';
+import {
+  readMaintenanceState,
+  type MaintenanceState,
+} from '../../../history/uptime/maintenance-state.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { withTeams, type StoredMonitor } from '../../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../../platform/store/revisions.ts';
@@ -47,16 +49,16 @@ export async function sendMonitor(
   stored: StoredMonitor,
   context: ApiContext,
 ): Promise<MonitorResource> {
-  const running = await runningWindows(context.database, context.clock());
+  const maintenance = await readMaintenanceState(context.database, context.clock());
   reply.header('etag', etagOf(stored));
-  return showMonitor(stored, context, reply.request, running);
+  return showMonitor(stored, context, reply.request, maintenance);
 }
 
 export function showMonitor(
   stored: StoredMonitor,
-  { keyRings, pings, clock, database, roster, borrowed }: ApiContext,
+  { keyRings, pings, database, roster, borrowed }: ApiContext,
   { token }: Pick<FastifyRequest, 'token'>,
-  running: readonly PlannedWindow[],
+  maintenance: MaintenanceState,
 ): MonitorResource {
   const { definition } = stored;
   const members = listMembers(definition, keyRings.members);
@@ -88,7 +90,7 @@ export function showMonitor(
     pingUrl: showsPing ? pings.urlOf(definition.id) : null,
     openIncident: stored.openIncident,
     flapping: stored.flappingSince === null ? null : { since: stored.flappingSince.toISOString() },
-    inMaintenance: shownMaintenance(running, withTeams(stored), clock()),
+    ...maintenance(withTeams(stored)),
     lastRoundAt: stored.lastRoundAt?.toISOString() ?? null,
     createdAt: stored.createdAt.toISOString(),
     updatedAt: stored.updatedAt.toISOString(),

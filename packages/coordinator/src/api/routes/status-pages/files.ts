@@ -1,9 +1,12 @@
 /** Serves status pages to visitors at `/status/PAGE/`. */
 import { PageCache } from '../../../publishing/status-pages/page-cache.ts';
+import { NOT_FOUND } from '../../../publishing/status-pages/render/forms.ts';
 import { listPage } from '../../../publishing/status-pages/render/list.ts';
 import { selectListedPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
 import { isPrivate } from '../../../publishing/status-pages/definitions/passwords.ts';
 import { admit } from './access.ts';
+import { sendForm } from './visit.ts';
+import { isVisit } from '../../http/visitor-errors.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import { type ApiContext, type Router } from '../../http/context.ts';
@@ -49,7 +52,10 @@ export function fileRoutes(app: Router, context: ApiContext): void {
         path === '' ? 'index.html' : path,
         directory.generation,
       );
-      if (file === null) throw noPage('Start at the main URL of the page.');
+      if (file === null) {
+        if (isVisit(request)) return sendForm(reply.status(404), stored.page, NOT_FOUND);
+        throw noPage('Start at the main URL of the page.');
+      }
       const { type, content, etag, policy } = file;
       secured(reply, policy).header('etag', etag);
       reply.headers(isPrivate(stored.page) || isDraft ? PRIVATE : PUBLIC);

@@ -19,15 +19,24 @@ const FORMS: Readonly<Record<string, Form>> = {
   },
 };
 
+/** The names of the files, without their extensions. */
+const FILES = { logo: 'logo', darkLogo: 'logo-dark' } as const;
+
+export type LogoField = keyof typeof FILES;
+export type Logos = Pick<StatusPage, LogoField>;
+export const LOGO_FIELDS = Object.keys(FILES) as readonly LogoField[];
+
 /** The embedded logo as a file in the page's folder; null if there is none. */
-export function ownLogoOf({ logo }: Pick<StatusPage, 'logo'>) {
-  const parsed = parseLogo(logo);
-  return parsed && { path: `logo.${parsed.form.extension}`, bytes: parsed.bytes };
+export function ownLogoOf(page: Logos, field: LogoField = 'logo') {
+  const parsed = parseLogo(page[field]);
+  return parsed && { path: `${FILES[field]}.${parsed.form.extension}`, bytes: parsed.bytes };
 }
 
 /** Why the logo is invalid; null if it is valid. */
-export function faultOfLogo({ logo }: Pick<StatusPage, 'logo'>): string | null {
-  const parsed = parseLogo(logo);
+export function faultOfLogo(page: Logos, field: LogoField = 'logo'): string | null {
+  if (field !== 'logo' && page[field] !== undefined && page.logo === undefined)
+    return 'needs a logo for light mode too: set logo';
+  const parsed = parseLogo(page[field]);
   if (parsed === null) return null;
   const { form, bytes } = parsed;
   if (bytes.length > MAX_BYTES) return `has ${bytes.length} bytes, and may have ${MAX_BYTES}`;

@@ -1,13 +1,13 @@
 /** Checks of a page's content and appearance that a schema cannot express. */
 import { TrustMonitorError, type FieldError, type StatusPage } from '@trustmonitor/protocol';
 import { READABLE, contrastOf } from './colours.ts';
-import { faultOfLogo } from './logo.ts';
+import { LOGO_FIELDS, faultOfLogo } from './logo.ts';
 
 /** Throws `input.invalid` for an invalid logo, a component listed twice, or for text with too little contrast. */
 export function requirePresentable(page: StatusPage): void {
   const fields = [
     ...faultsOfColours(page),
-    ...faultsOf('/logo', faultOfLogo(page)),
+    ...LOGO_FIELDS.flatMap((field) => faultsOf(`/${field}`, faultOfLogo(page, field))),
     ...faultsOfComponents(page),
   ];
   const [first] = fields;

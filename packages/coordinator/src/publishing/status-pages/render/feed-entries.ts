@@ -4,11 +4,16 @@
  */
 import { markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
-import { describeMaintenance, isResolved, nameResolution } from '../view/sentences.ts';
+import {
+  describeMaintenance,
+  isResolved,
+  nameResolution,
+  relateToMaintenance,
+} from '../view/sentences.ts';
 import { changedAt, isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
 import { AHEAD_MS, type PageView } from '../view/view.ts';
 import { fill, isolated, timeOf } from '../view/words.ts';
-import { declaredMark, editedAt, noteOf, titleEdit } from './items.ts';
+import { declaredMark, describeTimes, editedAt, noteOf, titleEdit } from './items.ts';
 
 const MAX_INCIDENTS = 50;
 /** Counted apart, so that a nightly window crowds out no incident. */
@@ -62,7 +67,10 @@ function listIncidentEntries(story: Story, words: Words, base: string): FeedEntr
 
 function listMaintenanceEntries(view: PageView, base: string): FeedEntry[] {
   const { maintenance, past, cancelled, words } = view;
-  const planned = [...maintenance, ...past].map((one) => {
+  // A nightly window would otherwise fill the feed with a month of nights.
+  const next = new Map(maintenance.toReversed().map((one) => [one.id, one]));
+  const coming = maintenance.filter((one) => !one.isProjected || next.get(one.id) === one);
+  const planned = [...coming, ...past].map((one) => {
     const { fromMs, untilMs, announcedAtMs, stage, reason } = one;
     const sinceMs = { scheduled: fromMs - AHEAD_MS, in_progress: fromMs, completed: untilMs }[
       stage
@@ -97,7 +105,8 @@ function listMaintenanceEntries(view: PageView, base: string): FeedEntry[] {
 }
 
 /** Newest step first; both formats want its HTML escaped again. */
-function renderTimeline({ timeline, source }: Story, words: Words): string {
+function renderTimeline(story: Story, words: Words): string {
+  const { timeline, source } = story;
   const entries = timeline.toReversed().map((item) => {
     const time = timeOf(Date.parse(item.at));
     if (item.kind === 'record') return markup`<p>${time}: ${item.text}</p>`;
@@ -106,6 +115,6 @@ function renderTimeline({ timeline, source }: Story, words: Words): string {
   });
   const mark = isDeclared(source)
     ? markup`<p>${declaredMark(words)}${titleEdit(source, words)}</p>`
-    : null;
+    : markup`<p>${describeTimes(story, words)}</p>${relateToMaintenance(story, words).map((text) => markup`<p>${text}</p>`)}`;
   return markup`<div dir="${words.dir}">${entries}${mark}</div>`.text;
 }

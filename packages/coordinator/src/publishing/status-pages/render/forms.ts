@@ -1,8 +1,9 @@
 /** The pages on which visitors enter a password, subscribe, confirm and unsubscribe. They work without scripts. */
 import type { PageComponent, StatusPage } from '@trustmonitor/protocol';
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
-import { policyOf, preamble, servedPolicyOf } from './document.ts';
+import { policyOf, preamble, renderOwnFooter, servedPolicyOf } from './document.ts';
 import { wordsOf, type Words } from '../languages/index.ts';
+import { isPrivate } from '../definitions/passwords.ts';
 import { kindsOf } from '../definitions/subscriber-kinds.ts';
 import { fillMarkup } from '../view/words.ts';
 import type { SubscriberKind } from '../tables/subscribers-table.ts';
@@ -25,6 +26,8 @@ const withForms = (policy: string): string =>
 export function formDocument(page: StatusPage, home: string, form: Form) {
   const words = wordsOf(page);
   const { heading, body, isGate } = form(words.form);
+  // A private page reveals only its title and colours.
+  const own = isPrivate(page) ? markup`` : renderOwnFooter(page);
   const { text } = markup`${preamble(withForms(policyOf(page)), words)}
 <meta name="robots" content="noindex">
 <title>${heading} - ${page.title}</title>
@@ -37,6 +40,7 @@ export function formDocument(page: StatusPage, home: string, form: Form) {
 ${body}
 ${isGate === true ? null : markup`<p><a href="${home}">${words.page.back}</a></p>`}
 </main>
+${own.text === '' ? null : markup`<footer>${own}</footer>`}
 </body>
 </html>
 `;
@@ -106,6 +110,7 @@ const notice =
 /** The same for known and unknown addresses, so that it does not reveal subscribers. */
 export const CONFIRMATION_SENT = notice('oneMoreStep', 'linkSent');
 export const CONFIRMED = notice('subscribed', 'willNotify');
+export const NOT_FOUND = notice('notFound', 'checkAddress');
 export const UNSUBSCRIBED = notice('unsubscribed', 'noMore');
 
 export const EXPIRED: Form = (words) => ({

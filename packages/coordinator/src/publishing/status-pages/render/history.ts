@@ -28,7 +28,7 @@ const pathOf = (i: number): string => (i === 0 ? 'history.html' : `history-${i +
 
 function entriesOf(view: PageView): Entry[] {
   return [
-    ...storiesOf(view).map((one) => ({ atMs: one.openedAtMs, item: incidentItem(one, view) })),
+    ...storiesOf(view).map((one) => ({ atMs: one.beganAtMs, item: incidentItem(one, view) })),
     ...view.past.map((one) => ({ atMs: one.fromMs, item: maintenanceItem(one, view.words) })),
   ].toSorted((a, b) => b.atMs - a.atMs);
 }

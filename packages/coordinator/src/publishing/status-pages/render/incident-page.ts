@@ -4,6 +4,7 @@ import { document } from './document.ts';
 import {
   affected,
   declaredMark,
+  describeTimes,
   editedAt,
   incidentItem,
   noteOf,
@@ -12,6 +13,7 @@ import {
   titleOf,
 } from './items.ts';
 import type { Words } from '../languages/index.ts';
+import { relateToMaintenance } from '../view/sentences.ts';
 import { declaredStory, measuredStory, type Story } from '../view/stories.ts';
 import { describeAgreement, type TimelineItem } from '../view/timeline.ts';
 import type { DeclaredView, IncidentView, PageView } from '../view/view.ts';
@@ -49,22 +51,17 @@ export function declaredPage(view: PageView, declared: DeclaredView): string {
 
 function storyPage(view: PageView, story: Story, parts: { about: Markup; basis: Markup }): string {
   const { words, page } = view;
-  const { openedAtMs, resolvedAtMs } = story;
   const timeline = story.timeline.toReversed().map((item) => entryItem(item, words));
   const shown = firstWithin(timeline, MAX_TIMELINE_BYTES).toReversed();
   const earlier = { count: timeline.length - shown.length, json: '../api/v2/incidents.json' };
-  const from = timeOf(openedAtMs);
-  const times =
-    resolvedAtMs === null
-      ? fillMarkup(words.incident.began, { from })
-      : fillMarkup(words.incident.beganEnded, { from, until: timeOf(resolvedAtMs) });
   return document(view, `${story.title} - ${page.title}`, '../', [
     markup`<h2>${titleOf(story.source, words)}</h2>`,
     parts.about,
+    ...relateToMaintenance(story, words).map((sentence) => markup`<p>${sentence}</p>`),
     earlier.count === 0 ? markup`` : markup`<p>${fillMarkup(words.incident.earlier, earlier)}</p>`,
     markup`<ol class="steps">${shown}</ol>`,
     parts.basis,
-    markup`<p>${times} <a href="../index.html">${words.page.back}</a></p>`,
+    markup`<p>${describeTimes(story, words)} <a href="../index.html">${words.page.back}</a></p>`,
   ]);
 }
 

@@ -5,10 +5,12 @@ import { renderMarkdown } from './markdown.ts';
 import { measureStory, isDeclared, titleSentence, type Story } from '../view/stories.ts';
 import type { TimelineItem } from '../view/timeline.ts';
 import type { DeclaredView, IncidentView, MaintenanceView, PageView, State } from '../view/view.ts';
-import { STATE_SIGNS, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
+import { STATE_SIGNS, fill, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
 
 const MAX_NOTE_CHARACTERS = 300;
 const MAX_NAMES = 20;
+/** A month of nights. The calendar has them all. */
+const MAX_REPEATS = 31;
 
 /** An open incident includes its latest update. `up` leads to the page's folder. */
 export function incidentItem(story: Story, view: PageView, up = ''): Markup {
@@ -68,8 +70,8 @@ export const editedAt = ({ at }: { readonly at: string }, words: Words): Markup 
 
 /** An incident's start and duration. An announcement has no duration. */
 export function spanOf(story: Story, { atMs, words }: PageView): Markup {
-  const { openedAtMs, resolvedAtMs, source, impact } = story;
-  const time = timeOf(openedAtMs);
+  const { beganAtMs, resolvedAtMs, source, impact } = story;
+  const time = timeOf(beganAtMs);
   if (impact === 'none') return time;
   const span = formatMinutes(measureStory(story, atMs), words);
   const { lasted, since, downSince } = words.incident;
@@ -77,8 +79,28 @@ export function spanOf(story: Story, { atMs, words }: PageView): Markup {
   return fillMarkup(resolvedAtMs === null ? ongoing : lasted, { time, span });
 }
 
+/** `Began …, ended ….` */
+export function describeTimes({ beganAtMs, endedAtMs }: Story, { incident }: Words): Markup {
+  const from = timeOf(beganAtMs);
+  return endedAtMs === null
+    ? fillMarkup(incident.began, { from })
+    : fillMarkup(incident.beganEnded, { from, until: timeOf(endedAtMs) });
+}
+
+/** The later starts of a recurring window, folded. */
+function listRepeats(repeats: readonly MaintenanceView[], { page }: Words): Markup | null {
+  if (repeats.length === 0) return null;
+  const starts = repeats.slice(0, MAX_REPEATS).map(({ fromMs }) => markup`${timeOf(fromMs)} `);
+  return markup`<details class="repeats"><summary>${fill(page.more, { count: repeats.length })}</summary><p>${starts}<a href="calendar.ics">${page.calendar}</a></p></details>`;
+}
+
 /** Maintenance in progress shows only its end. */
-export function maintenanceItem(one: MaintenanceView, { maintenance }: Words): Markup {
+export function maintenanceItem(
+  one: MaintenanceView,
+  words: Words,
+  repeats: readonly MaintenanceView[] = [],
+): Markup {
+  const { maintenance } = words;
   const { fromMs, untilMs, stage, components } = one;
   const times = { from: timeOf(fromMs), until: timeOf(untilMs) };
   const when = fillMarkup(
@@ -87,7 +109,7 @@ export function maintenanceItem(one: MaintenanceView, { maintenance }: Words): M
   );
   const reason = said(one.reason);
   const title = stage === 'completed' ? fillMarkup(maintenance.title, { reason }) : reason;
-  return markup`<li><span class="s-maintenance">${sign('maintenance')}</span> <b>${title}</b><br><small>${when}: ${listed(components.map(({ name }) => name))}</small></li>`;
+  return markup`<li><span class="s-maintenance">${sign('maintenance')}</span> <b>${title}</b><br><small>${when}: ${listed(components.map(({ name }) => name))}</small>${listRepeats(repeats, words)}</li>`;
 }
 
 export function titleOf(source: IncidentView | DeclaredView, words: Words): Markup {

@@ -7,6 +7,7 @@ import {
   said,
   type Markup,
 } from '../../../platform/runtime/markup.ts';
+import { grouped } from '../../../platform/runtime/grouped.ts';
 import { GAPS } from './bars.ts';
 import { componentItem, stateOf } from './component-item.ts';
 import { MAX_BYTES, document } from './document.ts';
@@ -53,6 +54,7 @@ export async function indexPage(view: PageView): Promise<string> {
 
 function listsOf(view: PageView): Lists {
   const stories = storiesOf(view);
+  const series = grouped(view.maintenance, ({ id, stage, reason }) => `${id} ${stage} ${reason}`);
   const itemsWhere = (test: (story: Story) => boolean): Markup[] =>
     stories.filter(test).map((story) => incidentItem(story, view));
   return {
@@ -60,7 +62,9 @@ function listsOf(view: PageView): Lists {
     announcements: itemsWhere(
       ({ resolvedAtMs, impact }) => resolvedAtMs === null && impact === 'none',
     ),
-    maintenance: view.maintenance.map((one) => maintenanceItem(one, view.words)),
+    maintenance: [...series.values()].flatMap(([next, ...later]) =>
+      next === undefined ? [] : maintenanceItem(next, view.words, later),
+    ),
     past: itemsWhere(
       ({ resolvedAtMs, source }) =>
         (resolvedAtMs ?? 0) > view.atMs - RECENT_MS &&

@@ -8,7 +8,7 @@ import { badge, shield } from './badges.ts';
 import { atomFeed, calendar, rssFeed } from './feeds.ts';
 import { historyPages } from './history.ts';
 import { declaredPage, incidentPage, type Proof } from './incident-page.ts';
-import { ownLogoOf } from '../definitions/logo.ts';
+import { LOGO_FIELDS, ownLogoOf } from '../definitions/logo.ts';
 import { indexPage } from './page.ts';
 import { STATUSPAGE_FILES, pageOf } from './statuspage-api.ts';
 import { styleSheet } from './style.ts';
@@ -41,7 +41,6 @@ export function siteOf(view: PageView, parts: SiteParts): Site {
   const { bundle, proofOf } = provingOf(view, parts);
   const components = groups.flatMap((group) => group.components);
   const json = (value: object): string => `${JSON.stringify(value)}\n`;
-  const logo = ownLogoOf(page);
   const files = new Map<string, () => Content | Promise<Content>>();
   files.set('index.html', () => indexPage(view));
   for (const [path, render] of historyPages(view)) files.set(path, render);
@@ -61,7 +60,9 @@ export function siteOf(view: PageView, parts: SiteParts): Site {
   }
   files.set('style.css', () => styleSheet(page));
   files.set('live.js', script);
-  if (logo !== null) files.set(logo.path, () => logo.bytes);
+  for (const logo of LOGO_FIELDS.flatMap((field) => ownLogoOf(page, field) ?? [])) {
+    files.set(logo.path, () => logo.bytes);
+  }
   files.set('feed.atom', () => atomFeed(view, base));
   files.set('feed.rss', () => rssFeed(view, base));
   files.set('calendar.ics', () => calendar(view, base));

@@ -132,7 +132,7 @@ function membersOf(view: PageView, affected: readonly Named[]): Member[] {
 }
 
 function incidentOf(story: Story, view: PageView, base: string): object {
-  const { id, impact, timeline, openedAtMs, resolvedAtMs } = story;
+  const { id, impact, timeline, openedAtMs, beganAtMs, endedAtMs } = story;
   const updates = timeline.map(({ id: update, at, text, phase, edits }, i) => ({
     id: update,
     incident_id: id,
@@ -149,10 +149,10 @@ function incidentOf(story: Story, view: PageView, base: string): object {
     // Not in Statuspage's format.
     declared: isDeclared(story.source),
     created_at: formatTimestamp(openedAtMs),
-    started_at: formatTimestamp(openedAtMs),
+    started_at: formatTimestamp(beganAtMs),
     updated_at: changedAt(story),
     monitoring_at: timeline.find(({ phase }) => phase === 'monitoring')?.at ?? null,
-    resolved_at: resolvedAtMs === null ? null : formatTimestamp(resolvedAtMs),
+    resolved_at: endedAtMs === null ? null : formatTimestamp(endedAtMs),
     shortlink: `${base}incidents/${id}.html`,
     page_id: view.page.id,
     incident_updates: updates.toReversed(),

@@ -69,9 +69,9 @@ function baseColours(bg: string, fg: string): typeof LIGHT.base {
 const RULES = `*{box-sizing:border-box}
 body{margin:0;background:var(--bg);color:var(--fg);font:16px/1.5 system-ui,sans-serif;border-top:5px solid var(--accent)}
 header,main,footer{max-width:54rem;margin:0 auto;padding:1rem 1.25rem}
-header{display:flex;align-items:center;justify-content:space-between;gap:1rem;padding-top:2rem}
-header img{max-width:50%;object-fit:contain}
-header h1 a{display:flex;align-items:center;gap:.75rem;color:inherit;text-decoration:none}
+header{display:flex;flex-wrap:wrap;align-items:center;justify-content:space-between;gap:1rem 1.5rem;padding-top:2rem}
+header img{display:block;max-width:min(16rem,80vw);object-fit:contain}
+header h1 a{display:flex;flex-wrap:wrap;align-items:center;gap:.5rem 1rem;overflow-wrap:anywhere;color:inherit;text-decoration:none}
 a{color:var(--link);text-decoration-color:var(--line);text-underline-offset:.2em}
 a:hover{text-decoration-color:currentcolor}
 h1{margin:0;font-size:1.5rem;letter-spacing:-.02em}
@@ -93,6 +93,10 @@ main>svg{display:block}
 #gaps{fill:none;stroke:var(--bg);stroke-width:.3;pointer-events:none}
 small,.as-of,footer{color:var(--dim);font-size:.85rem;overflow-wrap:anywhere}
 footer{margin-top:2rem;border-top:1px solid var(--line)}
+.links{display:flex;flex-wrap:wrap;gap:.25rem 1.5rem;margin-top:.25rem;font-size:.95rem}
+.own{white-space:pre-line}
+.repeats{margin-top:.25rem;color:var(--dim);font-size:.85rem}
+.repeats p{display:grid;grid-template-columns:repeat(auto-fill,minmax(12rem,1fr));gap:.15rem 1rem}
 section:first-child h2,main>h2:first-child{margin-top:0}
 .note{overflow-wrap:anywhere}
 .note>*,.incidents p,.steps p,.edit{margin:.35rem 0}

@@ -1,5 +1,6 @@
 /** Loads what a page's subscribers may have to be notified of. */
 import { DAY_MS, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
+import { addOutages } from '../../../history/timeline/outages.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { loadIncidents } from '../view/load-view.ts';
 import { selectPublicIncidents } from '../tables/status-pages-table.ts';
@@ -24,14 +25,19 @@ export async function loadNews(
   sinceMs: number,
   nowMs: number,
 ): Promise<Loaded> {
-  const { ids, incidents: recent, ...parts } = await loadIncidents(db, page, new Date(sinceMs));
+  const {
+    ids,
+    incidents: recent,
+    ...parts
+  } = await loadIncidents(db, page, new Date(sinceMs), nowMs);
   const troubled = [...new Set(recent.map(({ monitor }) => monitor))];
   const since = new Date(sinceMs - MEMORY_MS);
   const also = recent.map(({ id }) => id);
-  const incidents =
+  const remembered =
     troubled.length === 0
       ? []
       : await selectPublicIncidents(db, troubled, { since, also }, MAX_REMEMBERED);
+  const incidents = await addOutages(db, remembered, nowMs);
   const view = pageView(page, { ...parts, incidents, windows: [], past: [] }, nowMs);
   const shown = view.groups
     .flatMap(({ components }) => components)

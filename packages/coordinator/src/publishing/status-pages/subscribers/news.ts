@@ -3,15 +3,21 @@
  *
  * - An update by a person is due at once; its corrections are not sent.
  * - An incident that is declared for an earlier time is due at its declaration, unless it is over by then.
- * - An outage is due at once, unless the team's alert is held too: while its monitor is flapping, until it
- *   has lasted, and during maintenance, until that ends. If it is over by then, neither it nor its
- *   recovery is sent. A public update ends the wait.
+ * - An outage is due at once, unless its monitor is flapping: then it waits until it has lasted, like the team's
+ *   alert. If it is over by then, neither it nor its recovery is sent. A public update ends the wait.
+ * - A planned incident is never sent. One that outlasts its maintenance is due when that ends.
  * - Maintenance is due three days ahead, when it begins and ends, and when it is moved or cancelled.
  */
 import { LASTS_AFTER_MS, flappingChanges } from '@trustmonitor/alerting';
-import { isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
+import { isBackfilled, isDeclared, measuredStory, storiesOf, type Story } from '../view/stories.ts';
 import { changesOf, type TimelineItem } from '../view/timeline.ts';
-import { isHiddenBlip, type DeclaredView, type IncidentView, type PageView } from '../view/view.ts';
+import {
+  BLIP_MS,
+  isHiddenBlip,
+  type DeclaredView,
+  type IncidentView,
+  type PageView,
+} from '../view/view.ts';
 import {
   maintenanceTopics,
   type Due,
@@ -37,12 +43,22 @@ export function topicsOf(view: PageView, occurrences: readonly Occurrence[]): To
       const { source, timeline } = story;
       if (isDeclared(source)) return [{ story, entries: scheduleDeclared(source, timeline) }];
       if (isHiddenBlip(view.page, source)) return [];
-      return [{ story, entries: damped(source, timeline, flapping, occurrences) }];
+      return [{ story, entries: damped(source, timeline, flapping) }];
     });
-  return [...stories, ...maintenanceTopics(occurrences)];
+  return [...stories, ...listLateRecoveries(view), ...maintenanceTopics(occurrences)];
 }
 
 const atItsTime = (what: TimelineItem): Due<TimelineItem> => ({ what, dueMs: Date.parse(what.at) });
+
+/** An incident that proves to be planned only long after its maintenance has been sent as an outage by then. */
+function listLateRecoveries({ incidents, words }: PageView): Topic[] {
+  return incidents.flatMap((incident) => {
+    const { isPlanned, resolvedAtMs, maintenance } = incident;
+    if (!isPlanned || (resolvedAtMs ?? 0) < (maintenance?.toMs ?? Infinity) + BLIP_MS) return [];
+    const story = measuredStory(incident, words);
+    return { story, entries: story.timeline.filter(({ isOver }) => isOver).map(atItsTime) };
+  });
+}
 
 function scheduleDeclared(
   source: DeclaredView,
@@ -74,10 +90,9 @@ function flappingSteps(incidents: readonly IncidentView[]): Set<string> {
 }
 
 function damped(
-  { component }: IncidentView,
+  { beganAtMs }: IncidentView,
   timeline: readonly TimelineItem[],
   flapping: ReadonlySet<string>,
-  occurrences: readonly Occurrence[],
 ): Due<TimelineItem>[] {
   const all = timeline.map(atItsTime);
   const records = all.filter(({ what }) => what.kind === 'record');
@@ -86,7 +101,7 @@ function damped(
   if (opening === undefined) return notes;
   const heldUntil = ({ what, dueMs }: Due<TimelineItem>): number => {
     const lastsAtMs = flapping.has(what.id) ? dueMs + LASTS_AFTER_MS : dueMs;
-    return afterMaintenance(lastsAtMs, component.id, occurrences);
+    return Math.max(lastsAtMs, beganAtMs);
   };
   const openMs = Math.max(opening.dueMs, Math.min(heldUntil(opening), notes[0]?.dueMs ?? Infinity));
   const endMs = records.find(({ what }) => what.isOver)?.dueMs ?? Infinity;
@@ -102,36 +117,42 @@ function damped(
   return [...steps, ...notes].toSorted((a, b) => Date.parse(a.what.at) - Date.parse(b.what.at));
 }
 
-/** The first time from `atMs` on at which the component is not in maintenance. */
-function afterMaintenance(atMs: number, id: string, occurrences: readonly Occurrence[]): number {
-  const running = occurrences.find(
-    ({ fromMs, untilMs, announcedAtMs, components }) =>
-      Math.max(fromMs, announcedAtMs) <= atMs &&
-      atMs < untilMs &&
-      components.some((one) => one.id === id),
-  );
-  return running === undefined ? atMs : afterMaintenance(running.untilMs, id, occurrences);
-}
-
-/** What is due after `sinceMs` and up to `untilMs`, for a subscriber of these components or of all. */
+/** What is due after `sinceMs` and up to `untilMs`, in the order of events, for a subscriber of these components or of all. */
 export function newsFor(
   topics: readonly Topic[],
   chosen: readonly string[] | null,
   sinceMs: number,
   untilMs: number,
 ): PageUpdate[] {
-  const due = <T>(all: readonly Due<T>[]): T[] =>
-    all.filter(({ dueMs }) => dueMs > sinceMs && dueMs <= untilMs).map(({ what }) => what);
-  return topics.flatMap((topic): PageUpdate[] => {
+  const due = <T>(all: readonly Due<T>[]): Due<T>[] =>
+    all.filter(({ dueMs }) => dueMs > sinceMs && dueMs <= untilMs);
+  const news = topics.flatMap((topic): Due<PageUpdate>[] => {
     const { components } = 'story' in topic ? topic.story : topic.occurrence;
     const isForAll = chosen === null || components.length === 0;
     if (!isForAll && !components.some(({ id }) => chosen.includes(id))) return [];
     if ('story' in topic) {
-      const entries = due(topic.entries);
-      return entries.length === 0 ? [] : [{ story: topic.story, entries }];
+      const own = due(topic.entries);
+      const what = { story: topic.story, entries: own.map((one) => one.what) };
+      return own.slice(-1).map(({ dueMs }) => ({ dueMs, what }));
     }
-    const stage = due(topic.stages).at(-1);
-    return stage === undefined ? [] : [{ occurrence: topic.occurrence, stage }];
+    return due(topic.stages)
+      .slice(-1)
+      .map(({ dueMs, what: stage }) => ({ dueMs, what: { occurrence: topic.occurrence, stage } }));
+  });
+  return news.sort((a, b) => a.dueMs - b.dueMs).map(({ what }) => what);
+}
+
+/** The entry that says that it is over, if it is. */
+export function findEnd({ source, timeline, resolvedAtMs }: Story): TimelineItem | undefined {
+  if (!isDeclared(source)) return timeline.find(({ isOver }) => isOver);
+  return resolvedAtMs === null ? undefined : timeline.findLast(({ phase }) => phase === 'resolved');
+}
+
+/** Whether the news has something that a recovery has overtaken, which is not due by `untilMs`. */
+export function isOvertaken(news: readonly PageUpdate[], untilMs: number): boolean {
+  return news.some((one) => {
+    const end = 'story' in one ? findEnd(one.story) : undefined;
+    return end !== undefined && Date.parse(end.at) > untilMs;
   });
 }
 

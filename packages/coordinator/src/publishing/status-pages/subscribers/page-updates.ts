@@ -20,7 +20,7 @@ import { deliver, type DeliveryDeps, type Message } from './deliver.ts';
 import { kindsOf } from '../definitions/subscriber-kinds.ts';
 import { recordFailure } from './failure.ts';
 import { loadNews } from './load-news.ts';
-import { hasRelapse, newsFor } from './news.ts';
+import { hasRelapse, isOvertaken, newsFor } from './news.ts';
 import {
   markIdle,
   markSent,
@@ -133,6 +133,8 @@ export class PageUpdates implements LeaderTask {
       const news = newsBy(untilMs);
       // "Resolved" must not be the last word during the next outage. Nothing waits more than twice as long for that.
       if (hasRelapse(news, topics, untilMs) && newsBy(untilMs - settleMs).length === 0) return null;
+      // Nor may "investigating" follow a recovery: it waits for that, and leaves in the same message.
+      if (isOvertaken(news, untilMs) && newsBy(untilMs - 2 * settleMs).length === 0) return null;
       return subscriber.isConfirmed
         ? newsMessages(page, news, publicUrl, subscriber)
         : [confirmationMessage(page, publicUrl, subscriber.secret)];

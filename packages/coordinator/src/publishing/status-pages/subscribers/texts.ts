@@ -6,18 +6,19 @@ import { markup } from '../../../platform/runtime/markup.ts';
 import { addressOf } from '../definitions/address.ts';
 import { renderMarkdown, stripMarkdown } from '../render/markdown.ts';
 import { wordsOf, type Words } from '../languages/index.ts';
-import { isDeclared, statusOf, type Story } from '../view/stories.ts';
+import { isDeclared, measureStory, statusOf, type Story } from '../view/stories.ts';
 import { withPhase, type TimelineItem } from '../view/timeline.ts';
 import {
   describeMaintenance,
   isResolved,
   listAffected,
   nameResolution,
+  relateToMaintenance,
 } from '../view/sentences.ts';
-import { fill, formatTime, isolated, leftToRight } from '../view/words.ts';
+import { fill, formatMinutes, formatTime, isolated, leftToRight } from '../view/words.ts';
 import type { Message } from './deliver.ts';
 import type { Occurrence, Stage } from './maintenance-news.ts';
-import type { PageUpdate } from './news.ts';
+import { findEnd, type PageUpdate } from './news.ts';
 import { describeSubscription } from './subscription.ts';
 import type { Subscriber } from '../tables/subscribers-table.ts';
 
@@ -56,16 +57,44 @@ export function newsMessages(
   });
 }
 
-function renderEntry(item: TimelineItem, words: Words): Passage {
-  const time = leftToRight(formatTime(Date.parse(item.at)), words);
-  const isNote = item.kind === 'note';
-  const text = isNote ? stripMarkdown(item.text) : item.text;
-  const phase = item.phase === null ? null : markup`<b>${words.phases[item.phase]}</b> · `;
-  const body = isNote ? renderMarkdown(item.text) : markup`<p>${item.text}</p>`;
+const showTime = (atMs: number, words: Words): string => leftToRight(formatTime(atMs), words);
+
+/** An update keeps its text after the recovery, but not a phase that has passed. */
+function renderUpdate(item: TimelineItem, story: Story, words: Words): Passage {
+  const time = showTime(Date.parse(item.at), words);
+  const hasPassed = isResolved(story) && item.phase !== 'resolved' && item.phase !== 'postmortem';
+  const phase = item.phase === null || hasPassed ? null : item.phase;
+  const isEarlier = hasPassed && Date.parse(item.at) < (story.resolvedAtMs ?? 0);
+  const label = phase === null ? (isEarlier ? words.mail.earlier : null) : words.phases[phase];
+  const text = [label ?? '', stripMarkdown(item.text)].filter((part) => part !== '').join(': ');
+  const head = label === null ? null : markup`<b>${label}</b> · `;
   return {
-    text: `${time}\n${withPhase({ ...item, text }, words)}`,
-    html: markup`<p>${phase}<small>${time}</small></p><div dir="auto">${body}</div>`.text,
+    text: `${time}\n${text}`,
+    html: markup`<p>${head}<small>${time}</small></p><div dir="auto">${renderMarkdown(item.text)}</div>`
+      .text,
   };
+}
+
+/** A signed step in sentences. Once the outage has ended, that says all. */
+function describeStep(item: TimelineItem, story: Story, words: Words): string[] {
+  const { source, beganAtMs, endedAtMs } = story;
+  if (isDeclared(source)) return [];
+  const { step, verdict } = source.steps.find(({ digest }) => digest === item.id) ?? {};
+  const { mail } = words;
+  const name = isolated(source.component.name);
+  const maintenance = relateToMaintenance(story, words);
+  if (!item.isOver || endedAtMs === null) {
+    const atMs = step === 'open' ? beganAtMs : Math.max(beganAtMs, Date.parse(item.at));
+    const sentence = verdict === 'partial' ? mail.partialSince : mail.downSince;
+    return [fill(sentence, { name, time: showTime(atMs, words) }), ...maintenance];
+  }
+  const [from, until] = [showTime(beganAtMs, words), showTime(endedAtMs, words)];
+  const span = formatMinutes(measureStory(story, endedAtMs), words);
+  return [
+    fill(step === 'amend' ? mail.closed : mail.recovered, { name }),
+    fill(mail.outage, { from, until, span }),
+    ...maintenance,
+  ];
 }
 
 function incidentPart(
@@ -83,15 +112,18 @@ function incidentPart(
     words.incident.declared,
   ];
   // An end that is not due yet gets a message of its own.
-  const end = story.timeline.find((one) => one.isOver);
+  const end = findEnd(story);
+  const step = entries.findLast(({ kind }) => kind === 'record');
   const isOver = isResolved(story) && (end === undefined || entries.some(({ at }) => at >= end.at));
   const component = components[0] ?? null;
   return {
     news: {
       title: isOver ? nameResolution(story, words) : title,
       state: isOver ? 'resolved' : impact === 'none' ? 'info' : 'failing',
-      lead: declared ? about.join(' · ') : '',
-      passages: entries.map((item) => renderEntry(item, words)),
+      lead: declared ? about.join(' · ') : (step ? describeStep(step, story, words) : []).join(' '),
+      passages: entries
+        .filter(({ kind }) => kind === 'note')
+        .map((item) => renderUpdate(item, story, words)),
       links: [{ label: words.mail.details, url: link }],
     },
     event: {

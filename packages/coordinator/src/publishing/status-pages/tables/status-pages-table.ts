@@ -105,7 +105,7 @@ export const confinePage = (page: StatusPage, claim: Claim | null): StatusPage =
 /** All pages, confined and without their logos, by id. */
 export async function selectPageRules(db: Queryable): Promise<StatusPage[]> {
   const { rows } = await db.query<{ page: StatusPage; claim: Claim | null }>(
-    `select definition - 'logo' as page, claim from status_page order by id`,
+    `select definition - 'logo' - 'darkLogo' as page, claim from status_page order by id`,
   );
   return rows.map(({ page, claim }) => confinePage(page, claim));
 }

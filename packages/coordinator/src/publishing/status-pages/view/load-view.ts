@@ -1,7 +1,7 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
 import { uuid7Time, confine, type StatusPage } from '@trustmonitor/protocol';
 import type { StoredOccurrence } from '../../../history/maintenance/occurrences-table.ts';
-import { addOutageTimes } from '../../../history/timeline/outages.ts';
+import { addOutages } from '../../../history/timeline/outages.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectPublicIncidents, selectPublicMonitors } from '../tables/status-pages-table.ts';
 import { selectPublicDeclared } from '../tables/declared-table.ts';
@@ -10,13 +10,13 @@ import { selectedFor, type PublicWindow } from './view.ts';
 const MAX_INCIDENTS = 500;
 
 /** Incidents that are open, or were open or updated after `since`. `ids` are the page's monitors. */
-export async function loadIncidents(db: Queryable, page: StatusPage, since: Date) {
+export async function loadIncidents(db: Queryable, page: StatusPage, since: Date, nowMs: number) {
   const monitors = await selectPublicMonitors(db, page.id);
   const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
   const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
   const also = declared.flatMap(({ incidents }) => incidents);
   const incidents = await selectPublicIncidents(db, ids, { since, also }, MAX_INCIDENTS);
-  return { monitors, ids, declared, incidents: await addOutageTimes(db, incidents) };
+  return { monitors, ids, declared, incidents: await addOutages(db, incidents, nowMs) };
 }
 
 export function publicWindow(occurrence: StoredOccurrence): PublicWindow {

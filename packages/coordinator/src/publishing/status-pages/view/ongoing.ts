@@ -11,7 +11,7 @@ export async function readOngoing(
   page: StatusPage,
   nowMs: number,
 ): Promise<OngoingIncident[]> {
-  const shown = await loadIncidents(db, page, new Date(nowMs));
+  const shown = await loadIncidents(db, page, new Date(nowMs), nowMs);
   return storiesOf(pageView(page, { ...shown, windows: [], past: [] }, nowMs))
     .filter(({ resolvedAtMs }) => resolvedAtMs === null)
     .map((story) => ({
@@ -21,6 +21,7 @@ export async function readOngoing(
       title: story.title,
       impact: story.impact,
       phase: story.impact === 'none' ? null : statusOf(story),
-      openedAt: formatTimestamp(story.openedAtMs),
+      openedAt: formatTimestamp(story.source.openedAtMs),
+      beganAt: formatTimestamp(story.beganAtMs),
     }));
 }

@@ -1,6 +1,6 @@
 /** The sentences that feeds and subscribers share. Pure. */
 import type { Words } from '../languages/index.ts';
-import type { Story } from './stories.ts';
+import { isDeclared, type Story } from './stories.ts';
 import type { MaintenanceView, Named } from './view.ts';
 import { fill, formatTime, isolated, leftToRight } from './words.ts';
 
@@ -10,6 +10,13 @@ export const isResolved = (story: Story): story is Story & { readonly resolvedAt
 
 export const nameResolution = ({ title }: Story, words: Words): string =>
   `${words.phases.resolved}: ${title}`;
+
+/** What an incident has to do with maintenance: one sentence, or none. */
+export function relateToMaintenance({ source }: Story, { incident }: Words): string[] {
+  if (isDeclared(source)) return [];
+  if (source.isPlanned) return [incident.planned];
+  return source.maintenance?.toMs === source.beganAtMs ? [incident.overran] : [];
+}
 
 export function describeMaintenance(
   { fromMs, untilMs, components }: Pick<MaintenanceView, 'fromMs' | 'untilMs' | 'components'>,

@@ -2,7 +2,14 @@
 import type { Impact, UpdatePhase } from '@trustmonitor/protocol';
 import type { Words } from '../languages/index.ts';
 import { inOrder, noteItem, phaseAfter, timelineOf, type TimelineItem } from './timeline.ts';
-import type { DeclaredView, IncidentView, Named, PageView } from './view.ts';
+import {
+  measureOutage,
+  shownFrom,
+  type DeclaredView,
+  type IncidentView,
+  type Named,
+  type PageView,
+} from './view.ts';
 import { fill, isolated } from './words.ts';
 
 export interface Story {
@@ -12,6 +19,10 @@ export interface Story {
   readonly impact: Impact;
   /** Empty if it concerns the whole page. */
   readonly components: readonly Named[];
+  /** The times that people read. */
+  readonly beganAtMs: number;
+  readonly endedAtMs: number | null;
+  /** When the page showed it, and its end. Feeds are dated by these. */
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
   /** Oldest first. */
@@ -25,13 +36,15 @@ export const isDeclared = (source: Story['source']): source is DeclaredView => '
 export const isBackfilled = (source: Story['source']): boolean =>
   isDeclared(source) && (source.resolvedAtMs ?? Infinity) <= (source.backdatedAtMs ?? 0);
 
-/** Newest first, without the measured incidents that a declared one stands for. */
+/** Newest first, without planned incidents, and those that a declared one stands for. */
 export function storiesOf({ incidents, declared, words }: PageView): Story[] {
   const merged = new Set(declared.flatMap(mergedInto).map(({ id }) => id));
   return [
     ...declared.map((one) => declaredStory(one, words)),
-    ...incidents.filter(({ id }) => !merged.has(id)).map((one) => measuredStory(one, words)),
-  ].toSorted((a, b) => b.openedAtMs - a.openedAtMs);
+    ...incidents
+      .filter(({ id, isPlanned }) => !isPlanned && !merged.has(id))
+      .map((one) => measuredStory(one, words)),
+  ].toSorted((a, b) => b.beganAtMs - a.beganAtMs);
 }
 
 /** An outage that outlasts the declared incident stands alone again: resolving must not hide it. */
@@ -39,7 +52,7 @@ const mergedInto = ({ measured, resolvedAtMs }: DeclaredView): IncidentView[] =>
   measured.filter((one) => (one.resolvedAtMs ?? Infinity) <= (resolvedAtMs ?? Infinity));
 
 export function measuredStory(source: IncidentView, words: Words): Story {
-  const { id, kind, component, openedAtMs, resolvedAtMs } = source;
+  const { id, kind, component, beganAtMs, endedAtMs, resolvedAtMs } = source;
   const title = fill(titleSentence(source, words), { name: isolated(component.name) });
   const timeline = timelineOf(source, words);
   return {
@@ -47,7 +60,9 @@ export function measuredStory(source: IncidentView, words: Words): Story {
     title,
     impact: kind,
     components: [component],
-    openedAtMs,
+    beganAtMs,
+    endedAtMs,
+    openedAtMs: shownFrom(source),
     resolvedAtMs,
     timeline,
     source,
@@ -75,6 +90,8 @@ export function declaredStory(source: DeclaredView, words: Words): Story {
     title: isolated(title),
     impact,
     components,
+    beganAtMs: openedAtMs,
+    endedAtMs: resolvedAtMs,
     openedAtMs,
     resolvedAtMs,
     timeline,
@@ -100,7 +117,6 @@ export function changedAt({ timeline, openedAtMs, source }: Story): string {
   return new Date(Math.max(openedAtMs, ...times)).toISOString();
 }
 
-/** A measured outage that has ended lasted as long as its timeline says. */
-export function measureStory({ source, openedAtMs, resolvedAtMs }: Story, nowMs: number): number {
-  return (isDeclared(source) ? undefined : source.outageMs) ?? (resolvedAtMs ?? nowMs) - openedAtMs;
-}
+/** How long it has lasted, in ms. */
+export const measureStory = (story: Story, nowMs: number): number =>
+  measureOutage(isDeclared(story.source) ? story : story.source, nowMs);

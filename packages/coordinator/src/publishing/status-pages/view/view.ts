@@ -7,6 +7,7 @@ import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import {
   isInGroup,
   isSelected,
+  orderInGroup,
   DAY_MS,
   type StatusPage,
   type Verdict,
@@ -15,7 +16,7 @@ import { wordsOf, type Words } from '../languages/index.ts';
 import type { ResponseTimes } from '../tables/response-times-table.ts';
 import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
 import type { PublicDeclared } from '../tables/declared-table.ts';
-import type { Lasted } from '../../../history/timeline/outages.ts';
+import type { Outage } from '../../../history/timeline/outages.ts';
 import { measureDays, type MeasuredDays } from './day-view.ts';
 
 /** Maintenance that begins later is not announced yet. */
@@ -38,7 +39,7 @@ export interface ComponentView extends Named, MeasuredDays {
 }
 
 export interface IncidentView
-  extends Lasted, Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
+  extends Outage, Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
   readonly component: Named;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
@@ -62,6 +63,8 @@ export interface MaintenanceView {
   readonly untilMs: number;
   readonly reason: string;
   readonly announcedAtMs: number;
+  /** It follows from a schedule, and is not signed yet. */
+  readonly isProjected: boolean;
   readonly stage: 'scheduled' | 'in_progress' | 'completed';
   readonly components: readonly Named[];
 }
@@ -79,7 +82,7 @@ export interface PageView {
   /** The state is a declared incident's. */
   readonly isDeclared: boolean;
   readonly groups: readonly GroupView[];
-  /** Measured incidents, newest first. */
+  /** Measured incidents, also planned ones, newest first. */
   readonly incidents: readonly IncidentView[];
   readonly declared: readonly DeclaredView[];
   /** Running and scheduled maintenance, by start time. */
@@ -95,6 +98,7 @@ export interface PageView {
 /** The public part of a maintenance occurrence. */
 export interface PublicWindow extends PlannedWindow {
   readonly announcedAtMs: number;
+  readonly isProjected?: true;
   /** Ids of the monitors that it was announced for. */
   readonly monitors: readonly string[];
 }
@@ -103,7 +107,7 @@ export interface PageParts {
   readonly monitors: readonly PublicMonitor[];
   /** By monitor. Absent where no figures are shown. */
   readonly days?: ReadonlyMap<string, MeasuredDays>;
-  readonly incidents: readonly (PublicIncident & Lasted)[];
+  readonly incidents: readonly (PublicIncident & Outage)[];
   readonly declared?: readonly PublicDeclared[];
   readonly responseTimes?: ReadonlyMap<string, ResponseTimes>;
   /** Running and scheduled occurrences. */
@@ -126,14 +130,14 @@ export const STATES: Readonly<Record<Verdict, State>> = {
 
 /** The monitors of a page, each in the first group that selects it. */
 export function selectedFor(
-  { groups }: Pick<StatusPage, 'groups'>,
+  { groups, names }: Pick<StatusPage, 'groups' | 'names'>,
   monitors: readonly PublicMonitor[],
 ): PublicMonitor[][] {
   const taken = new Set<string>();
   return groups.map((group) => {
     const some = monitors.filter((one) => !taken.has(one.id) && isInGroup(one, group));
     for (const { id } of some) taken.add(id);
-    return some;
+    return orderInGroup(some, group, names);
   });
 }
 
@@ -163,6 +167,12 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   const incidents = parts.incidents.flatMap((incident) => incidentView(incident, names));
   const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
   const open = (parts.declared ?? []).filter(({ resolvedAtMs }) => resolvedAtMs === null);
+  const ongoing = new Map(
+    incidents.flatMap((one) =>
+      one.resolvedAtMs === null ? [[one.component.id, one] as const] : [],
+    ),
+  );
+  const running = parts.windows.filter(({ fromMs }) => fromMs <= nowMs);
   const unmeasured = measureDays((period) => measureTimeline([], [], period), [], nowMs);
   const componentView = ({ id, name, monitor }: Component): ComponentView => ({
     id,
@@ -171,7 +181,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     createdAtMs: monitor?.createdAt.getTime() ?? nowMs,
     responseTimes: parts.responseTimes?.get(id),
     ...summaryOf([
-      { state: measuredState(monitor, parts.windows, nowMs), isDeclared: false },
+      { state: measuredState(monitor, ongoing.get(id), running, nowMs), isDeclared: false },
       ...open.filter(({ components }) => components.includes(id)).map(declaredState),
     ]),
     ...((monitor && parts.days?.get(id)) ?? unmeasured),
@@ -215,11 +225,12 @@ const declaredState = ({ impact }: PublicDeclared): Summary => ({
 
 function measuredState(
   monitor: PublicMonitor | null,
+  incident: IncidentView | undefined,
   windows: readonly PublicWindow[],
   nowMs: number,
 ): State {
   if (monitor === null) return 'operational';
-  if (maintenanceOf(windows, monitor, nowMs) !== null) return 'maintenance';
+  if (incident?.isPlanned ?? maintenanceOf(windows, monitor, nowMs) !== null) return 'maintenance';
   return monitor.verdict === null ? 'unknown' : STATES[monitor.verdict];
 }
 
@@ -244,17 +255,27 @@ const isActive = ({ isRetired }: PublicMonitor): boolean => isRetired !== true;
 
 export const BLIP_MS = 120_000;
 
-/** A short outage without a public update is in the full history only. */
-export function isHiddenBlip(
-  { showBlips }: StatusPage,
-  { openedAtMs, resolvedAtMs, notes }: IncidentView,
-): boolean {
-  if (showBlips === true || resolvedAtMs === null) return false;
-  return resolvedAtMs - openedAtMs < BLIP_MS && notes.length === 0;
+/** In ms, as the API's `outageLength`. */
+export const measureOutage = (
+  { beganAtMs, endedAtMs, outageMs }: Omit<Outage, 'isPlanned'>,
+  nowMs: number,
+): number => Math.min((endedAtMs ?? nowMs) - beganAtMs, outageMs ?? Infinity);
+
+/** When the page first showed it as an outage. */
+export const shownFrom = ({ openedAtMs, beganAtMs }: IncidentView): number =>
+  Math.max(openedAtMs, beganAtMs);
+
+/** A short outage without a public update is in the full history only, unless subscribers may know of it. */
+export function isHiddenBlip({ showBlips }: StatusPage, incident: IncidentView): boolean {
+  const { resolvedAtMs, notes } = incident;
+  if (showBlips === true || resolvedAtMs === null || notes.length > 0) return false;
+  return (
+    Math.max(measureOutage(incident, resolvedAtMs), resolvedAtMs - shownFrom(incident)) < BLIP_MS
+  );
 }
 
 function incidentView(
-  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident & Lasted,
+  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident & Outage,
   names: ReadonlyMap<string, string>,
 ): IncidentView[] {
   const name = names.get(monitor);
@@ -293,10 +314,21 @@ function pastMaintenance(
 
 /** Omits maintenance of monitors that the page does not show. */
 function maintenanceView(
-  { id, fromMs, untilMs, reason, announcedAtMs }: PublicWindow,
+  { id, fromMs, untilMs, reason, announcedAtMs, isProjected }: PublicWindow,
   stage: MaintenanceView['stage'],
   components: readonly Named[],
 ): MaintenanceView[] {
   if (components.length === 0) return [];
-  return [{ id, fromMs, untilMs, reason, announcedAtMs, stage, components }];
+  return [
+    {
+      id,
+      fromMs,
+      untilMs,
+      reason,
+      announcedAtMs,
+      isProjected: isProjected === true,
+      stage,
+      components,
+    },
+  ];
 }
