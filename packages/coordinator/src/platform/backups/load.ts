@@ -4,6 +4,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type pg from 'pg';
 import copy from 'pg-copy-streams';
 import { applyMigrations, migrationFiles, ownFunctions } from '../store/migrate.ts';
+import { END_RESTORED_OUTAGES } from '../store/timeline.ts';
 import { columnsOf, selectOwnTables, selectTables, type DatabaseLayout } from './dump.ts';
 import { quoteName, UNLIMITED, withSession } from './session.ts';
 
@@ -47,6 +48,7 @@ export function loadDatabase(
     for (const { name, value } of layout.sequences) {
       await client.query('select setval(to_regclass($1), $2)', [quoteName(name), value]);
     }
+    if (names.includes('timeline')) await client.query(END_RESTORED_OUTAGES);
     // Without statistics, the first rounds would be planned for empty tables.
     await client.query(`set local default_statistics_target = 20`);
     await client.query(`analyze ${names.map(quoteName).join(', ')}`);

@@ -130,11 +130,15 @@ export async function pauseTimelines(
   }
 }
 
+export interface Correction extends Span {
+  readonly verdict: Verdict | 'unwatched';
+}
+
 /** Corrects a part of the past, and leaves the rest as it is. */
 export async function overwriteSpan(
   tx: Queryable,
   monitor: string,
-  { verdict, fromMs, toMs }: Span & { readonly verdict: Verdict },
+  { verdict, fromMs, toMs }: Correction,
 ): Promise<void> {
   const [latest] = await selectOpenSpans(tx, [monitor], Number.MAX_SAFE_INTEGER);
   await insertChanges(tx, latest === undefined ? [] : endOpenSpan(latest, toMs + 1));
@@ -149,3 +153,16 @@ export async function overwriteSpan(
     { monitor, atMs: toMs, state: after?.state ?? 'unwatched' },
   ]);
 }
+
+/**
+ * SQL, for a database that was just restored. An open incident counts as down until a round ends it, but nobody knows
+ * what happened after the backup, so its last verdict expires like any other.
+ */
+export const END_RESTORED_OUTAGES = `
+  insert into timeline (monitor, at_ms, state)
+  select i.monitor, greatest(t.at_ms + 1, (${epochMs('least(s.stands_until, now())')})::bigint), 'unwatched'
+    from incident i
+    join monitor_state s on s.monitor = i.monitor and s.traced_at = s.last_round_at
+    join lateral (select at_ms, state from timeline where monitor = i.monitor
+                   order by at_ms desc limit 1) as t on t.state = 'down'
+   where i.resolved_at is null`;

@@ -22,10 +22,11 @@ import { grouped } from '../../../platform/runtime/grouped.ts';
 import { lock } from '../../../platform/store/advisory-locks.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
-import { selectIncident } from '../../../platform/store/incidents.ts';
+import { selectIncident, type IncidentSummary } from '../../../platform/store/incidents.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
 import { overwriteSpan } from '../../../platform/store/timeline.ts';
 import { insertEndedIncident } from '../log/gap-table.ts';
+import { bridgeBackup, listUnmeasured } from './restored-outage.ts';
 
 const REASON = 'recovered from the witnesses after a restore; its checks are lost';
 
@@ -62,7 +63,7 @@ export async function recoverIncidents(database: Database, records: readonly Giv
   }
 }
 
-/** Returns its outages, unless it was recovered before. */
+/** Returns the corrections of its timeline, unless it was recovered before. */
 async function recoverIncident(tx: Queryable, definition: Monitor, steps: readonly Step[]) {
   const [first, last] = [steps[0], steps.at(-1)];
   if (first === undefined || last === undefined) return [];
@@ -85,29 +86,23 @@ async function recoverIncident(tx: Queryable, definition: Monitor, steps: readon
   const notes = await selectIncidentNotes(tx, [id]);
   if (notes.some(({ actor, note }) => actor === SYSTEM.name && note?.startsWith(NOTED))) return [];
   // One that was open in the backup ends by a record of this log.
-  if ((await selectIncident(tx, id)) === null) {
-    const { subject, predicate } = first.statement;
-    const down = predicate.votes.filter(({ vote }) => vote === 'down').map(({ region }) => region);
+  const restored = await selectIncident(tx, id);
+  if (restored === null) {
+    const isDown = outages.some((one) => one.verdict === 'down') || verdict === 'down';
     await insertEndedIncident(tx, {
       id,
       monitor,
-      kind:
-        outages.some((one) => one.verdict === 'down') || verdict === 'down' ? 'down' : 'partial',
+      kind: isDown ? 'down' : 'partial',
       verdict,
-      summary: {
-        monitorName: definition.name,
-        target: subject[0]?.name ?? '',
-        regionsDown: [...new Set(down)].toSorted(),
-        regions: predicate.members.map(({ region }) => region),
-        reason: REASON,
-        isRecovered: true,
-      },
+      summary: summarise(definition, first.statement),
       openedAtMs: parseTimestamp(openedAt),
       resolvedAtMs: endMs,
     });
   }
   const state = resolvedAt === null ? 'still open' : 'resolved';
-  const note = `${NOTED} it ${state} at ${formatTimestamp(endMs)}.`;
+  const isOverstated =
+    restored !== null && resolvedAt !== null && (restored.resolvedAtMs ?? Infinity) > endMs;
+  const note = `${NOTED} it ${state} at ${formatTimestamp(endMs)}.${isOverstated ? OVERSTATED : ''}`;
   await insertIncidentNote(tx, {
     incident: id,
     kind: 'note',
@@ -115,10 +110,31 @@ async function recoverIncident(tx: Queryable, definition: Monitor, steps: readon
     note,
     isPublic: false,
   });
-  return outages;
+  if (restored === null) return outages;
+  const lastMs = Math.max(findStart(last.statement.predicate), ...outages.map(({ toMs }) => toMs));
+  return [
+    ...(await bridgeBackup(tx, restored, findStart(first.statement.predicate))),
+    ...outages,
+    ...(isOverstated ? await listUnmeasured(tx, restored, lastMs, endMs) : []),
+  ];
+}
+
+function summarise({ name }: Monitor, { subject, predicate }: IncidentStatement): IncidentSummary {
+  const down = predicate.votes.filter(({ vote }) => vote === 'down').map(({ region }) => region);
+  return {
+    monitorName: name,
+    target: subject[0]?.name ?? '',
+    regionsDown: [...new Set(down)].toSorted(),
+    regions: predicate.members.map(({ region }) => region),
+    reason: REASON,
+    isRecovered: true,
+  };
 }
 
 const NOTED = 'The server was restored from a backup. Its witnesses had seen';
+/** Verifiers refuse a report that counts less than the records of its own log prove. */
+const OVERSTATED =
+  ' Uptime counts the outage until then. A signed report counts it until it was resolved again after the restore.';
 
 /** No figure may count less, as where a recovery's rounds are far apart. */
 function listProven(
@@ -136,11 +152,12 @@ function listProven(
     .filter(({ fromMs, toMs }) => fromMs < toMs);
 }
 
+const findStart = ({ resolvedAt, rounds: [first], recordedAt }: IncidentPredicate): number =>
+  first === undefined ? parseTimestamp(resolvedAt ?? recordedAt) : uuid7Time(first.round);
+
 /** Each record's verdict stands from its first round until the next one's. */
 function outagesOf(steps: readonly IncidentPredicate[], endMs: number): VerdictSpan[] {
-  const starts = steps.map(({ resolvedAt, rounds: [first], recordedAt }) =>
-    first === undefined ? parseTimestamp(resolvedAt ?? recordedAt) : uuid7Time(first.round),
-  );
+  const starts = steps.map(findStart);
   return steps.flatMap(({ verdict }, i) => {
     const [fromMs = endMs, toMs = endMs] = [starts[i], starts[i + 1]];
     const isOutage = verdict === 'down' || verdict === 'partial';
