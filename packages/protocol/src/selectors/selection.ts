@@ -81,9 +81,9 @@ function fitsOne(
  */
 function fits(value: string | null | undefined, pattern: string): boolean {
   if (value === null || value === undefined) return false;
+  if (!pattern.includes('*')) return value === pattern;
   const [first = '', ...rest] = pattern.split('*');
-  const last = rest.pop();
-  if (last === undefined) return value === first;
+  const last = rest.pop() ?? '';
   if (!value.startsWith(first) || value.length < first.length + last.length) return false;
   const end = value.length - last.length;
   let at = first.length;

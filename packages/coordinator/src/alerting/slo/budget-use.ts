@@ -14,7 +14,7 @@ export async function readBudgetUses(
   nowMs: number,
 ): Promise<Map<string, string>> {
   const uses = new Map<string, string>();
-  const objectives = objectivesOf(await selectLevelledMonitors(db, monitors), []);
+  const objectives = await objectivesOf(await selectLevelledMonitors(db, monitors), []);
   if (objectives.length === 0) return uses;
   const all = objectives.map((objective): Measurable => ({ objective, slis: ['availability'] }));
   const measurement = await measure(db, all, { nowMs, withBudgets: true, ...QUICK });

@@ -1,4 +1,4 @@
-/** Computes changes of burn rate alerts from their stored state and new measurements. Pure. */
+/** Computes changes of burn rate alerts from their stored state and new measurements. */
 import {
   NOT_BURNING,
   endBurnAlert,
@@ -6,6 +6,7 @@ import {
   type BurnRates,
   type BurnStep,
 } from '@trustmonitor/alerting';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { StoredBurn } from './slo-alerts-table.ts';
 import { slisOf, type Measurement, type Sli } from './measurement.ts';
 import type { Objective } from './objectives.ts';
@@ -23,14 +24,14 @@ export interface BurnChange {
 }
 
 /** Returns the changes, and the open alerts, whose figures always change. `objectives` are the SLOs that were measured; others keep their state. */
-export function burnChanges(
+export async function burnChanges(
   objectives: readonly Objective[],
   stored: readonly StoredBurn[],
   measurement: Measurement,
-): BurnChange[] {
+): Promise<BurnChange[]> {
   const known = new Map(stored.map((burn) => [`${burn.sli} ${burn.slo}`, burn]));
   const watched = objectives.filter(({ members }) => members.some(({ enabled }) => enabled));
-  const stepped = watched.flatMap((objective) =>
+  const stepped = await mapInSlices(watched, (objective) =>
     slisOf(objective.level).map((sli): BurnChange => {
       const { id: slo } = objective;
       const before = known.get(`${sli} ${slo}`) ?? null;
@@ -46,7 +47,7 @@ export function burnChanges(
     const objective = objectives.find(({ id }) => id === slo) ?? null;
     return { slo, sli, objective, rates: [], before, step: endBurnAlert(state) };
   });
-  return [...stepped, ...ended].filter(isChange);
+  return [...stepped.flat(), ...ended].filter(isChange);
 }
 
 function isChange({ before, step }: BurnChange): boolean {

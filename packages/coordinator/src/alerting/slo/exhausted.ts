@@ -1,5 +1,6 @@
 /** Notifies once of an error budget that is used up, as a warning that pages nobody. */
 import type { Budget } from '@trustmonitor/alerting';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { insertAlertEvents, type NewAlertEvent } from '../messages/alerts-table.ts';
 import { budgetKey } from '../messages/facts.ts';
@@ -33,14 +34,14 @@ export async function notifyOfExhaustion(
   if (ids.size === 0) return;
   const due = objectives.filter(({ id }) => ids.has(id));
   const measurement = await measure(database, due.map(inFull), { nowMs, withBudgets: true });
-  const budgets = due.flatMap((objective) =>
+  const budgets = await mapInSlices(due, (objective) =>
     slisOf(objective.level).map((sli) => ({
       objective,
       sli,
       budget: spentOf(objective, sli, measurement).budget,
     })),
   );
-  for (const one of budgets.filter(({ budget }) => budget.leftRatio < RESTORED_RATIO)) {
+  for (const one of budgets.flat().filter(({ budget }) => budget.leftRatio < RESTORED_RATIO)) {
     const { objective, sli, budget } = one;
     const isKnown = known.delete(budgetKey(objective.id, sli));
     if (isKnown || budget.leftRatio > 0) continue;

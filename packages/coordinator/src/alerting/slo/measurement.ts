@@ -26,6 +26,7 @@ import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 
 /** The approximate delay before a minute is rolled up. */
 const ROLLING_MS = 60_000;
@@ -57,6 +58,8 @@ export class Measurement {
   readonly #answers: ReadonlyMap<string, readonly AnswerSums[]>;
   /** By objective. */
   readonly #requests: ReadonlyMap<string, readonly RequestSlice[]>;
+  /** By period, then by monitor. SLOs of many monitors overlap, and each asks for a window several times. */
+  readonly #shared = new Map<string, Map<string, Availability>>();
 
   constructor(
     grid: Grid,
@@ -131,7 +134,18 @@ export class Measurement {
 
   #measureMembers(objective: Objective, sli: Sli, spanMs: number): Availability[] {
     const period = this.period(objective, sli, spanMs);
-    return objective.members.map(({ id }) => this.#timelines.measure(id, period));
+    const { members } = objective;
+    if (members.length === 1) return members.map(({ id }) => this.#timelines.measure(id, period));
+    const key = `${period.fromMs} ${period.toMs}`;
+    const known = this.#shared.get(key) ?? new Map<string, Availability>();
+    this.#shared.set(key, known);
+    return members.map(({ id }) => {
+      const found = known.get(id);
+      if (found !== undefined) return found;
+      const measured = this.#timelines.measure(id, period);
+      known.set(id, measured);
+      return measured;
+    });
   }
 
   #slicesOf(objective: Objective): RequestSlice[] {
@@ -183,9 +197,10 @@ export async function measure(
   const windowsMs = [...new Set([...BURN_WINDOWS_MS, ...budgets, ...spansMs])];
   const grid = gridOf(settledMs(nowMs), windowsMs);
   // Latency SLOs need timelines too, to know how much of a window was measured.
-  const born = new Map(
-    objectives.flatMap(({ members }) => members.map(({ id, createdAtMs }) => [id, createdAtMs])),
-  );
+  const born = new Map<string, number>();
+  await mapInSlices(objectives, ({ members }) => {
+    for (const { id, createdAtMs } of members) born.set(id, createdAtMs);
+  });
   const monitors = [...born.keys()];
   const period = { fromMs: grid.startsMs[0] ?? grid.toMs, toMs: nowMs };
   const edgesMs = [...windowsMs.map((spanMs) => nowMs - spanMs), ...grid.startsMs, grid.toMs];

@@ -57,7 +57,7 @@ export async function recordBurns(
   });
   await replaceBurns(tx, burns);
 
-  const events = notified.flatMap((change): NewAlertEvent[] => {
+  const written = await mapInSlices(notified, (change): NewAlertEvent[] => {
     const { news } = change.step;
     if (news === null) return [];
     const pair = burnPairOf(news.pair);
@@ -68,6 +68,7 @@ export async function recordBurns(
     const message = writeNews(change, news, measurement, evaluation);
     return [{ step: stepOf(change, news), facts, message }];
   });
+  const events = written.flat();
   if (events.length > 0) await insertAlertEvents(tx, events);
   return events.length;
 }

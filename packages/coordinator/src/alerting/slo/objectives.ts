@@ -8,6 +8,7 @@ import {
   type Slo,
   type SloId,
 } from '@trustmonitor/protocol';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectMonitorsWithSlo,
@@ -43,11 +44,13 @@ const OWN = 'monitor:';
 export async function loadObjectives(db: Queryable, selection: SloSelection): Promise<Objective[]> {
   const { id, monitor } = selection;
   const isOwn = id?.startsWith(OWN) === true;
-  const slos = isOwn ? [] : await selectSlos(db);
+  const slos = (isOwn ? [] : await selectSlos(db)).filter(
+    ({ definition }) => id === undefined || definition.id === id,
+  );
   const ids = isOwn ? [id.slice(OWN.length)] : await selectMonitorsWithSlo(db);
   // A selector may match any monitor.
   const monitors = await selectLevelledMonitors(db, slos.length === 0 ? ids : null);
-  return objectivesOf(monitors, slos).filter(
+  return (await objectivesOf(monitors, slos)).filter(
     (objective) =>
       (id === undefined || objective.id === id) &&
       (monitor === undefined || objective.members.some((member) => member.id === monitor)),
@@ -68,15 +71,15 @@ export async function objectivesAbout(
   if (slos.length === 0) return own.toSorted(byId);
   const ids = new Set(monitors);
   const others = (await readFleet()).filter(({ id }) => !ids.has(id));
-  return [...own, ...commonObjectives([...asked, ...others], slos)].toSorted(byId);
+  return [...own, ...(await commonObjectives([...asked, ...others], slos))].toSorted(byId);
 }
 
 /** All of them, in order of id. */
-export function objectivesOf(
+export async function objectivesOf(
   monitors: readonly LevelledMonitor[],
   slos: readonly StoredSlo[],
-): Objective[] {
-  return [...ownObjectives(monitors), ...commonObjectives(monitors, slos)].toSorted(byId);
+): Promise<Objective[]> {
+  return [...ownObjectives(monitors), ...(await commonObjectives(monitors, slos))].toSorted(byId);
 }
 
 const byId = (a: Objective, b: Objective): number => (a.id < b.id ? -1 : 1);
@@ -93,11 +96,10 @@ function ownObjectives(monitors: readonly LevelledMonitor[]): Objective[] {
 function commonObjectives(
   monitors: readonly LevelledMonitor[],
   slos: readonly StoredSlo[],
-): Objective[] {
-  return slos.map(({ definition, owner, claim }) => ({
-    ...definition,
-    owner,
-    monitor: null,
-    members: monitors.filter((monitor) => isSelected(monitor, confine(definition.selector, claim))),
-  }));
+): Promise<Objective[]> {
+  return mapInSlices(slos, ({ definition, owner, claim }) => {
+    const selector = confine(definition.selector, claim);
+    const members = monitors.filter((monitor) => isSelected(monitor, selector));
+    return { ...definition, owner, monitor: null, members };
+  });
 }

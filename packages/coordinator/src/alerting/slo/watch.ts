@@ -55,12 +55,13 @@ export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string 
     const suspects = await this.#suspectsOf(objectives, stored, nowMs);
     const measurement = await measure(database, suspects, { nowMs, withBudgets: false });
     const measured = suspects.map(({ objective }) => objective);
-    if (burnChanges(measured, stored, measurement).length > 0) {
+    if ((await burnChanges(measured, stored, measurement)).length > 0) {
       const ids = new Set([...measured.map(({ id }) => id), ...stored.map(({ slo }) => slo)]);
       const notified = await database.transaction(async (tx) => {
         // Alerts that another coordinator started meanwhile wait for the next evaluation.
         const locked = (await lockBurns(tx)).filter(({ slo }) => ids.has(slo));
-        return recordBurns(tx, burnChanges(measured, locked, measurement), { nowMs, apiUrl });
+        const changes = await burnChanges(measured, locked, measurement);
+        return recordBurns(tx, changes, { nowMs, apiUrl });
       });
       if (notified > 0) log.info({ notified }, 'burn rate alerts changed');
     }

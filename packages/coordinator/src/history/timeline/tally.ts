@@ -59,14 +59,20 @@ export class Tally {
 
   /** Each end of the part must be a cut, or outside the period. */
   sum({ fromMs, toMs }: Span): Availability['timeMs'] {
-    const timeMs = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0 };
-    if (fromMs >= toMs) return timeMs;
-    for (let i = this.#findCut(fromMs), end = this.#findCut(toMs); i < end; i += 1) {
-      VERDICTS.forEach((name, verdict) => {
-        timeMs[name] += this.#timesMs[i * VERDICTS.length + verdict] ?? 0;
-      });
-    }
-    return timeMs;
+    const [first, end] = fromMs < toMs ? [this.#findCut(fromMs), this.#findCut(toMs)] : [0, 0];
+    const sumOf = (name: Verdict): number => {
+      const verdict = VERDICTS.indexOf(name);
+      let ms = 0;
+      for (let i = first; i < end; i += 1) ms += this.#timesMs[i * VERDICTS.length + verdict] ?? 0;
+      return ms;
+    };
+    return {
+      up: sumOf('up'),
+      degraded: sumOf('degraded'),
+      partial: sumOf('partial'),
+      down: sumOf('down'),
+      unknown: sumOf('unknown'),
+    };
   }
 
   #add(segment: number, verdict: number, ms: number): void {

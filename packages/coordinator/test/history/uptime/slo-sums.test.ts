@@ -169,7 +169,7 @@ async function objectives(monitors: readonly string[]): Promise<Objective[]> {
   const stored = (await selectLevelledMonitors(database)).filter(({ id }) => monitors.includes(id));
   const level = { ...stored[0]!.level!, degraded: 'bad', partial: 'good' } as const;
   const definition = { id: 'both', name: 'Both', selector: { monitors: [...monitors] }, level };
-  const found = objectivesOf(stored, [
+  const found = await objectivesOf(stored, [
     { definition: { ...definition, alerts: null }, owner: null, claim: null },
   ]);
   return [found[0]!, found.at(-1)!];
