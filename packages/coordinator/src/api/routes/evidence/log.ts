@@ -10,6 +10,7 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
+import { coalesce } from '../../../platform/runtime/coalesce.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import {
   selectCheckpointPage,
@@ -99,6 +100,11 @@ export function logRoutes(app: Router, context: ApiContext): void {
 }
 
 function gapRoute(app: Router, context: ApiContext): void {
+  // Every search hears the witnesses' answers to all the others.
+  const search = coalesce(() => {
+    if (context.transparency === null) throw noLog();
+    return findGap(context, context.transparency);
+  });
   endpoints(app, 'log').post('/v1/log/gap', {
     scope: 'keys:write',
     operationId: 'findLogGap',
@@ -106,10 +112,7 @@ function gapRoute(app: Router, context: ApiContext): void {
     description:
       'Stores the incident records that they give back, and returns the gap for the root to sign.',
     response: { 200: LogGapResource },
-    handler: () => {
-      if (context.transparency === null) throw noLog();
-      return findGap(context, context.transparency);
-    },
+    handler: search,
   });
 }
 
