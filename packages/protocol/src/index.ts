@@ -176,6 +176,7 @@ export {
   type FieldError,
 } from './errors.ts';
 export { parserOf, type Parser } from './parsing/parse.ts';
+export { limitFieldErrors } from './parsing/field-errors.ts';
 export { cleanText, inputParserOf, markUnsafe, writtenText } from './parsing/text.ts';
 export {
   AlertSeverity,

@@ -19,6 +19,10 @@ export function fieldErrorsOf(errors: readonly RawError[]): FieldError[] {
     return true;
   });
   fields.sort((a, b) => b.pointer.split('/').length - a.pointer.split('/').length);
+  return limitFieldErrors(fields);
+}
+
+export function limitFieldErrors(fields: FieldError[]): FieldError[] {
   const left = fields.length - MAX_FIELD_ERRORS;
   if (left <= 0) return fields;
   const more: FieldError = { pointer: '', detail: `has ${left} more faults`, kind: 'value' };

@@ -225,9 +225,10 @@ test('a plan that is validated in slices keeps its order, and its errors their p
   const ids = Array.from({ length: 60 }, (_, i) => `sliced-${i}`);
   const body = { owner: 'sliced', monitors: ids.map((id) => paused(id)) };
   expect(await changes('plan', body)).toEqual(ids.map((id) => `${id} create -`));
-  const monitors = [...body.monitors, paused('last', { enabled: 'no' })];
+  const wrong = (id: string) => paused(id, { enabled: 'no' });
+  const monitors = [wrong('first'), ...body.monitors, wrong('last')];
   expect(await refused('plan', { ...body, monitors })).toMatchObject({
-    errors: [{ pointer: '/monitors/60/enabled' }],
+    errors: [{ pointer: '/monitors/0/enabled' }, { pointer: '/monitors/61/enabled' }],
   });
   expect(await refused('plan', { ...body, prune: 'yes' })).toMatchObject({
     errors: [{ pointer: '/prune' }],

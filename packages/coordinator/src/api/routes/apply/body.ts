@@ -6,6 +6,8 @@ import {
   RESOURCE_KINDS,
   TOO_DEEP,
   isTooDeep,
+  isTrustMonitorError,
+  limitFieldErrors,
   TrustMonitorError,
   PlanInput,
 } from '@trustmonitor/protocol';
@@ -88,8 +90,7 @@ export function validateInSlices() {
     const parts = await mapInSlices(partsOf(monitors, VALIDATED_AT_ONCE), (some) =>
       validate({ monitors: some }),
     );
-    // An invalid plan is validated again as a whole, so that its errors have their positions.
-    if ([rest, ...parts].some(({ error }) => error !== undefined)) return;
+    requireValid([rest.error, ...parts.map(({ error }) => error)]);
     const body = {
       ...(rest.value as PlanInput),
       monitors: parts.flatMap(({ value }) => (value as PlanInput).monitors),
@@ -98,6 +99,27 @@ export function validateInSlices() {
     request.body = body;
   };
   return { preValidation, validatorCompiler };
+}
+
+/** `errors` are that of the plan without its monitors, then that of each slice, whose positions begin at 0. */
+function requireValid(errors: readonly (Error | undefined)[]): void {
+  const fields = errors.flatMap((error, i) => {
+    if (error === undefined) return [];
+    if (!isTrustMonitorError(error, 'input.invalid')) throw error;
+    const place = (position: string) => String(Number(position) + (i - 1) * VALIDATED_AT_ONCE);
+    return error.fields.map((field) => ({
+      ...field,
+      pointer: field.pointer.replace(/(?<=^\/monitors\/)\d+/, place),
+    }));
+  });
+  if (errors.every((error) => error === undefined)) return;
+  const { pointer = '', detail = 'does not fit the schema' } = fields[0] ?? {};
+  const where = pointer || '/';
+  const message = `body is not valid: ${where} ${detail}`;
+  throw new TrustMonitorError('input.invalid', message, {
+    where,
+    fields: limitFieldErrors(fields),
+  });
 }
 
 /** The limit of a list is named after it: `apply-status-pages`. */
