@@ -18,6 +18,7 @@
  */
 import { insertDueHours } from './packing-table.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { hourOf, readBlocks } from '../../platform/store/blocks/blocks-table.ts';
 import {
   bucketKey,
@@ -122,11 +123,11 @@ async function rollMinutes(tx: Queryable, minutes: readonly MonitorBucket[]): Pr
   const roundsOf = grouped(await withResultRows(tx, found), ({ round }) =>
     bucketKeyOf(round, MINUTE_MS),
   );
-  const sums = minutes.flatMap((minute) => {
+  const sums = await mapInSlices(minutes, (minute) => {
     const rounds = roundsOf.get(bucketKey(minute));
     return rounds === undefined ? [] : { ...minute, ...sumMinute(rounds) };
   });
-  await storeMinutes(tx, sums);
+  await storeMinutes(tx, sums.flat());
   return minutes.length;
 }
 

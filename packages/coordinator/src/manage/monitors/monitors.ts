@@ -1,4 +1,5 @@
 /** Validates monitors, and writes their revisions. */
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { closingOf, lifeOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
@@ -245,7 +246,7 @@ export async function writeRevisions(
   );
   await expectReports(tx, definitions, before);
   for (const one of changed) noteStop(one, writing.closings);
-  const entries = changed.map((one) => entryOf(one, writing));
+  const entries = await mapInSlices(changed, (one) => entryOf(one, writing));
   await insertAudits(tx, entries);
 }
 

@@ -8,7 +8,7 @@ import { HEADERS, headersOf } from './headers.ts';
 import { operationIdOf } from './operation-id.ts';
 import type { Operation, Response } from './operation.ts';
 import { SharedSchemas } from './shared-schemas.ts';
-import { awaitSlice, mapInSlices, startSlices } from '../../../platform/runtime/yield.ts';
+import { mapInSlices, startSlices } from '../../../platform/runtime/yield.ts';
 
 interface Document {
   readonly components: Record<string, unknown>;
@@ -22,7 +22,7 @@ return \`data\` and \`nextCursor\`. POST accepts an \`Idempotency-Key\`; \`ETag\
 lost updates. \`RateLimit-Limit\`, \`-Remaining\` and \`-Reset\` report the rate limit.
 \`x-required-scope\` is the scope that a token needs.`;
 
-const ROUTES_AT_ONCE = 10;
+const ROUTES_AT_ONCE = 2;
 
 /** What the current call of `app.swagger()` describes. It is synchronous, and too slow for all routes at once. */
 const call: { from: number; seen: number; document?: unknown } = { from: 0, seen: 0 };
@@ -89,8 +89,7 @@ const PROBLEM = { $ref: '#/components/responses/Problem' };
 /** Builds the document, with operation ids, headers and an example for every body. */
 export async function documentOf(app: FastifyInstance): Promise<object> {
   const { components, paths, ...head } = await collectRoutes(app);
-  await awaitSlice();
-  const shared = new SharedSchemas();
+  const shared = await SharedSchemas.ofProtocol();
   let problem: unknown;
   const described = await mapInSlices(Object.entries(paths), ([path, methods]) => {
     const isList = isListed(methods['get']?.responses['200'] as Response | undefined);

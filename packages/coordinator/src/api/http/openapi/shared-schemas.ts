@@ -3,6 +3,7 @@
  * names. They are matched by structure, so no list needs maintaining.
  */
 import * as protocol from '@trustmonitor/protocol';
+import { mapInSlices } from '../../../platform/runtime/yield.ts';
 
 interface Union {
   readonly anyOf?: readonly {
@@ -20,14 +21,19 @@ export class SharedSchemas {
   /** Each part is serialised once, not again for every level above it. */
   readonly #forms = new Map<object, string>();
 
-  constructor() {
-    for (const [name, value] of Object.entries(protocol)) {
-      if (!isSchema(value)) continue;
-      const form = formOf(value, this.#forms);
-      if (form.length >= SHORTEST && !this.#names.has(form)) this.#names.set(form, name);
-    }
-    for (const [form, name] of Array.from(this.#names))
-      this.#nameBranches(JSON.parse(form) as Union, name);
+  static async ofProtocol(): Promise<SharedSchemas> {
+    const shared = new SharedSchemas();
+    await mapInSlices(Object.entries(protocol), ([name, value]) => shared.#name(value, name));
+    await mapInSlices(Array.from(shared.#names), ([form, name]) =>
+      shared.#nameBranches(JSON.parse(form) as Union, name),
+    );
+    return shared;
+  }
+
+  #name(value: unknown, name: string): void {
+    if (!isSchema(value)) return;
+    const form = formOf(value, this.#forms);
+    if (form.length >= SHORTEST && !this.#names.has(form)) this.#names.set(form, name);
   }
 
   /** `ChannelSlack`: generators number the branches of a union otherwise, and some fail on them. */
