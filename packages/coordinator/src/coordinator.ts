@@ -5,25 +5,18 @@ import type { Logger } from 'pino';
 import { AgentRoster } from './core/agents/roster.ts';
 import { NewWitnesses } from './fleet/enrolment/new-witnesses.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
-import { createApi } from './api/app.ts';
 import { BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { ClockSkewDetector, NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
-import type { Clocks } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainPoller } from './fleet/drains/poller.ts';
 import { openDecisionLoop } from './decision-loop.ts';
 import type { DecisionLoop } from './core/loop/loop-view.ts';
-import { openFoundations, launch, type Foundations } from './foundations.ts';
-import { LeaderTasks, type LeaderTask } from './platform/leases/leader-tasks.ts';
-import { GateStats } from './publishing/deploy-gate/stats.ts';
+import { launch } from './foundations.ts';
+import { LeaderTasks } from './platform/leases/leader-tasks.ts';
 import type { LeaseTimes } from './platform/leases/lease-manager.ts';
 import { linksOf } from './alerting/messages/links.ts';
-import { DigestSender } from './publishing/digest/sender.ts';
-import { PageUpdates } from './publishing/status-pages/subscribers/page-updates.ts';
-import { listen } from './api/listen.ts';
 import { MaintenancePlanner } from './history/maintenance/planner.ts';
-import { Metrics } from './publishing/metrics/metrics.ts';
 import { NewestResults } from './publishing/metrics/newest-results.ts';
 import { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
 import { takeCaptures } from './history/screenshots/index.ts';
@@ -41,38 +34,20 @@ import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
 import { COORDINATOR_VERSION } from './platform/runtime/version.ts';
 import { whyIdle } from './core/loop/liveness.ts';
-import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
 import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
-import { ChannelsFile } from './alerting/self-monitoring/notices/channels-file.ts';
 import { DirectNotices } from './alerting/self-monitoring/notices/direct-notices.ts';
-import { NoticeWatch, type NoticeWatchDeps } from './alerting/self-monitoring/notices/watch.ts';
 import {
   SELF_CHECK_TIMES,
   type SelfCheckTimes,
 } from './alerting/self-monitoring/self-check/self-check.ts';
 import { SelfMonitoring } from './alerting/self-monitoring/self-monitoring.ts';
-import { SloWatch } from './alerting/slo/watch.ts';
 import { takeTraffic } from './alerting/traffic/intake.ts';
-import { TrafficRoller } from './alerting/traffic/roller.ts';
-import { TrafficWatch } from './alerting/traffic/watch.ts';
-import { DomainWatch } from './alerting/domain-expiry/watch.ts';
-import { SourceWatch } from './alerting/sources/watch.ts';
-import { UnknownWarnings } from './alerting/self-monitoring/notices/unknown-warnings.ts';
-import { WarningReview } from './alerting/warnings/review.ts';
 import { selectAgentStatuses } from './platform/store/agents.ts';
-import { openReader } from './platform/store/read-replica.ts';
-import { listenTls } from './api/http/listen-tls.ts';
 import { recoverRings } from './history/evidence/gap/recover-rings.ts';
-import { TailSender } from './history/evidence/gap/tail-sender.ts';
-import { Releaser } from './history/evidence/held/releaser.ts';
-import { Checkpointer } from './history/evidence/log/checkpointer.ts';
-import { MonthlyReporter } from './publishing/sla/reporter.ts';
-import { Registrar } from './history/evidence/rules/registrar.ts';
-import { Timestamper } from './history/evidence/timestamps/timestamper.ts';
-import type { TaskDeps } from './platform/leases/periodic-task.ts';
-import { CalendarReader } from './alerting/on-call/calendar-reader.ts';
-import { ShiftAnnouncer } from './alerting/delivery/shift-announcer.ts';
 import { Claimer } from './platform/teams/claimer.ts';
+import { openCommon, type Common } from './common.ts';
+import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
+import { serve } from './serve.ts';
 
 export interface RunningCoordinator {
   /** Where the API listens. */
@@ -106,14 +81,6 @@ export async function startCoordinator(
   };
   const { first: url, stop } = await runAcrossSteps(begin, new NetworkTime(), log);
   return { url, stop, isStuck: () => own?.check.isStuck ?? false };
-}
-
-/** What nearly every component is built from. */
-interface Common extends Foundations, TaskDeps, Clocks {
-  readonly network: string;
-  readonly apiUrl: string;
-  readonly retention: CoordinatorConfig['retention'];
-  readonly isLogged: boolean;
 }
 
 async function start(
@@ -205,19 +172,6 @@ async function start(
   return { url: await serve(running, loop, config, closing), own };
 }
 
-async function openCommon(
-  config: CoordinatorConfig,
-  log: Logger,
-  { closing, time }: Run,
-  statementTimeoutMs: number | undefined,
-): Promise<Common> {
-  const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
-  const { network, retention, publicUrl: apiUrl } = config;
-  const { clock, settled } = time;
-  const isLogged = foundations.transparency !== null;
-  return { ...foundations, network, apiUrl, retention, clock, settled, log, isLogged };
-}
-
 async function openDelivery(common: Common, { stateFile }: CoordinatorConfig, closing: Closing) {
   return {
     outbox: await launch(new OutboxSender({ ...common, escalate }), closing),
@@ -260,105 +214,6 @@ async function openFleet(common: Common, run: Run, config: CoordinatorConfig) {
     witnesses.noteConnected(beat.agent);
   };
   return { drains, roster, clocks: await launch(clocks, run.closing) };
-}
-
-function historyTasks(
-  common: Common & { roster: AgentRoster },
-  config: CoordinatorConfig,
-): LeaderTask[] {
-  return [
-    new TrafficRoller(common),
-    ...logTasks(common, config),
-    new Releaser(common),
-    new MonthlyReporter(common),
-  ];
-}
-
-function logTasks(
-  common: Common & { roster: AgentRoster },
-  { witnessUrls, timestampUrls }: CoordinatorConfig,
-): LeaderTask[] {
-  const { transparency } = common;
-  if (transparency === null) return [];
-  return [
-    new Checkpointer({ ...common, transparency, witnessUrls, tail: new TailSender(common) }),
-    new Registrar(common),
-    ...timestampUrls.map((url) => new Timestamper(url, common)),
-  ];
-}
-
-interface Running extends Common {
-  readonly selfCheck: SelfMonitoring['check'] | null;
-  readonly outbox: OutboxSender;
-  readonly borrowed: BorrowedPlaces;
-  readonly roster: AgentRoster;
-  readonly drains: DrainPoller;
-  readonly newest: NewestResults;
-  readonly remoteWrite: ReturnType<typeof openRemoteWrite>;
-}
-
-/** Starts metrics and the API. Returns the URL of the plain port. */
-async function serve(
-  running: Running,
-  loop: ReturnType<typeof openDecisionLoop>,
-  config: CoordinatorConfig,
-  closing: Closing,
-): Promise<string> {
-  const { log, remoteWrite } = running;
-  const { cycle, monitors, quarantine, brake, anomalies } = loop;
-  const { httpHost, httpPort, tls } = config;
-  const limit = config.metrics.monitors;
-  const parts = { ...running, limit, leases: loop, anomalies, gateStats: new GateStats() };
-  const metrics = new Metrics({ ...parts, monitors, quarantine, brake, stats: cycle.stats });
-  remoteWrite.start(() => metrics.probes(), closing);
-
-  const lastResort = await launch(new LastResortAssigner(running), closing);
-  running.roster.lastResortOrders = (agent, report) => lastResort.answer(agent, report);
-
-  const databases = openForApi(running, config, closing);
-  const served = { ...parts, ...databases, cycle, metrics, lastResort, settings: config };
-  const api = await createApi(served);
-  closing.add(() => api.close());
-  const url = await listen(api, httpHost, httpPort);
-  if (tls) {
-    const secure = await listenTls(api.server, tls, log);
-    closing.add(() => secure.close());
-  }
-  log.info({ url }, 'ready');
-  return url;
-}
-
-function openForApi(common: Common, { replicaUrl }: CoordinatorConfig, closing: Closing) {
-  const { pool } = common;
-  const [requests, writes] = [pool.inLane('requests'), pool.inLane('writes')];
-  return {
-    database: { ...writes, query: requests.query.bind(requests) },
-    reader: openReader(replicaUrl, { ...common, database: pool.inLane('history') }, closing),
-    urgentDatabase: pool.inLane('receiving'),
-    countWaiting: pool.countWaiting,
-  };
-}
-
-/** Leader tasks that send notifications other than those of incidents. */
-function notifyingTasks(
-  deps: Common & NoticeWatchDeps,
-  { subscriberNetworks, timestampUrls, rdapBootstrapUrl, channelsFile: path }: CoordinatorConfig,
-): LeaderTask[] {
-  const sending = { ...deps, subscriberNetworks, publicUrl: deps.apiUrl };
-  const senders = [new PageUpdates(sending), new DigestSender(sending)];
-  const channelsFile = path ? new ChannelsFile(path, deps.log) : null;
-  return [
-    new NoticeWatch({ ...deps, timestampUrls, channelsFile }),
-    new SloWatch(deps),
-    new CalendarReader(deps),
-    new ShiftAnnouncer(deps),
-    new TrafficWatch(deps),
-    new SourceWatch(deps),
-    new WarningReview(deps),
-    new UnknownWarnings(deps),
-    new DomainWatch({ ...deps, rdapBootstrapUrl }),
-    ...senders,
-  ];
 }
 
 async function openTracer(

@@ -1,6 +1,7 @@
 /** Delivery history, read from the outbox. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { NOT_MISSED } from './outbox-table.ts';
 
 export interface StoredDelivery {
   readonly id: string;
@@ -97,4 +98,73 @@ export async function insertDone(tx: Queryable, done: DoneDelivery): Promise<Sto
   const [stored] = rows;
   if (stored === undefined) throw new TrustMonitorError('internal', 'a delivery was not recorded');
   return stored;
+}
+
+/**
+ * What a channel's last 1,000 deliveries said about these monitors: ungrouped, oldest event first. Those
+ * that are on their way count too.
+ */
+export async function selectLastDelivered(
+  db: Queryable,
+  channel: string,
+  monitors: readonly string[],
+  exceptId: string | null = null,
+): Promise<unknown[]> {
+  const { rows } = await db.query<{ message: unknown }>(
+    `select one.message
+       from (select number, payload from outbox
+              where channel = $1 and not is_inbound and id is distinct from $3::uuid
+                and (delivered_at is not null or phase = 'sending' or unconfirmed > 0)
+              order by number desc limit 1000) o,
+            jsonb_array_elements(case when o.payload ->> 'type' = 'alerts.grouped'
+                                      then o.payload -> 'alerts' else jsonb_build_array(o.payload) end)
+              with ordinality as one (message, place)
+      where one.message -> 'monitor' ->> 'id' = any($2::text[])
+      order by one.message ->> 'at', o.number, one.place`,
+    [channel, monitors, exceptId],
+  );
+  return rows.map(({ message }) => message);
+}
+
+/**
+ * The channels whose messages do not arrive: two attempts have failed, or one has failed or
+ * hangs after 15 seconds, or a message was given up within the hour. A later delivery ends that.
+ */
+export async function selectFailingChannels(
+  db: Queryable,
+  which: 'personal' | 'all' = 'personal',
+): Promise<string[]> {
+  const { rows } = await db.query<{ channel: string }>(
+    `select distinct o.channel
+       from (select channel, number from outbox
+              where delivered_at is null and given_up_at is null and last_error is not null
+                and (attempts > 2 or created_at < now() - interval '15 seconds')
+              union all
+             select channel, number from outbox
+              where given_up_at > now() - interval '1 hour' and coalesce(last_error, '') <> all($1::text[])) o
+      where ($2 or o.channel like 'person-%')
+        and not exists (select from outbox later
+                         where later.channel = o.channel and later.number > o.number
+                           and later.delivered_at is not null)`,
+    [NOT_MISSED, which === 'all'],
+  );
+  return rows.map(({ channel }) => channel);
+}
+
+/** Those of the channels whose last message with one of these keys opened a notice. */
+export async function selectAwaitingChannels(
+  db: Queryable,
+  channels: readonly string[],
+  keys: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ channel: string }>(
+    `select distinct channel
+       from (select distinct on (o.channel, one.key) o.channel, o.payload ->> 'type' as type
+               from outbox o, unnest(o.keys) as one (key)
+              where o.channel = any($1::text[]) and one.key = any($2::text[])
+              order by o.channel, one.key, o.number desc) as latest
+      where type in ('monitoring.failing', 'monitoring.unknown')`,
+    [channels, keys],
+  );
+  return rows.map(({ channel }) => channel);
 }

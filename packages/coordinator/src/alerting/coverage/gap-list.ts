@@ -1,7 +1,7 @@
 /** The gaps of the stored settings. They are surveyed again only after a change or a handover. */
 import type { GapResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { selectFailingChannels } from '../channels/deliveries-table.ts';
 import { selectChangeMark, selectRoutedMonitors, selectWithoutVerdict } from './coverage-table.ts';
 import { gatherGaps, type Finding, type Reader } from './gaps.ts';
 import { noVerdict } from './problems.ts';

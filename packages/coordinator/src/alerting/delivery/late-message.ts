@@ -7,7 +7,8 @@
  */
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectLastDelivered, type OutboxRow } from '../channels/outbox-table.ts';
+import { selectLastDelivered } from '../channels/deliveries-table.ts';
+import { type OutboxRow } from '../channels/outbox-table.ts';
 import { isFlapping, type FlappingMessage } from '../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import type { Message } from '../messages/story.ts';

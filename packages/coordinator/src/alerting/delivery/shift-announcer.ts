@@ -1,7 +1,7 @@
 /** Notifies the people who ask for it when they go on call. */
 import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { selectFailingChannels } from '../channels/deliveries-table.ts';
 import { PAGING } from '../channels/paging.ts';
 import { writeShiftStart } from '../messages/kinds/shift.ts';
 import { hasShiftNotices, swapAnnounced } from '../on-call/people-table.ts';

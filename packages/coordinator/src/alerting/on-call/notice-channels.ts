@@ -1,5 +1,5 @@
 /** Who is notified of problems of the monitoring itself, which are not routed. */
-import { selectAwaitingChannels } from '../channels/outbox-table.ts';
+import { selectAwaitingChannels } from '../channels/deliveries-table.ts';
 import { PAGING } from '../channels/paging.ts';
 import {
   channelIdOf,

@@ -8,7 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { OTHER_CHANNEL, type Reach } from '../../platform/teams/index.ts';
-import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { selectFailingChannels } from '../channels/deliveries-table.ts';
 import { selectRoutingState } from '../messages/alerts-table.ts';
 import { loadPeople, type Person } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';

@@ -36,7 +36,7 @@ import {
 } from '../on-call/callees.ts';
 import { loadPeople, storedChannelsOf } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
-import { selectFailingChannels } from '../channels/outbox-table.ts';
+import { selectFailingChannels } from '../channels/deliveries-table.ts';
 import { PAGING } from '../channels/paging.ts';
 import { selectTeams, confineRoutes } from '../../platform/teams/index.ts';
 

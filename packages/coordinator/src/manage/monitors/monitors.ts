@@ -1,5 +1,4 @@
 /** Validates monitors, and writes their revisions. */
-import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { closingOf, lifeOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
@@ -44,6 +43,7 @@ import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { listMembers } from '../../core/rounds/scheduler.ts';
 import { countGroups } from '../../fleet/drains/rule.ts';
 import { placeMonitors, storePlaces, type Reach } from '../../platform/teams/index.ts';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 
 export type Change = 'create' | 'update' | 'unchanged';
 

@@ -10,7 +10,7 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { selectFailingChannels } from '../../../alerting/channels/outbox-table.ts';
+import { selectFailingChannels } from '../../../alerting/channels/deliveries-table.ts';
 import { showDelivery } from '../alerts/deliveries.ts';
 import Type from 'typebox';
 import { listWays } from '../../../alerting/on-call/personal-input.ts';

@@ -1,0 +1,27 @@
+/** What nearly every component is built from. */
+import type { Logger } from 'pino';
+import type { Run } from './fleet/clocks/index.ts';
+import type { Clocks } from './platform/runtime/clock.ts';
+import type { CoordinatorConfig } from './config.ts';
+import { openFoundations, type Foundations } from './foundations.ts';
+import type { TaskDeps } from './platform/leases/periodic-task.ts';
+
+export interface Common extends Foundations, TaskDeps, Clocks {
+  readonly network: string;
+  readonly apiUrl: string;
+  readonly retention: CoordinatorConfig['retention'];
+  readonly isLogged: boolean;
+}
+
+export async function openCommon(
+  config: CoordinatorConfig,
+  log: Logger,
+  { closing, time }: Run,
+  statementTimeoutMs: number | undefined,
+): Promise<Common> {
+  const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
+  const { network, retention, publicUrl: apiUrl } = config;
+  const { clock, settled } = time;
+  const isLogged = foundations.transparency !== null;
+  return { ...foundations, network, apiUrl, retention, clock, settled, log, isLogged };
+}
