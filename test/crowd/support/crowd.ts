@@ -10,6 +10,7 @@ import { addSource, callOk, firing } from '../../../packages/coordinator/test/su
 import { FLICKERING, ROUTING, type BusyNetwork } from './busy-network.ts';
 
 const CLIENTS = 40;
+const PRECONDITION_REQUIRED = 428;
 /** What is created can then be read, and is deleted last. */
 const ORDER = ['POST', 'PUT', 'PATCH', 'GET', 'DELETE'];
 /** Pages and files, which the document does not describe. */
@@ -89,8 +90,11 @@ interface Call {
 }
 
 async function send(client: ApiClient, { method }: Route, { path, body, token }: Call) {
-  if (path !== '/v1/events')
+  if (path !== '/v1/events') {
+    const answer = await client.call(method, path, { body });
+    if (answer.status !== PRECONDITION_REQUIRED) return answer;
     return client.call(method, path, { body, headers: { 'if-match': '*' } });
+  }
   // This stream never ends.
   const response = await fetch(client.url + path, {
     headers: { authorization: `Bearer ${token}` },
