@@ -98,7 +98,7 @@ async function buildInto(outDir, build) {
   });
 }
 
-/** Size budget for the initial load. The map, charts and verifier load on demand. */
+/** Size budget for what the first page waits for. Other pages load on demand, and text does not wait for its typeface. */
 const MOST_MAIN_BYTES = 200_000;
 
 async function requireSmall(folder) {

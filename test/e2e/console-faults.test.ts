@@ -26,7 +26,7 @@ const monitorOf = (id: string, isPending = false) => ({
   revision: 1,
   check: completeMonitor({ url: 'https://shop.example/' }).check,
   alerts: null,
-  createdAt: new Date().toISOString(),
+  createdAt: '2026-01-01T00:00:00.000Z',
   checkDigest: 'a'.repeat(64),
   verdict: 'up',
   shown: { state: isPending ? null : 'up', reason: 'verdict' },
@@ -116,7 +116,10 @@ describe('the console', async () => {
     }
     if (view === 'imported-history')
       return { monitor: id, source: null, importedAt: null, days: [] };
-    if (view === 'uptime') return { monitor: id, quorum: null, regions: {} };
+    if (view === 'uptime') {
+      const to = new Date().toISOString();
+      return { monitor: id, window: query.get('window'), from: to, to, quorum: null, regions: {} };
+    }
     if (id !== '' && view === '') return monitorOf(id);
     return known.get(request)?.() ?? { data: [], nextCursor: null };
   });
@@ -223,6 +226,7 @@ describe('the console', async () => {
     await heading('M10 up');
     expect(await page.title()).toBe('Monitor m10 · TrustMonitor');
     expect(await page.evaluate('document.activeElement.id')).toBe('main');
+    await page.getByRole('button', { name: '1 h' }).click();
     const slider = page.getByRole('slider', { name: 'Moment to read' });
     const said = page.locator('.reading');
     await said.getByText('eu: no data').waitFor();

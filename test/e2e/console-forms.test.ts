@@ -148,8 +148,8 @@ describe('a form', () => {
 
   test('creates a valid heartbeat monitor', async () => {
     await go('/monitors/new');
-    await page.getByLabel('Name').fill('Backup');
     await page.getByRole('radio', { name: 'Heartbeat' }).check({ force: true });
+    await page.getByLabel('Name').fill('Backup');
     await page.getByLabel('Expected every').selectOption('1d');
     for (const label of ['Quorum', 'Regions', 'URL', 'Host']) {
       expect([label, await page.getByLabel(label, { exact: true }).count()]).toEqual([label, 0]);

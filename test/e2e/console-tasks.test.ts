@@ -138,12 +138,14 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     await page.locator('.picture .votes :is(.tone-down, .tone-partial)').nth(2).waitFor();
     await page.setViewportSize(DESKTOP);
     await meter.measure('why is it down?', () => page.goto('/').then(() => shows('HTTP 503')));
-    const silence = () =>
-      button('Silence for 1 hour')
-        .click()
-        .then(() => shows('Undo'));
-    expect(await meter.measure('silence for an hour', silence)).toBe(1);
+    const silence = async (): Promise<void> => {
+      await button('Silence Checkout').click();
+      await button(/^1 hour/).click();
+      await shows('Undo');
+    };
+    expect(await meter.measure('silence for an hour', silence)).toBe(2);
     await button('Undo').click();
+    await button('Acknowledge').click();
     await button('Post update').click();
     await shows('There is no status page yet');
     await button('Identified').click();

@@ -19,7 +19,6 @@ const executablePath = isLongRun ? findChromium() : null;
 
 /** The checkout was down for 18 of the last 60 minutes, and its users' requests failed meanwhile. */
 const PAST = [
-  `update monitor set created_at = now() - interval '100 days' where id <> 'young'`,
   `update verdict_minute set up = 0, down = 2
     where monitor = 'checkout' and at > now() - interval '38 minutes' and at <= now() - interval '20 minutes'`,
   `insert into timeline (monitor, at_ms, state)
@@ -110,7 +109,7 @@ describe('every day in the console', { tags: 'long' }, async () => {
   });
 
   test('a monitor has a chart, assertions, traffic and a budget', async () => {
-    await page.goto('/monitors/checkout');
+    await page.goto('/monitors/checkout?range=1h');
     await page.getByRole('region', { name: 'Response time' }).locator('.chart canvas').waitFor();
     expect(
       await page.getByRole('region', { name: 'Assertions' }).locator('code').allInnerTexts(),

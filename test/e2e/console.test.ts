@@ -83,23 +83,25 @@ describe('the console', async () => {
   let browser: Browser;
   let context: BrowserContext;
   let page: Page;
-  /** Page errors and requests to other origins. */
+  /** Requests to other origins. */
   const faults: string[] = [];
   /** Timings in ms. They are saved with the screenshots and never asserted. */
   const figures: Record<string, number> = {};
 
   beforeAll(async () => {
     if (SCREENSHOTS !== '') await mkdir(SCREENSHOTS, { recursive: true });
-    browser = await startChromium(executablePath);
+    // Evidence that is not sealed yet, and a status page's id that is taken.
+    const expected = /status of 409 .*\/(?:evidence|bundle)|status of 412 .*\/status-pages\//;
+    browser = await startChromium(executablePath, { isStrict: true, expected });
     context = await browser.newContext({ viewport: DESKTOP });
     context.setDefaultTimeout(PATIENCE_MS);
     page = await context.newPage();
     watch(page);
   });
   afterAll(async () => {
-    await browser.close();
     await target.close();
     await provider.close();
+    await browser.close();
     const text = JSON.stringify(figures, null, 2);
     if (SCREENSHOTS !== '') await writeFile(join(SCREENSHOTS, 'console-figures.json'), text);
   });
@@ -114,15 +116,9 @@ describe('the console', async () => {
   }
 
   function watch(watched: Page): void {
-    watched.on('pageerror', (error) => faults.push(error.message));
     watched.on('request', (request) => {
       const url = request.url();
       if (!url.startsWith(api.url) && !url.startsWith('blob:')) faults.push(url);
-    });
-    watched.on('console', (message) => {
-      // The browser logs an error for resources that are merely pending.
-      const isAnswer = message.text().startsWith('Failed to load resource');
-      if (message.type() === 'error' && !isAnswer) faults.push(message.text());
     });
   }
 

@@ -93,7 +93,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
 
   test('a monitor begins with its address, and outlasts a reload and an expired session', async () => {
     await page.goto('/monitors/new');
-    await field('URL or host').fill('db.example:5432');
+    await field('URL or host').fill(nowhere.replace('http://', ''));
     await shows('Suggested type: Port');
     await review(page, 'forms-monitor-new');
     await field('URL or host').fill(`http://127.0.0.1:${port}/`);

@@ -193,7 +193,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
 
   test('every type of monitor, channel and maintenance, a declaration and an import', async () => {
     await page.goto(paths.newMonitor);
-    await field('Name').waitFor();
+    await field('URL or host').fill(healthy.url);
     for (const type of await page.getByRole('radio').all()) {
       await type.check({ force: true });
       await judge(String(await type.getAttribute('aria-label')));

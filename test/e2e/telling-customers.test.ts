@@ -147,7 +147,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await button('Publish').click();
       await outage.getByText('Monitoring · since').waitFor();
       await page.goto('/');
-      await shows('Declared incidents');
+      await page.getByRole('article', { name: 'Refunds are late' }).first().waitFor();
       await review(page, 'customers-overview');
     });
 
@@ -204,6 +204,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       };
       await api.call('PUT', '/v1/status-pages/ar', { body });
       await page.goto('/monitors/new');
+      await page.getByRole('radio', { name: 'Heartbeat' }).check({ force: true });
       await page.getByLabel('Name', { exact: true }).fill('Partner feed (internal)');
       await unfold(page, 'Group, labels');
       await page.getByLabel('Group', { exact: true }).fill('API');

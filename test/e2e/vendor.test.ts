@@ -136,14 +136,16 @@ test('the console shows both timelines, and creates a vendor monitor', async ({ 
 
   await page.goto('/monitors/new');
   await page.getByLabel('URL or host').fill(status.url);
-  await page.getByText('their status page').click();
-  await page.getByLabel('Components').fill('Dashboard');
+  await page.getByRole('radio', { name: 'Vendor' }).check({ force: true });
+  await page.getByText('Pick from 3 on its page.').waitFor();
+  await page.getByLabel('Components').click();
+  await page.getByRole('option', { name: 'Europe / Dashboard' }).click();
   await page.getByLabel('Name', { exact: true }).fill('Dash');
   await review(page, 'vendor-editor');
   await page.getByRole('button', { name: 'Create monitor' }).click();
   await page.getByText('Payments reports no problem').waitFor();
   expect((await api.monitor('dash')).spec).toMatchObject({
     type: 'vendor',
-    components: ['Dashboard'],
+    components: ['Europe / Dashboard'],
   });
 });

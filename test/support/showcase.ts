@@ -55,5 +55,6 @@ export async function inventPast(databaseUrl: string, regions: readonly string[]
      select id, extract(epoch from created_at) * 1000, 'unwatched' from monitor
      on conflict do nothing`,
   );
+  await sql.rows(`update monitor set created_at = created_at - interval '100 days'`);
   await sql.close();
 }

@@ -1,7 +1,7 @@
 /** The root component: the session and the current page. */
 import type { SessionResource } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState, type ReactNode } from 'react';
-import { SIGNED_OUT, get, hasStatus } from './api/client.ts';
+import { SIGNED_OUT, getOptional, hasStatus } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
 import { forgetUnsaved } from './model/unsaved.ts';
@@ -146,7 +146,8 @@ async function byCode(code: string): Promise<State> {
 
 async function bySession(fault: Error | null): Promise<State> {
   try {
-    return { is: 'signed-in', session: await get('/v1/session') };
+    const session = await getOptional('/v1/session');
+    return session === null ? { is: 'signed-out', fault } : { is: 'signed-in', session };
   } catch (error) {
     if (hasStatus(error, 401)) return { is: 'signed-out', fault };
     return { is: 'away', error: asError(error) };

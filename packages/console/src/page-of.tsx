@@ -4,94 +4,66 @@ import { Link } from './navigation.tsx';
 import { Empty, Loading, PageHead } from './parts/basics.tsx';
 import { lazyPart } from './parts/lazy.tsx';
 import { TEAM_PAGES, paths, type Route } from './routes.ts';
-import { DeploymentsPage } from './deployments/deployments.tsx';
-import { EvidencePage } from './evidence/evidence.tsx';
-import { IncidentPage } from './incidents/incident.tsx';
 import { IncidentsPage } from './incidents/incidents.tsx';
-import { MaintenancePage } from './maintenance/maintenance.tsx';
-import { NotificationsPage } from './alerts/notifications.tsx';
 import { OverviewPage } from './overview/overview.tsx';
-import { ProofsPage } from './reports/proofs.tsx';
-import { RegionsPage } from './fleet/regions.tsx';
-import { SloPage, SlosPage } from './slo/slos.tsx';
 import { PrivatePage } from './status-pages/private.tsx';
-import { StatusPagesPage } from './status-pages/status-pages.tsx';
-import { TransparencyPage } from './evidence/transparency.tsx';
 import { WallPage } from './overview/wall.tsx';
 import { useIsLimited } from './session.tsx';
 
-const StatusPageEditor = lazyPart(
+/** Only the overview and its neighbours are part of the first load. */
+const lazyPage = <P extends object>(load: () => Promise<ComponentType<P>>) =>
+  lazyPart(load, <Loading />);
+
+const StatusPageEditor = lazyPage(
   async () => (await import('./status-pages/editor.tsx')).StatusPageEditor,
-  <Loading />,
 );
 
-const DeclarePage = lazyPart(
-  async () => (await import('./status-pages/declare.tsx')).DeclarePage,
-  <Loading />,
-);
-const DeclaredPage = lazyPart(
+const DeclarePage = lazyPage(async () => (await import('./status-pages/declare.tsx')).DeclarePage);
+const DeclaredPage = lazyPage(
   async () => (await import('./status-pages/declared.tsx')).DeclaredPage,
-  <Loading />,
 );
 
-// These need the descriptions of the check types, with their schemas.
-const EditorPage = lazyPart(
-  async () => (await import('./monitor-editor/editor.tsx')).EditorPage,
-  <Loading />,
-);
-const MonitorPage = lazyPart(
-  async () => (await import('./monitor-page/monitor.tsx')).MonitorPage,
-  <Loading />,
-);
-const CheckPage = lazyPart(async () => (await import('./checks/check.tsx')).CheckPage, <Loading />);
+const EditorPage = lazyPage(async () => (await import('./monitor-editor/editor.tsx')).EditorPage);
+const MonitorPage = lazyPage(async () => (await import('./monitor-page/monitor.tsx')).MonitorPage);
+const CheckPage = lazyPage(async () => (await import('./checks/check.tsx')).CheckPage);
 
-const SourcesPage = lazyPart(
-  async () => (await import('./sources/sources.tsx')).SourcesPage,
-  <Loading />,
-);
-const ImportPage = lazyPart(
-  async () => (await import('./import/import.tsx')).ImportPage,
-  <Loading />,
-);
+const SourcesPage = lazyPage(async () => (await import('./sources/sources.tsx')).SourcesPage);
+const ImportPage = lazyPage(async () => (await import('./import/import.tsx')).ImportPage);
 
-const WarningsPage = lazyPart(
-  async () => (await import('./warnings/warnings.tsx')).WarningsPage,
-  <Loading />,
-);
-const WarningPage = lazyPart(
-  async () => (await import('./warnings/warnings.tsx')).WarningPage,
-  <Loading />,
-);
+const WarningsPage = lazyPage(async () => (await import('./warnings/warnings.tsx')).WarningsPage);
+const WarningPage = lazyPage(async () => (await import('./warnings/warnings.tsx')).WarningPage);
 
-const ReportsPage = lazyPart(
-  async () => (await import('./reports/reports.tsx')).ReportsPage,
-  <Loading />,
-);
+const ReportsPage = lazyPage(async () => (await import('./reports/reports.tsx')).ReportsPage);
 
-const OnCallPage = lazyPart(
-  async () => (await import('./on-call/on-call.tsx')).OnCallPage,
-  <Loading />,
-);
-const PeoplePage = lazyPart(
-  async () => (await import('./people/people.tsx')).PeoplePage,
-  <Loading />,
-);
-const AccountPage = lazyPart(
-  async () => (await import('./people/account.tsx')).AccountPage,
-  <Loading />,
-);
+const OnCallPage = lazyPage(async () => (await import('./on-call/on-call.tsx')).OnCallPage);
+const PeoplePage = lazyPage(async () => (await import('./people/people.tsx')).PeoplePage);
+const AccountPage = lazyPage(async () => (await import('./people/account.tsx')).AccountPage);
 
-const SettingsPage = lazyPart(
-  async () => (await import('./settings/settings.tsx')).SettingsPage,
-  <Loading />,
-);
-const AuditPage = lazyPart(
-  async () => (await import('./settings/audit.tsx')).AuditPage,
-  <Loading />,
-);
-const DiagnosticsPage = lazyPart(
+const SettingsPage = lazyPage(async () => (await import('./settings/settings.tsx')).SettingsPage);
+const AuditPage = lazyPage(async () => (await import('./settings/audit.tsx')).AuditPage);
+const DiagnosticsPage = lazyPage(
   async () => (await import('./diagnostics/diagnostics.tsx')).DiagnosticsPage,
-  <Loading />,
+);
+const DeploymentsPage = lazyPage(
+  async () => (await import('./deployments/deployments.tsx')).DeploymentsPage,
+);
+const EvidencePage = lazyPage(async () => (await import('./evidence/evidence.tsx')).EvidencePage);
+const IncidentPage = lazyPage(async () => (await import('./incidents/incident.tsx')).IncidentPage);
+const MaintenancePage = lazyPage(
+  async () => (await import('./maintenance/maintenance.tsx')).MaintenancePage,
+);
+const NotificationsPage = lazyPage(
+  async () => (await import('./alerts/notifications.tsx')).NotificationsPage,
+);
+const ProofsPage = lazyPage(async () => (await import('./reports/proofs.tsx')).ProofsPage);
+const RegionsPage = lazyPage(async () => (await import('./fleet/regions.tsx')).RegionsPage);
+const SloPage = lazyPage(async () => (await import('./slo/slos.tsx')).SloPage);
+const SlosPage = lazyPage(async () => (await import('./slo/slos.tsx')).SlosPage);
+const StatusPagesPage = lazyPage(
+  async () => (await import('./status-pages/status-pages.tsx')).StatusPagesPage,
+);
+const TransparencyPage = lazyPage(
+  async () => (await import('./evidence/transparency.tsx')).TransparencyPage,
 );
 
 const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> = {

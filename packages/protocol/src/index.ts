@@ -130,7 +130,12 @@ export {
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
 export { VENDOR_PLUGIN } from './check-definitions/plugin.ts';
 export { readVendorPage } from './check-definitions/vendor.ts';
-export { describeVendor, VENDOR_FINDING } from './messages/vendor-reading.ts';
+export {
+  COMPONENTS_FINDING,
+  describeVendor,
+  LIST_COMPONENTS,
+  VENDOR_FINDING,
+} from './messages/vendor-reading.ts';
 export { CHECK_KINDS } from './check-definitions/index.ts';
 export type { Embedded } from './check-definitions/embedded.ts';
 export type { CheckFacts, CheckKind } from './check-definitions/kind.ts';

@@ -10,6 +10,7 @@ import { ActionButton, useAction } from '../parts/act.tsx';
 import { Empty, ErrorMessage, LoadState, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
+import { Logo } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { ChannelForm } from '../channels/channel-form.tsx';
@@ -75,6 +76,7 @@ function ChannelSection({ channel, all, reload }: ChannelProps) {
   return (
     <Section
       title={channel.id}
+      icon={<Logo type={channel.type} />}
       aside={
         <span className="actions">
           {channel.type}

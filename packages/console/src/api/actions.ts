@@ -5,6 +5,7 @@ import type {
   IncidentResource,
   Selector,
   SilenceResource,
+  WarningResource,
 } from '@trustmonitor/protocol';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
@@ -28,6 +29,11 @@ export const subjectOf = (monitors: readonly { monitor: string; name: string }[]
 export async function acknowledge({ id, monitorName }: IncidentResource): Promise<void> {
   await write('POST', route('/v1/incidents/{id}/ack', { id }), {});
   showToast(`Acknowledged ${monitorName}. Reminders stop.`);
+}
+
+export async function acknowledgeWarning({ id, inbound }: WarningResource): Promise<void> {
+  await write('POST', route('/v1/warnings/{id}/ack', { id }), {});
+  showToast(`${inbound ? 'Alert' : 'Warning'} acknowledged. Reminders stop.`);
 }
 
 export async function silence(

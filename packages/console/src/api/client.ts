@@ -11,6 +11,7 @@ import {
   type Path,
 } from '@trustmonitor/client';
 import { REFUSE_GAPS, type Problem } from '@trustmonitor/protocol';
+import { forPeople } from '../model/field-words.ts';
 import { readUpTo, type Page } from '../model/paged.ts';
 import { askAboutGaps } from './gap-question.ts';
 import { served } from '../base.ts';
@@ -23,11 +24,11 @@ export class ApiProblem extends Error {
   readonly fields: Problem['errors'];
 
   constructor(status: number, problem: Partial<Problem>) {
-    super(problem.detail ?? `the server answered ${status}`);
+    super(forPeople(problem.detail ?? '') || `the server answered ${status}`);
     this.status = status;
     this.code = problem.code ?? 'unknown';
-    this.hint = problem.hint ?? null;
-    this.fields = problem.errors ?? [];
+    this.hint = forPeople(problem.hint ?? '') || null;
+    this.fields = (problem.errors ?? []).map((one) => ({ ...one, detail: forPeople(one.detail) }));
   }
 }
 
@@ -122,12 +123,20 @@ export function get<P extends PathWith<'get'>>(
   return readJson(path, signal);
 }
 
-async function readJson<T>(path: Address<Path>, signal?: AbortSignal): Promise<T> {
+/** Null if there is none. The server then sends no error, which the browser would log. */
+export function getOptional<P extends PathWith<'get'>>(
+  path: Address<P>,
+  signal?: AbortSignal,
+): Promise<Answer<P> | null> {
+  return readJson(path, signal, { 'x-trustmonitor-optional': '1' });
+}
+
+async function readJson<T>(path: Address<Path>, signal?: AbortSignal, headers = {}): Promise<T> {
   const limit = AbortSignal.timeout(READ_TIMEOUT_MS);
   const either = signal === undefined ? limit : AbortSignal.any([signal, limit]);
   try {
-    const response = await send('GET', path, { signal: either });
-    return (await response.json()) as T;
+    const response = await send('GET', path, { signal: either, headers });
+    return (response.status === 204 ? null : await response.json()) as T;
   } catch (error) {
     if (!limit.aborted || signal?.aborted === true) throw error;
     throw new Error('Can’t reach the server.', { cause: error });

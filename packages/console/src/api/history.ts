@@ -1,10 +1,11 @@
 /** A monitor's bars: its history plus the votes received since it was loaded. */
 import { route, type Route } from '@trustmonitor/client';
-import type { History, MonitorResource, Uptime, UptimeWindow } from '@trustmonitor/protocol';
+import { MINUTE_MS, type History, type Uptime, type UptimeWindow } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import {
   RANGES,
   barsOf,
+  fittedGrid,
   gridOf,
   votesOf,
   type Bars,
@@ -29,12 +30,11 @@ export interface ShownBars {
 }
 
 export function useBars(
-  { id }: MonitorResource,
-  range: RangeName,
+  id: string,
+  grid: Grid,
   /** The regions that check it. The array's identity must be stable. */
   asked: readonly string[],
 ): ShownBars {
-  const grid = useGrid(range);
   const { toMs, step } = grid;
   const resource = useResource(historyPath(id, grid), {
     everyMs: READ_EVERY_MS,
@@ -71,6 +71,12 @@ export function historyPath(
 export function useGrid(range: RangeName): Grid {
   const nowMs = useNow(RANGES[range].stepMs);
   return useMemo(() => gridOf(range, nowMs), [range, nowMs]);
+}
+
+/** Like `useGrid`, but without the time before the monitor was created. */
+export function useFittedGrid(range: RangeName, createdAt: string): Grid {
+  const nowMs = useNow(MINUTE_MS);
+  return useMemo(() => fittedGrid(range, Date.parse(createdAt), nowMs), [range, createdAt, nowMs]);
 }
 
 /** Statistics over a whole window. Null until loaded. */

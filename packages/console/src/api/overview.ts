@@ -4,7 +4,6 @@ import {
   isSelected,
   confine,
   type IncidentResource,
-  type MaintenanceResource,
   type MonitorUptime,
   type SilenceResource,
   type UptimeOverview,
@@ -46,27 +45,9 @@ export function useOpenIncidents(): Resource<readonly IncidentResource[]> {
   return useAll(route('/v1/incidents', { state: 'open' }), MAX_OPEN, INCIDENTS_REFRESH);
 }
 
-export interface QuietTimes {
-  readonly silences: readonly SilenceResource[];
-  readonly windows: readonly MaintenanceResource[];
-  readonly reload: () => void;
-}
-
 /** Includes silences that have not started yet. */
 export function useOpenSilences(): Resource<readonly SilenceResource[]> {
   return useAll(route('/v1/silences', { state: 'open' }), 500, { everyMs: 30_000 });
-}
-
-const NONE: readonly never[] = [];
-
-export function useQuietTimes(): QuietTimes {
-  const silences = useOpenSilences();
-  const windows = useAll('/v1/maintenance', 500, { everyMs: 30_000 });
-  return {
-    silences: silences.data ?? NONE,
-    windows: windows.data ?? NONE,
-    reload: silences.reload,
-  };
 }
 
 type Selected = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels' | 'teams'>;
@@ -87,17 +68,4 @@ export function silenceOf(
     ({ state, match, teams }) => state === 'active' && isCovered(monitor, match, teams),
   );
   return own.toSorted((a, b) => b.until.localeCompare(a.until))[0] ?? null;
-}
-
-/** The end of the monitor's current maintenance, or null. */
-export function maintenanceUntil(
-  monitor: Selected,
-  windows: readonly MaintenanceResource[],
-): string | null {
-  const ends = windows
-    .filter(
-      ({ state, selector, teams }) => state === 'running' && isCovered(monitor, selector, teams),
-    )
-    .flatMap(({ occurrences }) => occurrences.at(-1)?.endsAt ?? []);
-  return ends.toSorted().at(-1) ?? null;
 }

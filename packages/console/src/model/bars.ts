@@ -20,11 +20,20 @@ interface Range {
   readonly cells: number;
 }
 
-export const RANGES: Readonly<Record<RangeName, Range>> = {
+export const RANGES = {
   '1h': { step: '1m', stepMs: 60_000, cells: 60 },
   '24h': { step: '1h', stepMs: 3_600_000, cells: 24 },
   '30d': { step: '1d', stepMs: 86_400_000, cells: 30 },
   '90d': { step: '1d', stepMs: 86_400_000, cells: 90 },
+} as const satisfies Record<RangeName, Range>;
+
+export const STEP_MS: Readonly<Record<History['step'], number>> = {
+  '1m': 60_000,
+  '5m': 300_000,
+  '15m': 900_000,
+  '1h': 3_600_000,
+  '6h': 21_600_000,
+  '1d': 86_400_000,
 };
 
 export interface Grid extends Range {
@@ -40,6 +49,20 @@ export function gridOf(range: RangeName, nowMs: number): Grid {
   return { ...RANGES[range], fromMs: toMs - cells * stepMs, toMs };
 }
 
+const MAX_CELLS = 120;
+
+/** The part of `range` since `bornMs`, in the finest step whose cells can still be told apart. */
+export function fittedGrid(range: RangeName, bornMs: number, nowMs: number): Grid {
+  const spanMs = Math.min(RANGES[range].stepMs * RANGES[range].cells, Math.max(0, nowMs - bornMs));
+  const steps = Object.keys(STEP_MS) as History['step'][];
+  const step = steps.find((one) => spanMs / STEP_MS[one] <= MAX_CELLS) ?? '1d';
+  const stepMs = STEP_MS[step];
+  const toMs = (Math.floor(nowMs / stepMs) + 1) * stepMs;
+  const most = (RANGES[range].stepMs * RANGES[range].cells) / stepMs;
+  const cells = Math.max(1, Math.min(most, Math.ceil((toMs - bornMs) / stepMs)));
+  return { step, stepMs, cells, fromMs: toMs - cells * stepMs, toMs };
+}
+
 /** The start of a range that ends now, as RFC 3339. */
 export const startOf = (range: RangeName): string =>
   new Date(Date.now() - RANGES[range].stepMs * RANGES[range].cells).toISOString();
@@ -47,7 +70,7 @@ export const startOf = (range: RangeName): string =>
 export interface Cell {
   readonly atMs: number;
   /** Null: no data. */
-  readonly state: Verdict | null;
+  readonly state: Verdict | 'maintenance' | null;
   /** The tooltip text. */
   readonly words: string;
 }
@@ -116,7 +139,9 @@ function quorumCell(atMs: number, quorum: QuorumHistory | null): Cell {
   const seen = WORST_FIRST.filter((verdict) => timeMs[verdict] > 0);
   const parts = seen.map((verdict) => `${verdict} ${duration(timeMs[verdict])}`);
   if (excludedMs !== undefined) parts.push(`maintenance ${duration(excludedMs)}`);
-  return { atMs, state: seen[0] ?? null, words: parts.join(', ') || 'no data' };
+  const [worst = null] = seen;
+  const isPlanned = (excludedMs ?? 0) > 0 && [null, 'up', 'unknown'].includes(worst);
+  return { atMs, state: isPlanned ? 'maintenance' : worst, words: parts.join(', ') || 'no data' };
 }
 
 type VoteCounts = Pick<RegionHistory, 'up' | 'down' | 'abstain' | 'slow'>;
@@ -124,7 +149,7 @@ type VoteCounts = Pick<RegionHistory, 'up' | 'down' | 'abstain' | 'slow'>;
 const NO_VOTES: VoteCounts = { up: 0, down: 0, abstain: 0, slow: 0 };
 
 /** `votes` are added to those that are `rolledUp`. */
-export function votesCell(atMs: number, votes: readonly Vote[], rolledUp = NO_VOTES): Cell {
+export function votesCell(atMs: number, votes: readonly Vote[], rolledUp = NO_VOTES) {
   const count = (vote: Vote) => rolledUp[vote] + votes.filter((one) => one === vote).length;
   const counts = { ...rolledUp, up: count('up'), down: count('down'), abstain: count('abstain') };
   return { atMs, state: stateOfVotes(counts), words: wordsOf(counts) };
@@ -145,6 +170,17 @@ function wordsOf({ up, down, abstain, slow }: VoteCounts): string {
   ].filter(Boolean);
   return parts.length === 0 ? 'no data' : parts.join(', ');
 }
+
+/** Worse is taller, so that no state relies on colour alone. */
+export const BAR_HEIGHTS: Readonly<Record<NonNullable<Cell['state']> | 'none', number>> = {
+  up: 0.76,
+  degraded: 0.86,
+  partial: 0.93,
+  down: 1,
+  maintenance: 0.56,
+  unknown: 0.42,
+  none: 0.26,
+};
 
 /** The bar's text for screen readers. */
 export function spoken(cells: readonly Cell[]): string {

@@ -64,3 +64,25 @@ function wordsOf(value: unknown, names: Names): string {
     : Object.entries(value ?? {}).map(([key, one]) => `${key}: ${wordsOf(one, names)}`);
   return parts.length === 0 ? 'none' : parts.join(Array.isArray(value) ? '; ' : ', ');
 }
+
+const ROUTE = /\b(?:GET|PUT|POST|PATCH|DELETE) \/v1\b/;
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
+const NO_ASSERTION = new RegExp(
+  `(?:${QUOTED}: )?column 1: expected one of status, [^"]*found (${QUOTED})`,
+  'g',
+);
+
+/** The server writes for programs too. This leaves out their routes, and the words that a parser knows. */
+export function forPeople(text: string): string {
+  const plain = text
+    .replace(NO_ASSERTION, '$1 is not an assertion. To look for this text, write: body contains $1')
+    .replace(/ \([^()]*\)/g, (aside) => (ROUTE.test(aside) ? '' : aside));
+  if (!ROUTE.test(plain)) return plain;
+  const sentences = plain.split(/(?<=\.) /).flatMap((sentence) => {
+    const at = sentence.search(ROUTE);
+    if (at < 0) return sentence;
+    const colon = sentence.lastIndexOf(':', at);
+    return colon < 0 ? [] : `${sentence.slice(0, colon)}.`;
+  });
+  return sentences.join(' ');
+}

@@ -6,7 +6,14 @@ import {
   type History,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { countedToMs, stateOfVotes, votesCell, votesOf, type RecentRound } from './bars.ts';
+import {
+  STEP_MS,
+  countedToMs,
+  stateOfVotes,
+  votesCell,
+  votesOf,
+  type RecentRound,
+} from './bars.ts';
 import type { TimelineEvent } from './timeline.ts';
 
 export interface Span {
@@ -24,12 +31,6 @@ export function spanOf(openedMs: number, resolvedMs: number | null, nowMs: numbe
   const long = toMs - fromMs;
   return { fromMs, toMs, step: long <= 8 * HOUR_MS ? '1m' : long <= 240 * HOUR_MS ? '1h' : '1d' };
 }
-
-const STEPS: Readonly<Record<History['step'], number>> = {
-  '1m': MINUTE_MS,
-  '1h': HOUR_MS,
-  '1d': 24 * HOUR_MS,
-};
 
 export interface Lane {
   readonly region: string;
@@ -70,7 +71,7 @@ export function lanesOf(history: History, rounds: readonly RecentRound[]): Lane[
 const minuteOf = ({ atMs }: { readonly atMs: number }): number => atMs - (atMs % MINUTE_MS);
 
 function rolledLanes({ buckets, regions, step }: History): Lane[] {
-  const width = STEPS[step];
+  const width = STEP_MS[step];
   return regions.map((region) => ({
     region,
     cells: buckets.flatMap(({ at, regions: seen }) => {

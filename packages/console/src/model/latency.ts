@@ -1,16 +1,27 @@
 /** Latency as chart series and table rows. */
-import type { History, LatencySummary, Uptime } from '@trustmonitor/protocol';
+import type { History, LatencySummary, RoundDetail, Uptime } from '@trustmonitor/protocol';
 
 export type Quantile = 'p50Us' | 'p95Us' | 'p99Us';
+
+/** A shaded stretch of time, or a moment if it has no length. Seconds since 1970. */
+export interface ChartMark {
+  readonly kind: 'outage' | 'planned' | 'deployment';
+  readonly from: number;
+  readonly to: number;
+  readonly words: string;
+}
 
 export interface Series {
   /** Seconds since 1970. */
   readonly times: readonly number[];
-  /** Null where nothing was measured, so that no line is drawn there. */
+  /** Null breaks a line. Undefined does not: it was another region's turn. */
   readonly lines: readonly {
     readonly name: string;
-    readonly values: readonly (number | null)[];
+    readonly values: readonly (number | null | undefined)[];
   }[];
+  readonly marks?: readonly ChartMark[];
+  /** The ends of the time axis, if they are not those of `times`. */
+  readonly span?: readonly [from: number, to: number];
   /** How many probes timed out at each of `times`. */
   readonly timeouts?: readonly number[];
   /** The axis reaches at least this high. */
@@ -25,8 +36,10 @@ export function latencySeries({ buckets, regions }: History, quantile: Quantile)
     lines: regions.map((region) => ({
       name: region,
       values: buckets.map((bucket) => {
-        const us = bucket.regions[region]?.latency?.[quantile] ?? null;
-        return us === null ? null : us / 1_000;
+        const own = bucket.regions[region] ?? null;
+        const us = own?.latency?.[quantile];
+        if (us !== undefined) return us / 1_000;
+        return own === null && (bucket.quorum?.measuredMs ?? 0) > 0 ? undefined : null;
       }),
     })),
     timeouts: buckets.map((bucket) =>
@@ -36,7 +49,25 @@ export function latencySeries({ buckets, regions }: History, quantile: Quantile)
   };
 }
 
-export const milliseconds = (value: number): string => `${Number(value.toFixed(1))} ms`;
+/** One point for each check, for a monitor that is too young for rollups. `rounds` are oldest first. */
+export function checkSeries(rounds: readonly RoundDetail[]): Series {
+  const regions = new Set(rounds.flatMap(({ votes }) => votes.map(({ region }) => region)));
+  return {
+    times: rounds.map(({ openedAt }) => Date.parse(openedAt) / 1_000),
+    lines: [...regions].toSorted().map((name) => ({
+      name,
+      values: rounds.map(({ results }) => {
+        const own = results.findLast(({ result }) => result.region === name && result.final);
+        if (own === undefined) return undefined;
+        return own.result.outcome === 'up' ? own.result.phases.totalUs / 1_000 : null;
+      }),
+    })),
+    words: milliseconds,
+  };
+}
+
+export const milliseconds = (value: number): string =>
+  `${Number(value.toFixed(value < 100 ? 1 : 0))} ms`;
 
 interface LatencyRow extends Partial<LatencySummary> {
   readonly region: string;

@@ -7,13 +7,21 @@ export const SHOWN_STATES = [
   'partial',
   'degraded',
   'unknown',
+  'maintenance',
   'up',
   'pending',
   'paused',
 ] as const;
 export type ShownState = (typeof SHOWN_STATES)[number];
 
-export type Listed = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels' | 'state'>;
+export type Listed = Pick<
+  MonitorUptime,
+  'monitor' | 'name' | 'group' | 'labels' | 'state' | 'planned'
+>;
+
+/** Planned work is shown as such, whatever its checks say. */
+export const shownState = ({ state, planned }: Pick<Listed, 'state' | 'planned'>): ShownState =>
+  planned === true && state !== 'paused' ? 'maintenance' : state;
 
 export interface Filters {
   readonly text: string;
@@ -23,14 +31,14 @@ export interface Filters {
 }
 
 /** Ignores invalid values. */
-export function readFilters(query: URLSearchParams): Filters {
+export function readFilters(query: URLSearchParams, usual: RangeName = '1h'): Filters {
   const range = query.get('range') ?? '';
   const states = (query.get('state') ?? '').split(',');
   return {
     text: query.get('q') ?? '',
     states: SHOWN_STATES.filter((state) => states.includes(state)),
     group: query.get('group'),
-    range: Object.hasOwn(RANGES, range) ? (range as RangeName) : '1h',
+    range: Object.hasOwn(RANGES, range) ? (range as RangeName) : usual,
   };
 }
 
@@ -41,8 +49,9 @@ export type Hold = (typeof HOLDS)[number];
 export const readHold = (query: URLSearchParams): Hold | null =>
   HOLDS.find((hold) => hold === query.get('is')) ?? null;
 
-export function stateOf({ enabled, shown }: MonitorResource): ShownState {
+export function stateOf({ enabled, shown, planned }: MonitorResource): ShownState {
   if (!enabled) return 'paused';
+  if (planned === true) return 'maintenance';
   return shown.state ?? 'pending';
 }
 
@@ -50,7 +59,7 @@ export function stateOf({ enabled, shown }: MonitorResource): ShownState {
 export function matcherOf({ text, states, group }: Filters): (listed: Listed) => boolean {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return (listed) => {
-    if (states.length > 0 && !states.includes(listed.state)) return false;
+    if (states.length > 0 && !states.includes(shownState(listed))) return false;
     if (group !== null && (listed.group ?? '') !== group) return false;
     if (words.length === 0) return true;
     const haystack = textOf(listed);
@@ -64,16 +73,18 @@ function textOf({ monitor, name, group, labels }: Listed): string {
 }
 
 const ALPHABET = new Intl.Collator('en', { numeric: true });
-const rankOf = ({ state }: Listed): number => SHOWN_STATES.indexOf(state);
+const rankOf = (listed: Listed): number => SHOWN_STATES.indexOf(shownState(listed));
 
 /** The worst first, then by name. */
 export function inOrder<T extends Listed>(monitors: readonly T[]): T[] {
   return monitors.toSorted((a, b) => rankOf(a) - rankOf(b) || ALPHABET.compare(a.name, b.name));
 }
 
-export function countStates(monitors: readonly Pick<Listed, 'state'>[]): Map<ShownState, number> {
+export function countStates(
+  monitors: readonly Pick<Listed, 'state' | 'planned'>[],
+): Map<ShownState, number> {
   const counts = new Map<ShownState, number>();
-  for (const { state } of monitors) counts.set(state, (counts.get(state) ?? 0) + 1);
+  for (const state of monitors.map(shownState)) counts.set(state, (counts.get(state) ?? 0) + 1);
   return counts;
 }
 

@@ -19,3 +19,11 @@ export function freeIdOf(name: string, taken: readonly string[]): string {
   for (let n = 2; taken.includes(id); n += 1) id = slugOf(`${newIdOf(name).slice(0, 56)} ${n}`);
   return id;
 }
+
+/** A monitor's name from its address. A user, a password and a query can be secret, so they are left out. */
+export const nameFor = (address: string): string =>
+  address
+    .trim()
+    .replace(/^(?:[a-z][a-z0-9+.-]*:\/\/)?(?:[^/]*@)?/i, '')
+    .replace(/\/*(?:[?#].*)?$/, '')
+    .slice(0, 200);

@@ -21,6 +21,9 @@ export function roughly(ms: number): string {
   return `${count} ${unit}`;
 }
 
+/** Whole seconds below a minute: `42 s`, `2 h 5 min`. */
+export const lasted = (ms: number): string => formatSpan(Math.max(SECOND, ms - (ms % SECOND)));
+
 export const ago = (at: string, nowMs: number): string => `${roughly(nowMs - Date.parse(at))} ago`;
 
 /** From microseconds: `0.42 ms`, `84 ms`, `1.25 s`. */

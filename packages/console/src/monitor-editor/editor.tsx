@@ -3,6 +3,8 @@ import { route } from '@trustmonitor/client';
 import type { MonitorResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { Unchecked, get, write as send } from '../api/client.ts';
+import { createMonitor } from '../api/create-monitor.ts';
+import { useMonitorList } from '../api/overview.ts';
 import { usePart, useRead } from '../api/resource.ts';
 import {
   applyDraft,
@@ -134,6 +136,9 @@ function Editor(props: EditorProps) {
   const { written, draft, yaml, yamlFault } = form;
   const checking = useCheck();
   const act = useAction();
+  const ids = useMonitorList('1h').data?.map(({ monitor }) => monitor) ?? [];
+  const isBlank =
+    form.view === 'form' && !['name', 'type', 'url', 'host'].some((one) => one in written);
 
   const byYaml = (text: string): void => {
     act.clear();
@@ -141,7 +146,9 @@ function Editor(props: EditorProps) {
   };
   const save = act.onSubmit(async () => {
     form.requireCurrent();
-    const made = await saveMonitor(id, form.revision, written);
+    const made = await (id === null
+      ? createMonitor(written, ids)
+      : saveMonitor(id, form.revision, written));
     form.reset();
     navigate(paths.monitor(made.id));
   });
@@ -158,6 +165,8 @@ function Editor(props: EditorProps) {
         ) : (
           <EditorForm
             key={form.resets}
+            isNew={id === null}
+            isBlank={isBlank}
             draft={draft}
             written={written}
             onChange={form.writeForm}
@@ -165,24 +174,19 @@ function Editor(props: EditorProps) {
             errorAt={faultsOf(act.error)}
           />
         )}
-        {form.dropped.length > 0 && (
-          <p className="restored needs-care">
-            Saving it as this type removes these settings: {form.dropped.map(fieldWords).join(', ')}
-            .
-          </p>
-        )}
+        <Dropped fields={form.dropped} />
         <ErrorMessage error={yamlFault} />
-        <WhoIsPaged id={id} written={written} />
+        {!isBlank && <WhoIsPaged id={id} written={written} />}
       </Section>
       <ErrorMessage error={act.error} />
-      <PublicPlaces monitor={selectableOf(id, written)} isUnsaved />
+      {!isBlank && <PublicPlaces monitor={selectableOf(id, written)} isUnsaved />}
       <div className="actions editor-actions">
         <button type="submit" className="primary" disabled={act.isBusy || isBroken}>
           {id === null ? 'Create monitor' : 'Save changes'}
         </button>
         <button
           type="button"
-          disabled={checking.isRunning || isBroken || isHeartbeat(draft.type)}
+          disabled={checking.isRunning || isBroken || isBlank || isHeartbeat(draft.type)}
           onClick={() => checking.start(format.checkOf(written, id))}
         >
           {checking.isRunning ? 'Running…' : `Run test from ${draft.regions || 'all regions'}`}
@@ -193,12 +197,20 @@ function Editor(props: EditorProps) {
   );
 }
 
+function Dropped({ fields }: { readonly fields: readonly string[] }) {
+  if (fields.length === 0) return null;
+  return (
+    <p className="restored needs-care">
+      Saving it as this type removes these settings: {fields.map(fieldWords).join(', ')}.
+    </p>
+  );
+}
+
 function saveMonitor(
-  id: string | null,
+  id: string,
   revision: number | null,
   written: Fields,
 ): Promise<MonitorResource> {
-  if (id === null) return send('POST', '/v1/monitors', new Unchecked(written));
   const unchanged = revision === null ? {} : { 'if-match': `"${revision}"` };
   return send('PUT', route('/v1/monitors/{id}', { id }), new Unchecked(written), unchanged);
 }

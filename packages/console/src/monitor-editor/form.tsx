@@ -1,11 +1,13 @@
 /** The monitor form. Less common options are collapsed; the rest is available as YAML. */
 import { parseDuration, usesField } from '@trustmonitor/protocol';
 import { useId, useState } from 'react';
-import { addressOf, suggestedType } from '../model/address.ts';
+import { suggestedType } from '../model/address.ts';
 import { keepsObjects, kindOf, type Draft } from '../model/draft.ts';
 import { asFields } from '../model/fields.ts';
+import { nameFor } from '../model/new-id.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
 import { Fold, withCurrent } from '../parts/written-fields.tsx';
+import { Answer, MustContain } from './answer.tsx';
 import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
 import { MonitorNotify, Reminders } from './channels.tsx';
@@ -20,7 +22,7 @@ import {
 } from './settings.tsx';
 import { StepsEditor } from './steps.tsx';
 import { AddressField, TargetDetails, TypeTiles } from './target.tsx';
-import { VendorSelect } from './vendor-select.tsx';
+import { VendorComponents, VendorSelect } from './vendor-select.tsx';
 import { useMonitorList } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
 import { Pairs, Suggestions } from '../parts/entries.tsx';
@@ -33,7 +35,13 @@ const MODES = [
   ['all', 'all regions, every time'],
 ] as const;
 
-export function EditorForm(props: FormProps) {
+interface EditorFormProps extends FormProps {
+  readonly isNew: boolean;
+  /** Nothing is entered yet, so it asks only for the address or a type. */
+  readonly isBlank: boolean;
+}
+
+export function EditorForm({ isNew, isBlank, ...props }: EditorFormProps) {
   const { draft, onChange, written } = props;
   const kind = kindOf(draft.type);
   // The type follows the address until it is chosen, or has settings that another would drop.
@@ -53,19 +61,23 @@ export function EditorForm(props: FormProps) {
   };
   return (
     <div className="editor-form">
-      <AddressField {...props} onAddress={onAddress} isSuggested={isSuggested} />
+      <AddressField {...props} onAddress={onAddress} isSuggested={isSuggested} isNew={isNew} />
+      {isNew && kind !== undefined && <Answer {...props} kind={kind} />}
       <TypeTiles draft={draft} onChange={choose} />
-      <TargetDetails {...props} />
-      <Field label="Name" {...bind(props, 'name')} required maxLength={200} />
-      {kind !== undefined && <Sections {...props} of={props} kind={kind} />}
+      {!isBlank && (
+        <>
+          <TargetDetails {...props} />
+          <div className="pair">
+            <Field label="Name" {...bind(props, 'name')} required maxLength={200} />
+            {kind?.hasShape === true && !keepsObjects(written['assertions']) && (
+              <MustContain {...props} />
+            )}
+          </div>
+          {kind !== undefined && <Sections {...props} of={props} kind={kind} />}
+        </>
+      )}
     </div>
   );
-}
-
-/** Without the user and the password that a URL may have. */
-function nameFor(target: string): string {
-  const { host, port } = addressOf(target.replace(/^([^/]*\/\/)?[^/]*@/, '$1'));
-  return port === undefined ? host : `${host}:${port}`;
 }
 
 function Sections({ of, kind, ...props }: FormProps & KindProps) {
@@ -74,9 +86,16 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
   const isProbed = kind.isPushed !== true;
   return (
     <>
-      <TypeFields of={of} kind={kind} />
-      {isProbed ? <Interval {...props} /> : <HeartbeatFields {...props} />}
-      <MonitorNotify {...of} />
+      {'components' in kind.input ? (
+        <VendorComponents {...of} />
+      ) : (
+        <TypeFields of={of} kind={kind} />
+      )}
+      {!isProbed && <HeartbeatFields {...props} />}
+      <div className="pair">
+        {isProbed && <Interval {...props} />}
+        <MonitorNotify {...of} />
+      </div>
       {Steps && <Steps {...of} />}
       <div>
         <Grouping {...props} kind={kind} />

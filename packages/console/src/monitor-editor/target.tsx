@@ -9,16 +9,18 @@ import {
   targetField,
 } from '../model/draft.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
+import { Logo } from '../parts/icon.tsx';
 import { bind, type PartProps } from './bind.ts';
 
 interface AddressProps extends PartProps {
   readonly onAddress: (text: string) => void;
   /** Whether the type follows the address. */
   readonly isSuggested: boolean;
+  readonly isNew: boolean;
 }
 
-/** It stays in place for a type without an address, so that the tiles below do not move. */
-export function AddressField({ onAddress, isSuggested, ...props }: AddressProps) {
+/** It stays in place for a type without an address, so that the types below do not move. */
+export function AddressField({ onAddress, isSuggested, isNew, ...props }: AddressProps) {
   const { type, target: text } = props.draft;
   const { target, label = '' } = kindOf(type) ?? {};
   const bound = bind(props, 'target');
@@ -36,6 +38,9 @@ export function AddressField({ onAddress, isSuggested, ...props }: AddressProps)
       value={target ? bound.value : ''}
       onValue={onAddress}
       hint={hint}
+      className="address"
+      autoFocus={isNew}
+      autoComplete="off"
       disabled={!target}
       required={target?.isOptional !== true}
       inputMode="url"
@@ -48,10 +53,12 @@ export function AddressField({ onAddress, isSuggested, ...props }: AddressProps)
 export function TypeTiles({ draft, onChange }: PartProps) {
   return (
     <fieldset className="types">
-      <legend>Type</legend>
-      <div className="tiles">
+      <legend>
+        Type <span className="light">{kindOf(draft.type)?.hint}</span>
+      </legend>
+      <div className="chips">
         {KINDS.map(([kind, title, hint]) => (
-          <label key={kind} className="tile">
+          <label key={kind} className="button chip" title={hint}>
             <input
               type="radio"
               name="type"
@@ -59,8 +66,7 @@ export function TypeTiles({ draft, onChange }: PartProps) {
               onChange={() => onChange({ type: kind })}
               aria-label={title}
             />
-            <b>{title}</b>
-            <span>{hint}</span>
+            <Logo type={kind} /> {title}
           </label>
         ))}
       </div>

@@ -1,6 +1,7 @@
 /** The head of the monitor page: its state, what holds back its alerts, and its actions. */
 import { route } from '@trustmonitor/client';
 import {
+  checkKindOf,
   isProbed,
   targetOf,
   type MonitorResource,
@@ -11,19 +12,18 @@ import { silenceOf, useOpenSilences } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
 import { SecondOpinion } from '../incidents/second-opinion.tsx';
 import { stateOf } from '../model/monitor-filter-and-sort.ts';
+import { duration } from '../model/words.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { AlertTags } from '../parts/alert-tags.tsx';
 import { PageHead } from '../parts/basics.tsx';
+import { Logo } from '../parts/icon.tsx';
 import { StatusBadge } from '../parts/mark.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, In, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { PublicPlaces } from '../status-pages/public-places.tsx';
 import { expectation } from './heartbeat.tsx';
-import { MonitorTeam } from './team.tsx';
-import { OutageReason } from './reason.tsx';
 
 interface HeadProps {
   readonly monitor: MonitorResource;
@@ -64,17 +64,18 @@ interface SituationProps extends HeadProps {
 }
 
 function Situation({ monitor, silence }: SituationProps) {
-  const { check, inMaintenance, openIncident, openAnomalies } = monitor;
+  const { check, inMaintenance, openAnomalies } = monitor;
   return (
     <>
-      {openIncident !== null && <OutageReason incident={openIncident} />}
       {monitor.unknownReason !== undefined && monitor.unable === undefined && (
         <p className="warn">
           No verdict, so an outage would go unnoticed: <bdi>{monitor.unknownReason}</bdi>
         </p>
       )}
       <p>
-        {'heartbeat' in check ? `Expected ${expectation(check)}` : <code>{targetOf(check)}</code>}
+        <Logo type={checkKindOf(check).type} />{' '}
+        {'heartbeat' in check ? `Expected ${expectation(check)}` : <bdi>{targetOf(check)}</bdi>}
+        {isProbed(check) && ` · every ${duration(monitor.intervalMs)}`}
         {isProbed(check) && monitor.lastRoundAt !== null && (
           <>
             {' '}
@@ -89,8 +90,6 @@ function Situation({ monitor, silence }: SituationProps) {
         </p>
       )}
       {silence !== null && <Silenced silence={silence} />}
-      <MonitorTeam monitor={monitor} />
-      <PublicPlaces monitor={monitor} />
       {inMaintenance !== null && (
         <p>
           In maintenance until <Moment at={inMaintenance.until} /> (
@@ -138,7 +137,7 @@ function Actions({ monitor }: HeadProps) {
         {monitor.enabled ? 'Pause' : 'Resume'}
       </ActionButton>
       <ActionButton
-        className="danger"
+        className="quiet"
         confirm="Delete this monitor? History and incidents are kept."
         work={async () => {
           await remove(at);

@@ -1,21 +1,29 @@
-/** Latency over time and by region. */
-import type { History } from '@trustmonitor/protocol';
-import { useMemo, useState, type ReactNode } from 'react';
+/** Latency over time and by region, with outages and deployments marked. */
+import { route } from '@trustmonitor/client';
+import {
+  SERVICE_LABEL,
+  outageEnd,
+  outageLength,
+  outageStart,
+  type DeploymentResource,
+  type IncidentResource,
+} from '@trustmonitor/protocol';
+import { useMemo, useState } from 'react';
 import { useUptime } from '../api/history.ts';
-import type { RangeName } from '../model/bars.ts';
-import { latencySeries, latencyTable, type Quantile } from '../model/latency.ts';
-import { latency } from '../model/words.ts';
+import { useFirstPage, useLastSeen } from '../api/resource.ts';
+import {
+  checkSeries,
+  latencySeries,
+  latencyTable,
+  type ChartMark,
+  type Quantile,
+  type Series,
+} from '../model/latency.ts';
+import { lasted, latency } from '../model/words.ts';
 import { Choice, Loading, Section, Table, numeric, scrollable } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
-
-interface LatencyProps {
-  readonly id: string;
-  readonly range: RangeName;
-  /** Null until loaded. */
-  readonly history: History | null;
-  /** The choice of the period. */
-  readonly children: ReactNode;
-}
+import { useMay } from '../session.tsx';
+import type { PastProps } from './summary.tsx';
 
 const QUANTILES: readonly (readonly [Quantile, string])[] = [
   ['p50Us', 'p50'],
@@ -23,21 +31,76 @@ const QUANTILES: readonly (readonly [Quantile, string])[] = [
   ['p99Us', 'p99'],
 ];
 
-export function MonitorLatency({ id, range, history, children }: LatencyProps) {
+const seconds = (at: string): number => Date.parse(at) / 1_000;
+
+function marksOf(
+  incidents: readonly IncidentResource[],
+  deployments: readonly DeploymentResource[],
+  nowMs: number,
+): ChartMark[] {
+  const outages = incidents.map((incident): ChartMark => {
+    const end = outageEnd(incident);
+    const length = lasted(outageLength(incident, nowMs));
+    return {
+      from: seconds(outageStart(incident)),
+      to: end === null ? nowMs / 1_000 : seconds(end),
+      ...(incident.planned === true
+        ? { kind: 'planned', words: 'Maintenance' }
+        : {
+            kind: 'outage',
+            words: `${incident.kind === 'down' ? 'Down' : 'Partly down'} ${length}`,
+          }),
+    };
+  });
+  const deployed = deployments.map(({ deployedAt, version }): ChartMark => {
+    const at = seconds(deployedAt);
+    return { kind: 'deployment', from: at, to: at, words: `Deployed ${version}` };
+  });
+  return [...outages, ...deployed];
+}
+
+function useSeries({ monitor, shown, checks, incidents }: PastProps, quantile: Quantile) {
+  const { history, grid } = shown;
+  const service = monitor.labels[SERVICE_LABEL];
+  const from = new Date(grid.fromMs).toISOString();
+  const path =
+    useMay('deployments:read') && service !== undefined
+      ? route('/v1/deployments', { service, from, limit: 100 })
+      : null;
+  const deployments = useLastSeen(useFirstPage(path, { everyMs: 30_000 }));
+  return useMemo((): Series | null => {
+    const series =
+      checks === null ? history && latencySeries(history, quantile) : checkSeries(checks);
+    if (series === null) return null;
+    const nowMs = Date.now();
+    const start = series.times[0] ?? grid.fromMs / 1_000;
+    const marks = marksOf(incidents ?? [], deployments ?? [], nowMs);
+    return {
+      ...series,
+      span: [start, Math.max(start + 10, nowMs / 1_000)],
+      marks: marks.filter(({ to }) => to >= start),
+    };
+  }, [history, grid, checks, quantile, incidents, deployments]);
+}
+
+export function MonitorLatency(props: PastProps) {
+  const {
+    monitor: { id },
+    range,
+    checks,
+  } = props;
   const [quantile, setQuantile] = useState<Quantile>('p50Us');
   const uptime = useUptime(id, range);
   const table = uptime === null ? null : latencyTable(uptime);
-  const series = useMemo(() => history && latencySeries(history, quantile), [history, quantile]);
-  // The latest results show the first checks, and the history below offers other periods.
-  if (table?.length === 0) return null;
+  const series = useSeries(props, quantile);
+  if (series?.lines.length === 0) return null;
   return (
     <Section
       title="Response time"
       aside={
-        <div className="actions">
+        checks === null && (
           <Choice label="Quantile" value={quantile} options={QUANTILES} onValue={setQuantile} />
-          {children}
-        </div>
+        )
       }
     >
       {series === null || table === null ? (
@@ -50,7 +113,7 @@ export function MonitorLatency({ id, range, history, children }: LatencyProps) {
             unit="ms"
             label="Latency by region over time; the table has the figures"
           />
-          <details className="chart-figures">
+          <details className="chart-figures" hidden={table.length === 0}>
             <summary>Percentiles by region</summary>
             <Table
               frame={scrollable('Percentiles by region')}

@@ -1,27 +1,29 @@
-/** The monitor page: charts, assertions, current results, SLOs and configuration. */
+/** The monitor page: how it has been doing, then its latest results and its settings. */
 import { route } from '@trustmonitor/client';
 import {
   SERVICE_LABEL,
   checkKindOf,
+  isProbed,
   type MonitorResource,
   type RoundDetail,
   type RoundResource,
 } from '@trustmonitor/protocol';
-import { useBars } from '../api/history.ts';
+import { useBars, useFittedGrid } from '../api/history.ts';
 import type { FeedEvent } from '../api/feed.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
 import { SharedMachines } from '../parts/shared-machines.tsx';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters } from '../model/monitor-filter-and-sort.ts';
 import { Link, useQuery } from '../navigation.tsx';
-import { ErrorMessage, LoadState, Loading, Section } from '../parts/basics.tsx';
+import { ErrorMessage, LoadState, Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { MonitorAssertions } from './assertions.tsx';
 import { Configuration } from './configuration.tsx';
 import { MonitorHead } from './head.tsx';
 import { HeartbeatSection } from './heartbeat.tsx';
-import { IncidentList } from '../incidents/incidents.tsx';
+import { FIRST_CHECKS, useFirstChecks } from './first-checks.ts';
+import { LatestIncidents, useIncidents, type IncidentsProps } from './incidents.tsx';
 import { ImportedHistory } from './imported-history.tsx';
 import { Judgements } from './judgements.tsx';
 import { MonitorLanes } from './lanes.tsx';
@@ -32,20 +34,21 @@ import { MonitorSlos } from '../slo/monitor-slo.tsx';
 import { MonitorTraffic } from '../traffic/monitor-traffic.tsx';
 import { MonitorSteps } from './steps.tsx';
 import { MonitorVendor } from './vendor.tsx';
-import { RangeChoice } from '../overview/filter-bar.tsx';
+import { MonitorSummary } from './summary.tsx';
+import { MonitorTeam } from './team.tsx';
+import { IncidentLine } from '../overview/open-now.tsx';
+import { PublicPlaces } from '../status-pages/public-places.tsx';
 import { TrafficBans } from '../traffic/bans.tsx';
-import { OpenWarnings } from '../warnings/list.tsx';
+import { WarningLine, useOpenWarnings } from '../warnings/list.tsx';
 import { ChangeList } from '../changes/history.tsx';
 
-/** Enough to include every region when regions rotate. */
-const RECENT_ROUNDS = 20;
 const NONE: readonly RoundResource[] = [];
 
 export function MonitorPage({ id }: { readonly id: string }) {
   const at = route('/v1/monitors/{id}', { id });
   const concerns = (event: FeedEvent): boolean => 'monitor' in event && event.monitor === id;
   const monitor = useResource(at, { on: concerns, everyMs: 5_000 });
-  const rounds = useFirstPage(route('/v1/monitors/{id}/rounds', { id, limit: RECENT_ROUNDS }), {
+  const rounds = useFirstPage(route('/v1/monitors/{id}/rounds', { id, limit: FIRST_CHECKS }), {
     on: concerns,
     everyMs: 5_000,
   });
@@ -71,82 +74,107 @@ interface ShownProps {
 }
 
 function Shown({ monitor, round, recent, reload }: ShownProps) {
-  const { range } = readFilters(useQuery());
+  const { id } = monitor;
+  const { range } = readFilters(useQuery(), '24h');
   const regions = useRegions();
   const asked = useNamed(monitor.regions, regions);
-  const past = useBars(monitor, range, asked);
+  const past = useBars(id, useFittedGrid(range, monitor.createdAt), asked);
+  const checks = useFirstChecks(monitor, recent);
+  const incidents = useIncidents(id);
   const service = monitor.labels[SERVICE_LABEL];
-  const mayWrite = useMay('monitors:write', monitor);
   const kind = checkKindOf(monitor.check);
   const isPushed = kind.isPushed === true;
-  const history = (
-    <Section title="History" aside={<RangeChoice label="Time shown" range={range} />}>
-      <MonitorLanes id={monitor.id} createdAt={monitor.createdAt} shown={past} />
-    </Section>
-  );
+  // Before the first ping there is nothing to chart, and the address is what is needed.
+  const hasPast = !isPushed || monitor.shown.state !== null;
   return (
     <>
       <MonitorHead monitor={monitor} />
-      <OpenWarnings monitor={monitor.id} />
-      <MonitorVendor monitor={monitor} range={range} shown={past} />
+      <Open id={id} incidents={incidents} />
+      {hasPast && (
+        <MonitorSummary
+          monitor={monitor}
+          range={range}
+          shown={past}
+          checks={checks}
+          round={round}
+          incidents={incidents}
+        />
+      )}
+      <MonitorVendor monitor={monitor} shown={past} />
       {isPushed ? (
-        <>
-          {/* Before the first ping there is nothing to chart, and the address is what is needed. */}
-          {monitor.shown.state !== null && history}
-          <HeartbeatSection monitor={monitor} />
-        </>
+        <HeartbeatSection monitor={monitor} />
       ) : (
-        <>
-          <MonitorNow id={monitor.id} asked={asked} round={round} recent={recent} />
-          <MonitorLatency id={monitor.id} range={range} history={past.history}>
-            <RangeChoice label="Time charted" range={range} />
-          </MonitorLatency>
-          <MonitorAssertions monitor={monitor} />
-          <SharedMachines regions={regions.filter(({ region }) => asked.includes(region))} />
-          {history}
-        </>
+        <MonitorLatency
+          monitor={monitor}
+          range={range}
+          shown={past}
+          checks={checks}
+          incidents={incidents}
+        />
+      )}
+      <LatestIncidents id={id} incidents={incidents} />
+      <MonitorSlos id={id} />
+      {!isPushed && <MonitorNow id={id} asked={asked} round={round} recent={recent} />}
+      <SharedMachines
+        regions={regions.filter(({ region }) => !isPushed && asked.includes(region))}
+      />
+      {hasPast && (
+        <Section title="History">
+          <MonitorLanes id={id} shown={past} />
+        </Section>
       )}
       {kind.stepsOf !== undefined && <MonitorSteps recent={recent} />}
       {kind.hasMeasurements === true && <MonitorMeasurements history={past.history} />}
       {service !== undefined && <MonitorTraffic service={service} range={range} />}
       {service !== undefined && <TrafficBans service={service} />}
-      <ImportedHistory id={monitor.id} />
-      <div className="columns">
-        <div>
-          <MonitorSlos id={monitor.id} />
-          <Incidents id={monitor.id} />
-        </div>
-        <div>
-          <Section title="Configuration">
-            <Configuration monitor={monitor} />
-          </Section>
-          <Judgements monitor={monitor} />
-          <Section title="Changes">
-            <ChangeList
-              path={route('/v1/monitors/{id}', { id: monitor.id })}
-              mayRestore={mayWrite}
-              version={monitor.revision}
-              owner={monitor.owner}
-              onRestored={reload}
-            />
-          </Section>
-        </div>
-      </div>
+      <ImportedHistory id={id} />
+      <Settings monitor={monitor} reload={reload} />
     </>
   );
 }
 
-function Incidents({ id }: { readonly id: string }) {
-  const path = route('/v1/incidents', { limit: 5, monitor: id });
-  const incidents = useFirstPage(path, {
-    on: (event) => event.type.startsWith('incident.') && 'monitor' in event && event.monitor === id,
-  });
+const MAX_WARNINGS = 3;
+
+function Open({ id, incidents }: IncidentsProps) {
+  const warnings = useOpenWarnings(id);
+  const outage = incidents?.find(({ state, planned }) => state === 'open' && planned !== true);
   return (
-    <Section
-      title="Incidents"
-      aside={<Link to={`${paths.incidents}?monitor=${encodeURIComponent(id)}`}>View all</Link>}
-    >
-      {incidents.data === null ? <Loading /> : <IncidentList incidents={incidents.data} />}
-    </Section>
+    <section className="open-lines" aria-label="Open now">
+      {outage !== undefined && <IncidentLine incident={outage} name="Ongoing incident" />}
+      {warnings.slice(0, MAX_WARNINGS).map((warning) => (
+        <WarningLine key={warning.id} warning={warning} />
+      ))}
+      {warnings.length > MAX_WARNINGS && (
+        <Link to={`${paths.warnings}?monitor=${encodeURIComponent(id)}`} className="more">
+          View all {warnings.length} warnings
+        </Link>
+      )}
+    </section>
+  );
+}
+
+function Settings({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
+  const mayWrite = useMay('monitors:write', monitor);
+  return (
+    <div className="columns">
+      <div>
+        <Section title="Configuration">
+          <Configuration monitor={monitor} />
+          <MonitorTeam monitor={monitor} />
+          <PublicPlaces monitor={monitor} />
+        </Section>
+        {isProbed(monitor.check) && <MonitorAssertions monitor={monitor} />}
+        <Judgements monitor={monitor} />
+      </div>
+      <Section title="Changes">
+        <ChangeList
+          path={route('/v1/monitors/{id}', { id: monitor.id })}
+          mayRestore={mayWrite}
+          version={monitor.revision}
+          owner={monitor.owner}
+          onRestored={reload}
+        />
+      </Section>
+    </div>
   );
 }

@@ -24,8 +24,10 @@ async function readRounds(ids: readonly string[], signal: AbortSignal): Promise<
   );
 }
 
+const MAX_ROUNDS = 20;
+
 export function MonitorSteps({ recent }: { readonly recent: readonly RoundResource[] }) {
-  const ids = recent.map(({ id }) => id);
+  const ids = recent.slice(0, MAX_ROUNDS).map(({ id }) => id);
   const key = ids.length === 0 ? null : `steps ${ids.join()}`;
   const { data } = useRead(key, (signal) => readRounds(ids, signal));
   const { rows, longestUs } = useMemo(() => stepTimes(data ?? []), [data]);

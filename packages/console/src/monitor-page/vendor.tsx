@@ -3,7 +3,6 @@ import { route } from '@trustmonitor/client';
 import { checkKindOf, describeVendor, type MonitorResource } from '@trustmonitor/protocol';
 import { useBars, type ShownBars } from '../api/history.ts';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
-import type { RangeName } from '../model/bars.ts';
 import { useNow } from '../model/now.ts';
 import { Link } from '../navigation.tsx';
 import { Section } from '../parts/basics.tsx';
@@ -15,7 +14,6 @@ const NO_REGIONS: readonly string[] = [];
 
 interface VendorProps {
   readonly monitor: MonitorResource;
-  readonly range: RangeName;
   readonly shown: ShownBars;
 }
 
@@ -62,8 +60,8 @@ function Statement({ vendor }: { readonly vendor: MonitorResource }) {
   );
 }
 
-function Timelines({ vendor, range, shown }: VendorProps & { readonly vendor: MonitorResource }) {
-  const lanes = { Measured: shown, Reported: useBars(vendor, range, NO_REGIONS) };
+function Timelines({ vendor, shown }: VendorProps & { readonly vendor: MonitorResource }) {
+  const lanes = { Measured: shown, Reported: useBars(vendor.id, shown.grid, NO_REGIONS) };
   return (
     <div className="lanes">
       {Object.entries(lanes).map(([name, { bars }]) => (

@@ -1,4 +1,5 @@
 /** The overview's search, filters and time range, all kept in the URL. */
+import type { ReactNode } from 'react';
 import type { RangeName } from '../model/bars.ts';
 import {
   HOLDS,
@@ -17,6 +18,8 @@ interface FilterBarProps {
   readonly counts: ReadonlyMap<ShownState, number>;
   readonly hold: Hold | null;
   readonly held: Readonly<Record<Hold, readonly unknown[]>>;
+  /** Other views of the same monitors. */
+  readonly children: ReactNode;
 }
 
 const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
@@ -27,11 +30,11 @@ const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
 ];
 
 export function RangeChoice({ label, range }: Pick<Filters, 'range'> & { readonly label: string }) {
-  const choose = (chosen: RangeName): void => setQuery({ range: chosen === '1h' ? null : chosen });
+  const choose = (chosen: RangeName): void => setQuery({ range: chosen });
   return <Choice label={label} value={range} options={RANGE_CHOICES} onValue={choose} />;
 }
 
-export function FilterBar({ filters, counts, hold, held }: FilterBarProps) {
+export function FilterBar({ filters, counts, hold, held, children }: FilterBarProps) {
   const { text, states, group, range } = filters;
   const toggle = (state: ShownState): void => {
     const chosen = states.includes(state) ? states.filter((s) => s !== state) : [...states, state];
@@ -44,7 +47,8 @@ export function FilterBar({ filters, counts, hold, held }: FilterBarProps) {
         <span className="spoken">Search monitors</span>
         <input
           type="search"
-          placeholder="Name, group or label=value"
+          placeholder="Search"
+          title="Name, group or label=value"
           value={text}
           onChange={(event) => setQuery({ q: event.target.value })}
         />
@@ -81,6 +85,7 @@ export function FilterBar({ filters, counts, hold, held }: FilterBarProps) {
           Group: {group === '' ? 'none' : group} ×
         </button>
       )}
+      <div className="views">{children}</div>
       <RangeChoice label="Time that the bars show" range={range} />
     </div>
   );

@@ -2,10 +2,11 @@
 import { route } from '@trustmonitor/client';
 import type { RegionResource } from '@trustmonitor/protocol';
 import { useEffect, useState } from 'react';
-import { write } from '../api/client.ts';
+import { createMonitor } from '../api/create-monitor.ts';
 import { useLive } from '../api/live.ts';
 import { useResource } from '../api/resource.ts';
 import { stateOf } from '../model/monitor-filter-and-sort.ts';
+import { nameFor } from '../model/new-id.ts';
 import { latency, plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
@@ -85,7 +86,7 @@ export function FirstRun({ regions }: { readonly regions: readonly RegionResourc
 function UrlForm({ regions }: { readonly regions: number }) {
   const [url, setUrl] = useState('');
   const submit = async (): Promise<void> => {
-    const made = await write('POST', '/v1/monitors', inputOf(url.trim()));
+    const made = await createMonitor(inputOf(url.trim()), []);
     setQuery({ welcome: made.id });
   };
   return (
@@ -151,9 +152,8 @@ function Welcome({ id }: { readonly id: string }) {
   );
 }
 
-/** Names the monitor after its host. The server validates the URL. */
+/** Names the monitor after its address. The server validates the URL. */
 function inputOf(text: string): { name: string; url: string } {
   const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `https://${text}`;
-  const name = URL.canParse(url) ? new URL(url).host : text;
-  return { name: name === '' ? 'First monitor' : name, url };
+  return { name: nameFor(text) || 'First monitor', url };
 }

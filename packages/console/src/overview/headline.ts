@@ -25,6 +25,9 @@ export function headlineOf(counts: ReadonlyMap<ShownState, number>, firing = 0):
   const unknown = count('unknown');
   if (unknown > 0) return { tone: 'unknown', words: `${plural(unknown, 'monitor')} unknown` };
   const pending = count('pending');
+  const planned = count('maintenance');
+  if (planned > 0)
+    return { tone: 'maintenance', words: `${plural(planned, 'monitor')} in maintenance` };
   if (count('up') > 0) {
     if (pending === 0) return { tone: 'up', words: 'All monitors up' };
     const waiting = `${plural(pending, 'monitor')} pending`;

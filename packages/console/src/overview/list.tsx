@@ -1,9 +1,8 @@
 /** A virtualised list of monitors in collapsible groups. */
-import type { IncidentResource, MonitorUptime } from '@trustmonitor/protocol';
+import type { IncidentResource, MonitorUptime, SilenceResource } from '@trustmonitor/protocol';
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import { useGrid } from '../api/history.ts';
-import type { QuietTimes } from '../api/overview.ts';
 import { groupsOf } from '../model/monitor-filter-and-sort.ts';
 import type { RangeName } from '../model/bars.ts';
 import { foldedGroups, itemsOf, rememberFolded, type ListItem } from './list-items.ts';
@@ -20,16 +19,17 @@ interface ListProps {
   readonly all: readonly MonitorUptime[];
   readonly range: RangeName;
   readonly incidents: ReadonlyMap<string, IncidentResource>;
-  readonly quiet: QuietTimes;
+  readonly silences: readonly SilenceResource[];
   readonly onChange: () => void;
 }
 
 /** On a phone a row has two lines. */
 const PHONE = window.matchMedia('(max-width: 860px)');
-const ROW_PX = 40;
+const GROUP_PX = 30;
+const ROW_PX = 34;
 const PHONE_ROW_PX = 58;
 
-export function MonitorList({ monitors, all, range, incidents, quiet, onChange }: ListProps) {
+export function MonitorList({ monitors, all, range, incidents, silences, onChange }: ListProps) {
   const [folded, setFolded] = useState(foldedGroups);
   const groups = useMemo(() => groupsOf(monitors), [monitors]);
   const items = useMemo(() => itemsOf(groups, folded), [groups, folded]);
@@ -76,7 +76,7 @@ export function MonitorList({ monitors, all, range, incidents, quiet, onChange }
               key={key}
               at={at}
               grid={grid}
-              quiet={quiet}
+              silences={silences}
               onChange={onChange}
               monitor={item.monitor}
               incident={incidents.get(item.monitor.monitor) ?? null}
@@ -93,11 +93,11 @@ export function MonitorList({ monitors, all, range, incidents, quiet, onChange }
 function Columns({ range }: Pick<ListProps, 'range'>) {
   return (
     <>
-      <span role="columnheader" className="uptime">
-        Uptime
-      </span>
       <span role="columnheader" className="history">
         Last {RANGE_WORDS[range]}
+      </span>
+      <span role="columnheader" className="uptime">
+        Uptime
       </span>
       <span role="columnheader" className="latency">
         Response time
@@ -120,7 +120,7 @@ function useRows(items: readonly ListItem[]) {
   const body = useRef<HTMLDivElement>(null);
   const isPhone = useSyncExternalStore(watchPhone, () => PHONE.matches);
   const [scrollMargin, setMargin] = useState(0);
-  // Outage cards above the list change its offset.
+  // Open incidents above the list change its offset.
   useEffect(() => {
     const measure = (): void => {
       const top = body.current?.getBoundingClientRect().top ?? 0;
@@ -134,7 +134,7 @@ function useRows(items: readonly ListItem[]) {
   const rowPx = isPhone ? PHONE_ROW_PX : ROW_PX;
   const rows = useWindowVirtualizer({
     count: items.length,
-    estimateSize: (index) => (items[index]?.is === 'group' ? ROW_PX : rowPx),
+    estimateSize: (index) => (items[index]?.is === 'group' ? GROUP_PX : rowPx),
     getItemKey: (index) => items[index]?.key ?? index,
     overscan: 6,
     scrollMargin,

@@ -1,7 +1,7 @@
 /** The live overview of outages and all monitors. */
 import type { MonitorUptime, RegionResource, SilenceResource } from '@trustmonitor/protocol';
-import { useContext, useMemo } from 'react';
-import { silenceOf, useMonitorList, useOpenIncidents, useQuietTimes } from '../api/overview.ts';
+import { useContext, useMemo, useState } from 'react';
+import { silenceOf, useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
 import {
   HOLDS,
@@ -16,19 +16,27 @@ import { headlineOf } from './headline.ts';
 import { regionShare, plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead } from '../parts/basics.tsx';
+import { Boundary } from '../parts/boundary.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { lazyPart } from '../parts/lazy.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { GapBanner } from './gap-banner.tsx';
+import { Advice } from './advice.tsx';
 import { FirstRun, useWelcome } from './first-run.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
-import { Outages } from './outages.tsx';
-import { RegionStrip } from './regions.tsx';
-import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
-import { Firing, FiringAlerts } from '../warnings/firing.tsx';
-import { OpenWarnings } from '../warnings/list.tsx';
+import { OpenNow } from './open-now.tsx';
+import { DeclareButton } from '../status-pages/declared-list.tsx';
+import { Firing } from '../warnings/firing.tsx';
+
+/** Lazy: the map data is larger than the rest of the page. */
+const OverviewMap = lazyPart(
+  async () => (await import('./map.tsx')).OverviewMap,
+  <div className="map-card waiting" />,
+);
+
+const NONE: readonly never[] = [];
 
 export function OverviewPage() {
   const filters = readFilters(useQuery());
@@ -40,8 +48,9 @@ export function OverviewPage() {
   if (data.length === 0 || welcome !== null) {
     return (
       <>
-        <FiringAlerts />
-        {data.length === 0 && <OpenWarnings />}
+        {/* The first run says itself which regions share a machine. */}
+        <Advice regions={NONE} />
+        <OpenNow incidents={NONE} />
         <FirstRun regions={regions} />
       </>
     );
@@ -68,8 +77,10 @@ function Shown({ monitors, regions, reload }: ShownProps) {
   const query = useQuery().toString();
   const filters = useMemo(() => readFilters(new URLSearchParams(query)), [query]);
   const hold = readHold(new URLSearchParams(query));
-  const quiet = useQuietTimes();
-  const held = useHeld(monitors, quiet.silences);
+  const quiet = useOpenSilences();
+  const silences = quiet.data ?? NONE;
+  const held = useHeld(monitors, silences);
+  const map = useMap();
   const shown = useMemo(
     () => (hold === null ? monitors : held[hold]).filter(matcherOf(filters)),
     [monitors, held, hold, filters],
@@ -77,7 +88,6 @@ function Shown({ monitors, regions, reload }: ShownProps) {
   const ids = useMemo(() => new Set(shown.map(({ monitor }) => monitor)), [shown]);
   const counts = useMemo(() => countStates(monitors), [monitors]);
   const incidents = useOpenIncidents();
-  const open = incidents.data ?? [];
   const byMonitor = useMemo(
     () => new Map((incidents.data ?? []).map((one) => [one.monitor, one])),
     [incidents.data],
@@ -89,27 +99,22 @@ function Shown({ monitors, regions, reload }: ShownProps) {
   };
   return (
     <>
-      <Head
-        counts={counts}
-        held={held}
-        regions={regions}
-        total={monitors.length}
-        open={open.length}
-      />
-      <Outages
-        incidents={open}
-        silenceOf={(id) => {
-          const monitor = monitors.find((one) => one.monitor === id);
-          return monitor === undefined ? null : silenceOf(monitor, quiet.silences);
-        }}
-        onChange={onChange}
-      />
-      <FiringAlerts />
-      <GapBanner />
-      <DeclaredList state="open" />
-      <OpenWarnings />
-      <RegionStrip regions={regions} monitors={ids} />
-      <FilterBar filters={filters} counts={counts} hold={hold} held={held} />
+      <Head counts={counts} held={held} regions={regions} total={monitors.length} />
+      <OpenNow incidents={incidents.data ?? NONE} />
+      <Advice regions={regions} />
+      <FilterBar filters={filters} counts={counts} hold={hold} held={held}>
+        <button type="button" className="quiet" aria-expanded={map.isOpen} onClick={map.toggle}>
+          <Icon name="map" /> Map
+        </button>
+        <Link to={`${paths.wall}?${query}`} className="button quiet wide-only">
+          <Icon name="screen" /> Wall view
+        </Link>
+      </FilterBar>
+      {map.isOpen && (
+        <Boundary>
+          <OverviewMap regions={regions} monitors={ids} />
+        </Boundary>
+      )}
       {shown.length === 0 ? (
         <Empty>
           No monitors match. <Link to={paths.overview}>Clear filters</Link>
@@ -120,12 +125,21 @@ function Shown({ monitors, regions, reload }: ShownProps) {
           all={monitors}
           range={filters.range}
           incidents={byMonitor}
-          quiet={quiet}
+          silences={silences}
           onChange={onChange}
         />
       )}
     </>
   );
+}
+
+function useMap() {
+  const [isOpen, setOpen] = useState(() => window.localStorage.getItem('map') === 'open');
+  const toggle = (): void => {
+    window.localStorage.setItem('map', isOpen ? 'closed' : 'open');
+    setOpen(!isOpen);
+  };
+  return { isOpen, toggle };
 }
 
 type Held = Readonly<Record<Hold, readonly MonitorUptime[]>>;
@@ -145,16 +159,15 @@ interface HeadProps {
   readonly counts: ReadonlyMap<ShownState, number>;
   readonly regions: readonly RegionResource[];
   readonly total: number;
-  readonly open: number;
 }
 
-function Head({ counts, held, regions, total, open }: HeadProps) {
+function Head({ counts, held, regions, total }: HeadProps) {
   const mayWrite = useMay('monitors:write');
-  const query = useQuery();
   const { tone, words } = headlineOf(counts, useContext(Firing).alerts.length);
   const online = regions.filter((region) => region.alive > 0).length;
   return (
     <PageHead
+      isInline
       title={
         <>
           <Mark tone={tone} size={22} label="" /> {words}
@@ -163,8 +176,6 @@ function Head({ counts, held, regions, total, open }: HeadProps) {
       lead={
         <p>
           {plural(total, 'monitor')}
-          {' · '}
-          <Link to={`${paths.incidents}?state=open`}>{plural(open, 'ongoing incident')}</Link>
           {HOLDS.filter((hold) => held[hold].length > 0).map((hold) => (
             <span key={hold}>
               {' · '}
@@ -176,20 +187,19 @@ function Head({ counts, held, regions, total, open }: HeadProps) {
           {regions.length > 0 && (
             <>
               {' · '}
-              <Link to={paths.regions}>{regionShare(online, regions.length)} online</Link>
+              <Link to={paths.regions} className={online < regions.length ? 'warn' : undefined}>
+                {regionShare(online, regions.length)} online
+              </Link>
             </>
           )}
         </p>
       }
       actions={
         <>
-          <Link to={`${paths.wall}?${query}`} className="button wall-link">
-            <Icon name="screen" /> Wall view
-          </Link>
           <DeclareButton />
           {mayWrite && (
             <>
-              <Link to={paths.import} className="button">
+              <Link to={paths.import} className="button wide-only">
                 Import
               </Link>
               <Link to={paths.newMonitor} className="button primary">

@@ -1,17 +1,22 @@
 /** One row of the overview's list. */
-import type { IncidentResource, MonitorUptime } from '@trustmonitor/protocol';
+import {
+  outageStart,
+  type IncidentResource,
+  type MonitorUptime,
+  type SilenceResource,
+} from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
-import { maintenanceUntil, silenceOf, type QuietTimes } from '../api/overview.ts';
+import { silenceOf } from '../api/overview.ts';
 import { useLatencyUs, useRowHistory } from './row-history.ts';
 import type { Grid } from '../model/bars.ts';
 import { describeCoverage, lowCoverage } from '../model/coverage.ts';
-import { SHOWN_STATES } from '../model/monitor-filter-and-sort.ts';
+import { SHOWN_STATES, shownState } from '../model/monitor-filter-and-sort.ts';
 import type { ListItem } from './list-items.ts';
 import { shortReason } from '../model/reason.ts';
 import { clockOf, latency, percent } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { AlertTags } from '../parts/alert-tags.tsx';
-import { Icon } from '../parts/icon.tsx';
+import { Icon, Logo } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 import { HistoryStrip, LatencySpark } from './strip.tsx';
@@ -57,7 +62,7 @@ interface RowProps {
   readonly at: Place;
   readonly grid: Grid;
   readonly incident: IncidentResource | null;
-  readonly quiet: QuietTimes;
+  readonly silences: readonly SilenceResource[];
   readonly isPicked: boolean;
   /** Null if the user may not change monitors. */
   readonly onPick: ((isRange: boolean) => void) | null;
@@ -65,10 +70,11 @@ interface RowProps {
 }
 
 export function MonitorRow(props: RowProps) {
-  const { monitor, at, grid, incident, quiet, isPicked, onPick, onChange } = props;
-  const { monitor: id, name, state, uptime, measuredMs, expectedMs } = monitor;
+  const { monitor, at, grid, incident, silences, isPicked, onPick, onChange } = props;
+  const { monitor: id, name, type, uptime, measuredMs, expectedMs } = monitor;
+  const state = shownState(monitor);
   const latencyUs = useLatencyUs(monitor);
-  const silence = silenceOf(monitor, quiet.silences);
+  const silence = silenceOf(monitor, silences);
   const coverage =
     uptime === null ? null : describeCoverage(measuredMs, expectedMs, grid.toMs - grid.fromMs);
   const { cells, latencies } = useRowHistory(id, grid);
@@ -90,12 +96,16 @@ export function MonitorRow(props: RowProps) {
             onChange={(event) => onPick((event.nativeEvent as MouseEvent).shiftKey)}
           />
         )}
-        <Mark tone={state} size={15} />
+        <Mark tone={state} size={16} />
+        {type !== undefined && <Logo type={type} />}
         <Link to={paths.monitor(id)} className="name">
           <bdi>{name}</bdi>
         </Link>
         <AlertTags isFlapping={monitor.flapping !== null} silence={silence} />
-        <Reason monitor={monitor} incident={incident} quiet={quiet} />
+        <Reason monitor={monitor} incident={incident} />
+      </div>
+      <div role="cell" className="history">
+        <HistoryStrip label={`${name}, history`} cells={cells} />
       </div>
       <div role="cell" className="uptime">
         {percent(uptime)}
@@ -104,9 +114,6 @@ export function MonitorRow(props: RowProps) {
             {coverage}
           </small>
         )}
-      </div>
-      <div role="cell" className="history">
-        <HistoryStrip label={`${name}, history`} cells={cells} />
       </div>
       <div role="cell" className="latency">
         <LatencySpark label={`${name}, response times`} values={latencies} />
@@ -124,19 +131,19 @@ export function MonitorRow(props: RowProps) {
   );
 }
 
-type ReasonProps = Pick<RowProps, 'monitor' | 'incident' | 'quiet'>;
+type ReasonProps = Pick<RowProps, 'monitor' | 'incident'>;
 
 /** Renders nothing for a healthy monitor. */
-function Reason({ monitor, incident, quiet }: ReasonProps) {
-  const until = maintenanceUntil(monitor, quiet.windows);
-  if (incident !== null) {
+function Reason({ monitor, incident }: ReasonProps) {
+  const until = monitor.inMaintenance?.until;
+  if (incident !== null && monitor.planned !== true) {
     return (
       <Link to={paths.incident(incident.id)} className="reason">
-        {shortReason(incident.reason)} for <Since at={incident.openedAt} />
+        {shortReason(incident.reason)} for <Since at={outageStart(incident)} />
       </Link>
     );
   }
-  if (until !== null) {
+  if (until !== undefined) {
     return <span className="reason calm">Maintenance until {clockOf(new Date(until))}</span>;
   }
   if (monitor.state === 'unknown' && monitor.unknownReason !== undefined) {

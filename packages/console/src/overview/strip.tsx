@@ -1,7 +1,6 @@
 /** Canvas charts for a list row: status history and response times. */
-import type { Verdict } from '@trustmonitor/protocol';
 import { memo, useCallback, useEffect, useRef, type MouseEvent } from 'react';
-import { spoken, type Cell } from '../model/bars.ts';
+import { BAR_HEIGHTS, spoken, type Cell } from '../model/bars.ts';
 import { latency } from '../model/words.ts';
 import { colourOf, useScheme } from '../parts/scheme.ts';
 
@@ -39,16 +38,6 @@ function Canvas({ label, draw, ...rest }: CanvasProps) {
   return <canvas ref={canvas} role="img" aria-label={label} {...rest} />;
 }
 
-/** Worse is taller, so that no state relies on colour alone. */
-const SHARES: Readonly<Record<Verdict, number>> = {
-  up: 0.72,
-  degraded: 0.84,
-  partial: 0.92,
-  down: 1,
-  unknown: 0.4,
-};
-const NO_DATA_SHARE = 0.16;
-
 interface HistoryProps {
   readonly label: string;
   readonly cells: readonly Cell[];
@@ -62,10 +51,10 @@ export const HistoryStrip = memo(function HistoryStrip({ label, cells }: History
       const step = width / cells.length;
       const gap = step > 3 ? Math.min(2, step * 0.3) : 0;
       for (const [i, { state }] of cells.entries()) {
-        const high = Math.round((state === null ? NO_DATA_SHARE : SHARES[state]) * height);
-        pen.fillStyle = colourOf(state === null ? '--no-data' : `--${state}`);
+        const high = Math.round(BAR_HEIGHTS[state ?? 'none'] * height);
+        pen.fillStyle = colourOf(`--${state === 'maintenance' ? 'planned' : (state ?? 'no-data')}`);
         pen.beginPath();
-        pen.roundRect(i * step, height - high, step - gap, high, Math.min(1.5, step / 4));
+        pen.roundRect(i * step, height - high, step - gap, high, Math.min(2, step / 4));
         pen.fill();
       }
     },

@@ -1,10 +1,16 @@
 /** The wall display: worst monitors first, and never green with stale data. */
-import { DAY_MS, type MonitorUptime } from '@trustmonitor/protocol';
+import { DAY_MS, outageStart, type MonitorUptime } from '@trustmonitor/protocol';
 import { useContext, useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
 import { describeCoverage } from '../model/coverage.ts';
-import { countStates, inOrder, matcherOf, readFilters } from '../model/monitor-filter-and-sort.ts';
+import {
+  countStates,
+  inOrder,
+  matcherOf,
+  readFilters,
+  shownState,
+} from '../model/monitor-filter-and-sort.ts';
 import { headlineOf } from './headline.ts';
 import { shortReason } from '../model/reason.ts';
 import { capitalised, clockOf, latency, percent } from '../model/words.ts';
@@ -51,8 +57,9 @@ export function WallPage() {
       </header>
       <ul>
         {monitors.slice(0, MAX_TILES).map((listed) => {
-          const { monitor, name, state } = listed;
-          const incident = incidents.get(monitor);
+          const { monitor, name } = listed;
+          const state = shownState(listed);
+          const incident = state === 'maintenance' ? undefined : incidents.get(monitor);
           return (
             <li key={monitor} className={`tone-${isStale ? 'unknown' : state}`}>
               <b>
@@ -62,7 +69,7 @@ export function WallPage() {
                 <span>{figuresOf(listed)}</span>
               ) : (
                 <span>
-                  {shortReason(incident.reason)} for <Since at={incident.openedAt} />
+                  {shortReason(incident.reason)} for <Since at={outageStart(incident)} />
                 </span>
               )}
             </li>
@@ -88,7 +95,8 @@ export function WallPage() {
 }
 
 function figuresOf(listed: MonitorUptime): string {
-  const { state, uptime, measuredMs, expectedMs, latencyUs, flapping } = listed;
+  const state = shownState(listed);
+  const { uptime, measuredMs, expectedMs, latencyUs, flapping } = listed;
   const figures =
     state === 'up' && uptime !== null
       ? [percent(uptime), describeCoverage(measuredMs, expectedMs, DAY_MS), latency(latencyUs)]

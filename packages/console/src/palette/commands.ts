@@ -6,11 +6,19 @@ import {
   type Scope,
   type SessionResource,
   type SilenceResource,
+  type WarningResource,
 } from '@trustmonitor/protocol';
-import { acknowledge, endSilence, setPaused, silence, subjectOf } from '../api/actions.ts';
+import {
+  acknowledge,
+  acknowledgeWarning,
+  endSilence,
+  setPaused,
+  silence,
+  subjectOf,
+} from '../api/actions.ts';
 import { silenceOf } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
-import { inOrder } from '../model/monitor-filter-and-sort.ts';
+import { inOrder, shownState } from '../model/monitor-filter-and-sort.ts';
 import { namesOf } from '../model/selector.ts';
 import type { IconName } from '../parts/icon.tsx';
 import type { Tone } from '../parts/mark.tsx';
@@ -22,10 +30,12 @@ import type { Searchable } from './search.ts';
 export interface Command extends Searchable {
   /** A path to open, or work to do. */
   readonly to: string | (() => Promise<void>);
+  /** The button of the form to open on that page. */
+  readonly button?: string;
   readonly icon?: IconName;
   readonly tone?: Tone;
   readonly scope?: Scope;
-  /** Tells apart the commands of monitors with the same name. */
+  /** Tells apart the commands of monitors and alerts with the same name. */
   readonly monitor?: string;
 }
 
@@ -89,6 +99,7 @@ const PAGES: readonly Command[] = [
 const task = (words: string, to: string, icon: IconName, scope: Scope, also = ''): Command => ({
   words,
   to,
+  button: words,
   icon,
   scope,
   also: `add new create ${also}`,
@@ -102,10 +113,16 @@ const TASKS: readonly Command[] = [
   task('Add channel', paths.notifications, 'bell', 'channels:write', 'slack email smtp webhook'),
   task('Add rotation', paths.onCall, 'phone', 'channels:write', 'on call rota schedule'),
   task('Add override', paths.onCall, 'phone', 'incidents:write', 'on call swap shift cover'),
-  task('Add agent or region', paths.regions, 'regions', 'agents:write'),
+  {
+    ...task('Add agent or region', paths.regions, 'regions', 'agents:write'),
+    button: 'Add region',
+  },
   task('Create status page', paths.newStatusPage, 'screen', 'pages:write'),
   task('Create SLO', paths.slos, 'slo', 'monitors:write'),
-  task('Create API token', paths.settings, 'settings', 'tokens:write'),
+  {
+    ...task('Create API token', paths.settings, 'settings', 'tokens:write'),
+    button: 'Create token',
+  },
   task('Invite a colleague', paths.people, 'people', 'admin', 'user person'),
 ];
 
@@ -124,6 +141,8 @@ export interface Situation {
   readonly monitors: readonly MonitorUptime[];
   readonly incidents: readonly IncidentResource[];
   readonly silences: readonly SilenceResource[];
+  /** Those that are firing. */
+  readonly alerts?: readonly WarningResource[];
   /** The monitor whose page is open. */
   readonly here: string | null;
 }
@@ -137,12 +156,28 @@ export function commandsOf(situation: Situation): Command[] {
       TEAM_PAGES.includes(routeOf(to.replace(/\?.*/, '')).page));
   return [
     ...[...PAGES, ...TASKS, ...THEMES].filter(isOffered),
+    ...(situation.alerts ?? []).flatMap(acknowledgementOf).filter(isOffered),
     ...inOrder(situation.monitors).flatMap((monitor) => commandsFor(monitor, situation)),
   ];
 }
 
+function acknowledgementOf(alert: WarningResource): Command[] {
+  if (alert.acknowledged !== null) return [];
+  return [
+    {
+      words: `Acknowledge ${alert.summary}`,
+      verbs: ['acknowledge'],
+      subject: alert.summary,
+      icon: 'incident',
+      scope: 'incidents:write',
+      monitor: alert.id,
+      to: () => acknowledgeWarning(alert).then(reloadAll),
+    },
+  ];
+}
+
 function commandsFor(monitor: MonitorUptime, situation: Situation): Command[] {
-  const { monitor: id, name, state, group } = monitor;
+  const { monitor: id, name, group } = monitor;
   const common = { monitor: id, ...(group === null ? {} : { aside: group }) };
   const allows = (scope: Scope): boolean => may(situation.session, scope, { ...monitor, id });
   const actions = [
@@ -150,7 +185,7 @@ function commandsFor(monitor: MonitorUptime, situation: Situation): Command[] {
     ...(allows('incidents:write') ? responsesTo(monitor, situation) : []),
   ];
   return [
-    { ...common, words: name, also: id, to: paths.monitor(id), tone: state },
+    { ...common, words: name, also: id, to: paths.monitor(id), tone: shownState(monitor) },
     ...actions.map((action) => ({
       ...common,
       ...action,

@@ -1,12 +1,14 @@
 /** The command palette: searches pages, monitors and common actions. */
 import { Combobox, ComboboxItem, ComboboxList, ComboboxProvider, Dialog } from '@ariakit/react';
-import { useMemo, useState } from 'react';
+import { useContext, useMemo, useState } from 'react';
 import { useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { navigate, usePath } from '../navigation.tsx';
+import { startTask } from '../parts/focus.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { routeOf } from '../routes.ts';
 import { useSession } from '../session.tsx';
+import { Firing } from '../warnings/firing.tsx';
 import { commandsOf, type Command } from './commands.ts';
 import { search } from './search.ts';
 import { showError } from '../model/toast.ts';
@@ -16,6 +18,7 @@ function useCommands(): readonly Command[] {
   const monitors = useMonitorList('1h').data;
   const incidents = useOpenIncidents().data;
   const silences = useOpenSilences().data;
+  const { alerts } = useContext(Firing);
   const { page, id } = routeOf(usePath());
   const here = page === 'monitor' ? id : null;
   return useMemo(
@@ -23,15 +26,17 @@ function useCommands(): readonly Command[] {
       commandsOf({
         session,
         here,
+        alerts,
         monitors: monitors ?? [],
         incidents: incidents ?? [],
         silences: silences ?? [],
       }),
-    [session, here, monitors, incidents, silences],
+    [session, here, alerts, monitors, incidents, silences],
   );
 }
 
-function carryOut({ to }: Command): void {
+function carryOut({ to, button }: Command): void {
+  if (button !== undefined) startTask(button);
   if (typeof to === 'string') navigate(to);
   else to().catch(showError);
 }

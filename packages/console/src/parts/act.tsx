@@ -2,6 +2,7 @@
 import { useState, type ButtonHTMLAttributes, type ReactNode, type SubmitEvent } from 'react';
 import { asError } from '../model/errors.ts';
 import { ErrorMessage } from './basics.tsx';
+import { focusFault } from './focus.ts';
 
 /** Runs one action at a time and keeps its error. */
 export function useAction() {
@@ -18,7 +19,13 @@ export function useAction() {
   /** Returns a form's submit handler that runs `work`. */
   const onSubmit = (work: () => Promise<void>) => (event: SubmitEvent) => {
     event.preventDefault();
-    run(work);
+    const form = event.currentTarget;
+    run(() =>
+      work().catch((fault: unknown) => {
+        focusFault(form);
+        throw fault;
+      }),
+    );
   };
   return { isBusy, error, run, onSubmit, clear: () => setError(null) };
 }

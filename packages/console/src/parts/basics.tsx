@@ -9,11 +9,13 @@ interface HeadProps {
   readonly lead?: ReactNode;
   readonly actions?: ReactNode;
   readonly over?: ReactNode;
+  /** The lead stands beside the title, where there is room. */
+  readonly isInline?: boolean;
 }
 
-export function PageHead({ title, lead, actions, over }: HeadProps) {
+export function PageHead({ title, lead, actions, over, isInline = false }: HeadProps) {
   return (
-    <header className="page-head">
+    <header className={isInline ? 'page-head inline' : 'page-head'}>
       <div>
         {over !== undefined && <p className="over">{over}</p>}
         <h1>{title}</h1>
@@ -26,15 +28,19 @@ export function PageHead({ title, lead, actions, over }: HeadProps) {
 
 interface SectionProps {
   readonly title: string;
+  readonly icon?: ReactNode;
   readonly aside?: ReactNode;
   readonly children: ReactNode;
 }
 
-export function Section({ title, aside, children }: SectionProps) {
+export function Section({ title, icon, aside, children }: SectionProps) {
   return (
     <section className="section" aria-label={title}>
       <div className="section-head">
-        <h2>{title}</h2>
+        <h2>
+          {icon}
+          {title}
+        </h2>
         {aside !== undefined && <div className="aside">{aside}</div>}
       </div>
       {children}
@@ -59,7 +65,7 @@ export function ErrorMessage({ error, retry, words = 'Try again' }: ErrorProps) 
     <div className="fault" role="alert">
       <p>
         <strong>{headline}</strong>
-        {hint !== null && <> {hint}</>}
+        {hint !== null && `${/[.?!]$/.test(headline) ? '' : '.'} ${hint}`}
       </p>
       {others.length > 0 && (
         <ul>

@@ -75,7 +75,7 @@ function paintShape(pen: Pen, shape: SVGGeometryElement, style: CSSStyleDeclarat
   path.addPath(outline, shape.getScreenCTM() ?? undefined);
   const alpha = pen.globalAlpha;
   if (style.fill !== 'none') {
-    // Hatching, for "no data", becomes grey.
+    // A pattern becomes grey.
     pen.fillStyle = style.fill.startsWith('url') ? '#8884' : style.fill;
     pen.globalAlpha = alpha * Number(style.fillOpacity);
     pen.fill(path);

@@ -24,12 +24,14 @@ export function useCheck() {
   const [run, setRun] = useState<CheckRun>(NOT_STARTED);
   const [isRunning, setRunning] = useState(false);
   const [error, setError] = useState<Error | null>(null);
+  const [asked, setAsked] = useState<unknown>(null);
   const stop = useRef<AbortController | null>(null);
   useEffect(() => () => stop.current?.abort(), []);
   const start = (body: unknown): void => {
     stop.current?.abort();
     const own = new AbortController();
     stop.current = own;
+    setAsked(body);
     setRun(NOT_STARTED);
     setError(null);
     setRunning(true);
@@ -41,7 +43,7 @@ export function useCheck() {
         if (stop.current === own) setRunning(false);
       });
   };
-  return { run, isRunning, error, start };
+  return { asked, run, isRunning, error, start };
 }
 
 export function CheckResult({ checking }: { readonly checking: ReturnType<typeof useCheck> }) {

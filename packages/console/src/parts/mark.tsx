@@ -2,7 +2,7 @@
 import type { Verdict, Vote } from '@trustmonitor/protocol';
 import type { PropsWithChildren, ReactNode } from 'react';
 
-export type Tone = Verdict | 'paused' | 'pending';
+export type Tone = Verdict | 'paused' | 'pending' | 'maintenance';
 
 const SHAPES: Readonly<Record<Tone, ReactNode>> = {
   up: (
@@ -33,6 +33,12 @@ const SHAPES: Readonly<Record<Tone, ReactNode>> = {
     <>
       <circle cx="8" cy="8" r="6.5" className="line dashed" />
       <path d="M6.2 6.3a1.8 1.8 0 1 1 2.7 1.6c-.6.3-.9.7-.9 1.3M8 11.6v.2" className="line" />
+    </>
+  ),
+  maintenance: (
+    <>
+      <path d="M8 .6 14.4 4.3v7.4L8 15.400l-6.400-3.700V4.300z" className="fill" />
+      <path d="M8 4.8V8l2.2 1.5" className="stroke" />
     </>
   ),
   pending: <circle cx="8" cy="8" r="6.5" className="line dashed" />,

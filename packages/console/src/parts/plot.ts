@@ -1,59 +1,76 @@
 /** Draws time series with uPlot. */
 import UPlot from 'uplot';
-import type { Series } from '../model/latency.ts';
-import { SHORT_DATE, SHORT_TIME } from '../model/words.ts';
+import type { ChartMark, Series } from '../model/latency.ts';
+import { EXACT_TIME, SHORT_DATE, SHORT_TIME } from '../model/words.ts';
 import { colourOf } from './scheme.ts';
 
 /** Lines differ by dashes as well as colour. */
-const DASHES: readonly (readonly number[])[] = [[], [6, 3], [2, 3], [10, 3, 2, 3]];
+const DASHES: readonly (readonly number[])[] = [[], [8, 2], [2, 2], [10, 2, 2, 2]];
 const COLOURS = ['--plot-1', '--plot-2', '--plot-3', '--plot-4', '--plot-5', '--plot-6'];
+
+const HEIGHT = 200;
+const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
 
 /** Draws into `place` until the function that it returns is called. */
 export function plot(
   place: HTMLElement,
-  { times, lines, words, timeouts = [], top = 0 }: Series,
+  { times, lines, words, timeouts = [], top = 0, marks = [], span }: Series,
 ): () => void {
-  const marks = timeouts.some((count) => count > 0) ? [timeouts.map((count) => count || null)] : [];
+  const dots = timeouts.some((count) => count > 0) ? [timeouts.map((count) => count || null)] : [];
   const axis = {
     stroke: colourOf('--soft'),
     grid: { stroke: colourOf('--line'), width: 1 },
-    ticks: { stroke: colourOf('--line'), width: 1 },
+    ticks: { show: false },
+    font: `11px ${getComputedStyle(place).fontFamily}`,
   };
+  const shapes = marks.map(shapeOf);
   const chart = new UPlot(
     {
       width: place.clientWidth,
-      height: 220,
+      height: HEIGHT,
+      hooks: { draw: [(drawn) => placeMarks(drawn, marks, shapes)] },
       scales: {
-        x: { time: true },
+        x: { time: true, ...(span && { range: [...span] }) },
         y: {
-          range: (_chart, low, high) => [Math.min(0, low * 1.1), (Math.max(high, top) || 1) * 1.1],
+          range: (_chart, low, high) => [Math.min(0, low * 1.1), (Math.max(high, top) || 1) * 1.25],
         },
         // Wide enough to put any count on one line near the top.
         timeouts: { range: [-3e9, 1e8] },
       },
       axes: [
-        { ...axis, size: 32, values: clocks },
-        { ...axis, size: 68, values: (_chart, values) => values.map(words) },
+        { ...axis, size: 26, space: 80, grid: { show: false }, values: clocks },
+        { ...axis, size: 60, values: (_chart, values) => values.map(words) },
       ],
       series: [
-        {},
-        ...lines.map(({ name }, i) => ({
+        {
+          label: 'At',
+          value: (_chart, at: number | null) =>
+            at === null ? 'Latest' : MOMENT.format(at * 1_000),
+        },
+        ...lines.map(({ name, values }, i) => ({
           label: name,
           stroke: colourOf(COLOURS[i % COLOURS.length] ?? '--accent'),
           dash: [...(DASHES[i % DASHES.length] ?? [])],
-          width: 1.6,
+          width: 1.8,
           spanGaps: false,
-          points: { show: false, size: 5, filter: isolated },
-          value: (_chart: UPlot, value: number | null) => (value === null ? '–' : words(value)),
+          ...(lines.length === 1 && { fill: colourOf('--plot-wash') }),
+          points: { show: false, size: 6, filter: isolated },
+          // Without the pointer, the legend has the last values.
+          value: (_chart: UPlot, _value: number | null, _series: number, at: number | null) => {
+            const value =
+              at === null ? values.findLast((one) => typeof one === 'number') : values[at];
+            return typeof value === 'number' ? words(value) : '–';
+          },
         })),
-        ...marks.map(timeoutSeries),
+        ...dots.map(timeoutSeries),
       ],
     },
-    [[...times], ...lines.map(({ values }) => [...values]), ...marks],
+    [[...times], ...lines.map(({ values }) => [...values]), ...dots],
     place,
   );
+  chart.over.prepend(...shapes);
   const observer = new ResizeObserver(() => {
-    chart.setSize({ width: place.clientWidth, height: 220 });
+    chart.setSize({ width: place.clientWidth, height: HEIGHT });
   });
   observer.observe(place);
   return () => {
@@ -62,11 +79,46 @@ export function plot(
   };
 }
 
+function shapeOf({ kind, words }: ChartMark): HTMLElement {
+  const shape = document.createElement('div');
+  shape.className = `chart-mark ${kind}`;
+  shape.title = words;
+  shape.appendChild(document.createElement('span')).textContent = words;
+  return shape;
+}
+
+/** A label stands beside its mark, and is left out where it would cover a later one of its row. */
+function placeMarks(
+  chart: UPlot,
+  marks: readonly ChartMark[],
+  shapes: readonly HTMLElement[],
+): void {
+  const width = chart.over.clientWidth;
+  const x = (at: number): number => Math.max(0, Math.min(width, chart.valToPos(at, 'x')));
+  const taken: DOMRect[] = [];
+  for (const [i, { from, to }] of [...marks.entries()].toSorted(
+    ([, a], [, b]) => b.from - a.from,
+  )) {
+    const shape = shapes[i];
+    const label = shape?.firstElementChild;
+    if (shape === undefined || !(label instanceof HTMLElement)) continue;
+    shape.style.left = `${x(from)}px`;
+    shape.style.width = `${x(to) - x(from)}px`;
+    label.hidden = false;
+    label.className = x(from) > label.offsetWidth ? 'before' : 'after';
+    const box = label.getBoundingClientRect();
+    label.hidden = taken.some((one) => one.top === box.top && one.left < box.right);
+    if (!label.hidden) taken.push(box);
+  }
+}
+
 /** A value without neighbours has no line, so it gets a point. */
 function isolated({ data }: UPlot, series: number): number[] {
-  const values = [...(data[series] ?? [])];
-  const isGap = (i: number): boolean => (values[i] ?? null) === null;
-  return values.flatMap((_, i) => (!isGap(i) && isGap(i - 1) && isGap(i + 1) ? [i] : []));
+  const own = [...(data[series] ?? [])].flatMap((value, at) =>
+    value === undefined ? [] : { value, at },
+  );
+  const isGap = (i: number): boolean => (own[i]?.value ?? null) === null;
+  return own.flatMap(({ at }, i) => (!isGap(i) && isGap(i - 1) && isGap(i + 1) ? [at] : []));
 }
 
 function timeoutSeries(): UPlot.Series {
@@ -87,6 +139,7 @@ function clocks(_chart: UPlot, seconds: readonly number[]): string[] {
   return seconds.map((at) => {
     const date = new Date(at * 1_000);
     const isDay = second - first >= 86_400 || date.getHours() + date.getMinutes() === 0;
+    if (second - first < 60) return EXACT_TIME.format(date);
     return (isDay ? SHORT_DATE : SHORT_TIME).format(date);
   });
 }

@@ -1,7 +1,7 @@
 /** Requests about reports. */
 import { route, type PathWith, type Address } from '@trustmonitor/client';
 import type { Sla, SlaResource } from '@trustmonitor/protocol';
-import { ApiProblem, get, hasStatus, remove, send, write } from '../api/client.ts';
+import { ApiProblem, get, getOptional, hasStatus, remove, send, write } from '../api/client.ts';
 import { save } from '../parts/downloadable.tsx';
 
 /** A monitor or a group. */
@@ -34,7 +34,7 @@ const slaPath = (id: string) => route('/v1/monitors/{id}/sla', { id });
 
 export async function readSla(monitor: string, signal?: AbortSignal): Promise<SlaResource | null> {
   try {
-    return await get(slaPath(monitor), signal);
+    return await getOptional(slaPath(monitor), signal);
   } catch (error) {
     if (hasStatus(error, 404)) return null;
     throw error;

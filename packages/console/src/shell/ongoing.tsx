@@ -12,7 +12,8 @@ import { Firing } from '../warnings/firing.tsx';
 export function useOngoingCount(): number {
   const path = route('/v1/incidents', { state: 'open', limit: MAX_COUNTED });
   const { data } = useFirstPage(useMay('incidents:read') ? path : null, INCIDENTS_REFRESH);
-  return (data?.length ?? 0) + useContext(Firing).alerts.length;
+  const outages = data?.filter(({ planned }) => planned !== true) ?? [];
+  return outages.length + useContext(Firing).alerts.length;
 }
 
 /** For a phone, whose navigation is folded away. */

@@ -24,7 +24,6 @@ interface ShellProps {
 }
 
 export function Shell({ route, onSignOut, children }: ShellProps) {
-  const { needsAccount } = useSession();
   const firing = useReadFiring();
   const main = useRouteFocus(route);
   if (route.page === 'wall') return <Firing value={firing}>{children}</Firing>;
@@ -40,16 +39,6 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
           <OwnProblems />
           {firing.hasFailed && ['overview', 'incidents'].includes(route.page) && (
             <p className="duty-warning">Firing alerts may be missing here: reading them failed.</p>
-          )}
-          {needsAccount === true && route.page === 'overview' && (
-            <p className="invitation">
-              <span className="grow">
-                Nobody has an account yet. With one, you can sign in on any device.
-              </span>
-              <Link to={paths.account} className="button">
-                Create your account
-              </Link>
-            </p>
           )}
           {children}
         </main>

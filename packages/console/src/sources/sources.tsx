@@ -10,6 +10,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Copyable, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Moment } from '../parts/time.tsx';
+import { Logo } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { SourceForm, TYPE_NAMES } from './form.tsx';
@@ -108,7 +109,7 @@ function Summary({ source }: { readonly source: SourceResource }) {
     <div className="grow">
       <b>{id}</b>
       <p className="muted">
-        {TYPE_NAMES[type]} ·{' '}
+        <Logo type={type} /> {TYPE_NAMES[type]} ·{' '}
         <Link to={`${paths.warnings}?source=${id}`}>{plural(openAlerts, 'open alert')}</Link> ·{' '}
         {lastFiredAt === null ? (
           'Waiting for the first alert'

@@ -3,7 +3,7 @@ import { route } from '@trustmonitor/client';
 import { useMemo } from 'react';
 import { useGrid } from '../api/history.ts';
 import { useLastSeen, useResource } from '../api/resource.ts';
-import type { RangeName } from '../model/bars.ts';
+import { RANGES, type RangeName } from '../model/bars.ts';
 import { latency, percent } from '../model/words.ts';
 import { ErrorMessage, Section, Table, scrollable } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
@@ -20,7 +20,8 @@ interface TrafficProps {
 
 /** Renders nothing if no agent reports traffic for the service. */
 export function MonitorTraffic({ service, range }: TrafficProps) {
-  const { fromMs, step } = useGrid(range);
+  const { fromMs } = useGrid(range);
+  const { step } = RANGES[range];
   const from = new Date(fromMs).toISOString();
   const path = service === '' ? null : route('/v1/traffic/{service}', { service, from, step });
   const read = useResource(path, { everyMs: READ_EVERY_MS });

@@ -1,20 +1,18 @@
-/** Rows of warnings, and the section that shows the open ones on other pages. */
+/** Rows of warnings, and the lines that show the open ones on other pages. */
 import { route } from '@trustmonitor/client';
 import type { WarningResource } from '@trustmonitor/protocol';
-import { write } from '../api/client.ts';
-import { useFirstPage } from '../api/resource.ts';
+import { acknowledgeWarning } from '../api/actions.ts';
+import { reloadAll, useFirstPage } from '../api/resource.ts';
+import { MAX_COUNTED } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
-import { Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
+import { OpenLine, WhoHasIt } from '../parts/open-line.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { showToast } from '../model/toast.ts';
 
 export const WARNINGS_REFRESH = { everyMs: 10_000 };
-const SHOWN = 5;
-const COUNTED = 50;
 
 /** Any route pages for these. */
 export const PAGING: WarningResource['severity'][] = ['critical', 'error'];
@@ -25,26 +23,36 @@ const isUrgent = ({ severity }: WarningResource): boolean => PAGING.includes(sev
 export const unacknowledgedFirst = (warnings: readonly WarningResource[]): WarningResource[] =>
   warnings.toSorted((a, b) => Number(a.acknowledged !== null) - Number(b.acknowledged !== null));
 
-/** Without a monitor, those that page are left to `FiringAlerts`. */
-export function OpenWarnings({ monitor }: { readonly monitor?: string }) {
+/** A monitor's open warnings. Without a monitor, those that do not page. */
+export function useOpenWarnings(monitor?: string): readonly WarningResource[] {
   const filter = monitor === undefined ? { severity: QUIET } : { monitor };
   const path = useMay('incidents:read')
-    ? route('/v1/warnings', { state: 'open', limit: COUNTED, ...filter })
+    ? route('/v1/warnings', { state: 'open', limit: MAX_COUNTED, ...filter })
     : null;
-  const { data, reload } = useFirstPage(path, WARNINGS_REFRESH);
-  if (data === null || data.length === 0) return null;
-  const only = monitor === undefined ? '' : `?monitor=${encodeURIComponent(monitor)}`;
-  const count = data.length === COUNTED ? `${COUNTED} or more` : data.length;
-  const shown = unacknowledgedFirst(data).slice(0, SHOWN);
+  return unacknowledgedFirst(useFirstPage(path, WARNINGS_REFRESH).data ?? []);
+}
+
+export function WarningLine({ warning }: { readonly warning: WarningResource }) {
+  const to = paths.warning(warning.id);
+  const mayAcknowledge = useMay('incidents:write') && warning.acknowledged === null;
   return (
-    <Section
-      title="Warnings"
-      aside={
-        <Link to={`${paths.warnings}${only}`}>Show all{data.length > SHOWN && ` (${count})`}</Link>
+    <OpenLine
+      tone={isUrgent(warning) ? 'down' : 'degraded'}
+      name={warning.summary}
+      to={to}
+      what={describeWarning(warning)}
+      since={warning.openedAt}
+      who={<WhoHasIt kind="warnings" alert={warning} />}
+      action={
+        mayAcknowledge ? (
+          <AcknowledgeWarning warning={warning} onChange={reloadAll} isShort />
+        ) : (
+          <Link to={to} className="button">
+            View
+          </Link>
+        )
       }
-    >
-      <WarningList warnings={shown} onChange={reload} />
-    </Section>
+    />
   );
 }
 
@@ -95,23 +103,20 @@ export function WarningList({ warnings, onChange }: ListProps) {
 
 interface AcknowledgeProps extends Pick<ListProps, 'onChange'> {
   readonly warning: WarningResource;
+  /** Where its line already says what it is. */
+  readonly isShort?: boolean;
 }
 
-export function AcknowledgeWarning({ warning, onChange }: AcknowledgeProps) {
+export function AcknowledgeWarning({ warning, onChange, isShort = false }: AcknowledgeProps) {
   const mayWrite = useMay('incidents:write');
   if (!mayWrite || warning.state !== 'open' || warning.acknowledged !== null) return null;
-  const acknowledge = async (): Promise<void> => {
-    await write('POST', route('/v1/warnings/{id}/ack', { id: warning.id }), {});
-    onChange();
-    showToast(`${warning.inbound ? 'Alert' : 'Warning'} acknowledged. Reminders stop.`);
-  };
   return (
     <ActionButton
       className={isUrgent(warning) ? 'primary' : ''}
-      work={acknowledge}
+      work={() => acknowledgeWarning(warning).then(onChange)}
       autoFocus={window.location.hash === '#acknowledge'}
     >
-      Acknowledge {warning.inbound ? 'alert' : 'warning'}
+      Acknowledge{!isShort && (warning.inbound ? ' alert' : ' warning')}
     </ActionButton>
   );
 }

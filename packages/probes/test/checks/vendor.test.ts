@@ -40,6 +40,13 @@ describe.each(Object.entries(STATUS_FEEDS))('%s', (_host, feed) => {
     expect(verdictOf(await read(url, ['Dashboard']))).toBe('up');
   });
 
+  test('lists its components on request, by names that a monitor can use', async () => {
+    const { url } = await serve(feed('operational'));
+    const names = (await read(url, ['*'])).findings?.[1]?.values['names1'] ?? [];
+    expect(names.toSorted()).toEqual(expect.arrayContaining(['Europe', 'Europe / API']));
+    expect(verdictOf(await read(url, [...names]))).toBe('up');
+  });
+
   test('is asked conditionally, only where its feed was found, and a change shows', async () => {
     const page = await serve(feed('outage'));
     const first = await read(page.url, ['API']);

@@ -66,7 +66,7 @@ export const QuorumHistory = Strict({
 });
 export type QuorumHistory = Static<typeof QuorumHistory>;
 
-const STEPS = ['1m', '1h', '1d'] as const;
+const STEPS = ['1m', '5m', '15m', '1h', '6h', '1d'] as const;
 
 export const History = Strict({
   monitor: Slug,

@@ -8,6 +8,7 @@ import { OwningTeams } from '../selectors/selector.ts';
 export const MonitorUptime = Strict({
   monitor: Slug,
   name: Type.String(),
+  type: Type.Optional(Type.String({ examples: ['http'] })),
   group: Nullable(Type.String()),
   labels: Type.Record(Type.String(), Type.String()),
   state: Type.Enum(['up', 'degraded', 'partial', 'down', 'unknown', 'pending', 'paused']),

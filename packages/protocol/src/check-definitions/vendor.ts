@@ -52,7 +52,6 @@ export const VENDOR = checkKind('vendor', {
   hint: 'their status page',
   since: '0.5.0',
   target: { field: 'url' },
-  editor: { fields: { '/components': 'Components' } },
   schemes: [],
   input: { components: ComponentsInput },
   definition: PluginCheck,

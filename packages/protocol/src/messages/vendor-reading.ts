@@ -5,6 +5,10 @@ import type { Result } from './result.ts';
 /** Its detail is one sentence: `Payments reports no problem`. */
 export const VENDOR_FINDING = 'vendor_status';
 
+/** A check of this one component judges the whole page, and lists its components in a finding. */
+export const LIST_COMPONENTS = '*';
+export const COMPONENTS_FINDING = 'vendor_components';
+
 /** An older reading says nothing about the present. */
 const FRESH_INTERVALS = 3;
 

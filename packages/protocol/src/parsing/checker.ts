@@ -9,6 +9,9 @@ import { isObject } from '../values/objects.ts';
  */
 const INTERPRETED_CHECKS = 64;
 
+/** Our pages forbid `eval`, and a browser logs even the attempt as an error. */
+const IS_PAGE = 'document' in globalThis;
+
 /** The subset of JSON Schema that leads to other schemas. */
 interface Node {
   readonly anyOf?: readonly Node[];
@@ -23,7 +26,7 @@ export function checkerOf<S extends TSchema>(schema: S): (value: unknown) => val
   let interpreted = 0;
   let compiled: EvaluateResult | undefined;
   return (value): value is Static<S> => {
-    if (compiled === undefined && interpreted < INTERPRETED_CHECKS) {
+    if (IS_PAGE || (compiled === undefined && interpreted < INTERPRETED_CHECKS)) {
       interpreted += 1;
       return Check(schema, value);
     }

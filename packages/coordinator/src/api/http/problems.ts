@@ -42,9 +42,26 @@ function hasRoute(app: FastifyInstance, method: string, url: string): boolean {
   );
 }
 
+/**
+ * Browsers log every 4xx as an error. So the console asks for these two as optional, and gets 204 if there is none.
+ * A wrong token stays a 401, which counts towards a ban.
+ */
+function isExpectedAbsence(
+  { method, headers, routeOptions }: FastifyRequest,
+  status: number,
+): boolean {
+  if (method !== 'GET' || headers['x-trustmonitor-optional'] === undefined) return false;
+  if (routeOptions.url === '/v1/monitors/:id/sla') return status === 404;
+  return (
+    routeOptions.url === '/v1/session' && status === 401 && headers.authorization === undefined
+  );
+}
+
 export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLimits): void {
   app.setErrorHandler((error, request, reply) => {
     const problem = isTooLarge(error) ? tooLarge(request, limits) : asKnown(asBusy(error, request));
+    if (isExpectedAbsence(request, ERROR_CATALOGUE[problem.code].http))
+      return reply.status(204).send();
     if (problem.code === 'server.busy') reply.header('retry-after', BUSY_SECONDS);
     else if (ERROR_CATALOGUE[problem.code].http >= 500 && problem.code !== 'source.over_limit') {
       log.error({ err: error, requestId: request.id, url: loggedUrl(request) }, 'request failed');

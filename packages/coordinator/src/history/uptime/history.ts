@@ -17,10 +17,15 @@ import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { byVerdict, quorumHistory, regionHistory, type Times } from '../rollups/summary.ts';
 import { readTimelines } from '../timeline/timelines.ts';
 
-const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<
-  History['step'],
-  Level
->;
+/** Each step's level of rollups, and how many of them make a bucket. */
+const STEPS: Readonly<Record<History['step'], readonly [Level, number]>> = {
+  '1m': ['minute', 1],
+  '5m': ['minute', 5],
+  '15m': ['minute', 15],
+  '1h': ['hour', 1],
+  '6h': ['hour', 6],
+  '1d': ['day', 1],
+};
 
 const HOUR_MS = WIDTH_MS.hour;
 const DAY_MS = WIDTH_MS.day;
@@ -76,12 +81,12 @@ export async function historyOf(
   if (!(startMs < askedMs)) throw refused('/from', 'from must be before to');
   const step = query.step ?? 'auto';
   const chosen = step === 'auto' ? stepFor(askedMs - startMs) : step;
-  const level = LEVELS[chosen];
-  const width = WIDTH_MS[level];
+  const [level, parts] = STEPS[chosen];
+  const width = WIDTH_MS[level] * parts;
   const fromMs = floorTo(startMs, width);
   const toMs = Math.max(fromMs, Math.min(askedMs, nowMs));
-  if ((toMs - fromMs) / width > MOST_BUCKETS) {
-    throw refused('/step', `this step makes more than ${MOST_BUCKETS} buckets`);
+  if ((toMs - fromMs) / WIDTH_MS[level] > MOST_BUCKETS) {
+    throw refused('/step', `this step makes more than ${MOST_BUCKETS / parts} buckets`);
   }
   const countedMs = Math.max(fromMs, Math.min(toMs, floorTo(nowMs - ROLLING_MS, WIDTH_MS.minute)));
   const rows = await readRows(database, { monitor: id, level, fromMs, toMs: countedMs });

@@ -120,6 +120,7 @@ export async function countMonitors(db: Queryable, filter: MonitorFilter): Promi
 export interface MonitorRow {
   readonly id: string;
   readonly name: string;
+  readonly type: string;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
   readonly teams: readonly string[];
@@ -140,7 +141,7 @@ export async function selectMonitorRows(
   filter: MonitorFilter,
 ): Promise<MonitorRow[]> {
   const { rows } = await db.query<MonitorRow>(
-    `select ${SELECTABLE}, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
+    `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
             s.last_round_at as "lastRoundAt", m.owner,
             (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince",

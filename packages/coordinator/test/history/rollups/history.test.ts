@@ -174,6 +174,15 @@ describe('history', () => {
     });
   });
 
+  test('joins minutes into quarters of an hour', async () => {
+    const { buckets } = await historyOf(BASE + HOUR, BASE + 2 * HOUR, '&step=15m');
+    const total = (of: (bucket: (typeof buckets)[number]) => number | undefined) =>
+      buckets.reduce((sum, bucket) => sum + (of(bucket) ?? 0), 0);
+    expect(buckets.map(({ regions }) => regions['eu']?.latency?.count)).toEqual([30, 30, 30, 30]);
+    expect(total(({ regions }) => regions['eu']?.down)).toBe(30);
+    expect(total(({ quorum }) => quorum?.timeMs.down)).toBe(15 * MINUTE);
+  });
+
   test('is consistent in minutes and days, with null for empty buckets', async () => {
     const minutes = await historyOf(BASE + 2.9 * HOUR, BASE + 3.2 * HOUR);
     expect([minutes.step, minutes.buckets.length]).toEqual(['1m', 18]);

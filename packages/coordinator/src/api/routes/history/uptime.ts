@@ -78,6 +78,7 @@ function show(
   return {
     monitor: id,
     name,
+    type: row.type,
     group,
     labels: { ...labels },
     ...showTeams(row),

@@ -1,0 +1,32 @@
+/** Creates a monitor. Unless its author wrote an id, it gets one that is free. */
+import { slugOf, type MonitorResource } from '@trustmonitor/protocol';
+import { fieldText, type Fields } from '../model/fields.ts';
+import { freeIdOf } from '../model/new-id.ts';
+import { ApiProblem, Unchecked, write } from './client.ts';
+
+const MAX_ATTEMPTS = 20;
+
+/** `known`: the ids in the user's list. Another team's, or a newer one, show only in a refusal. */
+export async function createMonitor(
+  written: Fields,
+  known: readonly string[],
+): Promise<MonitorResource> {
+  const name = fieldText(written['name']);
+  const post = (body: Fields) => write('POST', '/v1/monitors', new Unchecked(body));
+  if ('id' in written || name === '') return post(written);
+  const taken = [...known];
+  for (let attempt = 1; ; attempt += 1) {
+    const id = taken.includes(slugOf(name)) ? freeIdOf(name, taken) : null;
+    try {
+      return await post(id === null ? written : { ...written, id });
+    } catch (error) {
+      if (!isTaken(error) || attempt === MAX_ATTEMPTS) throw error;
+      taken.push(id ?? slugOf(name));
+    }
+  }
+}
+
+const isTaken = (error: unknown): boolean =>
+  error instanceof ApiProblem &&
+  (error.code === 'monitor.exists' ||
+    (error.code === 'auth.forbidden' && error.fields.some(({ pointer }) => pointer === '/id')));

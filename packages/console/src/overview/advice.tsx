@@ -1,0 +1,42 @@
+/** One line of advice at a time. The browser remembers what was dismissed. */
+import type { RegionResource } from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { Link } from '../navigation.tsx';
+import { describeSharedMachines } from '../parts/shared-machines.tsx';
+import { paths } from '../routes.ts';
+import { useSession } from '../session.tsx';
+
+const KEY = 'trustmonitor.dismissed-advice';
+const NO_ACCOUNT = {
+  words: 'Nobody has an account yet. With one, you can sign in on any device.',
+  action: 'Create your account',
+  to: paths.account,
+};
+
+export function Advice({ regions }: { readonly regions: readonly RegionResource[] }) {
+  const { needsAccount } = useSession();
+  const [dismissed, setDismissed] = useState(() => window.localStorage.getItem(KEY) ?? '');
+  const advice = [
+    ...(needsAccount === true ? [NO_ACCOUNT] : []),
+    ...describeSharedMachines(regions).map((words) => ({
+      words,
+      action: 'Add a region',
+      to: paths.regions,
+    })),
+  ].find(({ words }) => !dismissed.split('\n').includes(words));
+  if (advice === undefined) return null;
+  const dismiss = (): void => {
+    window.localStorage.setItem(KEY, `${dismissed}\n${advice.words}`);
+    setDismissed(`${dismissed}\n${advice.words}`);
+  };
+  return (
+    <div className="advice">
+      <p>
+        {advice.words} <Link to={advice.to}>{advice.action}</Link>
+      </p>
+      <button type="button" className="quiet" aria-label="Dismiss advice" onClick={dismiss}>
+        ×
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,134 @@
+/** Everything that is open, in one list, with what needs a person first. */
+import { route } from '@trustmonitor/client';
+import { outageStart, type DeclaredIncident, type IncidentResource } from '@trustmonitor/protocol';
+import { useContext, useState } from 'react';
+import { acknowledge } from '../api/actions.ts';
+import { reloadAll, useFirstPage, useResource } from '../api/resource.ts';
+import { shortReason } from '../model/reason.ts';
+import { MAX_COUNTED, regionShare } from '../model/words.ts';
+import { Link } from '../navigation.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { OpenLine, WhoHasIt } from '../parts/open-line.tsx';
+import { paths } from '../routes.ts';
+import { useMay } from '../session.tsx';
+import { IMPACTS, PHASES } from '../status-pages/labels.ts';
+import { PostUpdate } from '../status-pages/post-update.tsx';
+import { Firing } from '../warnings/firing.tsx';
+import { WarningLine, useOpenWarnings } from '../warnings/list.tsx';
+
+/** More would push the monitors off the screen. */
+const MAX_LINES = 5;
+const SLOWLY = { everyMs: 60_000 };
+
+export function OpenNow({ incidents }: { readonly incidents: readonly IncidentResource[] }) {
+  const { alerts } = useContext(Firing);
+  const warnings = useOpenWarnings();
+  const path = route('/v1/declared-incidents', { state: 'open', limit: MAX_COUNTED });
+  const declared = useFirstPage(path, SLOWLY).data ?? [];
+  const paging = [...incidents.filter(({ planned }) => planned !== true), ...alerts].toSorted(
+    (a, b) =>
+      Number(a.acknowledged !== null) - Number(b.acknowledged !== null) ||
+      b.openedAt.localeCompare(a.openedAt),
+  );
+  const all = [...paging, ...declared, ...warnings];
+  const moreIncidents = Math.max(0, paging.length + declared.length - MAX_LINES);
+  const moreWarnings = Math.max(0, all.length - MAX_LINES) - moreIncidents;
+  return (
+    <section className="open-lines" aria-label="Open now">
+      {all.slice(0, MAX_LINES).map((one) => {
+        if ('monitorName' in one) return <IncidentLine key={one.id} incident={one} />;
+        if ('summary' in one) return <WarningLine key={one.id} warning={one} />;
+        return <DeclaredLine key={one.id} declared={one} />;
+      })}
+      <GapLine />
+      {all.length > MAX_LINES && (
+        <p className="more">
+          {moreIncidents > 0 && (
+            <Link to={`${paths.incidents}?state=open`}>View {moreIncidents} more ongoing</Link>
+          )}
+          {moreWarnings > 0 && <Link to={paths.warnings}>View more warnings</Link>}
+        </p>
+      )}
+    </section>
+  );
+}
+
+interface IncidentProps {
+  readonly incident: IncidentResource;
+  /** Instead of the monitor's. */
+  readonly name?: string;
+}
+
+export function IncidentLine({ incident, name = incident.monitorName }: IncidentProps) {
+  const mayWrite = useMay('incidents:write');
+  const [isPosting, setPosting] = useState(false);
+  const { id, reason, regionsDown, regions, acknowledged } = incident;
+  const isEverywhere = regionsDown.length === regions.length;
+  const action =
+    acknowledged === null ? (
+      <ActionButton className="primary" work={() => acknowledge(incident).then(reloadAll)}>
+        Acknowledge
+      </ActionButton>
+    ) : (
+      <button type="button" aria-expanded={isPosting} onClick={() => setPosting(!isPosting)}>
+        Post update
+      </button>
+    );
+  return (
+    <OpenLine
+      tone={incident.verdict}
+      name={name}
+      to={paths.incident(id)}
+      what={
+        shortReason(reason) +
+        (isEverywhere ? '' : `, in ${regionShare(regionsDown.length, regions.length)}`)
+      }
+      since={outageStart(incident)}
+      who={<WhoHasIt kind="incidents" alert={incident} />}
+      action={mayWrite && action}
+    >
+      {isPosting && <PostUpdate incident={id} onDone={() => setPosting(false)} />}
+    </OpenLine>
+  );
+}
+
+function DeclaredLine({ declared }: { readonly declared: DeclaredIncident }) {
+  const { id, title, impact, phase, openedAt } = declared;
+  return (
+    <OpenLine
+      tone={impact === 'none' ? 'up' : impact}
+      name={title}
+      to={paths.declared(id)}
+      what={`Declared: ${IMPACTS[impact]}`}
+      since={openedAt}
+      who={phase !== null && PHASES[phase]}
+      action={
+        <Link to={paths.declared(id)} className="button">
+          View
+        </Link>
+      }
+    />
+  );
+}
+
+function GapLine() {
+  const path = useMay('channels:read') ? '/v1/gaps' : null;
+  // The overview shows unknown monitors itself, and asks for the first channel.
+  const [first, ...others] = (useResource(path, SLOWLY).data?.data ?? []).filter(
+    ({ id, kind }) => kind !== 'no_verdict' && id !== 'nobody/channels',
+  );
+  if (first === undefined) return null;
+  return (
+    <OpenLine
+      tone="degraded"
+      name="Gap in paging"
+      to={paths.onCall}
+      what={first.summary}
+      action={
+        <Link to={paths.onCall} className="button">
+          {others.length === 0 ? 'Show the gap' : `Show all ${others.length + 1} gaps`}
+        </Link>
+      }
+    />
+  );
+}

@@ -1,0 +1,60 @@
+/** Moves the focus into forms, so that what is typed next is not lost. */
+
+const FIELDS = ':is(input, select, textarea):not(:disabled, [type="checkbox"], [type="radio"])';
+/** A form may have to load its code or its data first. */
+const PATIENCE_MS = 5_000;
+
+const visible = (selector: string, within: ParentNode = document): HTMLElement[] =>
+  [...within.querySelectorAll<HTMLElement>(selector)].filter((one) => one.checkVisibility());
+
+/** Tries `act` after each change of the page, until it succeeds or the user does something else. */
+function whenShown(act: () => boolean): void {
+  const over = new AbortController();
+  const observer = new MutationObserver(() => {
+    if (act()) over.abort();
+  });
+  observer.observe(document.body, { childList: true, subtree: true, attributes: true });
+  over.signal.addEventListener('abort', () => observer.disconnect());
+  for (const type of ['keydown', 'pointerdown', 'input'])
+    document.addEventListener(type, () => over.abort(), { capture: true, signal: over.signal });
+  window.setTimeout(() => over.abort(), PATIENCE_MS);
+}
+
+/** Unless the form has chosen a field itself. */
+function focusFirstField(form: HTMLElement | null | undefined): boolean {
+  if (!form) return false;
+  const [first] = visible(FIELDS, form);
+  if (form.querySelector(`${FIELDS}:focus`) === null) first?.focus();
+  return first !== undefined;
+}
+
+/** Listens to all clicks: a form that a button opens takes the focus. */
+export function focusOpenedForm({ target }: MouseEvent): void {
+  if (!(target instanceof Element) || !target.closest('main button[type="button"]')) return;
+  const [before, path] = [visible('main form'), window.location.pathname];
+  whenShown(
+    () =>
+      window.location.pathname !== path ||
+      focusFirstField(visible('main form').find((form) => !before.includes(form))),
+  );
+}
+
+/** Goes to the field that the server has refused. */
+export function focusFault(form: Element): void {
+  whenShown(() => {
+    const [field] = visible('[aria-invalid="true"]', form);
+    field?.focus();
+    return field !== undefined;
+  });
+}
+
+/** On the page that is about to be shown: opens the form of this button, or enters the one that it submits. */
+export function startTask(label: string): void {
+  whenShown(() => {
+    const button = visible('main button').find((one) => one.textContent.trim() === label);
+    if (!(button instanceof HTMLButtonElement)) return false;
+    if (button.type === 'submit') return focusFirstField(button.form);
+    button.click();
+    return true;
+  });
+}

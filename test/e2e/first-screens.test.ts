@@ -1,0 +1,169 @@
+/** What the overview, a monitor's page and "Add monitor" show without scrolling, on a real server. */
+// @module-tag scenario
+import type { SignInCode } from '@trustmonitor/protocol';
+import { because } from '@trustmonitor/testkit';
+import type { Locator } from 'playwright-core';
+import { afterAll, describe, expect, test } from 'vitest';
+import { findChromium, startChromium } from '../support/chromium.ts';
+import { unfold } from '../support/first-sight.ts';
+import { startNetwork } from '../support/network.ts';
+import { startReceiver } from '../support/receiver.ts';
+import { DESKTOP, review } from '../support/review-page.ts';
+import { startTarget } from '../support/target.ts';
+import { until } from '../support/until.ts';
+
+const chromium = findChromium();
+const BROKEN = ['cart', 'checkout', 'search'];
+
+describe.skipIf(because('it needs chromium', chromium === null))('first screens', async () => {
+  if (chromium === null) return;
+  const { api } = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
+  const servers = await Promise.all([startTarget(), startTarget(), startReceiver()]);
+  const [healthy, broken, receiver] = servers;
+  // The only refusal is that of an assertion which is none.
+  const expected = /status of 4\d\d .*\/v1\/monitors\)$/;
+  const browser = await startChromium(chromium, { isStrict: true, expected });
+  afterAll(() => Promise.all([browser, ...servers].map((one) => one.close())));
+  const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
+  page.setDefaultTimeout(40_000);
+
+  const field = (label: string) => page.getByLabel(label, { exact: true });
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+  const create = async (path: string, body: object): Promise<void> => {
+    const answer = await api.call('POST', `/v1/${path}`, body);
+    expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300);
+  };
+  const bottomOf = async (part: Locator): Promise<number> => {
+    const { y, height } = await until('its place', () => part.boundingBox());
+    return y + height;
+  };
+  const isInSight = async (part: Locator): Promise<void> =>
+    expect(await bottomOf(part), part.toString()).toBeLessThanOrEqual(DESKTOP.height);
+
+  test('the overview has a line and a button for each outage, and twelve monitors below', async () => {
+    await create('channels', { id: 'ops', type: 'webhook', url: receiver.url });
+    const quick = {
+      interval: '2s',
+      confirm: { rounds: 1, after: '0s' },
+      labels: { service: 'shop' },
+    };
+    const monitors = [
+      ...BROKEN.map((name) => ({ name, group: 'Shop', url: broken.url, ...quick })),
+      ...Array.from({ length: 17 }, (_, i) => ({
+        name: `Service ${i}`,
+        group: `Team ${i % 4}`,
+        url: healthy.url,
+        interval: '5m',
+      })),
+    ];
+    await create('apply', { monitors });
+    await page.goto('/');
+    await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+    const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
+    await page.goto('about:blank');
+    await page.goto(`/#sign-in=${body.code}`);
+    await page.getByRole('heading', { name: 'All monitors up' }).waitFor();
+    broken.fail('all');
+
+    for (const name of BROKEN) {
+      const line = page.getByRole('article', { name });
+      await line.getByText('HTTP 503 Service Unavailable').waitFor();
+      await line.getByText('Notified ops').waitFor();
+      expect(await line.getByRole('button').allInnerTexts()).toEqual(['Acknowledge']);
+      expect((await line.boundingBox())!.height).toBeLessThan(50);
+    }
+    await isInSight(page.getByText('Nobody has an account yet'));
+    await isInSight(page.locator('.monitor-row').nth(11));
+    await review(page, 'first-screen-overview');
+    expect(await page.evaluate(`[...document.fonts].some((one) => one.status === 'loaded')`)).toBe(
+      true,
+    );
+  });
+
+  test('advice stays dismissed, and an update is typed at once', async () => {
+    await button('Dismiss advice').click();
+    await page.reload();
+    const line = page.getByRole('article', { name: 'checkout' });
+    await line.getByRole('button', { name: 'Acknowledge' }).click();
+    await line.getByText('Acknowledged by').waitFor();
+    expect(await page.getByText('Nobody has an account yet').count()).toBe(0);
+    await line.getByRole('button', { name: 'Post update' }).press('Enter');
+    await line.locator('textarea:focus').waitFor();
+    await button('Cancel').click();
+  });
+
+  test('after its recovery, a monitor shows the outage before anything else', async () => {
+    await create('deployments', { service: 'shop', version: 'v2.14' });
+    broken.fail([]);
+    await until('the recovery', async () => (await api.incidents('checkout')).data[0]?.resolvedAt);
+    // So that its first checks stay on the page, however slow this machine is.
+    await api.call('PATCH', '/v1/monitors/checkout', { interval: '1m' }, { 'if-match': '*' });
+    await page.goto('/monitors/checkout');
+    const summary = page.getByRole('region', { name: 'Summary' });
+    const incident = page.getByRole('region', { name: 'Incidents' }).getByRole('listitem').first();
+    for (const part of [
+      page.getByRole('heading', { name: 'checkout up' }),
+      summary.getByText(/^[\d.]+ %$/),
+      summary.getByText('Last outage'),
+      summary.getByRole('img', { name: /^State: .*down in/ }),
+      page.locator('.chart-mark.outage').first(),
+      page.getByTitle('Deployed v2.14'),
+      incident.getByText('HTTP 503 Service Unavailable'),
+    ])
+      await isInSight(part);
+    expect(await page.locator('.u-legend').innerText()).toMatch(/eu-west\s+[\d.]+ ms/);
+    expect(await bottomOf(page.locator('.phases').first())).toBeGreaterThan(
+      await bottomOf(incident),
+    );
+    await review(page, 'first-screen-monitor');
+  });
+
+  test('an address is enough: it is checked as it is typed, and the answer offers assertions', async () => {
+    await page.goto('/');
+    await page.getByRole('link', { name: 'Add monitor' }).waitFor();
+    await page.keyboard.press('c');
+    await page.locator('input.address:focus').waitFor();
+    expect(await page.locator('form :is(input:not([type=radio]), select)').count()).toBe(1);
+    await page.keyboard.type(`${healthy.url}docs/pricing?key=secret`);
+    const answer = page.getByRole('group', { name: 'Answer' });
+    await answer.getByText('HTTP 200').waitFor();
+    await button('Status is 200').click();
+    await field('Page must contain').fill('sold "out"');
+    await answer.getByText('Down from 1 region').waitFor();
+    await field('Page must contain').fill('fine');
+    await answer.getByText('Up from 1 region').waitFor();
+    await isInSight(field('Page must contain'));
+    await review(page, 'first-screen-add');
+    await field('Page must contain').press('Enter');
+    await page.waitForURL('**/monitors/*-docs-pricing');
+    expect((await api.monitor(page.url().split('/').at(-1)!)).spec).toMatchObject({
+      name: `${new URL(healthy.url).host}/docs/pricing`,
+      assertions: ['status == 200', 'body contains "fine"'],
+    });
+  });
+
+  test('a word is no assertion, and a name that is taken gets a free id', async () => {
+    await page.goto('/monitors/new');
+    await field('URL or host').fill(healthy.url);
+    await field('Name').fill('Cart');
+    await unfold(page, 'Assertions and regions');
+    await field('Assertions (one per line)').fill('Welcome');
+    await button('Create monitor').click();
+    await page.locator('textarea:focus').waitFor();
+    const refusal = await page.getByRole('alert').innerText();
+    expect(refusal).toContain('body contains "Welcome"');
+    expect(refusal).not.toMatch(/latency\.total|\/assertions/);
+    await field('Assertions (one per line)').fill('');
+    await button('Create monitor').click();
+    await page.waitForURL('**/monitors/cart-2');
+  });
+
+  test('the palette opens a form with the focus, and reports log no error', async () => {
+    await page.keyboard.press('Control+k');
+    await page.getByRole('combobox', { name: 'Command' }).fill('add rotation');
+    await page.getByRole('option', { name: 'Add rotation' }).click();
+    await page.locator('form input:focus').waitFor();
+    await page.goto('/reports?monitor=cart');
+    await page.getByText('With an SLA').waitFor();
+  });
+});
