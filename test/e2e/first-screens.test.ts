@@ -62,7 +62,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     await page.goto('about:blank');
     await page.goto(`/#sign-in=${body.code}`);
-    await page.getByRole('heading', { name: 'All monitors up' }).waitFor();
+    for (const id of BROKEN) await page.locator(`[data-monitor=${id}].tone-up`).waitFor();
     broken.fail('all');
 
     for (const name of BROKEN) {

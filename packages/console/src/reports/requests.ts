@@ -1,7 +1,7 @@
 /** Requests about reports. */
 import { route, type PathWith, type Address } from '@trustmonitor/client';
 import type { Sla, SlaResource } from '@trustmonitor/protocol';
-import { ApiProblem, get, getOptional, hasStatus, remove, send, write } from '../api/client.ts';
+import { ApiProblem, getOptional, hasStatus, remove, send, write } from '../api/client.ts';
 import { save } from '../parts/downloadable.tsx';
 
 /** A monitor or a group. */
