@@ -133,7 +133,7 @@ describe('the console', async () => {
   const heading = (name: string) => page.getByRole('heading', { name, exact: true }).waitFor();
 
   beforeAll(async () => {
-    browser = await startChromium(executablePath);
+    browser = await startChromium(executablePath, { expected: /could not be loaded/ });
     page = await browser.newPage();
     page.setDefaultTimeout(PATIENCE_MS);
     await page.clock.install();

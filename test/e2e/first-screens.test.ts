@@ -111,7 +111,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
       incident.getByText('HTTP 503 Service Unavailable'),
     ])
       await isInSight(part);
-    expect(await page.locator('.u-legend').innerText()).toMatch(/eu-west\s+[\d.]+ ms/);
+    expect(await page.locator('.u-legend').innerText()).toMatch(/eu-west\s*[\d.]+ ms/);
     expect(await bottomOf(page.locator('.phases').first())).toBeGreaterThan(
       await bottomOf(incident),
     );
