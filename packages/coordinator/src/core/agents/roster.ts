@@ -48,6 +48,8 @@ export class AgentRoster {
   readonly #beats = new Map<string, Beat>();
   /** Agents that lack a check type. Usually empty, which keeps `unable` cheap. */
   readonly #limited = new Set<string>();
+  /** Agents whose disk is full, and which therefore drop their jobs. Usually empty too. */
+  readonly #full = new Set<string>();
   readonly #revocations: Revocations;
   /** Called when an enrolled agent lacks the definitions of these monitors. */
   onMissingChecks: ((agent: string, monitors: readonly string[]) => void) | null = null;
@@ -127,6 +129,8 @@ export class AgentRoster {
     this.#beats.set(beat.agent, beat);
     if (beat.unsupported === undefined) this.#limited.delete(beat.agent);
     else this.#limited.add(beat.agent);
+    if (beat.shortages?.some(({ kind }) => kind === 'disk') === true) this.#full.add(beat.agent);
+    else this.#full.delete(beat.agent);
     this.#unwritten.add(beat.agent);
   }
 
@@ -160,18 +164,20 @@ export class AgentRoster {
 
   /**
    * Picks one agent for a job while a revoked agent could read the region's subject, or if only some
-   * can run it; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
+   * can run it and store its result; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
    */
   chooseAgent({ region, round, issuedAt, check: { definition } }: Job): string | null {
     const isExposed = this.#revocations.isExposed(region);
-    if (!isExposed && !needsProgram(definition)) return null;
+    if (!isExposed && !needsProgram(definition) && this.#full.size === 0) return null;
     const agents = this.#deps.keyRings.ring
       .voters()
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
     const direct = agents.filter((agent) => this.#beats.get(agent)?.directJobs);
     const ready = direct.filter((agent) => this.isAlive(agent) && !this.isIdle(agent));
-    const able = ready.filter((agent) => canRun(this.#beats.get(agent), definition));
+    const equipped = ready.filter((agent) => canRun(this.#beats.get(agent), definition));
+    const withRoom = equipped.filter((agent) => !this.#full.has(agent));
+    const able = withRoom.length > 0 ? withRoom : equipped;
     if (!isExposed && (able.length === 0 || able.length === ready.length)) return null;
     if (ready.length === 0 && direct.length < agents.length) return null;
     const among = [able, ready].find(({ length }) => length > 0) ?? direct;
