@@ -135,7 +135,7 @@ function revise(draft: Draft, event: Extract<EngineEvent, { type: 'revised' }>):
     revision,
     config,
     standing,
-    verdict: unknown?.alerted === true ? 'unknown' : standing,
+    verdict: unknown?.alerted === true || unknown?.turnedAway === true ? 'unknown' : standing,
     streak: null,
     overruled: undefined,
     upheldBy: [],

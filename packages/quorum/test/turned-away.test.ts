@@ -88,6 +88,12 @@ it('shows a blocked monitor as unknown, and notifies only once the agents fall s
   ).toHaveLength(1);
 });
 
+it('keeps a blocked monitor unknown through an edit', () => {
+  const { state } = watch(20, () => ({ vote: 'abstain', turnedAway: 'blocked' }));
+  const edited = step(state, { type: 'revised', at: 20_000, revision: 2, config: state.config });
+  expect(edited.state.verdict).toBe('unknown');
+});
+
 it('does not delay an outage for one region that is rate limited', () => {
   const { times } = watch(30, (_at, region) =>
     region === 'ap' ? limited(300_000) : { vote: 'down' },

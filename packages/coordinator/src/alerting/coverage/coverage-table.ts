@@ -23,14 +23,16 @@ export async function selectRoutedMonitors(
   return rows;
 }
 
-/** The monitors that have been without a verdict for long enough to be reported. */
+/** A condition on `monitor_state s`: its rounds stay undecided, or its target turns them away. */
+export const LACKS_VERDICT = `'true'::jsonb in (s.state -> 'unknown' -> 'alerted', s.state -> 'unknown' -> 'turnedAway')`;
+
 export async function selectWithoutVerdict(db: Queryable): Promise<TeamMonitor[]> {
   const { rows } = await db.query<TeamMonitor>(
     `select ${SELECTABLE}
        from monitor_state s
        join monitor m on m.id = s.monitor and m.deleted_at is null
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where s.verdict = 'unknown' and s.state -> 'unknown' -> 'alerted' = 'true'::jsonb
+      where s.verdict = 'unknown' and ${LACKS_VERDICT}
         and (r.definition ->> 'enabled')::boolean
       order by m.id`,
   );

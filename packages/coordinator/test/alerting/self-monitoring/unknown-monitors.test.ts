@@ -9,6 +9,8 @@ import {
 const [MINUTE, NOW] = [60_000, 1_800_000_000_000];
 const DAY_AGO = NOW - 1_440 * MINUTE;
 const PLUGIN = { cause: 'plugin_unknown' };
+const BLOCKED = { cause: 'blocked', isTurnedAway: true };
+const LIMITED = { cause: 'rate_limited', isTurnedAway: true };
 const OLD = { announced: 'together', sinceMs: DAY_AGO } as const;
 
 const some = (count: number, more: Partial<UnknownMonitor> = {}): UnknownMonitor[] =>
@@ -17,7 +19,9 @@ const some = (count: number, more: Partial<UnknownMonitor> = {}): UnknownMonitor
     intervalMs: MINUTE,
     sinceMs: NOW - MINUTE,
     seenAtMs: NOW - MINUTE,
+    lastRoundAtMs: NOW,
     hadVerdict: true,
+    isTurnedAway: false,
     cause: 'agents',
     reason: '',
     announced: null,
@@ -33,6 +37,22 @@ test.each<[string, UnknownMonitor[], Partial<Scene>, [number, number, boolean]]>
   ['many that never had one', some(50, { ...PLUGIN, hadVerdict: false }), {}, [0, 0, false]],
   ['a few with a reason of their own', some(9, PLUGIN), {}, [9, 0, false]],
   ['many with one reason', some(10, PLUGIN), {}, [0, 10, true]],
+  ['one that is challenged again and again', some(1, BLOCKED), {}, [1, 0, false]],
+  ['many behind one challenge', some(10, BLOCKED), {}, [0, 10, true]],
+  [
+    'many challenged once',
+    some(10, { ...BLOCKED, lastRoundAtMs: NOW - MINUTE }),
+    {},
+    [0, 0, false],
+  ],
+  ['one that is rate limited for a minute', some(1, LIMITED), {}, [0, 0, false]],
+  ['one that stays rate limited', some(1, { ...LIMITED, seenAtMs: DAY_AGO }), {}, [1, 0, false]],
+  [
+    'those that were challenged before the upgrade',
+    some(50, { ...BLOCKED, announced: 'before_upgrade' }),
+    {},
+    [0, 0, false],
+  ],
   ['three by our fault', some(3), {}, [0, 3, true]],
   ['half of a small network', some(2), { isHalf: true }, [0, 2, true]],
   ['the first that a lost broker blinds', some(1), { blindSinceMs: NOW }, [0, 1, true]],

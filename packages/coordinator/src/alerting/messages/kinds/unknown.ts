@@ -27,6 +27,8 @@ export interface Unknowns extends Pick<MonitoringMessage, 'monitors' | 'silentRe
   readonly sinceMs: number | null;
   /** For each monitor whose target is refused: the regions that may not probe it. */
   readonly forbidden?: readonly (readonly string[])[];
+  /** Whether the targets of all turn the checks away. */
+  readonly isTurnedAway?: boolean;
   readonly members?: readonly Member[];
   readonly reason?: string | undefined;
   /** Whether any monitor is unknown, for this fault or another. */
@@ -59,6 +61,8 @@ export function monitoringMessageOf(
 function gapSentence(unknowns: Unknowns): string {
   const { count, monitors, silentRegions, forbidden = [], members = [] } = unknowns;
   const who = count === 1 ? '1 monitor is' : `${count} monitors are`;
+  if (unknowns.isTurnedAway === true)
+    return `${who} unknown: the checks are turned away, so outages go unnoticed`;
   const silent = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
   const isAlone = members.filter((member) => !isPush(member)).length === 1;
   const tooFew = isAlone

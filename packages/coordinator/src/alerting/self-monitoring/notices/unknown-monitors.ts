@@ -8,7 +8,8 @@
  *     any      -- it has a verdict again --------------------------> (forgotten)
  *
  * A monitor that had a verdict after the notice was sent is no part of that notice, so an old problem
- * never hides a new one.
+ * never hides a new one. One that its target turns away has a warning that does not page, and counts here
+ * only once that has lasted.
  */
 import { HOLD_MS, UNKNOWN_MONITORS, type Notice } from './notices.ts';
 import { OUR_FAULT } from './unknown-reason.ts';
@@ -19,7 +20,10 @@ export interface UnknownMonitor {
   /** When its first undecided round opened. */
   readonly sinceMs: number;
   readonly seenAtMs: number;
+  readonly lastRoundAtMs: number;
   readonly hadVerdict: boolean;
+  /** By a bot challenge, a rate limit or a feed that cannot be read. */
+  readonly isTurnedAway: boolean;
   /** Null until its last round is read. */
   readonly cause: string | null;
   readonly reason: string | null;
@@ -51,10 +55,13 @@ export interface Announcements {
 /** From this many on, they share a fault. An agent's own reason may well be the target's, so it takes more. */
 const MANY = { ours: 3, other: 10 };
 const REPEAT_AFTER_MS = 300_000;
+/** A rate limit usually ends by itself. */
+const RATE_LIMIT_HOLD_MS = 300_000;
 /** A notice is sent within this time of its fault, and a round that is due has begun. */
 const SAME_FAULT_MS = 60_000;
 
-export function planAnnouncements(all: readonly UnknownMonitor[], scene: Scene): Announcements {
+export function planAnnouncements(unknown: readonly UnknownMonitor[], scene: Scene): Announcements {
+  const all = unknown.filter((one) => !one.isTurnedAway || isLastingRefusal(one));
   const before = all.filter(
     ({ announced }) => announced === 'together' || announced === 'before_upgrade',
   );
@@ -77,6 +84,14 @@ export function planAnnouncements(all: readonly UnknownMonitor[], scene: Scene):
     covered,
     notices: unknownNotices(covered.length, { isSettling: scene.isSettling, isRenewed }),
   };
+}
+
+/** Judged by its rounds, so that a single refusal pages nobody, however long the interval is. */
+function isLastingRefusal(monitor: UnknownMonitor): boolean {
+  const { announced, hadVerdict, cause, seenAtMs, lastRoundAtMs } = monitor;
+  if (announced !== null) return announced === 'together';
+  const holdMs = cause === 'rate_limited' ? RATE_LIMIT_HOLD_MS : HOLD_MS;
+  return hadVerdict && lastRoundAtMs - seenAtMs >= holdMs;
 }
 
 function isNeverChecked(

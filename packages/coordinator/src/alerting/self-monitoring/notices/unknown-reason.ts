@@ -1,5 +1,5 @@
 /** Why a round could not be decided, in the words of its agents. Pure. */
-import { cleanText, type FailureClass, type Result } from '@trustmonitor/protocol';
+import { cleanText, isTurnedAway, type FailureClass, type Result } from '@trustmonitor/protocol';
 import type { StoredRound } from '../../../platform/store/rounds.ts';
 import { reasonIn } from '../../messages/reason.ts';
 
@@ -26,6 +26,7 @@ export function explainUnknown(
   { members, votes }: Pick<StoredRound, 'members' | 'votes'>,
   results: readonly Result[],
 ): UnknownReason {
+  const refusal = results.map(({ failure }) => failure?.class).find(isTurnedAway);
   const missing = members
     .filter(({ region }) => !votes.some((one) => one.region === region && one.vote !== 'abstain'))
     .map(({ region }) => {
@@ -33,6 +34,8 @@ export function explainUnknown(
       const why = (result && reasonIn(result)) ?? 'no answer in time';
       return { region, why, failure: result?.failure?.class };
     })
+    // After a refusal, the other regions may not have been asked.
+    .filter(({ failure }) => refusal === undefined || failure !== undefined)
     // What an agent says matters more than another's silence.
     .toSorted((a, b) => Number(a.failure === undefined) - Number(b.failure === undefined));
   const parts = [...new Set(missing.map(({ why }) => why))].slice(0, MAX_REASONS).map((why) => {
@@ -41,7 +44,7 @@ export function explainUnknown(
   });
   const isOurs = missing.some(({ failure }) => failure === undefined || UNFIT.has(failure));
   return {
-    cause: isOurs ? OUR_FAULT : (missing[0]?.failure ?? OUR_FAULT),
+    cause: refusal ?? (isOurs ? OUR_FAULT : (missing[0]?.failure ?? OUR_FAULT)),
     reason: cleanText(parts.join('; ')) || 'too few independent regions can vote',
   };
 }

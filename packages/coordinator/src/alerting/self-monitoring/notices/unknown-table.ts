@@ -1,7 +1,8 @@
 /** Monitors without a verdict, across all coordinators. */
-import type { Monitor } from '@trustmonitor/protocol';
+import { isTurnedAway, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
+import { LACKS_VERDICT } from '../../coverage/coverage-table.ts';
 import type { Announcements, UnknownMonitor } from './unknown-monitors.ts';
 import { OUR_FAULT, explainUnknown, type UnknownReason } from './unknown-reason.ts';
 import { selectResults } from '../../../platform/store/results.ts';
@@ -21,6 +22,8 @@ export interface UnknownDetail {
   readonly silentRegions: readonly string[];
   /** For each of `monitors` whose target some agents may not probe, their regions. */
   readonly forbidden?: readonly (readonly string[])[];
+  /** Whether the targets of all turn the checks away. */
+  readonly isTurnedAway?: boolean;
 }
 
 /** Leaves out deleted and paused monitors. */
@@ -30,11 +33,11 @@ const UNKNOWN = `
   join monitor_revision r on r.monitor = m.id and r.revision = m.revision
  where s.verdict = 'unknown' and (r.definition ->> 'enabled')::boolean`;
 
-/** Also those that their target turns away. */
-const UNDECIDED = `${UNKNOWN} and s.state -> 'unknown' -> 'alerted' = 'true'::jsonb`;
-
+/** Without those that their target turns away: the monitoring works for them. */
 export async function countUndecided(db: Queryable): Promise<number> {
-  const { rows } = await db.query<{ count: number }>(`select count(*)::int as count ${UNDECIDED}`);
+  const { rows } = await db.query<{ count: number }>(
+    `select count(*)::int as count ${UNKNOWN} and s.state -> 'unknown' -> 'alerted' = 'true'::jsonb`,
+  );
   return rows[0]?.count ?? 0;
 }
 
@@ -45,13 +48,17 @@ export async function selectUnknownDetail(
 ): Promise<UnknownDetail> {
   const monitors = ids.slice(0, SAMPLE_SIZE);
   const { rounds, results } = await selectLastVotes(db, monitors);
-  const silent = rounds.flatMap(({ members, votes }) =>
+  const refusals = results.filter(({ failure }) => isTurnedAway(failure?.class));
+  // After a refusal, the other regions may not have been asked.
+  const asked = rounds.filter(({ id }) => refusals.every(({ round }) => round !== id));
+  const silent = asked.flatMap(({ members, votes }) =>
     members.flatMap(({ region }) => (votes.some((vote) => vote.region === region) ? [] : region)),
   );
   const blocked = results.filter(({ failure }) => failure?.class === 'blocked_target');
   return {
     monitors,
     silentRegions: [...new Set(silent)].toSorted(),
+    ...(refusals.length > 0 && asked.length === 0 && { isTurnedAway: true }),
     forbidden: rounds
       .map(({ id }) => blocked.flatMap(({ round, region }) => (round === id ? region : [])))
       .filter((regions) => regions.length > 0),
@@ -155,11 +162,12 @@ async function updateReasons(
   );
 }
 
-/** Without those that their target turns away, which have warnings of other kinds. */
 export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonitor[]> {
   const { rows } = await db.query<UnknownMonitor>(
     `select u.monitor as id, u.cause, u.reason, u.announced, ${epochMs('u.seen_at')} as "seenAtMs",
-            known."intervalMs", known."sinceMs",
+            known."intervalMs", known."lastRoundAtMs", known."isTurnedAway",
+            -- Each round that is turned away begins a new episode.
+            least(known."sinceMs", ${epochMs('u.seen_at')}) as "sinceMs",
             -- An edit forgets the standing, and retention the timeline.
             u.announced is null and (known.is_standing or exists (
               select from timeline t
@@ -167,8 +175,10 @@ export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonit
        from unknown_monitor u
        join (select s.monitor, (r.definition ->> 'intervalMs')::float8 as "intervalMs",
                     (s.state -> 'unknown' ->> 'since')::float8 as "sinceMs",
+                    ${epochMs('s.last_round_at')} as "lastRoundAtMs",
+                    s.state -> 'unknown' ->> 'turnedAway' is not distinct from 'true' as "isTurnedAway",
                     s.state ->> 'standing' is not null as is_standing
-               ${UNDECIDED}) as known on known.monitor = u.monitor
+               ${UNKNOWN} and ${LACKS_VERDICT}) as known on known.monitor = u.monitor
       order by u.monitor`,
   );
   return rows;
