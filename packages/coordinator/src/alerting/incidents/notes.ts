@@ -8,6 +8,7 @@ import {
   insertIncidentNote,
   retireAck,
   selectAcks,
+  selectIncidentsAckedBy,
   type IncidentNote,
 } from '../../platform/store/incident-notes-table.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
@@ -17,6 +18,7 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockIncident, type StoredIncident } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
+import { selectEverSelectable, type Reach } from '../../platform/teams/index.ts';
 
 interface AckRequest {
   readonly id: Uuid7;
@@ -60,10 +62,30 @@ export function unacknowledge(database: Database, id: Uuid7, actor: Actor): Prom
   return database.transaction(async (tx) => {
     const stored = found(await lockIncident(tx, id), `incident ${id}`);
     if (stored.resolvedAtMs !== null || !(await selectAcks(tx, [id])).has(id)) return;
-    await retireAck(tx, id);
-    await add(tx, stored, { kind: 'unack', note: null, isPublic: false, actor });
-    await endAlertAck(tx, id);
+    await takeAckBack(tx, stored, actor);
   });
+}
+
+/** Takes back somebody's acknowledgements of the open incidents that are outside `reach`; null for all. */
+export async function endIncidentAcksOf(
+  tx: Queryable,
+  name: string,
+  reach: Reach | null,
+  actor: Actor,
+): Promise<void> {
+  for (const id of await selectIncidentsAckedBy(tx, name)) {
+    const stored = await lockIncident(tx, id);
+    if (stored?.resolvedAtMs !== null || (await selectAcks(tx, [id])).get(id)?.actor !== name)
+      continue;
+    const [monitor] = await selectEverSelectable(tx, [stored.monitor]);
+    if (reach?.has({ teams: monitor?.teams ?? [] }) !== true) await takeAckBack(tx, stored, actor);
+  }
+}
+
+async function takeAckBack(tx: Queryable, stored: StoredIncident, actor: Actor): Promise<void> {
+  await retireAck(tx, stored.id);
+  await add(tx, stored, { kind: 'unack', note: null, isPublic: false, actor });
+  await endAlertAck(tx, stored.id);
 }
 
 /** Ends the acknowledgement. Stored as a note, which the timelines of earlier releases can show. */

@@ -3,20 +3,24 @@ import type { AlertFacts } from '@trustmonitor/alerting';
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
-import { insertAudit, insertAudits, type Actor } from '../../platform/store/audit.ts';
-import type { Database } from '../../platform/store/database.ts';
+import { insertAudits, type Actor } from '../../platform/store/audit.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
+import { partsOf } from '../../platform/runtime/parts.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 import { endAlertAck } from '../messages/alerts-table.ts';
 import { warningFacts } from '../messages/facts.ts';
 import { loadAckEnds } from '../on-call/ack-end.ts';
 import { step } from './report.ts';
 import {
   selectWarningPage,
+  selectWarningsAckedBy,
   upsertWarnings,
   isFromSource,
   lockSourcesOf,
   type ListedWarning,
+  type StoredWarning,
 } from './warnings-table.ts';
 import { inboundFacts, storeSteps, type InboundStep } from './inbound.ts';
 
@@ -80,8 +84,39 @@ export function unacknowledgeWarning(database: Database, id: Uuid7, actor: Actor
     await lock(tx, 'warnings');
     const known = found((await selectWarningPage(tx, { id }, 1))[0], `warning ${id}`);
     if (known.acknowledged === null || known.resolvedAt !== null) return;
-    await upsertWarnings(tx, [{ ...known, acknowledged: null }]);
-    await endAlertAck(tx, known.alertKey);
-    await insertAudit(tx, { actor, action: 'warning.unacknowledged', subject: id });
+    await takeAcksBack(tx, [known], actor);
   });
+}
+
+/** Takes back somebody's acknowledgements of the open warnings that are outside `reach`; null for all. */
+export async function endWarningAcksOf(
+  tx: Queryable,
+  name: string,
+  reach: Reach | null,
+  actor: Actor,
+): Promise<void> {
+  const select = async () =>
+    (await selectWarningsAckedBy(tx, name)).filter((one) => reach?.has(one) !== true);
+  const ids = (await select()).map(({ id }) => id);
+  if (ids.length === 0) return;
+  await lockSourcesOf(tx, ids);
+  await lock(tx, 'warnings');
+  const locked = new Set(ids);
+  const warnings = (await select()).filter(({ id }) => locked.has(id));
+  for (const part of partsOf(warnings)) await takeAcksBack(tx, part, actor);
+}
+
+async function takeAcksBack(tx: Queryable, warnings: readonly StoredWarning[], actor: Actor) {
+  await upsertWarnings(
+    tx,
+    warnings.map((known) => ({ ...known, acknowledged: null })),
+  );
+  await endAlertAck(
+    tx,
+    warnings.map(({ alertKey }) => alertKey),
+  );
+  await insertAudits(
+    tx,
+    warnings.map(({ id }) => ({ actor, action: 'warning.unacknowledged', subject: id })),
+  );
 }

@@ -100,6 +100,15 @@ export async function selectInboundOf(db: Queryable, source: string, beforeMs = 
   return rows;
 }
 
+/** The open ones that this actor has acknowledged. */
+export async function selectWarningsAckedBy(db: Queryable, by: string): Promise<StoredWarning[]> {
+  const { rows } = await db.query<StoredWarning>(
+    `select ${COLUMNS} from warning w where resolved_at is null and w.acknowledged ->> 'by' = $1`,
+    [by],
+  );
+  return rows.filter(({ acknowledged }) => acknowledged !== null);
+}
+
 /** Take these before the lock `warnings`, so that monitors' warnings never wait for a storm. */
 export async function lockSourcesOf(tx: Queryable, ids: readonly Uuid7[]): Promise<void> {
   await tx.query(

@@ -16,7 +16,7 @@ import { revoke, revokeMadeBy } from '../sign-in/tokens.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectTeams } from '../../platform/teams/index.ts';
+import { reachOf, selectTeams } from '../../platform/teams/index.ts';
 import {
   findAccount,
   insertAccount,
@@ -31,6 +31,9 @@ import {
   type Asker,
   type User,
 } from '../sign-in/accounts/users.ts';
+import { endIncidentAcksOf } from '../../alerting/incidents/notes.ts';
+import { endWarningAcksOf } from '../../alerting/warnings/acknowledge.ts';
+import { selectPeople } from '../../alerting/on-call/people-table.ts';
 import { endOverridesOf } from '../../alerting/on-call/rotations-table.ts';
 
 export interface Admin extends Asker {
@@ -87,6 +90,7 @@ export function changeRoles(
     await deleteLinks(tx, account.id);
     const kept = roles.flatMap(({ role, team }) => (team === undefined ? ROLE_SCOPES[role] : []));
     await revokeMadeBy(tx, account.id, kept, actor);
+    await endLostAcks(tx, account, actor);
     const detail = { before: account.roles, after: roles };
     const subject = account.actorName;
     await insertAudit(tx, { actor, action: 'user.roles_changed', subject, detail });
@@ -94,7 +98,7 @@ export function changeRoles(
   });
 }
 
-/** Ends their sessions, streams, links, passkeys and overrides, and the API tokens that they created. */
+/** Ends their sessions, streams, links, passkeys, overrides and acknowledgements, and the API tokens that they created. */
 export async function removeUser({ database }: AccountDeps, named: string, by: Admin) {
   const { actor } = by;
   const listed = await requireManaged(database, named, by);
@@ -109,8 +113,17 @@ export async function removeUser({ database }: AccountDeps, named: string, by: A
     await replaceRoles(tx, user.token, []);
     await markAccountRemoved(tx, user.id);
     if (user.email !== null) await endOverridesOf(tx, user.email);
+    await endLostAcks(tx, user, actor);
     await insertAudit(tx, { actor, action: 'user.removed', subject: user.actorName });
   });
+}
+
+/** An alert must not wait for somebody who can no longer act on it, so its escalation starts again. */
+async function endLostAcks(tx: Queryable, { id, actorName }: User, actor: Actor): Promise<void> {
+  const person = (await selectPeople(tx)).find((one) => one.id === id);
+  const reach = person === undefined ? null : reachOf(person.token, 'incidents:write');
+  await endIncidentAcksOf(tx, actorName, reach, actor);
+  await endWarningAcksOf(tx, actorName, reach, actor);
 }
 
 async function lockManaged(tx: Queryable, named: string, by: Admin): Promise<User> {
