@@ -26,10 +26,14 @@ describe.each([
   ['a list, from 0.30', (alerts: Alert[]) => alerts],
   ['a list in a string', JSON.stringify],
 ])("Alertmanager's PagerDuty event with %s", (_name, write) => {
-  const send = (alerts: Alert[], urgency: Source['urgency'] = 'high', severity = 'error') => {
+  const send = (
+    alerts: Alert[],
+    urgency: Source['urgency'] | null = 'high',
+    severity = 'error',
+  ) => {
     const details = { firing: write(alerts), resolved: write([]), num_firing: alerts.length };
     const event = trigger({ key: 'k' }, 'group', { severity, custom_details: details });
-    return read(event, { type: 'pagerduty', urgency });
+    return read(event, { type: 'pagerduty', ...(urgency && { urgency }) });
   };
 
   test('has the shared labels, the worst severity and the words of its alerts', () => {
@@ -48,16 +52,18 @@ describe.each([
     expect(content.links[0]).toEqual(['Runbook', annotations.runbook_url]);
   });
 
-  test('is milder than the event only where that still pages, and keeps a configured severity', () => {
+  test('is as mild as its alerts, except on a source from before urgencies, and keeps a configured severity', () => {
     const mild = [firing('Lag', { severity: 'warning' })];
     const all = [
       send(mild),
-      send(mild, 'by-severity'),
+      send([firing('Note', { severity: 'info' })], 'by-severity'),
+      send(mild, null),
       send(mild, 'high', 'critical'),
       send([firing('Lag')]),
     ];
     expect(all.map(({ content }) => content.severity)).toEqual([
       'warning',
+      'info',
       'error',
       'critical',
       'error',

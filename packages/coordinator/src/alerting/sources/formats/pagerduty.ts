@@ -81,7 +81,7 @@ function readTrigger(event: Static<typeof EventBody>, key: string, { urgency }: 
     isWatchdog: names.every(isWatchdogName),
     ...(echoOf.length > 0 && echoOf.length === alerts.length && { echoOf }),
     content: {
-      severity: chooseSeverity(readSeverity(payload.severity ?? ''), alerts, urgency === 'high'),
+      severity: chooseSeverity(readSeverity(payload.severity ?? ''), alerts, urgency !== undefined),
       summary,
       details: [...contents.flatMap(listLines), ...prose].join('\n'),
       labels,
@@ -94,7 +94,7 @@ function readTrigger(event: Static<typeof EventBody>, key: string, { urgency }: 
   };
 }
 
-/** The worst of its alerts. It is milder than the event's only where every severity pages, or a page would be lost. */
+/** The worst of its alerts. A source from before urgencies has paged for all of them, so there it is never milder. */
 function chooseSeverity(
   ofEvent: Severity,
   alerts: readonly Alert[],
