@@ -1,5 +1,6 @@
 /** Pushover: https://pushover.net/api. */
 import { createHash } from 'node:crypto';
+import { isWorse } from '@trustmonitor/alerting';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Answer, Attempt, Deliver, Outgoing, Question } from '../channel.ts';
 import type { Story } from '../story.ts';
@@ -85,8 +86,9 @@ function priorityOf(
   { critical = 'high' }: OpenedChannel<'pushover'>,
   callback: string | null,
 ): Readonly<Record<string, string>> {
-  if (alert !== 'open' || severity !== 'critical') return { priority: '0' };
-  if (critical === 'high') return { priority: '1' };
+  if (alert !== 'open' || isWorse('error', severity)) return { priority: '0' };
+  // An `error` pages too, so it passes the phone's quiet hours.
+  if (severity === 'error' || critical === 'high') return { priority: '1' };
   return { ...EMERGENCY, tags: keys.map(tagOf).join(','), ...(callback !== null && { callback }) };
 }
 
