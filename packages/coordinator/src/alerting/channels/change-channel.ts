@@ -1,12 +1,11 @@
 /** Saves and deletes one channel. `check` sees the stored one under its lock, and throws to refuse. */
 import type { ChannelInput } from '@trustmonitor/protocol';
-import { TrustMonitorError, channelsOf } from '@trustmonitor/protocol';
+import { ROUTING_KIND, TrustMonitorError } from '@trustmonitor/protocol';
 import { removeChannel, writeChannel } from './channels.ts';
 import { lock, lockById } from '../../platform/store/advisory-locks.ts';
-import { selectRouting } from '../messages/alerts-table.ts';
+import { listUsers } from './recipient-users.ts';
 import {
   selectChannel,
-  selectChannelUsers,
   selectEmailChannels,
   type StoredChannel,
 } from '../../platform/store/channels.ts';
@@ -61,14 +60,13 @@ export function deleteChannel(
 
 /** A monitor that refers to a deleted channel would silently lose its notifications. */
 async function requireUnused(tx: Queryable, id: string): Promise<void> {
-  const routing = channelsOf((await selectRouting(tx)) ?? {});
-  if (routing.some(({ channel }) => channel === id)) {
+  // A status page only stops mailing its subscribers.
+  const users = (await listUsers(tx, id)).filter(({ kind }) => kind !== 'status_page');
+  if (users[0]?.kind === ROUTING_KIND.name) {
     throw new TrustMonitorError('channel.busy', `the routing names ${id}`, {
       hint: 'Remove the channel from the routing first: PUT /v1/routing.',
     });
   }
-  // A status page only stops mailing its subscribers.
-  const users = (await selectChannelUsers(tx, id)).filter(({ kind }) => kind !== 'status_page');
   const monitors = users.slice(0, 5).map((user) => user.id);
   if (monitors.length === 0) return;
   throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would lose notifications`, {

@@ -1,22 +1,19 @@
 /** Channels in a monitors file. */
 import {
   CHANNEL_KIND,
-  ROUTING_KIND,
   TrustMonitorError,
-  channelsOf,
   secretFieldsOf,
   type ChannelInput,
 } from '@trustmonitor/protocol';
 import type { Resource, Run } from '../../platform/resources/index.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import {
-  selectChannelUsers,
   selectChannelsById,
   selectChannelsOwned,
   updateChannelOwners,
   type OwnedChannel,
 } from '../../platform/store/channels.ts';
-import { selectRouting } from '../messages/alerts-table.ts';
+import { listUsers } from './recipient-users.ts';
 import { isSensitive, removeChannel, sealChannel, viewOf, writeChannel } from './channels.ts';
 
 /** A caller who may only plan sends nothing, and a refusal would tell it whether it has guessed a hidden value. */
@@ -32,10 +29,8 @@ export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
 
   validate: ({ item, stored }, run) => void sealChannel(item, stored, run.box, isUnbound(run)),
   async requireUnused(db, { pruned }, settles) {
-    const routed = channelsOf((await selectRouting(db)) ?? {}).map(({ channel }) => channel);
     for (const channel of pruned) {
-      const users = await selectChannelUsers(db, channel);
-      if (routed.includes(channel)) users.push({ kind: ROUTING_KIND.name, id: ROUTING_KIND.name });
+      const users = await listUsers(db, channel);
       const left = users.filter(({ kind, id }) => !settles(kind, id)).map(({ id }) => id);
       if (left.length === 0) continue;
       const message = `${channel} cannot be pruned: ${left.slice(0, 5).join(', ')} would lose notifications`;

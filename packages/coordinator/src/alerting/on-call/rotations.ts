@@ -13,7 +13,7 @@ import {
   type Rotation,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { selectRouting } from '../messages/alerts-table.ts';
+import { listUsers } from '../channels/recipient-users.ts';
 import { publicOnly } from '../../platform/runtime/outside.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { selectAccounts } from '../../platform/accounts/index.ts';
@@ -23,9 +23,9 @@ import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import { selectChannelUsers, selectChannels } from '../../platform/store/channels.ts';
+import { selectChannels } from '../../platform/store/channels.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { calleesIn, type NamedCallee } from './callees.ts';
+import type { NamedCallee } from './callees.ts';
 import {
   deleteOverride,
   deleteRotation,
@@ -132,14 +132,8 @@ export async function dropRotation(tx: Queryable, { definition }: StoredRotation
 }
 
 /** The routing, and the monitors and SLOs, that name the rotation. */
-export async function usersOfRotation(db: Queryable, id: string) {
-  const isRouted = calleesIn((await selectRouting(db)) ?? {}).some((one) => one.id === id);
-  return [
-    ...(isRouted ? [{ kind: ROUTING_KIND.name, id: ROUTING_KIND.name }] : []),
-    ...(await selectChannelUsers(db, `rotation:${id}`)),
-    ...(await selectChannelUsers(db, `rotation:${id}/next`)),
-  ];
-}
+export const usersOfRotation = (db: Queryable, id: string) =>
+  listUsers(db, `rotation:${id}`, `rotation:${id}/next`);
 
 /** `settles`: whether the same change writes or deletes that user. */
 export async function requireUnrouted(
