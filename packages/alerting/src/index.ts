@@ -114,6 +114,7 @@ export { flappingChanges, LASTS_AFTER_MS } from './routing/flapping.ts';
 export { maySee, reaches } from './routing/callees.ts';
 export { escalate, hasNextStep } from './routing/escalate.ts';
 export { listPages } from './routing/escalation.ts';
+export { forecast, type Forecast } from './routing/forecast.ts';
 export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
 export { findAckTimeoutMs, listNamed, ruleOf, tracksOf } from './routing/tracks.ts';

@@ -7,19 +7,10 @@ const some = (count: number, noun: string): string => `${count} ${noun}${count =
 const leftOut = (count: number, noun: string): string =>
   `${some(count, noun)} ${count === 1 ? 'was' : 'were'} left out`;
 
-/** Lines to print; none if nothing is missing, every monitor notifies and nobody needs an account. */
-export function summaryOf({ monitors, channels, rotations, notes }: Imported): string[] {
+/** Lines to print; none if nothing is missing and nobody needs an account. */
+export function summaryOf({ rotations, notes }: Imported): string[] {
   const lost = (loss: Loss) => notes.filter((note) => note.lost === loss).length;
-  const active = monitors.filter(({ enabled }) => enabled !== false);
-  const muted = active.filter(({ alerts }) => alerts?.length === 0).length;
-  const unrouted =
-    channels.length > 0 ? 0 : active.filter(({ alerts }) => alerts === undefined).length;
   const lines: [count: number, sentence: string][] = [
-    [muted, `${some(muted, 'monitor')} would notify nobody: replace or remove \`alerts: []\`.`],
-    [
-      unrouted,
-      `${some(unrouted, 'monitor')} would notify nobody unless the server has a channel: write \`notifications\`.`,
-    ],
     [lost('source'), 'The source is incomplete, so monitors may be missing.'],
     [lost('monitor'), `${leftOut(lost('monitor'), 'monitor')}.`],
     [lost('step'), `${some(lost('step'), 'journey')} lost requests.`],

@@ -59,7 +59,7 @@ endpoints:
   ]);
 });
 
-test('the summary begins with the monitors that would notify nobody', () => {
+test('the summary counts what was left out, the most harmful first', () => {
   const endpoint = (name: string, own: string) => ({
     name,
     url: own,
@@ -68,7 +68,6 @@ test('the summary begins with the monitors that would notify nobody', () => {
   });
   const endpoints = [endpoint('a', url), endpoint('b', url), endpoint('c', 'sctp://a.example:1')];
   expect(summaryOf(importGatus(json({ alerting: { signal: { number: 1 } }, endpoints })))).toEqual([
-    '2 monitors would notify nobody: replace or remove `alerts: []`.',
     '1 monitor was left out.',
     '1 channel was left out.',
     '2 conditions were left out, so some failures would go unnoticed.',

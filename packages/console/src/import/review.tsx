@@ -105,8 +105,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
 function Notes({ source }: Pick<ReviewProps, 'source'>) {
   const notes = [...new Set(source.imported.notes.map(({ where, what }) => `${where} ${what}`))];
   if (notes.length === 0) return null;
-  // Here, monitors without a channel follow the routing rules, so only losses count.
-  const losses = summaryOf({ ...source.imported, monitors: [] });
+  const losses = summaryOf(source.imported);
   return (
     <details className="section" open={notes.length <= 8}>
       <summary>

@@ -2,6 +2,7 @@
 import { SILENT_LABEL, type GapResource } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { reloadAll, useResource } from '../api/resource.ts';
+import { plural } from '../model/words.ts';
 import { IMPORT_OWNER } from '../overview/managed.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
@@ -10,7 +11,7 @@ import { useMay } from '../session.tsx';
 
 const MAX_NAMED = 8;
 /** The kinds that are no gap for a monitor that is meant to be silent. */
-const MAY_BE_MEANT: ReadonlySet<string> = new Set(['nobody', 'not_on_call']);
+const MAY_BE_MEANT: ReadonlySet<string> = new Set(['nobody', 'not_on_call', 'late']);
 
 export function Gaps() {
   const { data, error, reload } = useResource('/v1/gaps', { everyMs: 30_000 });
@@ -28,7 +29,7 @@ export function Gaps() {
 }
 
 function Gap({ gap }: { readonly gap: GapResource }) {
-  const { summary, remedy, monitors, slos, sources } = gap;
+  const { summary, remedy, monitors, slos, sources, unreachedAlerts } = gap;
   const mayFix = useMay('monitors:write') && monitors.length > 0;
   // The button does what the remedy says to write in a file.
   const hasButton = mayFix && gap.fix !== undefined;
@@ -46,6 +47,9 @@ function Gap({ gap }: { readonly gap: GapResource }) {
           <bdi>{summary}.</bdi>
         </b>
         {names.length > 0 && <p>{names.flatMap((name, i) => (i === 0 ? [name] : [', ', name]))}</p>}
+        {unreachedAlerts !== undefined && (
+          <p>{plural(unreachedAlerts, 'alert')} reached nobody so far.</p>
+        )}
         {!hasButton && (
           <p className="muted">
             {remedy.split('`').map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>))}

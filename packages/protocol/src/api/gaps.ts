@@ -9,6 +9,7 @@ export const GAP_KINDS = [
   'no_verdict',
   'not_on_call',
   'unreachable',
+  'late',
   'unknown_escalation',
   'severity',
   'no_carrier',
@@ -25,6 +26,8 @@ export const GapResource = Strict({
   monitors: Type.Array(Slug),
   slos: Type.Array(Slug),
   sources: Type.Array(Slug),
+  /** How many of their alerts have reached nobody since it opened. Absent if none. A source has its own count. */
+  unreachedAlerts: Type.Optional(Type.Integer({ minimum: 1 })),
   /** The owners of those monitors, whose next apply would undo an edit. Absent if there are none. */
   owners: Type.Optional(Type.Array(Type.String())),
   /** The bulk action `add-recipient` with this recipient closes the gap of the monitors. */

@@ -291,11 +291,11 @@ describe('the command', () => {
   const ask = async (answer: (asked: { url: string }) => FakeResponse, ...args: string[]) =>
     tm(['doctor', ...args], { env: { TM_URL: (await fakeApi(answer)).url, TM_TOKEN: 't' } });
 
-  test('lists each gap with its remedy', async () => {
+  test('lists each gap with its remedy, except that of unknown monitors, which have their own line', async () => {
     const gap = {
-      id: 'no_verdict',
-      kind: 'no_verdict',
-      summary: '1 monitor has no verdict',
+      id: 'nobody',
+      kind: 'nobody',
+      summary: '1 monitor notifies nobody',
       remedy: 'Fix or pause it.',
       from: null,
       monitors: ['shop'],
@@ -304,12 +304,13 @@ describe('the command', () => {
     };
     const ran = await ask((asked) =>
       asked.url.startsWith('/v1/gaps')
-        ? { body: { data: [gap], nextCursor: null } }
+        ? { body: { data: [gap, { ...gap, kind: 'no_verdict' }], nextCursor: null } }
         : answers(SYSTEM)(asked),
     );
     expect(ran.stdout).toMatch(
-      /warn +gap +1 monitor has no verdict \(shop\)\n +try: Fix or pause it/,
+      /warn +gap +1 monitor notifies nobody \(shop\)\n +try: Fix or pause it/,
     );
+    expect(ran.stdout.match(/warn +gap/g)).toHaveLength(1);
   });
 
   test('reports a healthy network as text and as JSON', async () => {

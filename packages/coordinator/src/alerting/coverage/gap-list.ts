@@ -2,6 +2,7 @@
 import type { GapResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectFailingChannels } from '../channels/deliveries-table.ts';
+import { selectUnreached } from '../routing/unreached-table.ts';
 import { selectChangeMark, selectRoutedMonitors, selectWithoutVerdict } from './coverage-table.ts';
 import { gatherGaps, type Finding, type Reader } from './gaps.ts';
 import { noVerdict } from './problems.ts';
@@ -32,7 +33,11 @@ export class GapList {
       problem: noVerdict,
       subject: { section: 'monitors', id: monitor.id, facts: outageFacts(monitor, null) },
     }));
-    return gatherGaps([...(await this.find(nowMs)), ...unknown], reader);
+    return gatherGaps(
+      [...(await this.find(nowMs)), ...unknown],
+      reader,
+      await selectUnreached(this.#db),
+    );
   }
 
   /** Returns the same array while nothing has changed. Concurrent callers share one survey. */

@@ -2,7 +2,7 @@
 import { GAP_KINDS, formatTimestamp, type GapResource } from '@trustmonitor/protocol';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { Problem } from './problems.ts';
-import type { Watched } from './subjects.ts';
+import { keyOf, type Watched } from './subjects.ts';
 
 export interface Finding {
   readonly problem: Problem;
@@ -19,9 +19,18 @@ export interface Reader {
   readonly seesNames: boolean;
 }
 
+/** The alerts that reached nobody because of this finding. `counts`: by `keyOf` their subjects. */
+export function countOf(
+  { problem, subject }: Finding,
+  counts: ReadonlyMap<string, number>,
+): number {
+  return problem.kind === 'nobody' && subject !== null ? (counts.get(keyOf(subject)) ?? 0) : 0;
+}
+
 export function gatherGaps(
   findings: readonly Finding[],
   { reach, seesNames }: Reader,
+  counts: ReadonlyMap<string, number> = new Map(),
 ): GapResource[] {
   const groups = new Map<string, { problem: Problem; subjects: Watched[] }>();
   for (const { problem: whole, subject } of findings) {
@@ -34,7 +43,7 @@ export function gatherGaps(
     groups.set(problem.id, group);
   }
   return [...groups.values()]
-    .map(({ problem, subjects }) => showGap(problem, subjects))
+    .map(({ problem, subjects }) => showGap(problem, subjects, counts))
     .toSorted((a, b) => GAP_KINDS.indexOf(a.kind) - GAP_KINDS.indexOf(b.kind));
 }
 
@@ -44,7 +53,11 @@ function withoutNames({ detail, fix, ...problem }: Problem): Problem {
   return { ...problem, id: problem.kind, remedy };
 }
 
-function showGap(problem: Problem, subjects: readonly Watched[]): GapResource {
+function showGap(
+  problem: Problem,
+  subjects: readonly Watched[],
+  unreached: ReadonlyMap<string, number>,
+): GapResource {
   const { id, kind, says, detail, remedy, fromMs, fix } = problem;
   const list = (section: Watched['section']) =>
     subjects.filter((one) => one.section === section).map((one) => one.id);
@@ -57,6 +70,10 @@ function showGap(problem: Problem, subjects: readonly Watched[]): GapResource {
   const when = from === null ? '' : ` from ${from.slice(0, 16).replace('T', ' ')} UTC`;
   const lead = says && `${counts.join(' and ')} ${says[subjects.length === 1 ? 0 : 1]}${when}`;
   const owners = [...new Set(subjects.flatMap(({ owner }) => owner ?? []))];
+  const unreachedAlerts = subjects.reduce(
+    (sum, subject) => sum + countOf({ problem, subject }, unreached),
+    0,
+  );
   return {
     id,
     kind,
@@ -64,6 +81,7 @@ function showGap(problem: Problem, subjects: readonly Watched[]): GapResource {
     remedy,
     from,
     ...ids,
+    ...(unreachedAlerts > 0 && { unreachedAlerts }),
     ...(owners.length > 0 && { owners }),
     ...(fix && { fix }),
   };

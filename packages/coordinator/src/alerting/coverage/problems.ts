@@ -2,6 +2,7 @@
 import {
   ESCALATION_LABEL,
   SILENT_LABEL,
+  formatSpan,
   type GapResource,
   type Selectable,
 } from '@trustmonitor/protocol';
@@ -17,9 +18,20 @@ export interface Problem extends Pick<GapResource, 'id' | 'kind' | 'remedy'> {
   /** Absent if it is open now. */
   readonly fromMs?: number | undefined;
   readonly fix?: NonNullable<GapResource['fix']>;
-  /** The notice `oncall.gap` reports it, a day ahead. */
-  readonly isOfShift?: boolean;
+  /** What `oncall.gap` says of it, a day ahead. Null if it is not notified as a gap; absent: `paging.gap` does. */
+  readonly notice?: ShiftNotice | null | undefined;
 }
+
+interface ShiftNotice {
+  /** A rotation's id, or the address of a person whom the routing names. */
+  readonly subject: string;
+  readonly detail: string;
+}
+
+export const routedPersonNotice = (email: string, why: string): ShiftNotice => ({
+  subject: email,
+  detail: `A routing rule names ${email}, who ${why}. Alerts go to the team instead`,
+});
 
 const OR_MARK = `If that is intended, add the label ${SILENT_LABEL.name}=${SILENT_LABEL.value}.`;
 const NOBODY = ['notifies nobody', 'notify nobody'] as const;
@@ -54,6 +66,7 @@ export const noChannel: Problem = {
   says: NOBODY,
   detail: 'there is no channel',
   remedy: 'Add a channel.',
+  notice: null,
 };
 
 export const reachesNobody = (origin: Origin): Problem => ({
@@ -74,17 +87,39 @@ export const onlyFailing = (channels: readonly string[]): Problem => ({
   says: ['has only failing channels', 'have only failing channels'],
   detail: channels.join(', '),
   remedy: 'Send the channel a test to see why it fails, or add another recipient.',
+  // The outbox has notices of its own.
+  notice: null,
 });
 
-export const unreachable = (name: string, why: string, isOfShift: boolean): Problem => ({
+export const unreachable = (name: string, why: string, notice: Problem['notice']): Problem => ({
   id: `unreachable/${name}/${why}`,
   kind: 'unreachable',
   says: ['misses the person to page', 'miss the person to page'],
   detail: why,
   remedy:
     'Put somebody on call who has a working personal channel and a role for these alerts. Until then, they go to the team instead.',
-  isOfShift,
+  notice,
 });
+
+/** `isOfPerson`: a shared channel may get it sooner. */
+export function late(afterMs: number, isOfPerson: boolean): Problem {
+  const when = `for the first ${formatSpan(afterMs)} of an alert`;
+  const says = isOfPerson ? ['pages nobody', 'page nobody'] : NOBODY;
+  return {
+    id: `late/${isOfPerson ? 'person' : 'channel'}/${afterMs}`,
+    kind: 'late',
+    says: [`${says[0]} ${when}`, `${says[1]} ${when}`],
+    remedy: `Shorten the first step's \`after\`, or ${isOfPerson ? 'page' : 'notify'} somebody at once. ${OR_MARK}`,
+  };
+}
+
+/** Only for its notice. The list has the count in the subject's gap. */
+export const wasUnreached: Problem = {
+  id: 'unreached',
+  kind: 'nobody',
+  says: ['has had an alert that reached nobody', 'have had alerts that reached nobody'],
+  remedy: '',
+};
 
 export const outOfHours: Problem = {
   id: 'unreachable/hours',

@@ -1,15 +1,15 @@
-/** Warns of a rotation's next gap, also if no route names it yet. */
+/** A rotation's gaps in words. Its card shows the next one, also if no route names it yet. */
+import { forecast } from '@trustmonitor/alerting';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { findPerson, whyUnreachable } from '../on-call/people.ts';
 import type { StoredRotation } from '../on-call/rotations-table.ts';
-import { localTime, nameOf, shiftsOf } from '../on-call/schedule.ts';
+import { localTime, nameOf, shiftsOf, whoIsOn } from '../on-call/schedule.ts';
 import type { Known } from '../routing/config.ts';
-import { forecast } from './forecast.ts';
 import { buildConfig } from './settings.ts';
 import { outageFacts } from './subjects.ts';
 
 /** Enough notice to find somebody. */
-const WARN_AHEAD_MS = DAY_MS;
+export const WARN_AHEAD_MS = DAY_MS;
 
 /** The first shift in which an alert that is routed to it, and that everybody may see, would miss its people. */
 function findGap(rotation: StoredRotation, known: Known, nowMs: number) {
@@ -27,25 +27,33 @@ function findGap(rotation: StoredRotation, known: Known, nowMs: number) {
   });
 }
 
+/** For a shift at `atMs` whose people an alert would miss. */
+export function describeMissedShift(
+  rotation: StoredRotation,
+  known: Known,
+  atMs: number,
+  nowMs: number,
+): string {
+  const why = (who: string) => whyUnreachable(findPerson(known.people, who), known.failing);
+  const people = whoIsOn(rotation, Math.max(atMs, nowMs));
+  const when = atMs <= nowMs ? 'now' : `from ${localTime(atMs, rotation)}`;
+  const reasons = people.map((who) => `${who} ${why(who) ?? ''}`).join(', ');
+  const what = reasons === '' ? 'Nobody is on call' : 'Nobody can be reached';
+  return [
+    `${what} in ${nameOf(rotation)} ${when}${reasons && `: ${reasons}`}`,
+    'Its alerts go to the team instead',
+    ...rotation.skipped
+      .slice(0, people.length === 0 ? 1 : 0)
+      .map((one) => `Skipped in its calendar: ${one}`),
+  ].join('. ');
+}
+
+export const describeCalendarError = (rotation: StoredRotation): string | null =>
+  rotation.error && `The calendar of ${nameOf(rotation)} cannot be read: ${rotation.error}`;
+
 /** A gap within a day, or a calendar that cannot be read; null if all is well. */
 export function describeRotationGap(rotation: StoredRotation, known: Known, nowMs: number) {
-  const why = (who: string) => whyUnreachable(findPerson(known.people, who), known.failing);
   const gap = findGap(rotation, known, nowMs);
-  const sentences: string[] = [];
-  if (gap !== undefined) {
-    const when = gap.fromMs <= nowMs ? 'now' : `from ${localTime(gap.fromMs, rotation)}`;
-    const reasons = gap.people.map((who) => `${who} ${why(who) ?? ''}`).join(', ');
-    const what = reasons === '' ? 'Nobody is on call' : 'Nobody can be reached';
-    sentences.push(
-      `${what} in ${nameOf(rotation)} ${when}${reasons && `: ${reasons}`}`,
-      'Its alerts go to the team instead',
-      ...rotation.skipped
-        .slice(0, gap.people.length === 0 ? 1 : 0)
-        .map((one) => `Skipped in its calendar: ${one}`),
-    );
-  }
-  if (rotation.error !== null) {
-    sentences.push(`The calendar of ${nameOf(rotation)} cannot be read: ${rotation.error}`);
-  }
-  return sentences.length === 0 ? null : sentences.join('. ');
+  const missed = gap && describeMissedShift(rotation, known, gap.fromMs, nowMs);
+  return [missed, describeCalendarError(rotation)].filter(Boolean).join('. ') || null;
 }

@@ -1,14 +1,16 @@
-/** The names and personal channels that lead nowhere, whether or not an alert goes their way today. */
+/** The names, calendars and personal channels that lead nowhere, whether or not an alert goes their way today. */
 import { channelsOf, parseRecipient } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
 import { findPerson } from '../on-call/people.ts';
 import { nameOf } from '../on-call/schedule.ts';
-import type { Problem } from './problems.ts';
+import { routedPersonNotice, type Problem } from './problems.ts';
+import { describeCalendarError } from './rotation-warning.ts';
 import type { Settings } from './settings.ts';
 
 export const findStaffProblems = (settings: Settings): Problem[] => [
   ...findUncarried(settings),
   ...findInRotations(settings),
+  ...findUnreadCalendars(settings),
   ...findInRouting(settings),
 ];
 
@@ -57,6 +59,22 @@ function findInRotations({ known: { rotations, people, channels } }: Settings): 
   });
 }
 
+function findUnreadCalendars({ known }: Settings): Problem[] {
+  return known.rotations.flatMap((rotation): Problem[] => {
+    const [{ id }, detail] = [rotation.definition, describeCalendarError(rotation)];
+    if (detail === null) return [];
+    return [
+      {
+        id: `unreachable/rotation:${id}/calendar`,
+        kind: 'unreachable',
+        detail,
+        remedy: 'Check the address in `ical`. Until then, the shifts that were last read apply.',
+        notice: { subject: id, detail },
+      },
+    ];
+  });
+}
+
 function findInRouting({ routing, known }: Settings): Problem[] {
   return channelsOf(routing).flatMap(({ channel: name, pointer }): Problem[] => {
     const { kind, id } = parseRecipient(name);
@@ -71,7 +89,7 @@ function findInRouting({ routing, known }: Settings): Problem[] {
           .replace(/\/\d+$/, '')
           .replaceAll(/\/(\d+)/g, '[$1]')
           .replaceAll('/', '.')}.`,
-        isOfShift: true,
+        notice: routedPersonNotice(id, 'has no account'),
       },
     ];
   });

@@ -3,13 +3,16 @@
  * answers. Subjects that match the same rules, in the same teams, route alike and share their forecasts.
  */
 import {
+  forecast,
   listNamed,
   type AlertFacts,
+  type Forecast,
   type RoutingConfig,
   type Subject,
 } from '@trustmonitor/alerting';
 import {
   ESCALATION_LABEL,
+  MINUTE_MS,
   SILENT_LABEL,
   isSelected,
   parseRecipient,
@@ -19,26 +22,32 @@ import {
 import { mapInSlices, startSlices } from '../../platform/runtime/yield.ts';
 import { Reach } from '../../platform/teams/index.ts';
 import { calleesIn, calleesOf, listCalled } from '../on-call/callees.ts';
+import { ONLY_FAILING, findPerson, whyUnreachable } from '../on-call/people.ts';
 import { ONLY_OWN_TEAMS, listUnreached } from '../on-call/unreached.ts';
 import type { RoutedMonitor } from './coverage-table.ts';
-import { forecast, type Forecast } from './forecast.ts';
 import { Handovers } from './handovers.ts';
 import {
   findRotationFor,
+  late,
   noChannel,
   onlyFailing,
   outOfHours,
   pagesNobody,
   reachesNobody,
+  routedPersonNotice,
   severitiesLost,
   unknownEscalation,
   unreachable,
   type Origin,
   type Problem,
 } from './problems.ts';
+import { describeMissedShift } from './rotation-warning.ts';
 import { buildConfig, hasChannels, type Settings } from './settings.ts';
 import { watchMonitor, watchSlo, watchSource, type Watched } from './subjects.ts';
 import { ownRoutes } from '../messages/facts.ts';
+
+/** A first step that waits longer is a gap. PagerDuty would by then have escalated. */
+const LATE_AFTER_MS = 30 * MINUTE_MS;
 
 interface Assessment {
   readonly problems: readonly Problem[];
@@ -162,22 +171,24 @@ class Assessor {
     for (const atMs of this.handovers.listTimes(listNamed(facts, config))) {
       await this.#pause();
       const fromMs = atMs === this.#nowMs ? undefined : atMs;
-      for (const problem of this.#judge(subject, origin, atMs)) {
+      for (const problem of this.#judge(subject, origin, atMs, fix !== undefined)) {
         if (!found.has(problem.id)) found.set(problem.id, { ...problem, fromMs });
       }
     }
     const { tracks, callees, reached } = this.#forecast(facts, this.#nowMs);
-    const wakes = tracks
-      .map(({ channel }) => config.channels.get(channel))
-      .some((channel) => channel?.isPaging === true || channel?.isPersonal === true);
-    const pages = wakes || callees.length > 0;
+    const pages = tracks.some(({ channel }) => wakes(channel, config)) || callees.length > 0;
     const problems = [...found.values()];
     if (pages || reached.length === 0) return { problems, pages };
     const ifItPaged = pagesNobody(origin);
     return { problems: fix === undefined ? problems : [...problems, ifItPaged], pages, ifItPaged };
   }
 
-  #judge({ facts, milder = [] }: Watched, origin: Origin, atMs: number): Problem[] {
+  #judge(
+    { facts, milder = [] }: Watched,
+    origin: Origin,
+    atMs: number,
+    hasRotation: boolean,
+  ): Problem[] {
     const answer = this.#forecast(facts, atMs);
     const missed = answer.isOutOfHours ? [outOfHours] : this.#explainMissed(facts, answer, atMs);
     if (answer.reached.length === 0) {
@@ -188,7 +199,8 @@ class Assessor {
     const lost = milder
       .filter((one) => this.#forecast(one, atMs).reached.length === 0)
       .map(({ severity }) => severity);
-    return lost.length === 0 ? missed : [severitiesLost(lost), ...missed];
+    const slow = findLate(answer, this.#configAt(atMs), hasRotation);
+    return [...(lost.length === 0 ? [] : [severitiesLost(lost)]), ...missed, ...slow];
   }
 
   #explainMissed(facts: AlertFacts, { callees }: Forecast, atMs: number): Problem[] {
@@ -207,10 +219,24 @@ class Assessor {
       if (isAlone) return [];
       const why = listUnreached(name, scene).map((sentence) => sentence.replace(/\.$/, ''));
       if (why.length === 0) return [];
-      const isOfShift = named.kind === 'rotation' || facts.alerts === null;
-      const isOfTeams = why.some((one) => one.endsWith(ONLY_OWN_TEAMS));
-      return [unreachable(name, why.join('; '), isOfShift && !isOfTeams)];
+      return [unreachable(name, why.join('; '), this.#chooseNotice(name, why, facts, atMs))];
     });
+  }
+
+  /** Only those on call, and a person whom the routing names, are urgent enough for `oncall.gap`. */
+  #chooseNotice(name: string, why: string[], facts: AlertFacts, atMs: number): Problem['notice'] {
+    const { known } = this.#settings;
+    const named = parseRecipient(name);
+    if (why.some((one) => one.endsWith(ONLY_FAILING))) return null;
+    if (why.some((one) => one.endsWith(ONLY_OWN_TEAMS))) return undefined;
+    if (named.kind === 'person' && facts.alerts === null) {
+      const reason = whyUnreachable(findPerson(known.people, named.id));
+      return reason === null ? undefined : routedPersonNotice(named.id, reason);
+    }
+    if (named.kind !== 'rotation' || named.isNext) return undefined;
+    const rotation = known.rotations.find(({ definition }) => definition.id === named.id);
+    const detail = rotation && describeMissedShift(rotation, known, atMs, this.#nowMs);
+    return detail === undefined ? undefined : { subject: named.id, detail };
   }
 
   #checkLabel({ monitor, alerts }: AlertFacts): Problem[] {
@@ -235,6 +261,20 @@ class Assessor {
     this.#configs.set(atMs, config);
     return config;
   }
+}
+
+function wakes(id: string, { channels }: RoutingConfig): boolean {
+  const { isPaging = false, isPersonal = false } = channels.get(id) ?? {};
+  return isPaging || isPersonal;
+}
+
+/** Where there is a rotation, a chat message does not count if the alert goes on to page somebody. */
+function findLate({ tracks, reached }: Forecast, config: RoutingConfig, hasRotation: boolean) {
+  const working = tracks.filter(({ channel }) => reached.includes(channel));
+  const paging = hasRotation ? working.filter(({ channel }) => wakes(channel, config)) : [];
+  const first = paging.length > 0 ? paging : working;
+  const afterMs = Math.min(...first.map((track) => track.afterMs + track.groupWaitMs));
+  return afterMs > LATE_AFTER_MS ? [late(afterMs, paging.length > 0)] : [];
 }
 
 function listCalledNext(id: string, { rotations, people }: Settings['known'], atMs: number) {

@@ -9,6 +9,8 @@ const PREFIX = 'person-';
 /** The end of the id of the mail that reaches a person who has added no channel. */
 const DEFAULT = 'default-mail';
 
+export const ONLY_FAILING = 'has only failing channels';
+
 export interface PersonalChannel extends Pick<PersonalRow, 'id' | 'afterMs'> {
   readonly label: string;
   /** `mail`, `ntfy`, …: the label without the address. */
@@ -124,7 +126,7 @@ export function whyUnreachable(
   if (reachOf(person.token, 'incidents:read') === null) return 'may not see incidents';
   const usable = person.channels.filter(({ stored }) => stored !== null);
   if (usable.length === 0) return 'has no personal channel';
-  return usable.every(({ id }) => failing.includes(id)) ? 'has only failing channels' : null;
+  return usable.every(({ id }) => failing.includes(id)) ? ONLY_FAILING : null;
 }
 
 /** The personal channel with this id, and whose it is. */

@@ -1,5 +1,5 @@
 /** Runs the router on an imagined alert. Nothing is stored or sent. */
-import { listPages, ruleOf, type Track } from '@trustmonitor/alerting';
+import { forecast, listPages, ruleOf, type Track } from '@trustmonitor/alerting';
 import {
   completeRouting,
   formatTimestamp,
@@ -16,7 +16,6 @@ import { isColleague, listUnreached } from '../on-call/unreached.ts';
 import { readRouting } from '../routing/config.ts';
 import { requireRecipients } from '../routing/replace-routing.ts';
 import { imagineAlert } from './imagine.ts';
-import { forecast } from '../coverage/forecast.ts';
 
 export async function previewRouting(
   db: Queryable,

@@ -31,7 +31,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
 import { Repeater } from '../../platform/runtime/repeater.ts';
-import { countUnreached } from '../sources/unreached.ts';
+import { countUnreached } from './unreached.ts';
 import { readRoutingConfig } from './config.ts';
 import { listSubjectKeys } from './subjects-table.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
@@ -224,7 +224,7 @@ async function writeMessages(
         const written = stored.get(item.news);
         if (written === undefined) return [];
         const message =
-          written.type === 'slo.burning' ? withCurrentFigures(written, burns) : written;
+          written.type === 'slo.burning' ? withCurrentFigures(written, burns, atMs) : written;
         const ack = stored.get(findAck(item) ?? item.news) ?? message;
         const { acknowledged } = ack as Pick<IncidentMessage, 'acknowledged'>;
         const by = acknowledged && { acknowledged };

@@ -16,7 +16,7 @@ import { findCauses } from './causes.ts';
 import { replaceBurns, type StoredBurn } from './slo-alerts-table.ts';
 import { selectOutageAgesMs } from './slos-table.ts';
 import { measure, type Measurement } from './measurement.ts';
-import { writeBurn, type SloMessage } from '../messages/kinds/slo.ts';
+import { findPresentRate, writeBurn, type SloMessage } from '../messages/kinds/slo.ts';
 import type { Objective } from './objectives.ts';
 import { inFull, spentOf, targetOf } from './status.ts';
 import { findLongestLookbackMs } from './lookback.ts';
@@ -53,7 +53,11 @@ export async function recordBurns(
     const causes = findCauses(change, measurement, isNew ? withFailing : agesMs);
     const message = writeNews(change, { type: 'burning', pair }, measurement, evaluation);
     const { summary, objective, burn, budget } = message;
-    return { ...stored, causes, figures: { summary, objective, burn, budget } };
+    const rate = findPresentRate(pair, change.rates);
+    const windowMs = change.objective?.level.windowMs;
+    const pace = rate !== null &&
+      windowMs !== undefined && { pace: { atMs: nowMs, rate, windowMs } };
+    return { ...stored, causes, figures: { summary, objective, burn, budget, ...pace } };
   });
   await replaceBurns(tx, burns);
 

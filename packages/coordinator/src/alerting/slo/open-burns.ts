@@ -2,7 +2,7 @@
 import { burnPairOf, type BurnCauses } from '@trustmonitor/alerting';
 import type { Queryable } from '../../platform/store/database.ts';
 import { burnKey } from '../messages/facts.ts';
-import type { BurnFigures, SloMessage } from '../messages/kinds/slo.ts';
+import { projectBurn, type BurnFigures, type SloMessage } from '../messages/kinds/slo.ts';
 import { measureLookbackMs } from './lookback.ts';
 import { selectBurns } from './slo-alerts-table.ts';
 
@@ -27,10 +27,14 @@ export async function readOpenBurns(db: Queryable): Promise<OpenBurns> {
 }
 
 /**
- * A held alert, a reminder and an escalation get the figures of the latest evaluation, at most a minute ago.
+ * A held alert, a reminder and an escalation get the figures of the latest evaluation, carried forward to now.
  * Measuring a whole window here would delay the pages that the router sends with it.
  */
-export function withCurrentFigures(message: SloMessage, open: OpenBurns | undefined): SloMessage {
+export function withCurrentFigures(
+  message: SloMessage,
+  open: OpenBurns | undefined,
+  atMs: number,
+): SloMessage {
   const current = open?.burnFigures.get(burnKey(message.slo, message.sli));
-  return current?.burn.pair === message.burn.pair ? { ...message, ...current } : message;
+  return current?.burn.pair === message.burn.pair ? projectBurn(message, current, atMs) : message;
 }

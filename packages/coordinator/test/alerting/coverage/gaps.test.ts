@@ -69,6 +69,26 @@ test('a monitor that notifies nobody is a gap, unless it is paused or meant to b
   expect(await gaps()).toEqual([]);
 });
 
+test('an outage that reaches nobody is counted in its gap', async () => {
+  network.voteAll('mute', 'down');
+  await api.create('mute', { alerts: [] });
+  await expect
+    .poll(() => listGaps(api))
+    .toMatchObject([{ kind: 'nobody', monitors: ['mute'], unreachedAlerts: 1 }]);
+  await write('DELETE', '/v1/monitors/mute');
+});
+
+test('a first step that waits for hours is a gap, but a later one is none', async () => {
+  const slow = (...alerts: object[]) => ({ monitors: [idle('slow', { alerts })] });
+  const later = { notify: 'chat', after: '12h' };
+  expect(await apply(slow(later))).toEqual([
+    '1 monitor notifies nobody for the first 12 h of an alert (slow)',
+  ]);
+  await apply(slow({ notify: 'chat', after: '10m' }, later));
+  expect(await gaps()).toEqual([]);
+  await write('DELETE', '/v1/monitors/slow');
+});
+
 test('imported monitors do not page a new rotation, until the fix adds it', async () => {
   const names = ['ada', 'ben', 'cy', 'hal'];
   for (const name of names) await invite(api, mail(name), { role: 'responder' });
@@ -91,6 +111,14 @@ test('imported monitors do not page a new rotation, until the fix adds it', asyn
   }
   await write('POST', '/v1/bulk', { ...fix, ids: gap?.monitors });
   expect(await gaps()).toEqual([]);
+});
+
+test('an escalation that pages only after hours is a gap, although a chat gets it at once', async () => {
+  const escalate = [{ after: '12h', notify: ['rotation:primary'] }];
+  expect(await apply({ routing: { notify: ['chat'], escalate } })).toEqual([
+    '1 monitor and 1 source page nobody for the first 12 h of an alert (shop, source kuma)',
+  ]);
+  expect([await apply({ routing: ROUTING }), await gaps()]).toEqual([[], []]);
 });
 
 test('a strict write that would stop a page is refused, and changes nothing', async () => {

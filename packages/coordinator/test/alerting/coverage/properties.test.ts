@@ -1,11 +1,10 @@
 /** After any edits and deletions, an outage notifies those whom the forecast named, or a gap was announced. */
-import { NO_ALERTS, route, type Routed } from '@trustmonitor/alerting';
+import { NO_ALERTS, forecast, route, type Routed } from '@trustmonitor/alerting';
 import { DAY_MS, GAPS_HEADER, type PlanResult } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { selectRoutedMonitors } from '../../../src/alerting/coverage/coverage-table.ts';
-import { forecast } from '../../../src/alerting/coverage/forecast.ts';
 import { buildConfig, readSettings } from '../../../src/alerting/coverage/settings.ts';
 import { watchMonitor } from '../../../src/alerting/coverage/subjects.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';

@@ -3,7 +3,6 @@ import type { OnCallResource, OwnOnCall, PlanResult } from '@trustmonitor/protoc
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readShifts } from '../../../src/alerting/on-call/ical/read.ts';
 import { writeCalendar } from '../../../src/alerting/on-call/ical/write.ts';
-import { findOnCallGaps } from '../../../src/alerting/self-monitoring/notices/gaps.ts';
 import { deleteDone } from '../../../src/history/retention/retention-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { ApiClient, List } from '../../support/api-client.ts';
@@ -303,9 +302,6 @@ test('a calendar says who is on call; its gap is a warning and falls back; a fai
   const [fed] = await onCall();
   expect(fed).toMatchObject({ now: { people: [] }, next: { people: [{ name: 'ben' }] } });
   expect(fed?.warning).toBe('Nobody is on call in fed now. Its alerts go to the team instead');
-  expect(await findOnCallGaps(database, Date.now())).toMatchObject([
-    { topic: 'oncall.gap', subject: 'fed' },
-  ]);
   await fail('shop');
   await first('team', 'shop');
 

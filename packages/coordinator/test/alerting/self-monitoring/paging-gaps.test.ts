@@ -5,7 +5,9 @@ import { selectRoutedMonitors } from '../../../src/alerting/coverage/coverage-ta
 import { GapList } from '../../../src/alerting/coverage/gap-list.ts';
 import { readSettings } from '../../../src/alerting/coverage/settings.ts';
 import { survey } from '../../../src/alerting/coverage/survey.ts';
-import { failingMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { insertUnreached, selectUnreached } from '../../../src/alerting/routing/unreached-table.ts';
+import { updateCalendar, upsertRotation } from '../../../src/alerting/on-call/rotations-table.ts';
 import { buildStory } from '../../../src/alerting/messages/story.ts';
 import {
   evaluate,
@@ -13,6 +15,8 @@ import {
   type Evaluation,
 } from '../../../src/alerting/self-monitoring/notices/notices.ts';
 import { PagingGaps } from '../../../src/alerting/self-monitoring/notices/paging-gaps.ts';
+import { insertAccount } from '../../../src/platform/accounts/accounts-table.ts';
+import { insertToken } from '../../../src/platform/accounts/tokens-table.ts';
 import { SYSTEM, insertAudit } from '../../../src/platform/store/audit.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
@@ -68,6 +72,76 @@ test('an upgrade notifies no old gap, and each new one is notified once, quietly
   expect([await watchDetails(), state.failing.length]).toEqual([[], 1]);
   await database.query('update monitor set deleted_at = now()');
   expect([await watchDetails(), state.failing]).toEqual([[], []]);
+});
+
+test('the first alert that reaches nobody is notified, and its count ends with the gap', async () => {
+  await addMonitors(['mute'], { alerts: [] });
+  await watch();
+  await insertUnreached(database, ['monitors/mute', 'monitors/without-a-gap']);
+  const first = await watch();
+  expect(first).toMatchObject([
+    { detail: '1 monitor has had an alert that reached nobody (mute)' },
+  ]);
+  await insertUnreached(database, ['monitors/mute']);
+  expect(await watchDetails()).toEqual([]);
+  expect([...(await selectUnreached(database))]).toEqual([['monitors/mute', 2]]);
+  await database.query('update monitor set deleted_at = now()');
+  await watch();
+  expect([state.failing, (await selectUnreached(database)).size]).toEqual([[], 0]);
+  expect(recoveredMessages(first, nowMs, '')).toMatchObject([
+    { summary: expect.stringMatching(/is closed\. It was: 1 monitor has had/) },
+  ]);
+});
+
+test('a rotation is notified only if an alert would go to it, and not before the last day', async () => {
+  const at = (days: number) => new Date(nowMs + days * 86_400_000);
+  const definition = { id: 'later', timezone: 'UTC', ical: 'https://calendar.example/' };
+  await upsertRotation(database, { definition, owner: null, isPublicOnly: false });
+  expect(await watchDetails()).toEqual([]);
+  await addMonitors(['paged'], { alerts: [{ notify: 'rotation:later' }] });
+  expect(await watch()).toMatchObject([
+    { topic: 'oncall.gap', subject: 'later', detail: expect.stringContaining('in later now') },
+  ]);
+
+  const token = await insertToken(database, {
+    name: 'ada@example.com',
+    hash: '0'.repeat(64),
+    scopes: ['admin'],
+    createdBy: 'a test',
+  });
+  await insertAccount(database, { email: 'ada@example.com', name: 'Ada', token: token! });
+  await database.query(
+    `insert into channel (id, definition) values ('mail', '{"id": "mail", "type": "email"}')`,
+  );
+  const shift = { person: 'ada@example.com', fromMs: nowMs, untilMs: at(3).getTime() };
+  await updateCalendar(database, definition, { events: [shift] });
+  expect([await watchDetails(), state.failing]).toEqual([[], []]);
+  nowMs = at(2.5).getTime();
+  expect(await watchDetails()).toEqual([
+    expect.stringContaining('Nobody is on call in later from'),
+  ]);
+  await database.query(
+    `update monitor set deleted_at = now(); delete from rotation; delete from channel where id = 'mail'`,
+  );
+});
+
+test('a removed person whom the routing names is notified, and is not named as the cover', async () => {
+  const route = (notify: string[]) =>
+    database.transaction(async (tx) => {
+      await tx.query('delete from routing');
+      await tx.query('insert into routing (definition) values ($1)', [{ notify }]);
+      await insertAudit(tx, { actor: SYSTEM, action: 'routing.written', subject: 'routing' });
+    });
+  await route(['person:ben@example.com']);
+  const notified = await watch();
+  expect(notified).toMatchObject([
+    { topic: 'oncall.gap', detail: expect.stringContaining('ben@example.com, who has no account') },
+  ]);
+  await route(['ops']);
+  expect([await watchDetails(), state.failing]).toEqual([[], []]);
+  const [recovery] = recoveredMessages(notified, nowMs, '');
+  const { title, fields } = buildStory(recovery!);
+  expect(JSON.stringify([title, fields])).toMatch(/^(?!.*ben@).*On call is covered again/);
 });
 
 test('the list knows failing channels and monitors without a verdict', async () => {

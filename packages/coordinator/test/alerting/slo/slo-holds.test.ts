@@ -15,6 +15,7 @@ import { burnFacts } from '../../../src/alerting/messages/facts.ts';
 import type { SloMessage } from '../../../src/alerting/messages/kinds/slo.ts';
 import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
+import { readOpenBurns, withCurrentFigures } from '../../../src/alerting/slo/open-burns.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
@@ -128,6 +129,12 @@ test('an incident holds a burn alert only while it accounts for the burn, and a 
     budget: { spentMs: 19 * MINUTE_MS },
   });
   expect(speed?.summary).toMatch(/at 1000x .*; 67\.4 minutes are left, enough for 33\.7 minutes$/);
+  const betweenEvaluations = withCurrentFigures(
+    speed!,
+    await readOpenBurns(database),
+    now + 30_000,
+  );
+  expect(betweenEvaluations.summary).toMatch(/; 66\.4 minutes are left, enough for 33\.2 minutes$/);
 
   expect(await pass(HOUR_MS / MINUTE_MS)).toEqual([]);
   expect(await pass(5, () => 'down')).toMatchObject([{ slo: 'shop', sli: 'availability' }]);

@@ -10,6 +10,7 @@ import { fileOf } from './file-of.ts';
 import { fetchPages } from './fetch-pages.ts';
 import { kumaHistoryCommand } from './kuma-history.ts';
 import { TOOLS, type Tool } from './tools.ts';
+import { describeUnnotified } from './unnotified.ts';
 import { jsonOption, ownerName, type JsonOption } from '../../../platform/input/options.ts';
 import { printSecretNames } from '../../../platform/monitors-file/secret-names.ts';
 import { yamlOf } from '../../../platform/monitors-file/write.ts';
@@ -126,7 +127,7 @@ async function write(
     context.exitCode = EXIT.failed;
     return;
   }
-  const summary = summaryOf(imported);
+  const summary = [...describeUnnotified(imported), ...summaryOf(imported)];
   const data = { document, summary, notes, secrets, statusPages };
   const text = options.json === true ? JSON.stringify(data, null, 2) : yamlOf(document);
   await writeOutput(options.output, Buffer.from(`${text.trimEnd()}\n`), context);

@@ -1,7 +1,16 @@
 /** Findings about the ways in which an outage would not reach a person. Pure. */
 import { describeGap, type GapResource } from '@trustmonitor/protocol';
 import { printable } from '../../../platform/output/printable.ts';
+import { plural } from '../../../platform/output/words.ts';
 import { warn, type Finding } from './finding.ts';
 
-export const gapFindings = (gaps: readonly GapResource[]): Finding[] =>
-  gaps.map((gap) => warn('gap', describeGap(gap), printable(gap.remedy)));
+/** Monitors without a verdict are listed with their reasons by `unknown-monitors.ts`. */
+export function gapFindings(gaps: readonly GapResource[]): Finding[] {
+  return gaps
+    .filter(({ kind }) => kind !== 'no_verdict')
+    .map((gap) => {
+      const { unreachedAlerts: count } = gap;
+      const lost = count === undefined ? '' : `; ${plural(count, 'alert')} reached nobody so far`;
+      return warn('gap', describeGap(gap) + lost, printable(gap.remedy));
+    });
+}

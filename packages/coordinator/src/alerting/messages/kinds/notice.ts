@@ -17,6 +17,8 @@ export interface NoticeMessage {
   readonly links: { readonly notices: string; readonly runbook: string };
 }
 
+type About = Pick<NoticeMessage, 'topic' | 'subjects'>;
+
 interface NoticeNews {
   /** Unknown monitors have a message of their own kind. */
   readonly topic: NoticeTopic | 'monitoring.unknown';
@@ -71,12 +73,25 @@ export function recoveredMessages(
 ): NoticeMessage[] {
   return byTopic(some).map(([topic, about]) => {
     const message = common(topic, about, nowMs, apiUrl);
-    // A subject may end with the threshold that was passed: `key ring, 1 day`.
-    const subjects = [...new Set(message.subjects.map((one) => one.replace(/, \d+ days?$/, '')))];
-    const where = topic === 'outage.unrecorded' ? listSome(subjects) : subjects.join(', ');
-    const summary = RECOVERED[topic] + (where === '' ? '' : `: ${where}`);
-    return { type: 'monitoring.recovered', ...message, summary };
+    return { type: 'monitoring.recovered', ...message, summary: describeRecovery(message, about) };
   });
+}
+
+function describeRecovery(message: About, about: readonly NoticeNews[]): string {
+  const { topic } = message;
+  if (topic === 'paging.gap')
+    return `${RECOVERED[topic]}. It was: ${about.map(({ detail }) => detail).join('; ')}`;
+  // A subject may end with the threshold that was passed: `key ring, 1 day`.
+  const named = listNamed(message, true).map((one) => one.replace(/, \d+ days?$/, ''));
+  const subjects = [...new Set(named)];
+  const where = topic === 'outage.unrecorded' ? listSome(subjects) : subjects.join(', ');
+  return RECOVERED[topic] + (where === '' ? '' : `: ${where}`);
+}
+
+/** The subjects of gaps are ids. A person who could not be reached is not the one who covers the gap. */
+function listNamed({ topic, subjects }: About, isOver: boolean): readonly string[] {
+  if (topic === 'paging.gap') return [];
+  return topic === 'oncall.gap' && isOver ? subjects.filter((one) => !one.includes('@')) : subjects;
 }
 
 function common(topic: NoticeTopic, some: readonly NoticeNews[], nowMs: number, apiUrl: string) {
@@ -105,7 +120,11 @@ export const NOTICE: MessageKind<NoticeMessage> = {
     const isQuiet = topic === 'subscribers.failing' || topic === 'paging.gap';
     return {
       lead: describeSpan(message, isOver, time),
-      fields: [fact('Topic', topic), ...listFact('About', subjects), ...timeFacts(message, false)],
+      fields: [
+        fact('Topic', topic),
+        ...listFact('About', listNamed(message, isOver)),
+        ...timeFacts(message, false),
+      ],
       links: linksTo({ Open: links.notices, Runbook: links.runbook }),
       severity: isQuiet || topic === 'oncall.gap' ? 'warning' : 'error',
       ...(isQuiet && { isQuiet }),

@@ -20,6 +20,9 @@ import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
 import { describeSpan, fact, factIf, linksTo, timeFacts } from '../story-facts.ts';
 
+/** Evaluations are a minute apart. After a longer pause, the last rate says little. */
+const MAX_PROJECTION_MS = 120_000;
+
 export interface SloMessage {
   readonly type: 'slo.burning' | 'slo.recovered';
   readonly at: Timestamp;
@@ -52,7 +55,10 @@ export interface SloMessage {
 }
 
 /** What changes while a budget burns. */
-export type BurnFigures = Pick<SloMessage, 'summary' | 'objective' | 'burn' | 'budget'>;
+export interface BurnFigures extends Pick<SloMessage, 'summary' | 'objective' | 'burn' | 'budget'> {
+  /** When they were evaluated, and how fast the budget went then. Absent if that is not known. */
+  readonly pace?: { readonly atMs: number; readonly rate: number; readonly windowMs: number };
+}
 
 export interface BudgetMessage extends Omit<SloMessage, 'type' | 'burn'> {
   readonly type: 'slo.exhausted';
@@ -99,13 +105,36 @@ export function writeBurn(
  * The rate of a short window: that of the long one is near the pair's factor whenever an alert starts, however bad the
  * failure is. A slower pair may be what keeps the alert open. Null if nothing was measured lately.
  */
-function findPresentRate(name: BurnNews['pair'], rates: readonly BurnRates[]): number | null {
+export function findPresentRate(
+  name: BurnNews['pair'],
+  rates: readonly BurnRates[],
+): number | null {
   const { factor } = burnPairOf(name);
   const burning = rates.find(
     ({ pair, short }) => pair.factor <= factor && (short ?? 0) >= pair.factor,
   );
   return burning?.short ?? null;
 }
+
+/** The message with these figures, after the budget has burnt at their pace until `atMs`. */
+export function projectBurn(
+  message: SloMessage,
+  { pace, ...figures }: BurnFigures,
+  atMs: number,
+): SloMessage {
+  const { budget: known, objective } = figures;
+  if (pace === undefined || known === null || objective === null) return { ...message, ...figures };
+  const { rate, windowMs } = pace;
+  const { totalMs } = known;
+  const ageMs = Math.min(Math.max(0, atMs - pace.atMs), MAX_PROJECTION_MS);
+  const spentMs = known.spentMs + Math.round((totalMs * rate * ageMs) / windowMs);
+  const budget = { totalMs, spentMs, leftMs: totalMs - spentMs };
+  const words = burningWords({ ...budget, leftRatio: 1 - spentMs / totalMs }, windowMs, rate);
+  return { ...message, ...figures, budget, summary: describeBurning(message, words) };
+}
+
+const describeBurning = ({ name, sli }: Pick<SloMessage, 'name' | 'sli'>, words: string): string =>
+  `${name} burns its error budget of ${sli}: ${words}`;
 
 export function writeExhausted(news: BudgetNews, apiUrl: string): BudgetMessage {
   const { name, sli, level } = news;
@@ -145,7 +174,10 @@ function summarise(
   const left = budgetWords(budget, windowMs);
   if (type === 'recovered')
     return `${name}: its ${which} does not burn at ${pair} any more; ${left}`;
-  return `${name} burns its ${which}: ${rate === null ? left : burningWords(budget, windowMs, rate)}`;
+  return describeBurning(
+    { name, sli },
+    rate === null ? left : burningWords(budget, windowMs, rate),
+  );
 }
 
 export const SLO: MessageKind<SloMessage | BudgetMessage> = {

@@ -9,30 +9,36 @@ import { digestOfState } from '../../../platform/runtime/state-digest.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { Reach } from '../../../platform/teams/index.ts';
 import { GapList } from '../../coverage/gap-list.ts';
-import { gatherGaps, type Finding } from '../../coverage/gaps.ts';
-import { noChannel } from '../../coverage/problems.ts';
+import { countOf, gatherGaps, type Finding } from '../../coverage/gaps.ts';
+import { wasUnreached, type Problem } from '../../coverage/problems.ts';
 import { keyOf } from '../../coverage/subjects.ts';
+import { deleteUnreached, selectUnreached } from '../../routing/unreached-table.ts';
 import { selectKnownGaps, updateKnownGaps, type KnownGap } from './known-gaps-table.ts';
 import type { FiringNotice, Notice } from './notices.ts';
+import { SHIFT_TOPIC, findShiftNotices } from './shift-notices.ts';
 
 const TOPIC = 'paging.gap';
 /** The batch of what an upgrade has found. */
 const INHERITED = 0;
 const WAIT_MS = 2_000;
 
-/** Other notices report shifts and failing channels. Without a channel, there is nobody to notify. */
-const isNotified = ({ problem }: Finding): boolean =>
-  problem.isOfShift !== true && problem.kind !== 'failing_channels' && problem !== noChannel;
-
 const nameBatch = (gap: string, batch: number): string => (batch === 1 ? gap : `${gap} (${batch})`);
+
+interface Look {
+  readonly findings: readonly Finding[];
+  /** The subjects whose alerts had reached nobody. */
+  readonly unreached: string;
+  readonly notices: readonly Notice[];
+  readonly ofShifts: readonly Problem[];
+}
 
 export class PagingGaps {
   readonly #db: Queryable;
   readonly #list: GapList;
   readonly #log: Pick<Logger, 'error'>;
   readonly #waitMs: number;
-  #last: { readonly findings: readonly Finding[]; readonly notices: Notice[] } | null = null;
-  #looking: Promise<Notice[] | null> | null = null;
+  #last: Look | null = null;
+  #looking: Promise<Look | null> | null = null;
 
   constructor(db: Queryable, log: Pick<Logger, 'error'>, waitMs = WAIT_MS) {
     this.#waitMs = waitMs;
@@ -51,16 +57,36 @@ export class PagingGaps {
       .finally(() => {
         this.#looking = null;
       });
-    const found = await within(this.#waitMs, this.#looking, () => null);
-    return found ?? this.#last?.notices ?? open.filter(({ topic }) => topic === TOPIC);
+    const found = (await within(this.#waitMs, this.#looking, () => null)) ?? this.#last;
+    if (found === null) return open.filter(({ topic }) => topic === TOPIC || topic === SHIFT_TOPIC);
+    return [...findShiftNotices(found.ofShifts, nowMs), ...found.notices];
   }
 
-  async #look(open: readonly FiringNotice[], nowMs: number): Promise<Notice[]> {
+  async #look(open: readonly FiringNotice[], nowMs: number): Promise<Look> {
+    // Before the gaps, which then include every subject that was counted.
+    const counts = await selectUnreached(this.#db);
     const findings = await this.#list.find(nowMs);
-    if (this.#last?.findings !== findings) {
-      this.#last = { findings, notices: await this.#batch(findings.filter(isNotified), open) };
-    }
-    return this.#last.notices;
+    const unreached = [...counts.keys()].join();
+    if (this.#last?.findings === findings && this.#last.unreached === unreached) return this.#last;
+    const counted = findings.filter((finding) => countOf(finding, counts) > 0);
+    const kept = new Set(counted.map(({ subject }) => subject && keyOf(subject)));
+    await deleteUnreached(
+      this.#db,
+      [...counts.keys()].filter((key) => !kept.has(key)),
+    );
+    const isNotified = ({ problem }: Finding): boolean => problem.notice === undefined;
+    const notified = [
+      ...findings.filter(isNotified),
+      ...counted.filter(isNotified).map(({ subject }) => ({ problem: wasUnreached, subject })),
+    ];
+    const problems = new Set(findings.map(({ problem }) => problem));
+    this.#last = {
+      findings,
+      unreached: [...counts.keys()].filter((key) => kept.has(key)).join(),
+      notices: await this.#batch(notified, open),
+      ofShifts: [...problems].filter(({ notice }) => notice),
+    };
+    return this.#last;
   }
 
   async #batch(findings: readonly Finding[], open: readonly FiringNotice[]): Promise<Notice[]> {
@@ -96,6 +122,7 @@ export class PagingGaps {
 
 /** A gap whose remedy changes, because there is another rotation, is still the same gap. */
 function nameGap({ kind, id }: Pick<GapResource, 'kind' | 'id'>): string {
+  if (id === wasUnreached.id) return id;
   if (kind === 'nobody' || kind === 'not_on_call') return kind;
   return kind === 'unreachable' ? `${kind}/${digestOfState(id).slice(0, 8)}` : id;
 }

@@ -1,7 +1,6 @@
 /** Finds the problems of the monitoring itself that take minutes or days to arise. None of them stops verdicts. */
 import { listSome } from '../../../platform/runtime/text.ts';
 import { selectFailingAuthorities } from '../../../history/evidence/timestamps/timestamps-table.ts';
-import { findOnCallGaps } from './gaps.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { findBackupNotices } from './backup-notices.ts';
 import { findDiscardNotices } from './discard-notices.ts';
@@ -35,7 +34,6 @@ export async function findSlowNotices(
     ...(await findFailingPages(database)),
     ...(await findDiscardNotices(database, known, nowMs)),
     ...(await findBackupNotices(database)),
-    ...(await findOnCallGaps(database, nowMs)),
     ...(await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS))).map(lostMessages),
     ...(await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS))).map(stuckChannel),
   ];

@@ -1,17 +1,17 @@
 /**
  * Answers "if this fails at that time, who is notified, how and when?" by running the router. Previews,
- * the list of gaps and the review of a change all ask here, and know no rule of routing themselves.
+ * the list of gaps, the review of a change and imports all ask here, and know no rule of routing themselves.
  */
+import { reaches } from './callees.ts';
+import { route } from './route.ts';
+import { listNamed } from './tracks.ts';
 import {
   NO_ALERTS,
-  listNamed,
-  reaches,
-  route,
   type AlertFacts,
   type RoutingConfig,
   type RoutingState,
   type Track,
-} from '@trustmonitor/alerting';
+} from './types.ts';
 
 export interface Forecast {
   /** Every channel that would be tried, with its delay and what would hold it back. */

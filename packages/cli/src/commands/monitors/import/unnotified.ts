@@ -1,0 +1,44 @@
+/** Asks the router which imported monitors would notify nobody, on a server that has only what the import brings. */
+import { forecast, type AlertFacts, type RoutingConfig } from '@trustmonitor/alerting';
+import type { Imported } from '@trustmonitor/import';
+import { plural } from '../../../platform/output/words.ts';
+
+export function describeUnnotified({ monitors, channels }: Imported): string[] {
+  const config: RoutingConfig = {
+    version: '',
+    tree: {},
+    channels: new Map(channels.map(({ id }) => [id, { maxItems: 1 }])),
+    subjects: new Map(),
+    silences: [],
+    regionsOut: new Map(),
+    mutesOf: () => [],
+  };
+  const silent = monitors
+    .filter(({ enabled }) => enabled !== false)
+    .map(buildOutage)
+    .filter((facts) => forecast(facts, config, 0).reached.length === 0);
+  const muted = silent.filter(({ alerts }) => alerts?.length === 0).length;
+  const lines: [count: number, rest: string][] = [
+    [muted, ': replace or remove `alerts: []`.'],
+    [silent.length - muted, ' unless the server has a channel: write `notifications`.'],
+  ];
+  return lines
+    .filter(([count]) => count > 0)
+    .map(([count, rest]) => `${plural(count, 'monitor')} would notify nobody${rest}`);
+}
+
+/** Delays are left out: they do not change who is reached. */
+function buildOutage({ alerts }: Imported['monitors'][number]): AlertFacts {
+  const atOnce = { afterMs: 0, remindEveryMs: null, onResolve: true };
+  return {
+    key: 'forecast',
+    kind: 'incident',
+    severity: 'critical',
+    verdict: 'down',
+    regionsDown: [],
+    monitor: { id: 'imported', group: null, labels: {} },
+    dependsOn: [],
+    settleMs: 0,
+    alerts: alerts?.map(({ notify }) => ({ ...atOnce, notify })) ?? null,
+  };
+}
