@@ -90,8 +90,8 @@ describe('the console', async () => {
 
   beforeAll(async () => {
     if (SCREENSHOTS !== '') await mkdir(SCREENSHOTS, { recursive: true });
-    // Evidence that is not sealed yet, and a status page's id that is taken.
-    const expected = /status of 409 .*\/(?:evidence|bundle)|status of 412 .*\/status-pages\//;
+    // Evidence that is not sealed yet, a status page's id that is taken, and reads that signing out overtakes.
+    const expected = /of 409 .*\/evidence|of 412 .*\/status-pages\/|of 401 .*\/v1\/(?!session)/;
     browser = await startChromium(executablePath, { isStrict: true, expected });
     context = await browser.newContext({ viewport: DESKTOP });
     context.setDefaultTimeout(PATIENCE_MS);

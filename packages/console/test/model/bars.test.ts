@@ -74,7 +74,7 @@ describe('bars', () => {
       },
     ];
     const { quorum: all } = barsOf({ ...history, buckets } as unknown as History, grid);
-    expect(all.at(-1)).toMatchObject({ state: 'up', words: 'up 5 s, maintenance 15 s' });
+    expect(all.at(-1)).toMatchObject({ state: 'maintenance', words: 'up 5 s, maintenance 15 s' });
   });
 
   test('add recent checks to an hour that is partly rolled up, and count none twice', () => {
