@@ -19,10 +19,10 @@ function localise() {
   }
 }
 
-// The groups that the visitor has folded or unfolded stay so.
+// The groups and lists that the visitor has folded or unfolded stay so.
 const chosen = new Map();
 document.addEventListener('click', ({ target }) => {
-  const group = target.closest('.group > summary')?.parentElement;
+  const group = target.closest('details[id] > summary')?.parentElement;
   if (group) chosen.set(group.id, !group.open);
 });
 

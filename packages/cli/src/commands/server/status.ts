@@ -56,6 +56,7 @@ async function overviewOf(api: ApiClient) {
     api.list('/v1/notices', NoticeResource, { state: 'open' }),
     openWarnings(api),
   ]);
+  const planned = incidents.filter((one) => one.planned === true).length;
   const verdicts: Record<string, number> = {};
   for (const { enabled, verdict } of monitors) {
     const name = enabled ? (verdict ?? 'waiting') : 'paused';
@@ -65,6 +66,7 @@ async function overviewOf(api: ApiClient) {
     monitors: verdicts,
     anomalous: monitors.filter(({ openAnomalies }) => openAnomalies.length > 0).length,
     openIncidents: incidents.length,
+    ...(planned > 0 && { plannedIncidents: planned }),
     openWarnings: warnings.length,
     agentsAlive: agents.filter(({ state }) => state === 'alive').length,
     agents: agents.length,
@@ -112,12 +114,15 @@ function overviewFacts({
   monitors,
   anomalous,
   openIncidents,
+  plannedIncidents = 0,
   openWarnings: warnings,
   agents,
   agentsAlive,
   agentsDrained,
   notices,
 }: Overview): Fact[] {
+  const planned =
+    plannedIncidents === 0 ? '' : `, ${plannedIncidents} of them in planned maintenance`;
   const overdue = notices.find(({ topic }) => topic === 'rounds.overdue');
   const verdicts = Object.entries(monitors).map(([name, count]) => `${count} ${name}`);
   return [
@@ -143,8 +148,8 @@ function overviewFacts({
     },
     {
       name: 'incidents',
-      text: openIncidents === 0 ? 'none open' : `${openIncidents} open`,
-      colour: openIncidents === 0 ? 'green' : 'red',
+      text: openIncidents === 0 ? 'none open' : `${openIncidents} open${planned}`,
+      colour: openIncidents === plannedIncidents ? 'green' : 'red',
     },
     ...(warnings === 0
       ? []

@@ -54,6 +54,11 @@ export async function continueLog(options: ChangeOptions, context: Context): Pro
   for (const lost of await lostIncidents(client, gap.records)) {
     terminal.say(`The witnesses gave back ${lostIncidentLine(lost)}`);
   }
+  if (gap.records.length > 0) {
+    terminal.say(
+      'If an incident was open in the backup, signed reports count the whole gap as down for it. Uptime ends it where the witnesses did.',
+    );
+  }
   await changeRing(options, context, ({ ring }) => {
     const { leftOut, ...change } = declaring(gap, ring, recovered);
     for (const line of leftOut) terminal.say(line);

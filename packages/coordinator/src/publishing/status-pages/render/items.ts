@@ -89,9 +89,10 @@ export function describeTimes({ beganAtMs, endedAtMs }: Story, { incident }: Wor
 
 /** The later starts of a recurring window, folded. */
 function listRepeats(repeats: readonly MaintenanceView[], { page }: Words): Markup | null {
-  if (repeats.length === 0) return null;
+  const [first] = repeats;
+  if (first === undefined) return null;
   const starts = repeats.slice(0, MAX_REPEATS).map(({ fromMs }) => markup`${timeOf(fromMs)} `);
-  return markup`<details class="repeats"><summary>${fill(page.more, { count: repeats.length })}</summary><p>${starts}<a href="calendar.ics">${page.calendar}</a></p></details>`;
+  return markup`<details class="repeats" id="repeats-${first.id}"><summary>${fill(page.more, { count: repeats.length })}</summary><p>${starts}<a href="calendar.ics">${page.calendar}</a></p></details>`;
 }
 
 /** Maintenance in progress shows only its end. */

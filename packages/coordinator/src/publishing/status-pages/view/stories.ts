@@ -70,7 +70,11 @@ export function measuredStory(source: IncidentView, words: Words): Story {
 }
 
 /** `{name} is down` */
-export function titleSentence({ kind, resolvedAtMs }: IncidentView, { incident }: Words): string {
+export function titleSentence(
+  { kind, resolvedAtMs, isPlanned }: IncidentView,
+  { incident, maintenance }: Words,
+): string {
+  if (isPlanned) return fill(maintenance.title, { reason: '{name}' });
   if (kind === 'down') return resolvedAtMs === null ? incident.isDown : incident.wasDown;
   return resolvedAtMs === null ? incident.isPartial : incident.wasPartial;
 }
