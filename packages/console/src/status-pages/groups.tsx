@@ -11,6 +11,7 @@ import {
   type ShownGroup,
 } from './page-draft.ts';
 import { AddComponent, ComponentRows } from './components.tsx';
+import { shownState } from '../model/monitor-filter-and-sort.ts';
 import { Checkbox } from '../parts/field.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Folded } from '../parts/fold.tsx';
@@ -93,7 +94,7 @@ function Group(props: GroupProps) {
 function MemberRow(props: GroupProps & { readonly member: Member; readonly place: number }) {
   const { page, onChange, group, at, member, place } = props;
   const { groups, names = {} } = page;
-  const { monitor, name, state } = member;
+  const { monitor, name } = member;
   const { isOver, ...drop } = useDrop(props, member);
   const move = (to: number | null, target?: Member): void =>
     onChange({ groups: moveTo(groups, member, to, target) });
@@ -112,7 +113,7 @@ function MemberRow(props: GroupProps & { readonly member: Member; readonly place
       onDragStart={({ dataTransfer }) => dataTransfer.setData(DRAGGED, monitor)}
       {...drop}
     >
-      <Mark tone={state} size={15} />
+      <Mark tone={shownState(member)} size={15} />
       <details className="page-member">
         <summary>
           <bdi>{names[monitor] ?? name}</bdi>

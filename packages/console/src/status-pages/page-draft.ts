@@ -22,7 +22,10 @@ export function withChanges(page: StatusPage, changes: PageChanges): StatusPage 
   );
   return Object.fromEntries(fields) as unknown as StatusPage;
 }
-export type Member = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels' | 'state'>;
+export type Member = Pick<
+  MonitorUptime,
+  'monitor' | 'name' | 'group' | 'labels' | 'state' | 'planned'
+>;
 
 export interface ShownGroup {
   readonly name: string;
