@@ -125,23 +125,7 @@ function Editor({ initial: given }: { readonly initial: Read }) {
     <form className="page-editor" onSubmit={act.onSubmit(() => store(page))}>
       {form.notice}
       <div className="public-page" style={{ borderTopColor: accent }}>
-        <header>
-          <LogoField
-            label="Logo"
-            logo={page.logo}
-            onChange={(logo) =>
-              change(logo === undefined ? { logo, darkLogo: undefined } : { logo })
-            }
-          />
-          <input
-            className="title"
-            aria-label="Title"
-            required
-            maxLength={100}
-            value={page.title}
-            onChange={({ target }) => change({ title: target.value })}
-          />
-        </header>
+        <Head page={page} change={change} />
         <p className="banner">The current status appears here</p>
         <textarea
           aria-label="Description"
@@ -175,6 +159,31 @@ function Editor({ initial: given }: { readonly initial: Read }) {
       />
       {initial.page.updates !== undefined && <Subscribers page={page.id} />}
     </form>
+  );
+}
+
+interface HeadProps {
+  readonly page: StatusPage;
+  readonly change: (changes: PageChanges) => void;
+}
+
+function Head({ page, change }: HeadProps) {
+  return (
+    <header>
+      <LogoField
+        label="Logo"
+        logo={page.logo}
+        onChange={(logo) => change(logo === undefined ? { logo, darkLogo: undefined } : { logo })}
+      />
+      <input
+        className="title"
+        aria-label="Title"
+        required
+        maxLength={100}
+        value={page.title}
+        onChange={({ target }) => change({ title: target.value })}
+      />
+    </header>
   );
 }
 

@@ -64,7 +64,7 @@ function renderUpdate(item: TimelineItem, story: Story, words: Words): Passage {
   const time = showTime(Date.parse(item.at), words);
   const hasPassed = isResolved(story) && item.phase !== 'resolved' && item.phase !== 'postmortem';
   const phase = item.phase === null || hasPassed ? null : item.phase;
-  const isEarlier = hasPassed && Date.parse(item.at) < (story.resolvedAtMs ?? 0);
+  const isEarlier = hasPassed && Date.parse(item.at) < story.resolvedAtMs;
   const label = phase === null ? (isEarlier ? words.mail.earlier : null) : words.phases[phase];
   const text = [label ?? '', stripMarkdown(item.text)].filter((part) => part !== '').join(': ');
   const head = label === null ? null : markup`<b>${label}</b> · `;
