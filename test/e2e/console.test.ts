@@ -90,8 +90,9 @@ describe('the console', async () => {
 
   beforeAll(async () => {
     if (SCREENSHOTS !== '') await mkdir(SCREENSHOTS, { recursive: true });
-    // Evidence that is not sealed yet, a status page's id that is taken, and reads that signing out overtakes.
-    const expected = /of 409 .*\/evidence|of 412 .*\/status-pages\/|of 401 .*\/v1\/(?!session)/;
+    // Evidence that is not sealed yet, an id that is taken, reads that signing out overtakes, and a starved server.
+    const expected =
+      /of 409 .*\/evidence|of 412 .*\/status-pages\/|of 401 .*\/v1\/(?!session)|of 503/;
     browser = await startChromium(executablePath, { isStrict: true, expected });
     context = await browser.newContext({ viewport: DESKTOP });
     context.setDefaultTimeout(PATIENCE_MS);

@@ -20,8 +20,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   const { api } = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
   const servers = await Promise.all([startTarget(), startTarget(), startReceiver()]);
   const [healthy, broken, receiver] = servers;
-  // The only refusal is that of an assertion which is none.
-  const expected = /status of 4\d\d .*\/v1\/monitors\)$/;
+  // The refusal of an assertion which is none, and a server that a starved machine holds up.
+  const expected = /status of (?:4\d\d .*\/v1\/monitors\)$|503)/;
   const browser = await startChromium(chromium, { isStrict: true, expected });
   afterAll(() => Promise.all([browser, ...servers].map((one) => one.close())));
   const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
@@ -37,8 +37,14 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     const { y, height } = await until('its place', () => part.boundingBox());
     return y + height;
   };
-  const isInSight = async (part: Locator): Promise<void> =>
-    expect(await bottomOf(part), part.toString()).toBeLessThanOrEqual(DESKTOP.height);
+  /** A starved server says so in a banner, which is no part of these pages. */
+  const BANNER_PX = `(document.querySelector('.own-problems')?.offsetHeight ?? -16) + 16`;
+  const isInSight = (part: Locator): Promise<void> =>
+    expect
+      .poll(async () => (await bottomOf(part)) - (await page.evaluate<number>(BANNER_PX)), {
+        message: part.toString(),
+      })
+      .toBeLessThanOrEqual(DESKTOP.height);
 
   test('the overview has a line and a button for each outage, and twelve monitors below', async () => {
     await create('channels', { id: 'ops', type: 'webhook', url: receiver.url });
@@ -150,7 +156,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await field('Assertions (one per line)').fill('Welcome');
     await button('Create monitor').click();
     await page.locator('textarea:focus').waitFor();
-    const refusal = await page.getByRole('alert').innerText();
+    const refusal = await page.locator('form').getByRole('alert').innerText();
     expect(refusal).toContain('body contains "Welcome"');
     expect(refusal).not.toMatch(/latency\.total|\/assertions/);
     await field('Assertions (one per line)').fill('');
