@@ -104,7 +104,7 @@ export const unreachable = (name: string, why: string, notice: Problem['notice']
 /** `isOfPerson`: a shared channel may get it sooner. */
 export function late(afterMs: number, isOfPerson: boolean): Problem {
   const when = `for the first ${formatSpan(afterMs)} of an alert`;
-  const says = isOfPerson ? ['pages nobody', 'page nobody'] : NOBODY;
+  const says = isOfPerson ? (['pages nobody', 'page nobody'] as const) : NOBODY;
   return {
     id: `late/${isOfPerson ? 'person' : 'channel'}/${afterMs}`,
     kind: 'late',
