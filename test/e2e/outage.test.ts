@@ -143,7 +143,7 @@ test('an incident names the part that fails, and the deployment before it', asyn
   const { cause } = await outages.incidentOf(id, 'open');
   await api.call('DELETE', `/v1/monitors/${id}`);
   expect(cause).toMatch(
-    /^Likely the database: \/health says `db: timeout` in .+ since the deployment of \d\d:\d\d UTC$/,
+    /^Likely the database: \/health says "db: timeout" in .+ since the deployment of \d\d:\d\d UTC$/,
   );
 });
 

@@ -179,22 +179,22 @@ const DATABASE: readonly Case[] = [
   [
     'database hangs since a migration',
     { all: e503, found: says('db: timeout'), deployed: 40 },
-    'Likely the database: /health says `db: timeout` in all regions since the deployment of 14:02 UTC',
+    'Likely the database: /health says "db: timeout" in all regions since the deployment of 14:02 UTC',
   ],
   [
     'database down, one region is silent',
     { all: e503, ap: SILENT, found: says('postgres.primary: DOWN') },
-    'Likely the database: /health says `postgres.primary: DOWN` in eu and us',
+    'Likely the database: /health says "postgres.primary: DOWN" in eu and us',
   ],
   [
     'trap: the cache, and the database is well',
     { all: e503, found: says('redis: refused') },
-    'Likely the cache: /health says `redis: refused` in all regions',
+    'Likely the cache: /health says "redis: refused" in all regions',
   ],
   [
     'trap: the network behind it, so that all parts fail',
     { all: e503, found: says('db: timeout', 'redis: timeout') },
-    'Likely several parts of the service: /health says `db: timeout` and `redis: timeout` in all regions',
+    'Likely several parts of the service: /health says "db: timeout" and "redis: timeout" in all regions',
   ],
   [
     'trap: one region of three says so',
@@ -207,7 +207,7 @@ const DATABASE: readonly Case[] = [
   [
     'a replica that two regions ask',
     { all: e503, us: UP, found: says('db: timeout') },
-    'Possibly the database: /health says `db: timeout` in ap and eu',
+    'Possibly the database: /health says "db: timeout" in ap and eu',
   ],
   [
     'page of WordPress',
@@ -222,7 +222,7 @@ const DATABASE: readonly Case[] = [
   [
     'a provider of payments',
     { all: e503, found: says('payments: unreachable') },
-    'Likely "payments": /health says `payments: unreachable` in all regions',
+    'Likely "payments": /health says "payments: unreachable" in all regions',
   ],
   [
     'disk of the database full',
@@ -256,7 +256,7 @@ const OVERLOAD: readonly Case[] = [
   [
     'its own words',
     { all: e503, found: says('error: pool exhausted') },
-    '/health says `error: pool exhausted` in all regions',
+    '/health says "error: pool exhausted" in all regions',
   ],
   [
     'unplanned maintenance page',

@@ -23,7 +23,7 @@ export function incidentMessage(changes: Partial<IncidentMessage> = {}): Inciden
     verdict: 'down',
     summary: 'Checkout is down: 4 of 5 regions agree',
     reason: 'the connection was refused (203.0.113.9:443)',
-    cause: 'Likely the database: /health says `db: timeout` in all regions',
+    cause: 'Likely the database: /health says "db: timeout" in all regions',
     users: null,
     since: at,
     regionsDown: ['ap', 'eu', 'sa', 'us'],

@@ -22,7 +22,7 @@ const quoted: ClaimOf = (scene, witness) => {
   if (finding === null || field === undefined) return undefined;
   return {
     key: field,
-    text: `${nameSpeaker(finding.values['path']).replace(/^the/, 'The')} says \`${field}\``,
+    text: `${nameSpeaker(finding.values['path']).replace(/^the/, 'The')} says "${field}"`,
   };
 };
 

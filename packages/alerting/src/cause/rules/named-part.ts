@@ -13,7 +13,7 @@ export const blameNamedPart = majorityRule((scene, witness) => {
   const [first] = named;
   if (first === undefined) return null;
   const parts = new Set(named.map(({ part }) => part));
-  const words = named.slice(0, 2).map(({ field }) => `\`${field}\``);
+  const words = named.slice(0, 2).map(({ field }) => `"${field}"`);
   return {
     key: parts.size === 1 ? first.part : 'several parts of the service',
     text: `${nameSpeaker(path)} says ${words.join(' and ')}`,

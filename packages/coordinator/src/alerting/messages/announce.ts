@@ -94,7 +94,7 @@ export function announcementOf(
     ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),
     runbook: definition.runbook,
     trace: last ? { id: traceIdOf(last.id), url: traceUrlOf(last.id, traceUrlTemplate) } : null,
-    ...incidentLinks(effect.incident.id, effect.verdict, apiUrl, dashboard),
+    ...incidentLinks(effect.incident.id, definition.id, effect.verdict, apiUrl, dashboard),
   };
 }
 
@@ -183,12 +183,13 @@ function storedMessageOf(
     failureClass: summary.insight?.failureClass ?? null,
     dissent: [],
     changes: [],
-    ...incidentLinks(id, verdict, apiUrl, null),
+    ...incidentLinks(id, monitor, verdict, apiUrl, null),
   };
 }
 
 function incidentLinks(
   incident: Uuid7,
+  monitor: string,
   verdict: Verdict,
   apiUrl: string,
   dashboard: string | null,
@@ -200,7 +201,7 @@ function incidentLinks(
       incident: pages.incident(incident),
       evidence: pages.proof(incident),
       api: { incident: resource, evidence: `${resource}/evidence` },
-      runbook: runbookUrl(apiUrl, incidentRunbook(verdict)),
+      runbook: runbookUrl(apiUrl, incidentRunbook(verdict), { incident, monitor }),
       dashboard,
     },
     verify: `trustmonitor evidence ${incident} > bundle.json && trustmonitor verify bundle.json --root root.json`,

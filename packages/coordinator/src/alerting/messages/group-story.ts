@@ -5,6 +5,7 @@ import { MAX_TITLE } from './headline.ts';
 import type { Draft } from './kind.ts';
 import { isFlapping } from './kinds/flapping.ts';
 import { isIncident } from './kinds/incident.ts';
+import { withoutSubject } from './runbooks.ts';
 import { isKeyFact, RUNBOOK } from './story-facts.ts';
 
 const MAX_LISTED = 20;
@@ -96,7 +97,10 @@ function writeLine(story: Story, withLead: boolean): Fact {
 
 /** A line for each further runbook that an alert in need of a response has. */
 function listOtherRunbooks(first: Story, others: readonly Story[]): Fact[] {
-  const findUrl = ({ links }: Story) => links.find(({ label }) => label === RUNBOOK)?.url;
+  const findUrl = ({ links }: Story) => {
+    const url = links.find(({ label }) => label === RUNBOOK)?.url;
+    return url && withoutSubject(url);
+  };
   const subjects = new Map<string, Set<string>>();
   for (const story of others.filter((one) => !isRecovery(one))) {
     const url = findUrl(story);

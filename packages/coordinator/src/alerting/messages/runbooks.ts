@@ -67,6 +67,17 @@ export function incidentRunbook(verdict: Verdict): RunbookName {
   return BY_VERDICT.find((name) => name === `incident.${verdict}`) ?? 'incident.down';
 }
 
-export function runbookUrl(apiUrl: string, name: RunbookName): string {
-  return `${apiUrl}/runbooks/${name}.md`;
+/** What an alert is about. The buttons of its runbook lead there. */
+export interface RunbookSubject {
+  readonly incident?: string;
+  readonly monitor?: string;
 }
+
+export function runbookUrl(apiUrl: string, name: RunbookName, about: RunbookSubject = {}): string {
+  const query = new URLSearchParams({ ...about }).toString();
+  return `${apiUrl}/runbooks/${name}.md${query === '' ? '' : `?${query}`}`;
+}
+
+/** The same for all alerts that share a built-in runbook. */
+export const withoutSubject = (url: string): string =>
+  url.replace(/(\/runbooks\/[\w.]+\.md)\?(?:incident|monitor)=.*$/, '$1');

@@ -68,7 +68,7 @@ describe('the message', () => {
       links: {
         incident,
         evidence: `${incident}/evidence`,
-        runbook: `${URL_}/runbooks/incident.down.md`,
+        runbook: `${URL_}/runbooks/incident.down.md?incident=${round.id}&monitor=checkout`,
         dashboard: 'https://graphs.example/d/checkout',
       },
       trace: { id: traceId(round.id), url: `https://tempo.example/trace/${traceId(round.id)}` },

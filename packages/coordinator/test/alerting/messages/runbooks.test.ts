@@ -1,11 +1,17 @@
 /** Runbooks are served publicly, and no other files are. */
 import { readFile } from 'node:fs/promises';
-import { expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import Fastify from 'fastify';
 import { runbookRoutes } from '../../../src/api/routes/alerts/runbooks.ts';
 import { type Message, buildStories, buildStory } from '../../../src/alerting/messages/story.ts';
-import { RUNBOOK_BY_TYPE, RUNBOOK_NAMES } from '../../../src/alerting/messages/runbooks.ts';
-import { PAYLOADS } from '../../support/messages.ts';
+import {
+  RUNBOOK_BY_TYPE,
+  RUNBOOK_NAMES,
+  runbookUrl,
+  withoutSubject,
+} from '../../../src/alerting/messages/runbooks.ts';
+import { CONSOLE_PATHS } from '../../../src/api/routes/console/routes.ts';
+import { GROUP, PAYLOADS, incidentMessage } from '../../support/messages.ts';
 
 test('every message type declares its runbook', () => {
   // Does not compile where a type is left out.
@@ -30,10 +36,14 @@ test('every message that has one links to it, in every readable format', () => {
       return story.links.filter(({ label }) => label === 'Runbook').map(({ url }) => url);
     });
     const expected = RUNBOOK_BY_TYPE[payload.type];
-    const isNone = payload.type === 'channel.test';
-    for (const found of links) expect(found).toHaveLength(isNone ? 0 : 1);
+    const all = payload.type === 'alerts.grouped' ? payload.alerts : [payload];
+    expect(links.map(({ length }) => length)).toEqual(
+      all.map(({ type }) => (type === 'channel.test' || type === 'incident.resolved' ? 0 : 1)),
+    );
     if (expected?.startsWith('monitor.')) {
-      expect(links).toEqual([[`https://tm.example/runbooks/${expected}.md`]]);
+      expect(links.flat().map(withoutSubject)).toEqual([
+        `https://tm.example/runbooks/${expected}.md`,
+      ]);
     }
   }
   // A monitor's own runbook takes precedence, and may be plain text.
@@ -69,4 +79,48 @@ test('each is served as it is written', async () => {
     expect((await app.inject(`/runbooks/${path}`)).statusCode).not.toBe(200);
   }
   await app.close();
+});
+
+describe('a browser', () => {
+  const app = Fastify();
+  runbookRoutes(app);
+  afterAll(() => app.close());
+  const open = async (url: string) =>
+    (await app.inject({ url: `/runbooks/${url}`, headers: { accept: 'text/html,*/*' } })).body;
+  const buttonsIn = (page: string) =>
+    [...page.matchAll(/class="button" href="\.\.(.*?)"/g)].map(([, path = '']) => path);
+
+  test('gets a page that begins with its steps, and links only to what is served', async () => {
+    const served = [...RUNBOOK_NAMES, 'installations'].map((name) => `${name}.md`);
+    const isConsole = (path: string) =>
+      CONSOLE_PATHS.some((one) => one === path.replace(/[?#].*/, '').replace(/(?<=.\/).+/, '*'));
+    for (const name of RUNBOOK_NAMES) {
+      const page = await open(`${name}.md?incident=1&monitor=shop`);
+      expect(/<h2.*?>(.*?)</.exec(page)?.[1], name).toBe('First three steps');
+      expect(page.slice(page.indexOf('<body>')), name).not.toMatch(/`|##|\]\(/);
+      const files = [...page.matchAll(/href="([^"]+\.md)/g)].map(([, file]) => file);
+      expect(served, name).toEqual(expect.arrayContaining(files));
+      expect(buttonsIn(page).filter((path) => !isConsole(path))).toEqual([]);
+    }
+  });
+
+  test('gets buttons for the alert that linked to it, and for nothing that is no id', async () => {
+    expect(buttonsIn(await open('incident.down.md?incident=01ab-2&monitor=shop'))).toEqual([
+      '/incidents/01ab-2',
+      '/check?monitor=shop',
+      '/incidents/01ab-2#acknowledge',
+    ]);
+    const odd = await open('incident.down.md?incident=..%2Fsettings&monitor=a&monitor=b');
+    expect(buttonsIn(odd)).toEqual(['/incidents', '/check', '/incidents']);
+  });
+});
+
+test('alerts that share a built-in runbook link to it once', () => {
+  const alerts = ['a', 'b'].map((id) => {
+    const message = incidentMessage({ incident: id, runbook: null });
+    const runbook = runbookUrl('https://tm.example', 'incident.down', { incident: id });
+    return { ...message, links: { ...message.links, runbook } };
+  });
+  const { links, facts } = buildStory({ ...GROUP, alerts });
+  expect([...links, ...facts].filter(({ label }) => label === 'Runbook')).toHaveLength(1);
 });

@@ -19,7 +19,7 @@ const read = (changes: Partial<IncidentMessage>) =>
 
 test('an outage is two lines', () => {
   const regions = ['ap', 'eu', 'us'];
-  const cause = '/health says `error: database pool exhausted` in all regions';
+  const cause = '/health says "error: database pool exhausted" in all regions';
   expect(
     read({ regions, regionsDown: regions, cause, serverSays: 'database pool exhausted' }),
   ).toMatchObject({
@@ -27,6 +27,20 @@ test('an outage is two lines', () => {
     lead: 'Since 03:12 CET, seen from all 3 regions. The server says: "database pool exhausted"',
     facts: [],
   });
+});
+
+test('the server is quoted once, also in the details of a mail', () => {
+  const serverSays = 'pool exhausted';
+  const says = '/health says "error: pool exhausted" in all regions';
+  const since = 'since the deployment of 14:02 UTC';
+  for (const [cause, rest] of [
+    [says, undefined],
+    [`Likely the database: ${says} ${since}`, `Likely the database ${since}`],
+  ] as const) {
+    const { fields = [] } = read({ cause, serverSays });
+    expect(fields.filter(({ value }) => value.includes(serverSays))).toHaveLength(1);
+    expect(fields.find(({ label }) => label === 'Cause')?.value).toBe(rest);
+  }
 });
 
 test('a heartbeat names no region, and its details follow the title in local time', () => {

@@ -207,7 +207,7 @@ test('flapping is notified once, and shown until the monitor is stable', async (
     type: 'monitor.flapping',
     monitor: { id: 'checkout' },
     summary: expect.stringContaining('is flapping, and is down now') as string,
-    links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md' },
+    links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md?monitor=checkout' },
   });
   expect(await notified()).toHaveLength(5);
   // Simulate retention pruning the first events.

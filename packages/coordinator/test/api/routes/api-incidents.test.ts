@@ -110,7 +110,7 @@ describe('an incident', () => {
 
   test('shows its likely cause and the supporting findings', async () => {
     const { cause, findings, regions } = await api.incident(id);
-    expect(cause).toBe('Likely the database: /health says `db: timeout` in all regions');
+    expect(cause).toBe('Likely the database: /health says "db: timeout" in all regions');
     expect(findings).toEqual(regions.toSorted().map((region) => ({ region, ...FINDING })));
     expect(receiver.messages.map(({ body }) => body['cause'])).toContain(cause);
   });

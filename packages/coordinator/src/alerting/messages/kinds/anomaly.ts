@@ -85,7 +85,7 @@ export function anomalyMessageOf(news: AnomalyNews, apiUrl: string): AnomalyMess
     summary: summarise(news),
     links: {
       baseline: `${pagesOf(apiUrl).monitor(id)}/baseline`,
-      runbook: runbookUrl(apiUrl, 'monitor.anomalous'),
+      runbook: runbookUrl(apiUrl, 'monitor.anomalous', { monitor: id }),
     },
   };
 }

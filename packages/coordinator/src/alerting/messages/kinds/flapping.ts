@@ -87,7 +87,10 @@ export function writeFlapping(
       ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? verdict : life}`
       : `${monitor.name} is flapping, and is ${verdict} now`,
     since: formatTimestamp(sinceMs),
-    links: { incident: links.incident, runbook: runbookUrl(apiUrl, 'monitor.flapping') },
+    links: {
+      incident: links.incident,
+      runbook: runbookUrl(apiUrl, 'monitor.flapping', { monitor: monitor.id }),
+    },
   };
 }
 

@@ -118,7 +118,7 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
       fields: listFields(message, isOver),
       links: linksTo({
         Open: links.incident,
-        Runbook: runbookOf(message),
+        Runbook: isOver && message.verdictNow === undefined ? null : runbookOf(message),
         Dashboard: links.dashboard,
         Trace: trace?.url,
       }),
@@ -195,7 +195,8 @@ function describeWitnesses({
 function shortenCause({ cause, serverSays }: IncidentMessage): string | null {
   if (serverSays === undefined || !cause?.includes(serverSays)) return cause;
   const blamed = /^(?:Likely|Possibly) [^:]+/.exec(cause)?.[0];
-  return cause.includes(' since the deployment ') ? cause : (blamed ?? null);
+  const since = / since the deployment of [^"]+$/.exec(cause)?.[0];
+  return since === undefined ? (blamed ?? null) : `${blamed ?? 'It has failed'}${since}`;
 }
 
 function describeEnd(message: IncidentMessage, time: LocalTime): Words {
@@ -219,7 +220,7 @@ function listFields(message: IncidentMessage, isOver: boolean): Fact[] {
     ...(isOver ? [] : listVotes(message)),
     fact(isOver ? 'Original reason' : 'Reason', message.reason),
     ...factIf('Server says', message.serverSays),
-    ...factIf('Cause', message.cause),
+    ...factIf('Cause', shortenCause(message)),
     ...listFact('Changed', message.changes, '; '),
     ...timeFacts(message, isOver),
   ];

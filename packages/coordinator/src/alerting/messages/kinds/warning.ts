@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
 import { pagesOf } from '../links.ts';
-import { runbookUrl } from '../runbooks.ts';
+import { runbookUrl, type RunbookSubject } from '../runbooks.ts';
 import {
   ackFacts,
   describeSpan,
@@ -68,18 +68,19 @@ export function warningMessage(
 ): WarningMessage {
   const { id, name, check, runbook } = context.monitor;
   const monitor = { id, name, target: targetOf(check) };
-  return writeWarning(step, warning, { ...context, monitor, runbook });
+  return writeWarning(step, warning, { ...context, monitor, runbook, about: { monitor: id } });
 }
 
 interface Context extends Pick<WarningMessage, 'monitor' | 'runbook'> {
   readonly atMs: number;
   readonly apiUrl: string;
+  readonly about?: RunbookSubject;
 }
 
 export function writeWarning(
   step: Item['step'],
   warning: WarningNews,
-  { monitor, runbook, atMs, apiUrl }: Context,
+  { monitor, runbook, atMs, apiUrl, about }: Context,
 ): WarningMessage {
   const { id, alertKey, kind, severity, reason, advice, regions } = warning;
   return {
@@ -97,7 +98,7 @@ export function writeWarning(
     regions,
     ...(step === 'acknowledged' && warning.acknowledged && { acknowledged: warning.acknowledged }),
     runbook,
-    links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning') },
+    links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning', about) },
   };
 }
 
