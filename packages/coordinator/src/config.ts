@@ -40,7 +40,7 @@ import type { Retention } from './platform/retention-periods.ts';
 import { SETTINGS, type DefaultedName } from './platform/settings-and-defaults.ts';
 import { invalid } from './platform/runtime/setting-problem.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerting/messages/links.ts';
-import type { ApiSettings } from './api/http/settings.ts';
+import type { ApiSettings, DemoSettings } from './api/http/settings.ts';
 
 export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly databaseUrl: string;
@@ -165,6 +165,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     stateFile: () => given(env, 'TM_STATE_FILE') ?? null,
     channelsFile: () => given(env, 'TM_CHANNELS_FILE') ?? null,
     deadMan: () => deadMan(env),
+    demo: () => demo(env),
     gate: () =>
       readAll({ stages: () => readStages(given(env, 'TM_GATE_FILE')), opa: () => opa(env) }),
     oidc: () => readOidcSettings(env),
@@ -244,6 +245,13 @@ function deadMan(env: Environment): DeadManSettings | null {
   const intervalMs = intervalMsOf(env, 'TM_DEADMAN_INTERVAL', LONGEST_BEAT_S);
   const target = endpoint(env, 'TM_DEADMAN_URL');
   return target && { ...target, intervalMs };
+}
+
+function demo(env: Environment): DemoSettings | null {
+  const url = given(env, 'TM_DEMO_URL');
+  if (url === undefined) return null;
+  const secret = optionalFile(env, 'TM_DEMO_SECRET_FILE') ?? required(env, 'TM_DEMO_SECRET_FILE');
+  return { url: httpUrl('TM_DEMO_URL', url), secret };
 }
 
 function remoteWrite(env: Environment): RemoteWriteSettings | null {

@@ -105,6 +105,11 @@ const STORAGE = {
     unset: 'set by `up` and the server',
     what: 'Where a copy of the channels is kept, to notify them [while no coordinator runs](reliability.md#parts-that-crash-or-hang).',
   },
+  TM_DEMO_URL: {
+    unset: 'set by `up` for its demo',
+    what: 'The control address of the demo shop, which a button of the console breaks.',
+  },
+  TM_DEMO_SECRET_FILE: { unset: 'set by `up` for its demo', what: 'The secret of that address.' },
   TM_WATCH_DISK: {
     unset: 'the data folder of `up` or the server',
     what: 'A folder on the [disk to watch](reliability.md#disks-memory-and-file-descriptors).',

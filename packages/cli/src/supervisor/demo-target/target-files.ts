@@ -15,7 +15,7 @@ export interface TargetDescription {
   readonly controlPort: number;
 }
 
-const secretFile = (folder: string) => join(folder, 'control.secret');
+export const secretFile = (folder: string) => join(folder, 'control.secret');
 const stateFile = (folder: string) => join(folder, 'state.json');
 const targetFile = (folder: string) => join(folder, 'target.json');
 

@@ -1,6 +1,8 @@
 /** Starts the stack's coordinator processes. */
 import { join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { DemoDescription } from '../../platform/data-folder/stack-file.ts';
+import { secretFile } from '../demo-target/target-files.ts';
 import type { Chores } from './chores/open.ts';
 import { watchCoordinators } from './coordinator-watch.ts';
 import {
@@ -27,6 +29,7 @@ interface CoordinatorServers {
   readonly replicaUrl?: string | undefined;
   /** The stack's own agents. */
   readonly members: readonly Member[];
+  readonly demo?: DemoDescription | null;
 }
 
 /** One coordinator of a stack. */
@@ -55,7 +58,7 @@ export async function placeReplicas(
 /** All share keys, tokens and the first one's public URL, so they produce the same links. */
 export async function startCoordinators(
   replicas: readonly [Replica, ...Replica[]],
-  { natsUrl, advertised, databaseUrl, replicaUrl, members }: CoordinatorServers,
+  { natsUrl, advertised, databaseUrl, replicaUrl, members, demo }: CoordinatorServers,
   runtime: Runtime,
 ): Promise<void> {
   const { paths, settings } = runtime;
@@ -89,6 +92,10 @@ export async function startCoordinators(
       TM_PUBLIC_URL: publicUrl,
       TM_ADMIN_TOKEN_FILE: paths.adminTokenFile,
       TM_LOG_LEVEL: settings.logLevel,
+      ...(demo && {
+        TM_DEMO_URL: demo.controlUrl,
+        TM_DEMO_SECRET_FILE: secretFile(paths.demoFolder),
+      }),
     });
   }
 }

@@ -60,14 +60,13 @@ export async function startStack(
   const replicas = await placeReplicas(options.http, options.coordinators, runtime.note);
   // The demo monitor stays in the database, and would be down without its target.
   const hasDemo = options.wantsDemo || (await hasRunDemo(runtime));
-  // Start all processes before waiting for any, so that the agents are up for the first rounds.
-  if (hasDemo) await startDemoTarget(runtime);
-  await startCoordinators(replicas, { natsUrl, advertised, databaseUrl, members }, runtime);
+  const demo = await step('demo target', () => demoTargetStep(hasDemo, runtime));
+  // Start the others before waiting for any, so that the agents are up for the first rounds.
+  await startCoordinators(replicas, { natsUrl, advertised, databaseUrl, members, demo }, runtime);
   const [{ http }] = replicas;
   const api = { apiUrl: urlOf(http), publicUrl: publicUrlOf(http, runtime) };
   const isApart = options.isApart || hasDemo;
   await startAgents(members, { natsUrl, apiUrl: api.apiUrl, logVkey, isApart }, chores, runtime);
-  const demo = await step('demo target', () => demoTargetStep(hasDemo, runtime));
   const coordinators = await step(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
     coordinatorsStep(replicas, chores),
   );
@@ -125,6 +124,7 @@ async function demoTargetStep(
   runtime: Runtime,
 ): Promise<Outcome<DemoDescription | null>> {
   if (!hasDemo) return { value: null, summary: 'not needed' };
+  await startDemoTarget(runtime);
   const demo = await waitForDemoTarget(runtime);
   return { value: demo, summary: demo.url };
 }

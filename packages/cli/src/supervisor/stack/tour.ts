@@ -28,6 +28,7 @@ export function renderTour(
     ...stack.coordinatorUrls.slice(1).map((url) => `           ${url}  (another coordinator)`),
     `  Data     ${folder}  (admin token: ${folder}/admin.token, logs: ${folder}/logs)`,
     '',
+    ...(stack.demo === null ? [] : ['In the console, choose "Break the shop" for a tour.', '']),
     paint('bold', 'In another terminal:'),
     ...(folder === DEFAULT_DATA_DIRECTORY ? [] : [preparation]),
   ];

@@ -31,6 +31,13 @@ export interface ApiSettings extends InstallerSettings, ShownSettings {
   readonly gate: GateSettings;
   /** Single sign-on for the console; null if users sign in with tokens only. */
   readonly oidc: OidcSettings | null;
+  readonly demo?: DemoSettings | null;
+}
+
+/** The control endpoint of the shop that `up` runs as a demo. */
+export interface DemoSettings {
+  readonly url: string;
+  readonly secret: string;
 }
 
 export interface MetricsSettings {

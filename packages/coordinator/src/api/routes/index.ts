@@ -13,6 +13,7 @@ import { channelRoutes } from './alerts/channels.ts';
 import { checkRoutes } from './test-runs.ts';
 import { consoleRoutes } from './console/routes.ts';
 import { deliveryRoutes } from './alerts/deliveries.ts';
+import { demoRoutes } from './demo.ts';
 import { deploymentRoutes } from './deployments.ts';
 import { digestRoutes } from './digest.ts';
 import { brokerGatewayRoutes } from './fleet/broker-gateway.ts';
@@ -148,6 +149,7 @@ export const ROUTES: readonly Routes[] = [
   statusRoutes,
   statusPageRoutes,
   systemRoutes,
+  demoRoutes,
   pageRoutes,
   consoleRoutes,
 ];
