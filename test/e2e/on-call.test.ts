@@ -132,7 +132,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     await press(ada, 'Add override');
     await ada.getByLabel('Who takes over').selectOption('Ada');
     await press(ada, 'Save override');
-    await shows(ada, 'Override by ada@example.com');
+    await shows(ada, 'Override by Ada');
     await review(ada, 'on-call');
   });
 
@@ -227,7 +227,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     await ada.getByLabel('Notify again in').selectOption('4h');
     await ada
       .locator('.incident-head')
-      .getByText(/by ada@example.com.*, until/)
+      .getByText(/by Ada.*, until/)
       .waitFor();
     await review(ada, 'on-call-until');
     await press(ada, 'Unacknowledge');

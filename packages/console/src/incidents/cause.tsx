@@ -1,9 +1,10 @@
-/** The first failed response, and how it differs from the last successful one. */
+/** Why it failed, said once. The response itself, and how it differs from the last good one, are folded. */
 import type { IncidentDetail, IncidentFinding } from '@trustmonitor/protocol';
 import { shortReason } from '../model/reason.ts';
 import type { WhatChanged } from './what-changed.ts';
-import { Section, Table } from '../parts/basics.tsx';
+import { Table } from '../parts/basics.tsx';
 import { Steps } from '../parts/steps.tsx';
+import { tellCause } from './tell-cause.ts';
 
 interface CauseProps {
   readonly incident: IncidentDetail;
@@ -12,25 +13,40 @@ interface CauseProps {
 }
 
 export function IncidentCause({ incident, changed }: CauseProps) {
-  const response = changed?.failed.result.response ?? null;
-  const failure = changed?.failed.result.failure ?? null;
+  const { sentence, findings } = tellCause(incident);
+  const headline = shortReason(incident.reason);
+  const detail = changed?.failed.result.failure?.detail ?? '';
+  // For a status, the detail only says the number again.
+  const isNews =
+    !/\bHTTP \d{3}\b/.test(headline) && detail.toLowerCase() !== headline.toLowerCase();
   return (
-    <Section title="Cause" aside={changed === null ? undefined : `as ${changed.region} saw it`}>
-      <p className="cause">{shortReason(incident.reason)}</p>
-      {(incident.cause ?? null) !== null && <p>{incident.cause}</p>}
+    <section className="section incident-cause" aria-label="Cause">
+      <h2 className="cause">{headline}</h2>
+      {isNews && detail !== '' && <p className="muted">{detail}</p>}
+      {sentence !== null && <p>{sentence}</p>}
       {(incident.users ?? null) !== null && <p>{incident.users}</p>}
-      {failure !== null && <p className="muted">{failure.detail}</p>}
       {changed !== null && <Steps result={changed.failed.result} />}
-      <Findings findings={incident.findings ?? []} />
-      {response?.bodyExcerpt !== undefined && (
+      <Findings findings={findings} />
+      {changed !== null && <FirstFailure {...changed} />}
+    </section>
+  );
+}
+
+function FirstFailure({ region, failed, changes }: WhatChanged) {
+  const excerpt = failed.result.response?.bodyExcerpt;
+  if (excerpt === undefined && changes.length === 0) return null;
+  return (
+    <details>
+      <summary>The first failure, as {region} saw it</summary>
+      {excerpt !== undefined && (
         <figure className="excerpt">
           <figcaption>Start of the response</figcaption>
-          <pre tabIndex={0}>{response.bodyExcerpt}</pre>
+          <pre tabIndex={0}>{excerpt}</pre>
         </figure>
       )}
-      {changed !== null && changed.changes.length > 0 && (
+      {changes.length > 0 && (
         <Table className="changes" columns={['What changed', 'Before', 'First failure']}>
-          {changed.changes.map(({ name, before, after }) => (
+          {changes.map(({ name, before, after }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               <td>{before}</td>
@@ -39,7 +55,7 @@ export function IncidentCause({ incident, changed }: CauseProps) {
           ))}
         </Table>
       )}
-    </Section>
+    </details>
   );
 }
 

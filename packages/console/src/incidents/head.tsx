@@ -1,13 +1,11 @@
 /** The sticky header of an incident's page: what is wrong, and the actions. */
 import { route } from '@trustmonitor/client';
-import type { IncidentDetail, ProofLinkResource } from '@trustmonitor/protocol';
+import { outageStart, type IncidentDetail, type ProofLinkResource } from '@trustmonitor/protocol';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { RevealedByIncident } from '../evidence/revealed.tsx';
-import { shortReason } from '../model/reason.ts';
-import { duration } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { EscalateButton } from '../parts/escalate.tsx';
@@ -17,14 +15,16 @@ import { TextArea } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
+import { Person } from '../parts/person.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
-import { Ago, Moment, Since } from '../parts/time.tsx';
+import { Ago, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
 import { showToast } from '../model/toast.ts';
 import { channelNameOf } from '../model/channel-name.ts';
 import { isFailing } from '../parts/notified.tsx';
+import { Lasted, toneOf } from './outage.tsx';
 
 const ACTIONS = ['note', 'update', 'resolve', 'share'] as const;
 type Action = (typeof ACTIONS)[number];
@@ -45,7 +45,7 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
     setAction(null);
     onDone();
   };
-  const tone = incident.state === 'open' ? incident.verdict : 'up';
+  const tone = toneOf(incident);
   return (
     <>
       <p className="over">
@@ -115,27 +115,29 @@ function Undelivered({ incident: { state, alerts } }: Pick<HeadProps, 'incident'
 }
 
 function Summary({ incident }: Pick<HeadProps, 'incident'>) {
-  const { reason, openedAt, resolvedAt, regionsDown, regions, acknowledged } = incident;
+  const { state, kind, planned, maintenance, regionsDown, regions, acknowledged } = incident;
+  const outage = kind === 'partial' ? 'Partly down' : 'Down';
   return (
     <p>
-      <b>{shortReason(reason)}</b>{' '}
-      {resolvedAt === null ? (
+      <b>{planned === true ? 'In maintenance' : outage}</b> for <Lasted incident={incident} />
+      {state === 'resolved' && (
         <>
-          for <Since at={openedAt} />
-        </>
-      ) : (
-        <>
-          for {duration(incident.outageMs ?? Date.parse(resolvedAt) - Date.parse(openedAt))},{' '}
-          <span className="state-resolved">resolved</span>
+          , <span className="state-resolved">resolved</span>
         </>
       )}
       {' · '}
       {regions.length > 1 && `${regionsDown.length} of ${regions.length} regions · `}
-      {resolvedAt === null && 'since '}
-      <Moment at={openedAt} />
+      {state === 'open' && 'since '}
+      <Moment at={outageStart(incident)} />
+      {maintenance !== undefined && (
+        <>
+          {planned === true ? ' · ' : ' · Outlasted its maintenance: '}
+          <bdi>{maintenance.reason}</bdi>
+        </>
+      )}
       {acknowledged !== null && (
         <>
-          {' · '}Acknowledged by <bdi>{acknowledged.by}</bdi> <Ago at={acknowledged.at} />
+          {' · '}Acknowledged by <Person actor={acknowledged.by} /> <Ago at={acknowledged.at} />
           <AckUntil alert={incident} />
         </>
       )}

@@ -4,19 +4,20 @@ import type { IncidentDetail } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useRegions } from '../api/regions.ts';
 import { useResource } from '../api/resource.ts';
+import { DEMO_SHOP, TourIncident } from '../demo/tour.tsx';
 import { SharedMachines } from '../parts/shared-machines.tsx';
 import { attempt } from '../model/errors.ts';
 import { matrixOf } from './matrix.ts';
 import { readRecords, type ReadRecord } from '../model/statement.ts';
 import { milestonesOf, timelineOf, type TimelineEvent } from '../model/timeline.ts';
 import { whatChanged } from './what-changed.ts';
-import { duration } from '../model/words.ts';
+import { EXACT_TIME, SHORT_DATE, duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Empty, ErrorMessage, Facts, LoadState, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { Moment } from '../parts/time.tsx';
+import { useNameOf } from '../parts/person.tsx';
 import { paths } from '../routes.ts';
 import { IncidentCaptures } from './captures.tsx';
 import { IncidentCause } from './cause.tsx';
@@ -58,31 +59,33 @@ interface ShownProps {
 
 function Shown({ incident, records }: ShownProps) {
   const { detailed, listed, lastGood } = useRounds(incident, records);
+  const nameOf = useNameOf();
   const events = useMemo(
-    () => timelineOf({ incident, records, rounds: detailed }),
-    [incident, records, detailed],
+    () => timelineOf({ incident, records, rounds: detailed, nameOf }),
+    [incident, records, detailed, nameOf],
   );
   const regions = useRegions().filter(({ region }) => incident.regions.includes(region));
   const changed = useMemo(() => whatChanged(lastGood, detailed[0] ?? null), [lastGood, detailed]);
   return (
     <div className="incident-body">
-      <IncidentPicture incident={incident} events={events} />
-      <SharedMachines regions={regions} />
+      {incident.monitor === DEMO_SHOP && <TourIncident incident={incident} />}
+      <IncidentCause incident={incident} changed={changed} />
       {incident.secondOpinion && <SecondOpinion opinion={incident.secondOpinion} />}
       <Milestones events={events} incident={incident} />
       {/ \(browser[,)]/.test(incident.target) && <IncidentCaptures id={incident.id} />}
       <div className="columns">
         <div>
-          <IncidentCause incident={incident} changed={changed} />
-          <MeasuredUpdates id={incident.id} state={incident.state} />
+          <IncidentPicture incident={incident} events={events} />
           <Section title="Notifications">
             <Notified alerts={incident.alerts} />
           </Section>
+          <MeasuredUpdates id={incident.id} state={incident.state} />
         </div>
-        <Section title="Timeline" aside="time since the first failure">
+        <Section title="Timeline">
           <Timeline events={events.filter(({ kind }) => kind !== 'round')} />
         </Section>
       </div>
+      <SharedMachines regions={regions} />
       <Proof incident={incident} records={records} listed={listed} />
     </div>
   );
@@ -94,30 +97,37 @@ interface MilestonesProps {
 }
 
 /** The time to each milestone. */
-function Milestones({ events, incident }: MilestonesProps) {
-  const { recordedMs, witnessedMs, notifiedMs, resolvedMs } = milestonesOf(events);
-  const waiting = incident.alerts.some(isFailing) ? 'not delivered' : 'pending';
-  const notNotified = incident.alerts.length === 0 ? 'no channel' : waiting;
-  const steps: readonly (readonly [string, number | null, string])[] = [
-    ['Detected', recordedMs === null ? null : 0, 'not kept'],
-    ['Confirmed', recordedMs, 'not yet'],
-    ['Evidence sealed', witnessedMs, 'pending'],
-    ['Notified', notifiedMs, notNotified],
-    ['Resolved', resolvedMs, 'not yet'],
-  ];
+function Milestones({ events, incident: { alerts, state } }: MilestonesProps) {
+  const waiting = alerts.some(isFailing) ? 'not delivered' : state === 'open' ? 'pending' : 'no';
+  const missing = {
+    failed: null,
+    record: null,
+    notified: alerts.length === 0 ? 'no channel' : waiting,
+    witnessed: 'pending',
+    acknowledged: state === 'open' ? 'not yet' : null,
+    resolved: 'not yet',
+  };
   return (
     <ol className="steps" aria-label="Steps since the first failure">
-      {steps.map(([name, ms, otherwise]) => (
-        <li key={name} className={ms === null ? 'open' : 'done'}>
-          <span className="name">{name}</span>
-          <span className="value">
-            {ms === null ? otherwise : ms === 0 ? '0 s' : `+${duration(ms)}`}
-          </span>
-        </li>
-      ))}
+      {milestonesOf(events).map(({ kind, name, event }) => {
+        // Once the votes have expired, there is no first failure to count from.
+        const value = event
+          ? (kind !== 'failed' && afterOf(event)) || clockOf(event)
+          : missing[kind];
+        return (
+          value !== null && (
+            <li key={kind} className={event ? `done kind-${kind}` : 'open'}>
+              <span className="name">{name}</span>
+              <span className="value">{value}</span>
+            </li>
+          )
+        );
+      })}
     </ol>
   );
 }
+
+const clockOf = ({ at }: TimelineEvent): string => EXACT_TIME.format(new Date(at));
 
 interface ProofProps extends ShownProps {
   readonly listed: Parameters<typeof matrixOf>[1];
@@ -178,7 +188,10 @@ function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
     <ol className="timeline">
       {events.map((event, i) => (
         <li key={`${event.at} ${event.kind} ${i}`} className={`kind-${event.kind}`}>
-          <span className="after">{afterOf(event)}</span>
+          <time dateTime={event.at} title={event.at}>
+            {isNewDay(event, events[i - 1]) && <b>{SHORT_DATE.format(new Date(event.at))} </b>}
+            {clockOf(event)}
+          </time>
           <span className="dot">
             <Dot event={event} />
           </span>
@@ -189,15 +202,15 @@ function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
                 {event.detail}
               </p>
             )}
-            <p className="at">
-              <Moment at={event.at} show="exact" />
-            </p>
           </div>
         </li>
       ))}
     </ol>
   );
 }
+
+const isNewDay = ({ at }: TimelineEvent, before: TimelineEvent | undefined): boolean =>
+  before !== undefined && new Date(at).toDateString() !== new Date(before.at).toDateString();
 
 function afterOf({ afterMs }: TimelineEvent): string {
   if (afterMs === null) return '';

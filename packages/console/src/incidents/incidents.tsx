@@ -1,17 +1,19 @@
 /** Incidents, newest first. */
 import { route } from '@trustmonitor/client';
-import type { IncidentResource } from '@trustmonitor/protocol';
+import { outageStart, type IncidentResource } from '@trustmonitor/protocol';
 import { shortReason } from '../model/reason.ts';
-import { regionShare, duration } from '../model/words.ts';
+import { regionShare } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Choice, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { Moment, Since } from '../parts/time.tsx';
+import { useNameOf } from '../parts/person.tsx';
+import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
 import { FiringAlerts } from '../warnings/firing.tsx';
+import { Lasted, toneOf } from './outage.tsx';
 
 const PAGE_SIZE = 100;
 
@@ -73,39 +75,32 @@ interface ListProps {
 }
 
 export function IncidentList({ incidents, hasProofLinks = false }: ListProps) {
+  const nameOf = useNameOf();
   if (incidents.length === 0) return <Empty>No incidents</Empty>;
   return (
     <ul className="rows">
       {incidents.map((incident) => (
         <li key={incident.id} className="incident-row">
-          <Mark tone={incident.state === 'open' ? incident.verdict : 'up'} label={incident.state} />
+          <Mark tone={toneOf(incident)} label={incident.state} />
           <div className="grow">
             <Link to={paths.incident(incident.id)} className="name">
               <bdi>{incident.monitorName}</bdi>
             </Link>{' '}
             <span className="reason">{shortReason(incident.reason)}</span>
             <p className="muted">
-              <Moment at={incident.openedAt} /> ·{' '}
+              <Moment at={outageStart(incident)} /> ·{' '}
               {regionShare(incident.regionsDown.length, incident.regions.length)}
               {incident.acknowledged !== null && (
                 <>
                   {' '}
-                  · Acknowledged by <bdi>{incident.acknowledged.by}</bdi>
+                  · Acknowledged by <bdi>{nameOf(incident.acknowledged.by)}</bdi>
                 </>
               )}
             </p>
           </div>
-          <span className={`lasting ${incident.state}`}>
-            {incident.resolvedAt === null ? (
-              <>
-                open for <Since at={incident.openedAt} />
-              </>
-            ) : (
-              duration(
-                incident.outageMs ??
-                  Date.parse(incident.resolvedAt) - Date.parse(incident.openedAt),
-              )
-            )}
+          <span className={`lasting ${incident.planned === true ? '' : incident.state}`}>
+            {incident.planned === true ? 'maintenance, ' : incident.state === 'open' && 'open for '}
+            <Lasted incident={incident} />
           </span>
           {hasProofLinks && (
             <Link to={paths.evidence(incident.id)} className="button">

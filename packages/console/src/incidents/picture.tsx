@@ -3,7 +3,13 @@
  * axis.
  */
 import { route } from '@trustmonitor/client';
-import { DAY_MS, type IncidentDetail } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  outageEnd,
+  outageLength,
+  outageStart,
+  type IncidentDetail,
+} from '@trustmonitor/protocol';
 import { useMemo, useRef } from 'react';
 import { historyPath } from '../api/history.ts';
 import { useRecentRounds } from '../api/recent-rounds.ts';
@@ -107,11 +113,11 @@ function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
   const hasLines = lanes.some(({ line }) => line.some(({ us }) => us !== null));
   const lanesTop = FLAGS + (hasLines ? PLOT : LANE) + 14;
   const bottom = lanesTop + lanes.length * LANE_STEP;
-  const openedMs = Date.parse(incident.openedAt);
-  const endMs = incident.resolvedAt === null ? toMs : Date.parse(incident.resolvedAt);
+  const [openedMs, end] = [Date.parse(outageStart(incident)), outageEnd(incident)];
+  const endMs = end === null ? toMs : Date.parse(end);
   const ticks = ticksOf(span, Math.max(2, Math.floor((width - LEFT) / TICK_SPACING)));
   const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;
-  const long = duration(incident.outageMs ?? endMs - openedMs);
+  const long = duration(Math.max(0, outageLength(incident, toMs)));
   return (
     <svg
       width={width}
@@ -128,7 +134,7 @@ function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
         </g>
       ))}
       <rect
-        className={`band kind-${incident.kind}`}
+        className={`band kind-${incident.planned === true ? 'planned' : incident.kind}`}
         x={xOf(openedMs)}
         y={FLAGS}
         width={Math.max(2, xOf(endMs) - xOf(openedMs))}

@@ -101,6 +101,7 @@ const KINDS: Partial<Record<TimelineEvent['kind'], FlagKind>> = {
   record: 'confirmed',
   notified: 'notified',
   waiting: 'notified',
+  acknowledged: 'note',
   note: 'note',
   resolved: 'resolved',
 };

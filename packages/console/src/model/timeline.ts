@@ -24,6 +24,7 @@ export interface TimelineParts {
   readonly records: readonly ReadRecord[];
   /** The recorded rounds and the first failing one, unless expired. */
   readonly rounds: readonly RoundDetail[];
+  readonly nameOf?: (actor: string) => string;
 }
 
 type Bare = Omit<TimelineEvent, 'afterMs'>;
@@ -35,7 +36,7 @@ export function timelineOf(parts: TimelineParts): TimelineEvent[] {
     ...roundEvents(parts.records),
     ...parts.records.map(recordEvent),
     ...parts.records.flatMap(witnessEvent),
-    ...parts.incident.timeline.flatMap(eventsOfEntry),
+    ...parts.incident.timeline.flatMap((entry) => eventsOfEntry(entry, parts.nameOf)),
   ];
   const zero = first === null ? null : Date.parse(first.at);
   return events
@@ -52,6 +53,7 @@ const ORDER = [
   'notified',
   'waiting',
   'witnessed',
+  'acknowledged',
   'note',
 ] as const;
 const rank = (kind: EventKind): number => ORDER.indexOf(kind);
@@ -70,7 +72,7 @@ function firstFailure(rounds: readonly RoundDetail[]): Bare | null {
     kind: 'failed',
     tone: 'down',
     title: `First failure, from ${result.region}`,
-    detail: result.failure?.detail ?? '',
+    detail: '',
   };
 }
 
@@ -149,7 +151,7 @@ const MESSAGES: Readonly<Record<string, string>> = {
   'alerts.grouped': 'with other alerts',
 };
 
-function eventsOfEntry(entry: TimelineEntry): Bare[] {
+function eventsOfEntry(entry: TimelineEntry, nameOf = (actor: string) => actor): Bare[] {
   switch (entry.type) {
     case 'recorded':
       // Shown from the record itself, which has more detail.
@@ -163,8 +165,9 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
         (Date.parse(entry.until ?? entry.at) - Date.parse(entry.at)) / 60_000,
       );
       const length = minutes > 0 ? ` for ${duration(minutes * 60_000)}` : '';
-      const title = `${what[entry.type]} by ${entry.actor}${length}`;
-      return [{ at: entry.at, kind: 'note', tone: null, title, detail: entry.note ?? '' }];
+      const title = `${what[entry.type]} by ${nameOf(entry.actor)}${length}`;
+      const kind = entry.type === 'acknowledged' ? entry.type : 'note';
+      return [{ at: entry.at, kind, tone: null, title, detail: entry.note ?? '' }];
     }
     case 'notified': {
       const { at, message, state, attempts, lastError } = entry;
@@ -193,14 +196,22 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
   }
 }
 
-/** Times since the first failure; null if not reached yet. */
+const MILESTONES = [
+  ['failed', 'First failure'],
+  ['record', 'Confirmed'],
+  ['notified', 'Notified'],
+  ['witnessed', 'Evidence sealed'],
+  ['acknowledged', 'Acknowledged'],
+  ['resolved', 'Resolved'],
+] as const;
+
+/** The first event of each kind, in the order of time. Those that are not reached come last. */
 export function milestonesOf(events: readonly TimelineEvent[]) {
-  const first = (kind: EventKind) => events.find((event) => event.kind === kind)?.afterMs ?? null;
-  return {
-    recordedMs: first('record'),
-    /** When witnesses cosigned a checkpoint that covers the opening record. */
-    witnessedMs: first('witnessed'),
-    notifiedMs: first('notified'),
-    resolvedMs: first('resolved'),
-  };
+  const placeOf = (event: TimelineEvent | undefined) =>
+    event ? events.indexOf(event) : events.length;
+  return MILESTONES.map(([kind, name]) => ({
+    kind,
+    name,
+    event: events.find((one) => one.kind === kind),
+  })).toSorted((a, b) => placeOf(a.event) - placeOf(b.event));
 }

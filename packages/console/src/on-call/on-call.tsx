@@ -1,28 +1,33 @@
-/** The On call page: who it is now and next, overrides, and the user's own channels. */
+/** The On call page: who it is now and next, each rotation's calendar, and the user's own channels. */
 import { route } from '@trustmonitor/client';
-import type { OnCallResource, ShiftResource } from '@trustmonitor/protocol';
-import { useState } from 'react';
+import { DAY_MS, type OnCallResource } from '@trustmonitor/protocol';
+import { useEffect, useState } from 'react';
 import { remove } from '../api/client.ts';
 import { reloadAll, useResource } from '../api/resource.ts';
 import { History } from '../changes/history.tsx';
+import { setQuery, useQuery } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { Caveats, OverrideForm, Overrides } from '../recipients/overrides.tsx';
+import { Calendar } from './calendar.tsx';
 import { Conversion } from './conversion.tsx';
+import { Duty, listNames } from './duty.tsx';
 import { Escalations } from './escalations.tsx';
 import { Gaps } from './gaps.tsx';
 import { OwnOnCallSections } from './own.tsx';
 import { EditRotation, RotationForm } from './rotation-form.tsx';
-import { OWN_ZONE, shiftTime } from '../recipients/times.ts';
-
-const SHIFTS_SHOWN = 6;
+import { OWN_ZONE, inputTime } from '../recipients/times.ts';
+import { stretchOf, type Stretch } from './weeks.ts';
 
 export function OnCallPage() {
   const rotations = useResource('/v1/on-call', { everyMs: 30_000 });
   const mayWrite = useMay('channels:write');
   const { user } = useSession();
-  const [isAdding, setAdding] = useState(false);
+  // In the address, so that the palette and the runbooks can lead to a form.
+  const asked = useQuery().get('do');
+  const isAdding = mayWrite && asked === 'rotation';
+  const setAdding = (isOn: boolean): void => setQuery({ do: isOn ? 'rotation' : null });
   const all = rotations.data?.data;
   const add = (
     <button type="button" className="primary" onClick={() => setAdding(true)}>
@@ -44,7 +49,7 @@ export function OnCallPage() {
     <>
       <PageHead
         title="On call"
-        lead={<p>Who is notified now, and who is next. Times are in {OWN_ZONE}.</p>}
+        lead={<p>Times are in {OWN_ZONE}.</p>}
         actions={mayWrite && !isAdding && add}
       />
       {isAdding && (
@@ -52,13 +57,20 @@ export function OnCallPage() {
           <RotationForm stored={null} onDone={close} />
         </Section>
       )}
+      {all !== undefined && all.length > 0 && <Duty rotations={all} />}
       {mayReadRouting && <Gaps key={`gaps ${changes}`} />}
       <LoadState of={rotations} />
       {all?.length === 0 && !isAdding && (
         <Empty>No rotations yet. In a rotation, people take turns to get the alerts.</Empty>
       )}
-      {all?.map((one) => (
-        <RotationSection key={one.id} rotation={one} reload={reload} />
+      {all?.map((one, i) => (
+        <RotationSection
+          key={one.id}
+          rotation={one}
+          names={listNames(all)}
+          isAsked={asked === 'override' && i === 0}
+          reload={reload}
+        />
       ))}
       {mayReadRouting && <Escalations key={changes} onChanged={reloadAll} />}
       {user !== undefined && <OwnOnCallSections onChanged={reload} />}
@@ -68,13 +80,34 @@ export function OnCallPage() {
 
 interface Props {
   readonly rotation: OnCallResource;
+  readonly names: readonly string[];
+  /** Whether a link asks for its override form. */
+  readonly isAsked: boolean;
   readonly reload: () => void;
 }
 
-function RotationSection({ rotation, reload }: Props) {
-  const { id, name, warning, routed, calendar } = rotation;
+const timesOf = ({ fromMs, untilMs }: Stretch) => ({
+  from: inputTime(fromMs),
+  until: inputTime(untilMs),
+});
+const nextDay = () => timesOf({ fromMs: Date.now(), untilMs: Date.now() + DAY_MS });
+
+function RotationSection({ rotation, names, isAsked, reload }: Props) {
+  const { id, name, shifts, calendar } = rotation;
   const [mayWrite, mayRespond] = [useMay('channels:write'), useMay('incidents:write')];
-  const [opened, setOpened] = useState<'edit' | 'override' | 'convert' | null>(null);
+  const [opened, setOpened] = useState<'edit' | 'convert' | null>(null);
+  const [times, setTimes] = useState<ReturnType<typeof timesOf> | null>(null);
+  // Each choice gives the form the focus again.
+  const [choices, setChoices] = useState(0);
+  const choose = (chosen: ReturnType<typeof timesOf>): void => {
+    setTimes(chosen);
+    setChoices((count) => count + 1);
+  };
+  useEffect(() => {
+    if (!isAsked) return;
+    if (mayRespond) choose(nextDay());
+    setQuery({ do: null });
+  }, [isAsked, mayRespond]);
   const path = route('/v1/rotations/{id}', { id });
   const close = (): void => {
     setOpened(null);
@@ -85,84 +118,75 @@ function RotationSection({ rotation, reload }: Props) {
       {words}
     </button>
   );
-  return (
-    <Section title={name}>
-      {warning !== null && <p className="duty-warning">{warning}.</p>}
-      {calendar?.skipped.map((event) => (
-        <p key={event} className="warn">
-          Skipped in its calendar: <bdi>{event}</bdi>.
-        </p>
-      ))}
-      {!routed && (
-        <p className="duty-warning">
-          No escalation or routing rule names it, so it gets no alerts.
-        </p>
+  const tools = (
+    <div className="actions">
+      {mayRespond && (
+        <button type="button" aria-expanded={times !== null} onClick={() => choose(nextDay())}>
+          Add override
+        </button>
       )}
-      <Caveats emails={rotation.shifts.flatMap(({ people }) => people.map(({ email }) => email))} />
-      <Duty rotation={rotation} />
-      <Overrides rotation={rotation} reload={reload} />
-      <div className="actions on-call-tools">
-        {mayRespond && opener('override', 'Add override')}
-        {mayWrite && opener('edit', 'Edit rotation')}
-        {mayWrite && calendar && opener('convert', 'Convert to turns')}
-        {mayWrite && (
-          <ActionButton
-            className="danger"
-            confirm="Delete this rotation and its overrides?"
-            work={() => remove(path).then(reload)}
-          >
-            Delete
-          </ActionButton>
-        )}
-      </div>
-      {opened === 'override' && <OverrideForm rotation={rotation} onDone={close} />}
+      {mayWrite && opener('edit', 'Edit rotation')}
+      {mayWrite && calendar && opener('convert', 'Convert to turns')}
+      {mayWrite && (
+        <ActionButton
+          className="quiet"
+          confirm="Delete this rotation and its overrides?"
+          work={() => remove(path).then(reload)}
+        >
+          Delete
+        </ActionButton>
+      )}
+    </div>
+  );
+  return (
+    <Section title={name} aside={tools}>
       {opened === 'convert' && <Conversion id={id} onDone={close} />}
       {opened === 'edit' && <EditRotation id={id} onDone={close} />}
+      <Calendar
+        shifts={shifts}
+        names={names}
+        draft={times && stretchOf(times)}
+        onChoose={mayRespond ? (stretch) => choose(timesOf(stretch)) : null}
+      />
+      {times !== null && (
+        <OverrideForm
+          rotation={rotation}
+          times={times}
+          onTimes={setTimes}
+          focusKey={choices}
+          onDone={() => {
+            setTimes(null);
+            reload();
+          }}
+        />
+      )}
+      <Overrides rotation={rotation} reload={reload} />
+      <Problems rotation={rotation} />
       {mayWrite && <History path={path} mayRestore version={opened} onRestored={reload} />}
     </Section>
   );
 }
 
-function Duty({ rotation: { now, next, shifts } }: Pick<Props, 'rotation'>) {
+function Problems({ rotation: { warning, routed, calendar, shifts } }: Pick<Props, 'rotation'>) {
+  const people = shifts.flatMap((shift) => shift.people);
+  const unreachable = people.flatMap(({ name, problem }) =>
+    problem === null ? [] : `${name} ${problem}.`,
+  );
   return (
     <>
-      <div className="duty">
-        <div>
-          On call now
-          <b>{namesOf(now)}</b>
-          {now.offHours === true && 'outside its hours'}
-          {now.people.length > 0 && `until ${shiftTime(now.until)}`}
-        </div>
-        {next !== null && (
-          <div>
-            Next
-            <b>{namesOf(next)}</b>
-            from {shiftTime(next.from)}
-          </div>
-        )}
-      </div>
-      <ul className="rows shifts" aria-label="Shifts">
-        {shifts
-          .filter(({ offHours }) => offHours !== true)
-          .slice(0, SHIFTS_SHOWN)
-          .map((shift) => (
-            <li key={shift.from}>
-              <bdi>{namesOf(shift)}</bdi>
-              <span className="grow muted">
-                {shiftTime(shift.from)} – {shiftTime(shift.until)}
-                {shift.override && ' · override'}
-              </span>
-              <span className="unreachable">
-                {shift.people
-                  .flatMap(({ name, problem }) => (problem === null ? [] : `${name} ${problem}`))
-                  .join(', ')}
-              </span>
-            </li>
-          ))}
-      </ul>
+      {warning !== null && <p className="duty-warning">{warning}.</p>}
+      {!routed && (
+        <p className="duty-warning">
+          No escalation or routing rule names it, so it gets no alerts.
+        </p>
+      )}
+      {calendar?.skipped.map((event) => (
+        <p key={event} className="warn">
+          Skipped in its calendar: <bdi>{event}</bdi>.
+        </p>
+      ))}
+      {unreachable.length > 0 && <p className="warn">{[...new Set(unreachable)].join(' ')}</p>}
+      <Caveats emails={people.map(({ email }) => email)} />
     </>
   );
 }
-
-const namesOf = ({ people }: ShiftResource): string =>
-  people.length === 0 ? 'Nobody' : people.map(({ name }) => name).join(', ');

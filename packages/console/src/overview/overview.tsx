@@ -24,6 +24,7 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { Advice } from './advice.tsx';
 import { FirstRun, useWelcome } from './first-run.tsx';
+import { DEMO_SHOP, TourStart } from '../demo/tour.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
 import { OpenNow } from './open-now.tsx';
@@ -58,6 +59,7 @@ export function OverviewPage() {
   return (
     <>
       <ErrorMessage error={error} retry={reload} />
+      {data.some(({ monitor }) => monitor === DEMO_SHOP) && <TourStart />}
       {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
       <Shown monitors={data} regions={regions} reload={reload} />
     </>
@@ -65,7 +67,7 @@ export function OverviewPage() {
 }
 
 /** Created by `npm start`, not by the user. */
-const DEMO: ReadonlySet<string> = new Set(['demo-shop', 'demo-order']);
+const DEMO: ReadonlySet<string> = new Set([DEMO_SHOP, 'demo-order']);
 
 interface ShownProps {
   readonly monitors: readonly MonitorUptime[];

@@ -41,6 +41,9 @@ export function Notified({ alerts }: { readonly alerts: readonly IncidentAlert[]
 function Outcome(alert: IncidentAlert) {
   const { firstToldAt, delivery } = alert;
   if (isFailing(alert)) return <b className="undelivered">Not delivered</b>;
+  if (firstToldAt === null && alert.held?.kind === 'acknowledged') {
+    return <span className="muted">Not needed: acknowledged</span>;
+  }
   if (firstToldAt === null) return <span className="muted">Not notified</span>;
   const deliveredAt = delivery?.firstDeliveredAt ?? null;
   return (
@@ -70,6 +73,7 @@ function Failure({ delivery }: IncidentAlert) {
 }
 
 function Held({ kind, why, until }: NonNullable<IncidentAlert['held']>) {
+  if (kind === 'acknowledged') return null;
   if (kind !== 'escalation') {
     const name = kind === 'inhibition' ? 'dependency' : kind.replace('_', ' ');
     return (

@@ -1,14 +1,16 @@
 /** Somebody takes over a rotation for a time. */
 import { route } from '@trustmonitor/client';
 import type { OnCallResource } from '@trustmonitor/protocol';
+import { useEffect, useRef, useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Field, Select } from '../parts/field.tsx';
-import { ActionForm, Cancel, Submit, useFields } from '../parts/form.tsx';
+import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { Person } from '../parts/person.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { caveatsOf } from './consequences.ts';
-import { inADay, inputTime, shiftTime } from './times.ts';
+import { shiftTime } from './times.ts';
 
 /** The user's email address; empty while it loads, and for a token. */
 export function useOwnEmail(): string {
@@ -46,7 +48,7 @@ export function Overrides({
       {overrides.map(({ id: override, person, from, until }) => (
         <li key={override}>
           <span className="grow">
-            Override by {person}, {shiftTime(from)} – {shiftTime(until)}
+            Override by <Person actor={person} />, {shiftTime(from)} – {shiftTime(until)}
           </span>
           {mayRespond && (
             <ActionButton
@@ -65,34 +67,47 @@ export function Overrides({
   );
 }
 
-export function OverrideForm({
-  rotation: { id },
-  onDone,
-}: Props & { readonly onDone: () => void }) {
-  const { values, field } = useFields({
-    person: '',
-    from: inputTime(Date.now()),
-    until: inADay(Date.now()),
+type Times = Readonly<Record<'from' | 'until', string>>;
+
+interface FormProps extends Props {
+  /** As the inputs have them. The calendar shows and changes them too. */
+  readonly times: Times;
+  readonly onTimes: (times: Times) => void;
+  /** The form takes the focus whenever this changes. */
+  readonly focusKey: number;
+  readonly onDone: () => void;
+}
+
+export function OverrideForm({ rotation: { id }, times, onTimes, focusKey, onDone }: FormProps) {
+  const [chosen, setChosen] = useState('');
+  const fields = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    fields.current?.querySelector('select')?.focus({ preventScroll: true });
+    fields.current?.closest('form')?.scrollIntoView({ block: 'nearest' });
+  }, [focusKey]);
+  const field = (name: keyof Times) => ({
+    value: times[name],
+    onValue: (value: string) => onTimes({ ...times, [name]: value }),
   });
   const [people, own] = [usePeople(), useOwnEmail()];
-  const person = values.person || own;
+  const person = chosen || own;
   const submit = async (): Promise<void> => {
-    const times = {
-      from: new Date(values.from).toISOString(),
-      until: new Date(values.until).toISOString(),
-    };
-    await write('POST', route('/v1/rotations/{id}/overrides', { id }), { person, ...times });
+    await write('POST', route('/v1/rotations/{id}/overrides', { id }), {
+      person,
+      from: new Date(times.from).toISOString(),
+      until: new Date(times.until).toISOString(),
+    });
     onDone();
   };
   return (
     <ActionForm className="opened" work={submit}>
-      <div className="form-grid">
+      <div className="form-grid" ref={fields}>
         <Select<string>
           label="Who takes over"
           required
           options={[['', 'Choose'], ...people]}
-          {...field('person')}
           value={person}
+          onValue={setChosen}
         />
         <Field label="From" type="datetime-local" required {...field('from')} />
         <Field label="Until" type="datetime-local" required {...field('until')} />

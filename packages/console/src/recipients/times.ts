@@ -1,5 +1,4 @@
 /** Times on the On call page, which are in the browser's zone unless a rotation's is named. */
-import { DAY_MS } from '@trustmonitor/protocol';
 
 export const OWN_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -27,5 +26,3 @@ export function lastHandover(nowMs: number): string {
   if (day.getTime() > nowMs) day.setDate(day.getDate() - 7);
   return inputTime(day.getTime());
 }
-
-export const inADay = (nowMs: number): string => inputTime(nowMs + DAY_MS);

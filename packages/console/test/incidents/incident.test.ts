@@ -9,6 +9,7 @@ import { matrixOf } from '../../src/incidents/matrix.ts';
 import { shortReason } from '../../src/model/reason.ts';
 import { readCheckpoint, readRecords } from '../../src/model/statement.ts';
 import { FORGERIES, textOfBundle } from '../../src/evidence/tamper.ts';
+import { tellCause } from '../../src/incidents/tell-cause.ts';
 import { milestonesOf, timelineOf } from '../../src/model/timeline.ts';
 import { whatChanged } from '../../src/incidents/what-changed.ts';
 
@@ -79,13 +80,24 @@ describe('the timeline', () => {
   const rounds = [{ results } as unknown as RoundDetail];
   const events = timelineOf({ incident, records, rounds });
 
+  const msTo = (kind: string, among: typeof events) =>
+    milestonesOf(among).find((one) => one.kind === kind)?.event?.afterMs;
+
+  test('has its milestones in the order of time, and the open ones last', () => {
+    const times = milestonesOf(events).map(({ event }) => event?.afterMs ?? Infinity);
+    expect(times).toEqual(times.toSorted((a, b) => a - b));
+    expect(milestonesOf(events).slice(-2)).toMatchObject([
+      { name: 'Notified' },
+      { name: 'Acknowledged', event: undefined },
+    ]);
+  });
+
   test('starts at the first down vote and measures from it', () => {
-    expect(events[0]).toMatchObject({ afterMs: 0, kind: 'failed', detail: 'refused' });
+    expect(events[0]).toMatchObject({ afterMs: 0, kind: 'failed' });
     expect(events[0]?.title).toContain('eu');
     expect(events.map(({ at }) => at)).toEqual(events.map(({ at }) => at).toSorted());
-    const { recordedMs, notifiedMs } = milestonesOf(events);
-    expect(recordedMs).toBe(Date.parse(open!.recordedAt) - Date.parse(at(40)));
-    expect(notifiedMs).toBe(9_000_000 - 40);
+    expect(msTo('record', events)).toBe(Date.parse(open!.recordedAt) - Date.parse(at(40)));
+    expect(msTo('notified', events)).toBe(9_000_000 - 40);
   });
 
   test('distinguishes internal notes from public updates', () => {
@@ -103,10 +115,9 @@ describe('the timeline', () => {
     expect(seen).toHaveLength(records.length);
     expect(seen.length).toBeGreaterThan(1);
     expect(seen[0]?.detail).toContain('eu-1, us-1');
-    const { recordedMs, witnessedMs } = milestonesOf(events);
-    expect(witnessedMs).toBe((recordedMs ?? 0) + 1_500);
+    expect(msTo('witnessed', events)).toBe(msTo('record', events)! + 1_500);
     const unseen = records.map((record) => ({ ...record, log: null }));
-    expect(milestonesOf(timelineOf({ incident, records: unseen, rounds })).witnessedMs).toBeNull();
+    expect(msTo('witnessed', timelineOf({ incident, records: unseen, rounds }))).toBeUndefined();
     // Older cosignatures have whole seconds only, which may precede the record.
     const early = { ...open!, log: { ...open!.log!, cosignedAt: round.openedAt } };
     const [clamped] = timelineOf({ incident, records: [early], rounds }).filter(
@@ -118,7 +129,7 @@ describe('the timeline', () => {
   test('omits offsets once the votes have expired', () => {
     const later = timelineOf({ incident, records, rounds: [] });
     expect(later.every(({ afterMs }) => afterMs === null)).toBe(true);
-    expect(milestonesOf(later).recordedMs).toBeNull();
+    expect(msTo('record', later)).toBeNull();
   });
 
   test('shows a failed delivery as failed', () => {
@@ -293,4 +304,22 @@ describe('the rounds of an incident', () => {
     // A failure older than all loaded rounds is not this incident's lead-in.
     expect(leadIn('pppp', 4)).toEqual([]);
   });
+});
+
+test('the cause quotes the server once, also where an earlier release stored it', () => {
+  const says = (field: string) => ({
+    region: 'eu',
+    code: 'http_says',
+    detail: `/ says ${field}`,
+    values: { fields: [field] },
+  });
+  const findings = [says('error: pool exhausted'), says('cache: cold')];
+  for (const quote of ['"', '`']) {
+    const cause = `The server says ${quote}error: pool exhausted${quote} in eu`;
+    expect(tellCause({ cause, findings })).toEqual({
+      sentence: 'The server says “error: pool exhausted” in eu',
+      findings: findings.slice(1),
+    });
+  }
+  expect(tellCause({ cause: null, findings })).toEqual({ sentence: null, findings });
 });

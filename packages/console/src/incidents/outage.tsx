@@ -1,0 +1,19 @@
+/** How an incident is shown wherever it is named: its tone, and how long its outage has lasted. */
+import { outageLength, type IncidentResource } from '@trustmonitor/protocol';
+import { useNow } from '../model/now.ts';
+import { duration, roughly } from '../model/words.ts';
+import type { Tone } from '../parts/mark.tsx';
+
+export function toneOf({ state, verdict, planned }: IncidentResource): Tone {
+  if (planned === true) return 'paused';
+  return state === 'open' ? verdict : 'up';
+}
+
+export function Lasted({ incident }: { readonly incident: IncidentResource }) {
+  if (incident.state === 'open') return <Lasting incident={incident} />;
+  return <>{duration(outageLength(incident, 0))}</>;
+}
+
+function Lasting({ incident }: { readonly incident: IncidentResource }) {
+  return <>{roughly(Math.max(0, outageLength(incident, useNow())))}</>;
+}

@@ -1,0 +1,38 @@
+/** The calendar's arithmetic. Times are local, so that it holds in every zone. */
+import type { ShiftResource } from '@trustmonitor/protocol';
+import { expect, test } from 'vitest';
+import { placeInWeek, stretchOfDays } from '../../src/on-call/weeks.ts';
+
+/** In January 2027, whose 4th is a Monday. */
+const at = (day: number, hour = 0): number => new Date(2027, 0, day, hour).getTime();
+const NOW = at(6, 15);
+const shiftsFrom = (...starts: number[]): ShiftResource[] =>
+  [NOW, ...starts].map((fromMs, i) => ({
+    from: new Date(fromMs).toISOString(),
+    until: new Date(starts[i] ?? at(60)).toISOString(),
+    people: [],
+    override: false,
+  }));
+
+test('the days of a week take exactly its turn, in whichever direction they are chosen', () => {
+  const weekly = shiftsFrom(at(11, 9), at(18, 9), at(25, 10));
+  expect(stretchOfDays([13, 7], weekly, NOW)).toEqual({ fromMs: at(11, 9), untilMs: at(18, 9) });
+  // Daylight saving time has moved this handover.
+  expect(stretchOfDays([14, 20], weekly, NOW).untilMs).toBe(at(25, 10));
+  expect(stretchOfDays([2, 2], weekly, NOW)).toEqual({ fromMs: NOW, untilMs: at(7, 9) });
+});
+
+test('days begin at midnight where turns change at several times', () => {
+  const twice = shiftsFrom(at(6, 21), at(7, 9), at(7, 21));
+  expect(stretchOfDays([3, 4], twice, NOW)).toEqual({ fromMs: at(7), untilMs: at(9) });
+});
+
+test('a stretch is split among the weeks that it touches', () => {
+  const stretch = { fromMs: at(10, 12), untilMs: at(18) };
+  expect([0, 1, 2].map((week) => placeInWeek(stretch, week, NOW))).toEqual([
+    { left: 6.5 / 7, width: 1 - 6.5 / 7 },
+    { left: 0, width: 1 },
+    null,
+  ]);
+  expect(placeInWeek({ fromMs: Number.NaN, untilMs: Number.NaN }, 0, NOW)).toBeNull();
+});
