@@ -22,7 +22,6 @@ import { filesIn, follow, pageOf, shell, type Reader } from './tutorial.ts';
 const messages: string[] = [];
 const outside = createServer((request, response) => {
   void request.toArray().then((chunks) => {
-    if (request.url === '/broken') response.statusCode = 503;
     if (request.method === 'POST') messages.push(Buffer.concat(chunks as Buffer[]).toString());
     response.end('ok');
   });
@@ -42,8 +41,8 @@ afterAll(() => {
 
 const linkIn = (output: string): string => /https?:\/\/\S+/.exec(output)![0];
 
-/** Opens the first address, and then the path, if any. Reloads until the page `shows` the text. */
-async function photograph(name: string, url: string, path?: string, shows?: RegExp): Promise<void> {
+/** Opens the first address, and then the path, if any. */
+async function photograph(name: string, url: string, path?: string): Promise<void> {
   const program = SCREENSHOTS === '' ? null : findChromium();
   if (program === null) return;
   const browser = await startChromium(program);
@@ -55,13 +54,6 @@ async function photograph(name: string, url: string, path?: string, shows?: RegE
     await page.goto(url);
     await page.locator('h1:visible').first().waitFor();
     if (path !== undefined) await page.goto(new URL(path, url).href);
-    if (shows !== undefined) {
-      await until(`${shows} on the page`, async () => {
-        await page.reload();
-        await page.getByText(shows).first().waitFor({ timeout: 10_000 });
-        return true;
-      });
-    }
     await page
       .getByText(/eu-west/)
       .first()
@@ -71,27 +63,6 @@ async function photograph(name: string, url: string, path?: string, shows?: RegE
   } finally {
     await browser.close();
   }
-}
-
-const SAMPLE = {
-  APIs: ['Orders API', 'Inventory API', 'Payments API'],
-  Shop: ['Checkout', 'Search'],
-};
-
-/** For the README: an overview with groups, and one outage. */
-async function photographOverview(reader: Reader): Promise<void> {
-  if (!process.env['TM_SCREENSHOTS']) return;
-  const monitors = Object.entries(SAMPLE).flatMap(([group, names]) =>
-    names.map((name) => {
-      const url = `${OUTSIDE}/${name === 'Orders API' ? 'broken' : ''}`;
-      return { name, group, url, interval: '5s', mode: 'all' };
-    }),
-  );
-  const file = JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors });
-  await writeFile(join(reader.folder, 'sample.yaml'), file);
-  await shell('trustmonitor apply sample.yaml', reader);
-  const link = linkIn((await shell('trustmonitor console', reader)).output);
-  await photograph('console', link, undefined, /^0\.00\s%/);
 }
 
 describe('on one machine', () => {
@@ -156,7 +127,6 @@ describe('on one machine', () => {
 
     expect(await follow('from-uptime-kuma', reader)).toBeGreaterThan(7);
     expect(messages.at(-1)).toContain('team-chat');
-    await photographOverview(reader);
   });
 });
 

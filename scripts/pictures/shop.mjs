@@ -1,0 +1,70 @@
+// The shop of the pictures: its services, its team, and what happens to it in a month.
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
+
+/** `ms` is the time that a service itself takes to answer. */
+export const SERVICES = [
+  ['Shop', 'Home page', 'shop', '/', 35],
+  ['Shop', 'Checkout', 'shop', '/checkout', 70],
+  ['Shop', 'Cart', 'shop', '/cart', 45],
+  ['Shop', 'Search', 'shop', '/search', 110],
+  ['Shop', 'Accounts', 'shop', '/account', 55],
+  ['APIs', 'Orders API', 'api', '/orders', 60],
+  ['APIs', 'Payments API', 'api', '/payments', 140],
+  ['APIs', 'Stock API', 'api', '/stock', 30],
+  ['APIs', 'Shipping API', 'api', '/shipping', 95],
+  ['Content', 'Blog', 'www', '/blog', 25],
+  ['Content', 'Help centre', 'www', '/help', 40],
+  ['Content', 'Images', 'www', '/images', 8],
+].map(([group, name, host, path, ms]) => ({
+  id: name.toLowerCase().replace(' ', '-'),
+  group,
+  name,
+  // Every name under `localhost` is this machine (RFC 6761).
+  host: `${host}.acme.localhost`,
+  path,
+  ms,
+}));
+
+export const PEOPLE = ['Ada Okafor', 'Ben Fischer', 'Carla Reyes'].map((name) => ({
+  name,
+  email: `${name.split(' ')[0].toLowerCase()}@acme.example`,
+  password: 'only for these pictures',
+}));
+
+/** By how long before the month's end they begin. The last one is still going on. */
+const OUTAGES = [
+  ['search', 23 * DAY_MS + 5 * HOUR_MS, 9, 503, 'index is being rebuilt'],
+  ['checkout', 17 * DAY_MS + 9 * HOUR_MS, 3, 502, 'upstream closed the connection'],
+  ['payments-api', 8 * DAY_MS + 2 * HOUR_MS, 6, 504, 'card network did not answer'],
+  ['checkout', 5 * HOUR_MS + 12 * MINUTE_MS, 19, 503, 'database pool exhausted', 'v2.14.0'],
+  ['shipping-api', 7 * MINUTE_MS, 600, 503, 'carrier token has expired'],
+];
+
+/** What must stay the same when the month's data is opened again. It ends in an afternoon. */
+export async function planShop(nowMs) {
+  const endMs = (Math.floor(nowMs / DAY_MS) + 31) * DAY_MS + 14 * HOUR_MS + 20 * MINUTE_MS;
+  const authority = makeAuthority();
+  const names = [...new Set(SERVICES.map(({ host }) => host))];
+  const { key, certificate } = makeCertificate({
+    commonName: names[0],
+    names,
+    issuer: authority,
+  });
+  return {
+    endMs,
+    tls: { key, cert: certificate, ca: authority.certificate },
+    ports: { api: await freePort(), shop: await freePort(), mail: await freePort() },
+    outages: OUTAGES.map(([id, beforeMs, minutes, status, error, release]) => ({
+      id,
+      fromMs: endMs - beforeMs,
+      untilMs: endMs - beforeMs + minutes * MINUTE_MS,
+      status,
+      error,
+      release,
+    })),
+  };
+}
+
+export const outageAt = ({ outages }, service, atMs) =>
+  outages.find(({ id, fromMs, untilMs }) => id === service && fromMs <= atMs && atMs < untilMs);

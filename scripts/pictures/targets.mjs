@@ -1,0 +1,51 @@
+// The shop's web server, which is slower from afar and by day and fails as planned, and a mail server for its alerts.
+import { once } from 'node:events';
+import { createServer as createHttpsServer } from 'node:https';
+import { createServer } from 'node:net';
+import { createInterface } from 'node:readline';
+import { DAY_MS } from '@trustmonitor/protocol';
+import { SERVICES, outageAt } from './shop.mjs';
+
+const DISTANCE_MS = { 'eu-west': 15, 'us-east': 95, 'ap-south': 185 };
+
+export async function startTargets(shop, clock) {
+  let busyUntilMs = 0;
+  const web = createHttpsServer({ key: shop.tls.key, cert: shop.tls.cert }, (request, response) => {
+    const service = SERVICES.find(({ path }) => path === request.url);
+    if (service === undefined) return void response.writeHead(404).end();
+    const region = /\(region ([a-z-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1];
+    const load = 1 - 0.35 * Math.cos((2 * Math.PI * (clock.now() % DAY_MS)) / DAY_MS - 0.8);
+    const ms = (DISTANCE_MS[region] ?? 0) + service.ms * load * (0.9 + 0.2 * Math.random());
+    const outage = outageAt(shop, service.id, clock.now());
+    busyUntilMs = Math.max(busyUntilMs, performance.now() + ms);
+    setTimeout(() => {
+      response.writeHead(outage?.status ?? 200, { 'content-type': 'application/json' });
+      response.end(JSON.stringify(outage ? { ok: false, error: outage.error } : { ok: true }));
+    }, ms);
+  });
+  const mail = createServer(takeMail);
+  await once(web.listen(shop.ports.shop, '127.0.0.1'), 'listening');
+  await once(mail.listen(shop.ports.mail, '127.0.0.1'), 'listening');
+  return {
+    idleMs: () => performance.now() - busyUntilMs,
+    close() {
+      web.closeAllConnections();
+      web.close();
+      mail.close();
+    },
+  };
+}
+
+/** Accepts every message, and keeps none. */
+function takeMail(socket) {
+  let isInBody = false;
+  socket.write('220 ready\r\n');
+  createInterface({ input: socket, crlfDelay: Infinity })
+    .on('error', () => socket.destroy())
+    .on('line', (line) => {
+      if (isInBody && line !== '.') return;
+      isInBody = line === 'DATA';
+      if (line === 'QUIT') socket.end('221 bye\r\n');
+      else socket.write(isInBody ? '354 go on\r\n' : '250 ok\r\n');
+    });
+}
