@@ -223,8 +223,9 @@ function pathOf(
   return line
     .map(({ atMs, us }, i) => {
       if (us === null) return '';
-      const command = typeof line[i - 1]?.us === 'number' ? 'L' : 'M';
-      return `${command}${xOf(atMs).toFixed(1)} ${yOf(us).toFixed(1)}`;
+      const point = `${xOf(atMs).toFixed(1)} ${yOf(us).toFixed(1)}`;
+      // With a long interval, every point stands alone. The dash makes it visible.
+      return typeof line[i - 1]?.us === 'number' ? `L${point}` : `M${point}h1`;
     })
     .join('');
 }

@@ -2,17 +2,19 @@
 import type { IncidentDetail, IncidentFinding } from '@trustmonitor/protocol';
 import { capitalised } from '../model/words.ts';
 
-export function tellCause({
-  cause = null,
-  findings = [],
-}: Pick<IncidentDetail, 'cause' | 'findings'>) {
+type Told = Pick<IncidentDetail, 'reason' | 'cause' | 'findings'>;
+
+export function tellCause({ reason, cause = null, findings = [] }: Told) {
+  // The reason is the headline. Where it is the only ground of a cause, that need not repeat it.
+  const [news = ''] = (cause ?? '').split(`: ${reason}`);
   // Releases up to 0.6.0 stored their quotes in backticks.
-  const sentence = cause && capitalised(cause).replaceAll(/(["`])(.+?)\1(?=[ :]|$)/g, '“$2”');
+  const sentence = cause && capitalised(news).replaceAll(/(["`])(.+?)\1(?=[ :]|$)/g, '“$2”');
   return { sentence, findings: findings.filter((one) => !isQuoted(one, cause ?? '')) };
 }
 
-/** Whether the cause already quotes this response. */
-function isQuoted({ code, values }: IncidentFinding, cause: string): boolean {
+/** Whether the cause already names this deployment, or quotes this response. */
+function isQuoted({ code, detail, values }: IncidentFinding, cause: string): boolean {
+  if (cause.includes(`deployment of ${detail.replace(/ was deployed$/, '')} `)) return true;
   if (code !== 'http_says' && code !== 'http_page') return false;
   const { fields = [], title = [], lines = [] } = values;
   const texts = [

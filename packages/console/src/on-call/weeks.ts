@@ -47,7 +47,7 @@ export function stretchOfDays(
   shifts: readonly ShiftResource[],
   nowMs: number,
 ): Stretch {
-  // The first shift is cut off at the present, and an override may end at any time.
+  // An override may begin and end at any time, and the first shift may follow one.
   const handovers = shifts
     .filter((shift, i) => i > 0 && !shift.override && shifts[i - 1]?.override === false)
     .map(({ from }) => minutesOf(Date.parse(from)));

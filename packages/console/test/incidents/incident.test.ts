@@ -313,13 +313,21 @@ test('the cause quotes the server once, also where an earlier release stored it'
     detail: `/ says ${field}`,
     values: { fields: [field] },
   });
+  const reason = 'HTTP 503 Service Unavailable';
   const findings = [says('error: pool exhausted'), says('cache: cold')];
   for (const quote of ['"', '`']) {
     const cause = `The server says ${quote}error: pool exhausted${quote} in eu`;
-    expect(tellCause({ cause, findings })).toEqual({
+    expect(tellCause({ reason, cause, findings })).toEqual({
       sentence: 'The server says “error: pool exhausted” in eu',
       findings: findings.slice(1),
     });
   }
-  expect(tellCause({ cause: null, findings })).toEqual({ sentence: null, findings });
+  expect(tellCause({ reason, cause: null, findings })).toEqual({ sentence: null, findings });
+  const blamed = 'Likely the deployment of shop v2 at 09:06 UTC';
+  const deployed = { region: null, code: 'deployment', detail: 'shop v2 was deployed', values: {} };
+  const cause = `${blamed}: ${reason} in all regions`;
+  expect(tellCause({ reason, cause, findings: [deployed] })).toEqual({
+    sentence: blamed,
+    findings: [],
+  });
 });
