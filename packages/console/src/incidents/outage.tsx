@@ -5,7 +5,7 @@ import { duration, roughly } from '../model/words.ts';
 import type { Tone } from '../parts/mark.tsx';
 
 export function toneOf({ state, verdict, planned }: IncidentResource): Tone {
-  if (planned === true) return 'paused';
+  if (planned === true) return 'maintenance';
   return state === 'open' ? verdict : 'up';
 }
 

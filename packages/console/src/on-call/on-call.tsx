@@ -24,10 +24,9 @@ export function OnCallPage() {
   const rotations = useResource('/v1/on-call', { everyMs: 30_000 });
   const mayWrite = useMay('channels:write');
   const { user } = useSession();
-  // In the address, so that the palette and the runbooks can lead to a form.
+  const [isAdding, setAdding] = useState(false);
+  // A runbook's button leads to the form of an override.
   const asked = useQuery().get('do');
-  const isAdding = mayWrite && asked === 'rotation';
-  const setAdding = (isOn: boolean): void => setQuery({ do: isOn ? 'rotation' : null });
   const all = rotations.data?.data;
   const add = (
     <button type="button" className="primary" onClick={() => setAdding(true)}>

@@ -7,6 +7,7 @@ import { channelNameOf } from '../model/channel-name.ts';
 import { Link } from '../navigation.tsx';
 import { Mark, type Tone } from './mark.tsx';
 import { isFailing } from './notified.tsx';
+import { Person } from './person.tsx';
 import { Since } from './time.tsx';
 
 interface LineProps {
@@ -54,7 +55,7 @@ export function WhoHasIt({ kind, alert: { id, acknowledged } }: WhoProps) {
   if (acknowledged !== null) {
     return (
       <>
-        Acknowledged by <bdi>{acknowledged.by}</bdi>
+        Acknowledged by <Person actor={acknowledged.by} />
       </>
     );
   }
