@@ -7,7 +7,7 @@ import { PEOPLE } from './shop.mjs';
 
 const DEVICES = {
   desktop: { viewport: { width: 1440, height: 900 } },
-  phone: { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, hasTouch: true },
+  phone: { viewport: { width: 390, height: 844 }, hasTouch: true },
 };
 
 async function listPictures({ call }, isAll) {
