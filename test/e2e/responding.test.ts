@@ -70,9 +70,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const link = (name: string) => page.getByRole('link', { name, exact: true });
   function day(days: number): Locator {
-    const format = { day: 'numeric', month: 'long', timeZone: 'UTC' } as const;
+    const format = { day: 'numeric', month: 'short', timeZone: 'UTC' } as const;
     const date = new Date(dateIn(days)).toLocaleDateString('en-GB', format);
-    return page.getByRole('button', { name: ` ${date}: ` });
+    return page.getByRole('button', { name: new RegExp(` ${date}: `) });
   }
 
   async function expectInFirstScreen(...parts: Locator[]): Promise<void> {

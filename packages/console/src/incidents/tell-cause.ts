@@ -9,7 +9,14 @@ export function tellCause({ reason, cause = null, findings = [] }: Told) {
   const [news = ''] = (cause ?? '').split(`: ${reason}`);
   // Releases up to 0.6.0 stored their quotes in backticks.
   const sentence = cause && capitalised(news).replaceAll(/(["`])(.+?)\1(?=[ :]|$)/g, '“$2”');
-  return { sentence, findings: findings.filter((one) => !isQuoted(one, cause ?? '')) };
+  const added = findings
+    .filter((one) => !isQuoted(one, cause ?? ''))
+    .map((one) =>
+      one.code === 'neighbour' && one.detail.endsWith(reason)
+        ? { ...one, detail: one.detail.replace(/ failed: .*$/s, ' failed in the same way') }
+        : one,
+    );
+  return { sentence, findings: added };
 }
 
 /** Whether the cause already names this deployment, or quotes this response. */

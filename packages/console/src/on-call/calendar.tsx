@@ -20,7 +20,7 @@ import {
 const LONG_DATE = new Intl.DateTimeFormat('en-GB', {
   weekday: 'long',
   day: 'numeric',
-  month: 'long',
+  month: 'short',
 });
 const MOVES: Readonly<Record<string, number>> = {
   ArrowLeft: -1,
@@ -142,7 +142,7 @@ export function Calendar(props: Props) {
   );
 }
 
-/** `Monday 4 January: Ada; Ben from 09:00` */
+/** `Monday 4 Jan: Ada; Ben from 09:00` */
 function describeDay(shifts: readonly ShiftResource[], nowMs: number, day: number): string {
   const [startMs, endMs] = [timeOfDay(nowMs, day), timeOfDay(nowMs, day + 1)];
   const turns = shifts.flatMap((shift) => {
