@@ -1,4 +1,4 @@
-// Builds each page of packages/evidence/page into a self-contained HTML file.
+// Builds each page of packages/evidence/page into a self-contained HTML file, and the script of a shared report.
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ const PAGE = join(ROOT, 'packages/evidence/page');
 const OUTPUT = join(ROOT, 'packages/evidence/dist/page');
 export const PAGE_FILE = join(OUTPUT, 'verify.html');
 export const PROOF_FILE = join(OUTPUT, 'proof.html');
+export const REPORT_FILE = join(OUTPUT, 'report.js');
 const SOURCES = [
   'packages/evidence/page',
   'packages/evidence/src',
@@ -36,6 +37,8 @@ const PAGES = [
 export async function buildPage() {
   await mkdir(OUTPUT, { recursive: true });
   for (const page of PAGES) if (!(await isFresh(page.file, SOURCES))) await buildOne(page);
+  if (!(await isFresh(REPORT_FILE, SOURCES)))
+    await writeAtomically(REPORT_FILE, await bundleScript('src/report/main.ts'));
 }
 
 async function buildOne({ file, template, styles, script, parts, allowed = [] }) {
@@ -48,9 +51,13 @@ async function buildOne({ file, template, styles, script, parts, allowed = [] })
     ['<script type="module"></script>', `<script type="module">${code}</script>`],
     ...((await parts?.()) ?? []),
   ]);
-  // Write atomically, because a server may be reading the file.
+  await writeAtomically(file, html);
+}
+
+/** A server may be reading the file. */
+async function writeAtomically(file, text) {
   const partial = `${file}.${process.pid}`;
-  await writeFile(partial, html);
+  await writeFile(partial, text);
   await rename(partial, file);
 }
 

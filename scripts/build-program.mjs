@@ -9,10 +9,10 @@ import { pathToFileURL } from 'node:url';
 import { buildClientBundle } from './build-client-bundle.mjs';
 import { buildConsole } from './build-console.mjs';
 import { buildFunctions, FUNCTIONS } from './build-functions.mjs';
-import { buildPage, PAGE_FILE, PROOF_FILE } from './build-page.mjs';
+import { buildPage, PAGE_FILE, PROOF_FILE, REPORT_FILE } from './build-page.mjs';
 import { buildServices } from './build-services.mjs';
 import { buildVerifier } from './build-verifier.mjs';
-import { FONT, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
+import { FONTS, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
 import { isFresh } from './freshness.mjs';
 import { licences } from './licences.mjs';
 import { ROOT, commitSuffix } from './steps.mjs';
@@ -26,7 +26,11 @@ const ENTRIES = {
   'packages/cli/dist/supervisor/chores/main': 'packages/cli/dist/supervisor/chores/main.js',
   'packages/cli/dist/verifier/verifier': 'packages/cli/dist/commands/evidence/verify/verifier.js',
 };
-const SERVICES = ['packages/agent/dist/main.js', 'packages/coordinator/dist/main.js'];
+const SERVICES = [
+  'packages/agent/dist/main.js',
+  'packages/coordinator/dist/main.js',
+  'packages/coordinator/dist/pdf-thread.js',
+];
 
 /** Apart from the agent, which loads none of it. Playwright reads its own files, so it is copied. */
 const RUNNER_FOLDER = 'packages/probes/dist/browser/runner';
@@ -76,7 +80,7 @@ export async function buildProgram() {
       ...(await bundle(ENTRIES, true, partial)),
       ...(await buildServices(SERVICES, partial)),
       ...(await bundle(RUNNER, false, partial)),
-      join(ROOT, 'node_modules', FONT),
+      ...FONTS.map((font) => join(ROOT, 'node_modules', font)),
       // The console's typeface and icons.
       join(ROOT, 'node_modules/@fontsource-variable/inter/wght.css'),
       join(ROOT, 'node_modules/@tabler/icons/icons.json'),
@@ -172,6 +176,7 @@ async function copyVerifier(target) {
   await cp(join(ROOT, 'packages/cli/dist/verifier/package.json'), join(folder, 'package.json'));
   await cp(PAGE_FILE, join(target, 'packages/evidence/dist/page/verify.html'));
   await cp(PROOF_FILE, join(target, 'packages/evidence/dist/page/proof.html'));
+  await cp(REPORT_FILE, join(target, 'packages/evidence/dist/page/report.js'));
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await buildProgram();

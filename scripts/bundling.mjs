@@ -1,12 +1,16 @@
 // What the bundles of `dist/program` have in common.
 import { readFile } from 'node:fs/promises';
-import { relative } from 'node:path';
+import { basename, relative } from 'node:path';
 import { ROOT } from './steps.mjs';
 
-export const FONT = 'dejavu-fonts-ttf/ttf/DejaVuSans.ttf';
+export const FONTS = [
+  '@expo-google-fonts/inter/400Regular/Inter_400Regular.ttf',
+  '@expo-google-fonts/inter/600SemiBold/Inter_600SemiBold.ttf',
+  'dejavu-fonts-ttf/ttf/DejaVuSans.ttf',
+];
 /** Dependencies' data files for PDF generation, and where the bundled code expects them. */
 export const PDF_DATA = {
-  [FONT]: 'packages/shared/data/DejaVuSans.ttf',
+  ...Object.fromEntries(FONTS.map((font) => [font, `packages/shared/data/${basename(font)}`])),
   'pdfkit/js/data/sRGB_IEC61966_2_1.icc': 'packages/shared/data/sRGB_IEC61966_2_1.icc',
   'unicode-properties/data.trie': 'packages/shared/data.trie',
 };
@@ -49,7 +53,10 @@ function inSamePlace(path, source) {
       /import\.meta\.resolve\(['"]@trustmonitor\/([a-z]+)['"]\)/g,
       (_call, name) => `(__root+'packages/${name}/dist/index.js')`,
     )
-    .replaceAll(`import.meta.resolve('${FONT}')`, `(__root+'${PDF_DATA[FONT]}')`)
+    .replaceAll(
+      /import\.meta\.resolve\('([^']+\.ttf)'\)/g,
+      (_call, font) => `(__root+'${PDF_DATA[font]}')`,
+    )
     .replaceAll('import.meta.url', `(__root+${JSON.stringify(place)})`);
 }
 

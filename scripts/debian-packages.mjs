@@ -20,6 +20,7 @@ export const JUDGES = {
   bubblewrap: 'bwrap',
   caddy: 'caddy',
   curl: 'curl',
+  'fonts-wqy-microhei': '../share/fonts/truetype/wqy/wqy-microhei.ttc',
   gcc: 'gcc',
   'gnutls-bin': 'gnutls-serv',
   'golang-go': 'go',

@@ -17,9 +17,10 @@ async function licenceOf(folder) {
   const { name, version, license } = JSON.parse(
     await readFile(join(folder, 'package.json'), 'utf8'),
   );
-  const file = (await readdir(folder)).find((entry) => /^licen[cs]e/i.test(entry));
+  // A package of fonts has a second licence for them.
+  const files = (await readdir(folder)).filter((entry) => /^licen[cs]e(?!s$)/i.test(entry));
+  const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
   // Some packages name their licence and leave its text out.
-  const text =
-    file === undefined ? `Licence: ${license}` : await readFile(join(folder, file), 'utf8');
+  const text = texts.length === 0 ? `Licence: ${license}` : texts.join('\n');
   return `${name} ${version}\n\n${text.trim()}\n`;
 }

@@ -1,7 +1,7 @@
 /** The console's Reports page and the page behind its links, in a real browser. */
 // @module-tag scenario
 import { readFile } from 'node:fs/promises';
-import { verifyReport } from '@trustmonitor/evidence';
+import { rootFingerprint, verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile, SignInCode, SlaResource } from '@trustmonitor/protocol';
 import type { Page } from 'playwright-core';
@@ -148,33 +148,46 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   const visitor = await browser.newPage();
   await visitor.goto(url);
   expect(await visitor.locator('main').innerText()).toMatch(
-    /Uptime of Invoices[^]*does not prove[^]*interval changed/,
+    /Invoices[^]*missed its target of 99.9\s%[^]*checks were changed[^]*You have to trust/,
   );
-  expect(await visitor.locator('dd.amber').innerText()).toContain("the operator's word");
+  expect(await visitor.locator('main').textContent()).toMatch(/does not prove[^]*interval changed/);
+  await visitor.getByRole('button', { name: 'Verify this report' }).click();
+  await visitor.getByText('The signatures are valid').waitFor();
   await review(visitor, 'report-link');
   const root = JSON.parse(await readFile(rootFile, 'utf8')) as RootFile;
-  const file = await downloaded(visitor, 'link', 'Signed file');
+  await visitor.getByLabel('Fingerprint that you were given').fill(rootFingerprint(root));
+  await visitor.getByText('Verified with the key that you know').waitFor();
+  await visitor.getByText('Signed files', { exact: true }).click();
+  const file = await downloaded(visitor, 'link', 'uptime-invoices');
   const { checks, statement } = verifyReport(file, root, {
     verifier: nodeVerifier,
   });
   expect(checks.filter(({ ok }) => !ok)).toEqual([]);
   expect(statement?.predicate.figure.downMs).toBeGreaterThan(0);
   expect((await fetch(`${url}/files/ledger`)).status).toBe(404);
+  // A valid file of another monitor proves nothing about this page.
+  await visitor.reload();
+  await visitor.evaluate("document.querySelector('[data-claim]').dataset.claim = 'ledger'");
+  await visitor.getByRole('button', { name: 'Verify this report' }).click();
+  await visitor.getByText('the signed file has other figures than this page').waitFor();
 
   await page.getByLabel('Monitor or group').selectOption({ label: `Group: ${GROUP}` });
+  await page.getByLabel('Time zone').first().selectOption('Asia/Tokyo');
+  await page.getByRole('heading', { name: /\(Asia\/Tokyo\)$/ }).waitFor();
   await page.getByRole('rowheader', { name: 'Ledger' }).waitFor();
   const pdf = (await downloaded(page, 'button', 'Download PDF')).toString('latin1');
   expect(pdf).toMatch(/uptime-invoices-[\d-]+\.json[^]*uptime-ledger-[\d-]+\.json/);
   await page.getByRole('button', { name: 'Share link' }).click();
   await page.getByRole('button', { name: 'Create link' }).click();
   await visitor.goto((await links.getByRole('link', { name: GROUP }).getAttribute('href'))!);
-  expect(await visitor.locator('h1').innerText()).toContain(`Uptime of ${GROUP}`);
+  expect(await visitor.locator('h1').innerText()).toContain(GROUP);
+  await visitor.getByText('Asia/Tokyo time').waitFor();
   await press('Email this report');
   await page.getByLabel('Recipients').fill('di@example.com');
   await press('Send now');
   await page.getByText('Report sent to di@example.com.').waitFor();
   expect(mailsTo('di@example.com')).toEqual([
-    expect.stringMatching(/Invoices: uptime[^]*Ledger: uptime/),
+    expect.stringMatching(/Invoices\s+Downtime[^]*Ledger\s+Downtime/),
   ]);
   await review(page, 'reports-group');
   await review(visitor, 'report-link-group');

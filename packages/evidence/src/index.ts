@@ -123,8 +123,15 @@ export { heldSpan, parseMaintenance, signMaintenance } from './maintenance/state
 export { creditFor, creditOf, slaFigureOf, type SlaTerms } from './uptime/credit.ts';
 export { historyOf } from './uptime/history-words.ts';
 export { layOut, type DayTotals } from './uptime/lay-out.ts';
-export { excludedIn, provenDown, shortfallOf, withProvenDown } from './uptime/least-downtime.ts';
 export {
+  excludedIn,
+  periodIn,
+  provenDown,
+  shortfallOf,
+  withProvenDown,
+} from './uptime/least-downtime.ts';
+export {
+  claimOf,
   corrected,
   coverageOf,
   creditInWords,

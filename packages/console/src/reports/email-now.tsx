@@ -16,7 +16,7 @@ import { useMay } from '../session.tsx';
 import { EmailForm, NO_EMAIL } from './email-form.tsx';
 import { describeNext } from './monthly-email.tsx';
 import { periodInWords, type Period } from './months.ts';
-import { changeSla, whenWitnessed, type Subject } from './requests.ts';
+import { changeSla, hasTerms, presentationOf, whenWitnessed, type Subject } from './requests.ts';
 
 interface Props {
   readonly subject: Subject;
@@ -27,15 +27,21 @@ interface Props {
   readonly onClose: () => void;
 }
 
-const addMonthly = (monitor: string, { channel, to }: ReportEmail) =>
+const addMonthly = (
+  monitor: string,
+  { channel, to }: ReportEmail,
+  { timezone, statusPage }: Subject,
+) =>
   changeSla(monitor, ({ email, ...terms }) => ({
+    // The first recipients get what the page shows. The months of an SLA or of others stay as they are.
+    ...(email === undefined && !hasTerms(terms) && presentationOf(timezone, statusPage)),
     ...terms,
     email: { channel, to: [...new Set([...(email?.to ?? []), ...to])] },
   }));
 
 export function EmailNow(props: Props) {
   return (
-    <Section title="Email this report" aside={periodInWords(props.list)}>
+    <Section title="Email this report" aside={periodInWords(props.list, props.subject.timezone)}>
       {useMay('channels:write') ? (
         <SendForm {...props} />
       ) : (
@@ -65,7 +71,7 @@ function SendForm({ subject, list: { from, to, data }, monthly, onSigned, onClos
     setDraft({ ...email, to: email.to.filter((one) => !sent.includes(one)) });
     try {
       if (isMonthly && monthly !== null && sent.length > 0)
-        await addMonthly(monthly.monitor, { ...email, to: sent });
+        await addMonthly(monthly.monitor, { ...email, to: sent }, subject);
     } finally {
       onSigned({ from, to });
     }
@@ -78,7 +84,7 @@ function SendForm({ subject, list: { from, to, data }, monthly, onSigned, onClos
       {monthly !== null && mayEdit && (
         <div>
           <Checkbox label="Also send it every month" checked={isMonthly} onCheck={setMonthly} />
-          <p className="muted">{describeNext(monthly.sla)}</p>
+          <p className="muted">{describeNext(monthly.sla, subject.timezone)}</p>
         </div>
       )}
       {'group' in subject && (

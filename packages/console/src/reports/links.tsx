@@ -25,7 +25,7 @@ export function SharedLinks({
     >
       <ul className="rows report-links">
         {links.data.data.map((link) => {
-          const title = `${link.group ?? link.monitors.map(nameOf).join(', ')}, ${periodInWords(link)}`;
+          const title = `${link.group ?? link.monitors.map(nameOf).join(', ')}, ${periodInWords(link, link.timezone)}`;
           const stop = () =>
             remove(route('/v1/report-links/{id}', { id: link.id })).then(links.reload);
           return (

@@ -18,8 +18,11 @@ interface Props {
   readonly onSaved: () => void;
 }
 
-export const describeNext = (sla: SlaResource | null): string =>
-  `Next: ${sendingInWords(sla?.next ?? runningMonth(Date.now()))}.`;
+/** `zone` is the one that a new SLA would get. */
+export const describeNext = (sla: SlaResource | null, zone = 'UTC'): string =>
+  sla === null && zone !== 'UTC'
+    ? `Next: about an hour after this month ends in ${zone.replaceAll('_', ' ')}.`
+    : `Next: ${sendingInWords(sla?.next ?? runningMonth(Date.now()), sla?.spec.timezone)}.`;
 
 export function MonthlyEmail({ monitor, sla, onSaved }: Props) {
   const [mayEdit, mayEmail] = [useMay('monitors:write'), useMay('channels:write')];
@@ -68,16 +71,22 @@ export function MonthlyEmail({ monitor, sla, onSaved }: Props) {
         </div>
       )}
       {sla?.deliveries.map((one) => (
-        <Delivery key={one.from + one.recipient} {...one} />
+        <Delivery key={one.from + one.recipient} {...one} zone={sla.spec.timezone} />
       ))}
     </Section>
   );
 }
 
-function Delivery({ recipient, sentAt, error, ...period }: SlaResource['deliveries'][number]) {
+function Delivery({
+  recipient,
+  sentAt,
+  error,
+  zone,
+  ...period
+}: SlaResource['deliveries'][number] & { readonly zone: string | undefined }) {
   return (
     <p className={error === null ? 'muted' : 'warn'}>
-      {periodInWords(period)}, <bdi>{recipient}</bdi>:{' '}
+      {periodInWords(period, zone)}, <bdi>{recipient}</bdi>:{' '}
       {sentAt === null ? (
         (error ?? 'queued')
       ) : (

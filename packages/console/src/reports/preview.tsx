@@ -5,7 +5,7 @@ import { Link } from '../navigation.tsx';
 import { Facts, numeric, Section, Table, type Fact } from '../parts/basics.tsx';
 import { Folded } from '../parts/fold.tsx';
 import { paths } from '../routes.ts';
-import { momentInWords, monthOf, periodInWords, type Period } from './months.ts';
+import { momentInWords, periodInWords, type Period } from './months.ts';
 
 /** Exact, as in the report: it is never rounded up. */
 const percentOf = (ppm: number): string => `${ppm / 10_000}%`;
@@ -31,7 +31,12 @@ const factOf = ({ name, text }: ReportSummary['facts'][number]): Fact => ({
 const PREVIEW =
   'Preview. A report is signed when it is first downloaded, emailed or shared, and then never changes.';
 
-export function MonitorPreview({ list }: { readonly list: ReportList }) {
+interface Props {
+  readonly list: ReportList;
+  readonly zone: string;
+}
+
+export function MonitorPreview({ list, zone }: Props) {
   const [report] = list.data;
   if (report === undefined) return null;
   const { name, signedAt, facts, history, creditPpm, vendor } = report;
@@ -40,7 +45,7 @@ export function MonitorPreview({ list }: { readonly list: ReportList }) {
   );
   return (
     <Section
-      title={`${name}, ${periodInWords(list)}`}
+      title={`${name}, ${periodInWords(list, zone)}`}
       aside={signedAt === null ? PREVIEW : `Signed ${momentInWords(signedAt)}`}
     >
       <dl className="report-figures">
@@ -85,15 +90,13 @@ export function MonitorPreview({ list }: { readonly list: ReportList }) {
 
 export function GroupPreview({
   group,
+  month,
   list,
-}: {
-  readonly group: string;
-  readonly list: ReportList;
-}) {
+  zone,
+}: Props & { readonly group: string; readonly month: string }) {
   const isSigned = list.data.every(({ signedAt }) => signedAt !== null);
-  const month = monthOf(Date.parse(list.from));
   return (
-    <Section title={`${group}, ${periodInWords(list)}`} aside={isSigned ? 'Signed' : PREVIEW}>
+    <Section title={`${group}, ${periodInWords(list, zone)}`} aside={isSigned ? 'Signed' : PREVIEW}>
       <Table
         columns={[
           'Monitor',
@@ -104,7 +107,7 @@ export function GroupPreview({
           <tr key={report.monitor}>
             <th scope="row">
               <Link
-                to={`${paths.reports}?${new URLSearchParams({ monitor: report.monitor, month })}`}
+                to={`${paths.reports}?${new URLSearchParams({ monitor: report.monitor, month, timezone: zone })}`}
               >
                 <bdi>{report.name}</bdi>
               </Link>

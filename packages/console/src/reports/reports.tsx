@@ -11,17 +11,21 @@ import { copyText, Empty, LoadState, PageHead, Section } from '../parts/basics.t
 import { Select } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { ZoneSelect } from '../parts/zone-select.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { EmailNow } from './email-now.tsx';
 import { SharedLinks } from './links.tsx';
-import { monthOf, monthsSince, type Period } from './months.ts';
+import { monthOf, monthsSince, wallTimeOf, type Period } from './months.ts';
 import { GroupPreview, MonitorPreview } from './preview.tsx';
-import { download, readSla, whenWitnessed, type Subject } from './requests.ts';
+import { download, presentationOf, readSla, whenWitnessed, type Subject } from './requests.ts';
+import { NoSender, SenderSelect } from './sender.tsx';
 import { SlaSections } from './sla.tsx';
 import { showToast } from '../model/toast.ts';
 
 const MAX_MONITORS = 5_000;
+/** In the address, instead of the SLA's. No page has this id. */
+const DEFAULT_SENDER = '-';
 
 export function ReportsPage() {
   const monitors = useAll('/v1/monitors', MAX_MONITORS);
@@ -45,29 +49,37 @@ interface Props {
   readonly first: string;
 }
 
-/** The choice is in the address, so it can be bookmarked. */
-function useChoice({ monitors, first }: Props) {
-  const query = useQuery();
-  const group = query.get('group');
-  const subject: Subject = group === null ? { monitor: query.get('monitor') ?? first } : { group };
-  const chosen = monitors.filter((one) =>
-    'group' in subject ? one.group === subject.group : one.id === subject.monitor,
-  );
-  const sinceOf = (some: readonly MonitorResource[]): number =>
-    Math.min(Date.now(), ...some.map(({ createdAt }) => Date.parse(createdAt)));
-  // A deleted monitor is not listed, and may be as old as any.
-  const months = monthsSince(sinceOf(chosen.length === 0 ? monitors : chosen), Date.now());
-  const wanted = months.find(([one]) => one === query.get('month')) ?? months[1];
-  return {
-    subject,
-    months,
-    month: wanted?.[0] ?? monthOf(Date.now()),
-    monitor: group === null ? chosen[0] : undefined,
-  };
+/** Null unless it is a monitor that can have an SLA. */
+function useMonthly(monitor: string | null) {
+  const id = monitor ?? '';
+  const read = async (signal: AbortSignal) => ({ monitor: id, sla: await readSla(id, signal) });
+  return useRead(monitor && `sla ${id}`, read, { isCached: false });
 }
 
-/** Everything that the page shows of a subject's month. `monitor` is null unless it can have an SLA. */
-function useReports(subject: Subject, month: string, monitor: string | null) {
+/** The choice is in the address, so it can be bookmarked. What it leaves open is as in the monitor's SLA. */
+function useChoice({ monitors, first }: Props) {
+  const query = useQuery();
+  const [group, id] = [query.get('group'), query.get('monitor') ?? first];
+  const chosen = monitors.filter((one) => (group === null ? one.id === id : one.group === group));
+  const monitor = group === null ? chosen[0] : undefined;
+  const monthly = useMonthly(monitor?.id ?? null);
+  const spec = monthly.data?.monitor === monitor?.id ? monthly.data?.sla?.spec : undefined;
+  const zone = query.get('timezone') ?? spec?.timezone ?? 'UTC';
+  const sender = query.get('sender') ?? spec?.statusPage;
+  const subject: Subject = {
+    ...(group === null ? { monitor: id } : { group }),
+    ...presentationOf(zone, sender === DEFAULT_SENDER ? '' : sender),
+  };
+  // A deleted monitor is not listed, and may be as old as any.
+  const created = (chosen.length === 0 ? monitors : chosen).map((one) => Date.parse(one.createdAt));
+  const nowMs = wallTimeOf(Date.now(), zone);
+  const months = monthsSince(wallTimeOf(Math.min(Date.now(), ...created), zone), nowMs);
+  const wanted = months.find(([one]) => one === query.get('month')) ?? months[1];
+  return { subject, zone, months, month: wanted?.[0] ?? monthOf(nowMs), monitor, monthly };
+}
+
+/** Everything that the page shows of a subject's month. */
+function useReports(subject: Subject, month: string, monthly: { readonly reload: () => void }) {
   const path = route('/v1/reports', { ...subject, month });
   // The running month grows. Once it is signed, the page stays with the period that was.
   const signed = useRef(new Map<string, Period>());
@@ -78,12 +90,6 @@ function useReports(subject: Subject, month: string, monitor: string | null) {
   };
   const reports = useRead(path, read, { isCached: false });
   const links = useResource('/v1/report-links');
-  const id = monitor ?? '';
-  const readMonthly = async (signal: AbortSignal) => ({
-    monitor: id,
-    sla: await readSla(id, signal),
-  });
-  const monthly = useRead(monitor && `sla ${id}`, readMonthly, { isCached: false });
   const reload = (): void => {
     for (const one of [reports, links, monthly]) one.reload();
   };
@@ -91,19 +97,16 @@ function useReports(subject: Subject, month: string, monitor: string | null) {
     signed.current.set(path, period);
     reload();
   };
-  return { path, reports, links, monthly, reload, onSigned };
+  return { path, reports, links, reload, onSigned };
 }
 
 type Panel = 'email' | 'link';
 
 function Reports(props: Props) {
-  const { subject, months, month, monitor } = useChoice(props);
-  const { path, reports, links, monthly, reload, onSigned } = useReports(
-    subject,
-    month,
-    monitor?.id ?? null,
-  );
+  const { subject, zone, months, month, monitor, monthly } = useChoice(props);
+  const { path, reports, links, reload, onSigned } = useReports(subject, month, monthly);
   const { data } = reports;
+  const senders = data?.senders ?? [];
   const [opened, setOpened] = useState<{ path: string; panel: Panel } | null>(null);
   const panel = opened?.path === path ? opened.panel : null;
   const sharing = { subject, onSigned, onClose: () => setOpened(null) };
@@ -117,6 +120,12 @@ function Reports(props: Props) {
           options={months}
           onValue={(one) => setQuery({ month: one })}
         />
+        <ZoneSelect value={zone} onValue={(timezone) => setQuery({ timezone })} />
+        <SenderSelect
+          senders={senders}
+          value={subject.statusPage ?? ''}
+          onValue={(one) => setQuery({ sender: one || DEFAULT_SENDER })}
+        />
         <Actions
           key={path}
           subject={subject}
@@ -124,6 +133,7 @@ function Reports(props: Props) {
           onSigned={onSigned}
           onOpen={(one) => setOpened({ path, panel: one })}
         />
+        {data?.senders?.length === 0 && <NoSender />}
       </div>
       {panel === 'email' && data !== null && (
         <EmailNow {...sharing} list={data} monthly={monthly.data} />
@@ -132,14 +142,20 @@ function Reports(props: Props) {
       <LoadState of={reports} />
       {data !== null &&
         ('group' in subject ? (
-          <GroupPreview group={subject.group} list={data} />
+          <GroupPreview group={subject.group} month={month} list={data} zone={zone} />
         ) : (
-          <MonitorPreview list={data} />
+          <MonitorPreview list={data} zone={zone} />
         ))}
       <SharedLinks links={links} />
       {monitor !== undefined && <LoadState of={monthly} />}
       {monitor !== undefined && monthly.data !== null && (
-        <SlaSections key={monitor.id} monitor={monitor} sla={monthly.data.sla} onSaved={reload} />
+        <SlaSections
+          key={monitor.id}
+          monitor={monitor}
+          sla={monthly.data.sla}
+          senders={senders}
+          onSaved={reload}
+        />
       )}
     </>
   );
@@ -163,7 +179,13 @@ function SubjectSelect({
   if (!options.has(value)) options.set(value, name);
   const choose = (option: string): void => {
     const at = option.indexOf(':');
-    setQuery({ group: null, monitor: null, [option.slice(0, at)]: option.slice(at + 1) });
+    setQuery({
+      group: null,
+      monitor: null,
+      timezone: null,
+      sender: null,
+      [option.slice(0, at)]: option.slice(at + 1),
+    });
   };
   return <Select label="Monitor or group" value={value} options={[...options]} onValue={choose} />;
 }

@@ -1,11 +1,18 @@
 /** Requests about reports. */
 import { route, type PathWith, type Address } from '@trustmonitor/client';
-import type { Sla, SlaResource } from '@trustmonitor/protocol';
+import type { ReportPresentation, Sla, SlaResource } from '@trustmonitor/protocol';
 import { ApiProblem, getOptional, hasStatus, remove, send, write } from '../api/client.ts';
 import { save } from '../parts/downloadable.tsx';
 
-/** A monitor or a group. */
-export type Subject = { readonly monitor: string } | { readonly group: string };
+/** A monitor or a group, and how its report is shown. */
+export type Subject = ({ readonly monitor: string } | { readonly group: string }) &
+  ReportPresentation;
+
+/** Without what is empty or the default. */
+export const presentationOf = (timezone = '', statusPage = ''): ReportPresentation => ({
+  ...(timezone !== '' && timezone !== 'UTC' && { timezone }),
+  ...(statusPage !== '' && { statusPage }),
+});
 
 const WITNESS_ATTEMPTS = 30;
 const RETRY_MS = 700;

@@ -1,17 +1,26 @@
-/** Edits an SLA's terms: credits, minimum coverage and agreed rule. */
-import type { MonitorResource, Sla } from '@trustmonitor/protocol';
+/** Edits an SLA's terms: credits, minimum coverage, agreed rule, and the month's time zone. */
+import type {
+  MonitorResource,
+  ReportPresentation,
+  ReportSender,
+  Sla,
+} from '@trustmonitor/protocol';
 import { duration } from '../model/words.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Checkbox, Field } from '../parts/field.tsx';
 import { ActionForm, Submit, useFields } from '../parts/form.tsx';
+import { ZoneSelect } from '../parts/zone-select.tsx';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
-import { changeSla } from './requests.ts';
+import { changeSla, presentationOf } from './requests.ts';
+import { SenderSelect } from './sender.tsx';
 
 interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];
   readonly minCoverage: string;
   readonly agreed: readonly number[];
+  readonly timezone: string;
+  readonly statusPage: string;
 }
 
 const MAX_CREDITS = 16;
@@ -24,7 +33,12 @@ const PERCENT = {
 } as const;
 const NO_CREDIT = { below: '', credit: '' };
 
-const draftOf = (spec: Sla | null): Draft => ({
+const draftOf = (
+  spec: Sla | null,
+  { timezone = '', statusPage = '' }: ReportPresentation,
+): Draft => ({
+  timezone,
+  statusPage,
   credits: spec?.credits.map(({ below, credit }) => ({
     below: String(below),
     credit: String(credit),
@@ -33,27 +47,33 @@ const draftOf = (spec: Sla | null): Draft => ({
   agreed: spec?.agreedRevisions ?? [],
 });
 
-function specOf({ credits, minCoverage, agreed }: Draft): Sla {
+function specOf({ credits, minCoverage, agreed, timezone, statusPage }: Draft): Sla {
   return {
     credits: credits
       .filter(({ below }) => below !== '')
       .map(({ below, credit }) => ({ below: Number(below), credit: Number(credit) })),
     ...(minCoverage === '' ? {} : { minCoverage: Number(minCoverage) }),
     ...(agreed.length === 0 ? {} : { agreedRevisions: [...agreed] }),
+    ...presentationOf(timezone, statusPage),
   };
 }
 
 interface Props {
   readonly monitor: MonitorResource;
   readonly spec: Sla | null;
+  /** A monthly email without terms has these too. */
+  readonly shown: ReportPresentation;
+  readonly senders: readonly ReportSender[];
   readonly onSaved: () => void;
 }
 
-export function SlaForm({ monitor, spec, onSaved }: Props) {
+export function SlaForm({ monitor, spec, shown, senders, onSaved }: Props) {
   const mayWrite = useMay('monitors:write');
-  const { values, field } = useFields(draftOf(spec));
+  const { values, field } = useFields(draftOf(spec, shown));
   const removeTerms = () =>
-    changeSla(monitor.id, ({ email }) => (email ? { credits: [], email } : null));
+    changeSla(monitor.id, ({ email, timezone, statusPage }) =>
+      email ? { credits: [], email, ...presentationOf(timezone, statusPage) } : null,
+    );
   const save = async (): Promise<void> => {
     await changeSla(monitor.id, ({ email }) => ({ ...specOf(values), ...(email && { email }) }));
     showToast('SLA saved.');
@@ -72,6 +92,11 @@ export function SlaForm({ monitor, spec, onSaved }: Props) {
             {...field('minCoverage')}
           />
           <Agreed monitor={monitor} stored={spec?.agreedRevisions ?? []} {...field('agreed')} />
+        </fieldset>
+        <fieldset>
+          <legend>Monthly report</legend>
+          <ZoneSelect {...field('timezone')} />
+          <SenderSelect senders={senders} {...field('statusPage')} />
         </fieldset>
         {mayWrite && (
           <div className="actions">

@@ -1,7 +1,7 @@
 export { nodeVerifier } from './verifier.ts';
 export { generateSigner, type NodeSigner } from './signer.ts';
 export { isEncrypted, loadOrCreateSigner, loadSigner, saveSigner } from './key-file.ts';
-export { readProofPage, readVerifyPage } from './page.ts';
+export { readProofPage, readReportScript, readVerifyPage } from './page.ts';
 export { openTimestamp, pinnedAuthorities, readCertificates } from './timestamps.ts';
 export { timestampRequest, tokenOfResponse } from '../timestamp/token.ts';
 export { loadOrCreateCosigner, WITNESS_ALGORITHMS, type WitnessAlgorithm } from './witness-key.ts';

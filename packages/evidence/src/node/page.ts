@@ -3,17 +3,20 @@ import { readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
 /** The page that verifies a reader's file. Throws `not_found` if it has not been built. */
-export const readVerifyPage = (): Promise<Uint8Array> => readPage('verify');
+export const readVerifyPage = (): Promise<Uint8Array> => readPage('verify.html');
 
 /** Fetches the proof of one incident and checks that. Throws like `readVerifyPage`. */
-export const readProofPage = (): Promise<Uint8Array> => readPage('proof');
+export const readProofPage = (): Promise<Uint8Array> => readPage('proof.html');
 
-async function readPage(name: 'verify' | 'proof'): Promise<Uint8Array> {
+/** Verifies the files of a shared report, whose page the coordinator writes. Throws like `readVerifyPage`. */
+export const readReportScript = (): Promise<Uint8Array> => readPage('report.js');
+
+async function readPage(name: string): Promise<Uint8Array> {
   try {
     // From `src` and from `dist` alike.
-    return await readFile(new URL(`../../dist/page/${name}.html`, import.meta.url));
+    return await readFile(new URL(`../../dist/page/${name}`, import.meta.url));
   } catch (cause) {
-    throw new TrustMonitorError('not_found', `the ${name} page has not been built`, {
+    throw new TrustMonitorError('not_found', `the page ${name} has not been built`, {
       hint: 'build it with `npm run build`',
       cause,
     });

@@ -25,6 +25,10 @@ export function corrected(predicate: UptimePredicate, uncountedMs: number): Upti
     : { ...shown, sla: { ...sla, creditPpm: creditFor(sla, shown) } };
 }
 
+/** The totals that a page shows of a corrected report, as one text for its verifier to compare. */
+export const claimOf = ({ monitor, from, to, figure, sla }: UptimePredicate): string =>
+  [monitor, from, to, figure.availabilityPpm, figure.downMs, sla?.creditPpm].join(' ');
+
 /** The figure and all that qualifies it. Whatever shows a report shows these first. */
 export function headlineFacts(signed: UptimePredicate, uncountedMs: number): ReportFact[] {
   const predicate = corrected(signed, uncountedMs);

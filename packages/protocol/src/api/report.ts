@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { Timezone } from '../values/time.ts';
 
 /** The most monitors of a group that one document or link covers. */
 export const MAX_GROUP_REPORTS = 200;
@@ -7,6 +8,31 @@ export const MAX_GROUP_REPORTS = 200;
 const Ppm = Type.Integer({ minimum: 0, maximum: 1_000_000 });
 
 const Facts = Type.Array(Strict({ name: Type.String(), text: Type.String() }));
+
+/** How a report is shown. Neither field is signed. */
+export const ReportPresentation = Strict({
+  timezone: Type.Optional(
+    Type.With(Timezone, {
+      description: 'The IANA time zone of the month, its days and its times. UTC by default.',
+    }),
+  ),
+  statusPage: Type.Optional(
+    Type.With(Slug, {
+      description:
+        'The status page whose name, logo and colour the report has. It must show one of the monitors. ' +
+        'By default, a public and listed one that does.',
+    }),
+  ),
+});
+export type ReportPresentation = Static<typeof ReportPresentation>;
+
+/** A status page that can give a report its name, logo and colour. */
+export const ReportSender = Strict({
+  statusPage: Slug,
+  title: Type.String(),
+  isDefault: Type.Boolean(),
+});
+export type ReportSender = Static<typeof ReportSender>;
 
 /** One monitor's report, signed or as it would be signed now. */
 export const ReportSummary = Strict({
@@ -41,6 +67,8 @@ export const ReportList = Strict({
   from: Timestamp,
   to: Timestamp,
   data: Type.Array(ReportSummary),
+  /** Older servers omit it. */
+  senders: Type.Optional(Type.Array(ReportSender)),
 });
 export type ReportList = Static<typeof ReportList>;
 
@@ -54,6 +82,7 @@ export const ReportLinkResource = Strict({
   monitors: Type.Array(Slug),
   from: Timestamp,
   to: Timestamp,
+  ...ReportPresentation.properties,
   by: Type.String(),
   at: Timestamp,
 });

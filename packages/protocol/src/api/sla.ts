@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { ReportPresentation } from './report.ts';
 
 const Percent = (description: string, example: number) =>
   Type.Number({ minimum: 0.0001, maximum: 100, description, examples: [example] });
@@ -24,7 +25,7 @@ export const ReportEmailOutcome = Strict({
 });
 export type ReportEmailOutcome = Static<typeof ReportEmailOutcome>;
 
-/** A monitor with an SLA gets a signed report for each calendar month (UTC). */
+/** A monitor with an SLA gets a signed report for each calendar month of its time zone. */
 export const Sla = Strict({
   credits: Type.Array(
     Strict({
@@ -49,6 +50,7 @@ export const Sla = Strict({
   ),
   /** Absent: reports are signed and not sent. */
   email: Type.Optional(ReportEmail),
+  ...ReportPresentation.properties,
 });
 export type Sla = Static<typeof Sla>;
 

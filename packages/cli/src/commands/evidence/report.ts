@@ -15,6 +15,8 @@ interface Options extends ApiOptions {
   readonly month?: string;
   readonly from?: string;
   readonly to?: string;
+  readonly timezone?: string;
+  readonly statusPage?: string;
   readonly format: 'json' | 'pdf' | 'cosign';
   readonly out?: string;
 }
@@ -22,9 +24,11 @@ interface Options extends ApiOptions {
 export function command(context: Context): Command {
   return withApi(new Command('report'))
     .requiredOption('--monitor <id>', 'id of the monitor')
-    .addOption(new Option('--month <month>', 'a month (2026-01, UTC)').conflicts(['from', 'to']))
+    .addOption(new Option('--month <month>', 'a month (2026-01)').conflicts(['from', 'to']))
     .option('--from <time>', 'a day (2026-01-31, UTC) or a time (2026-01-31T12:00:00Z)')
     .option('--to <time>', 'the same; the period ends before it')
+    .option('--timezone <zone>', "of the month and the PDF's times (default: UTC)")
+    .option('--status-page <id>', 'give the PDF the name, logo and colour of this status page')
     .addOption(
       new Option(
         '--format <format>',
@@ -39,7 +43,7 @@ export function command(context: Context): Command {
       '\nThe file is checked offline by `verify`, like the proof of an incident.\n',
     )
     .action(async (options: Options) => {
-      const { monitor, month, from, to, out } = options;
+      const { monitor, month, from, to, timezone, statusPage, out } = options;
       const asked = periodOf(options);
       const when = month === undefined ? `--from ${from} --to ${to}` : `--month ${month}`;
       refuseTerminal(
@@ -52,13 +56,15 @@ export function command(context: Context): Command {
       const period =
         'month' in asked
           ? await whenWitnessed(
-              () => api.get(route('/v1/reports', { monitor, ...asked }), ReportList),
+              () => api.get(route('/v1/reports', { monitor, timezone, ...asked }), ReportList),
               context,
             )
           : asked;
       const query = {
         from: period.from,
         to: period.to,
+        timezone,
+        statusPage,
         format: options.format === 'json' ? undefined : options.format,
       };
       const fetchReport = () =>

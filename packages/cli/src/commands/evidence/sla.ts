@@ -1,6 +1,12 @@
 /** `trustmonitor sla set|show|remove`: a signed report for each month, with the credit that is due. */
 import { route } from '@trustmonitor/client';
-import { MonitorResource, SlaResource, TrustMonitorError, type Sla } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  MonitorResource,
+  SlaResource,
+  TrustMonitorError,
+  type Sla,
+} from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
@@ -17,6 +23,8 @@ interface SetOptions extends ApiDataOptions {
   readonly credit?: Sla['credits'];
   readonly minCoverage?: number;
   readonly agreed?: (number | 'current')[];
+  readonly timezone?: string;
+  readonly statusPage?: string;
   readonly channel?: string;
   readonly to?: string[];
 }
@@ -34,12 +42,16 @@ export function command(context: Context): Command {
       percentOf,
     )
     .option('--agreed <revision...>', 'revisions whose rule was agreed, or "current"', addRevision)
+    .option('--timezone <zone>', 'whose months are reported (default: UTC)')
+    .option('--status-page <id>', 'give the report the name, logo and colour of this status page')
     .option('--to <address...>', 'email the report to these addresses')
     .option('--channel <id>', 'email channel whose server sends it')
     .action(async (monitor: string, options: SetOptions) => {
       const sla = slaOf(options);
       const api = await connectApi(options, context.settings);
       if (options.minCoverage !== undefined) sla.minCoverage = options.minCoverage;
+      if (options.timezone !== undefined) sla.timezone = options.timezone;
+      if (options.statusPage !== undefined) sla.statusPage = options.statusPage;
       if (options.agreed !== undefined) {
         const { revision } = await api.get(
           route('/v1/monitors/{id}', { id: monitor }),
@@ -108,11 +120,16 @@ function print(sla: SlaResource, { json }: JsonOption, { terminal }: Context): v
       text: spec.minCoverage === undefined ? 'none' : `${spec.minCoverage} %`,
     },
     { name: 'Agreed revisions', text: spec.agreedRevisions?.join(', ') ?? 'any' },
+    { name: 'Time zone', text: spec.timezone ?? 'UTC' },
+    ...(spec.statusPage === undefined ? [] : [{ name: 'Status page', text: spec.statusPage }]),
     { name: 'Recipients', text: spec.email?.to.join(', ') ?? 'none' },
     { name: 'Next report', text: `${instant(next.from)} to ${instant(next.to)}` },
     ...(next.error === null ? [] : [{ name: 'Error', text: next.error }]),
     ...deliveries.map(({ from, recipient, sentAt, error }) => ({
-      name: from.slice(0, 7),
+      // East of Greenwich, a month begins on the day before.
+      name: new Date(Date.parse(from) + (spec.timezone === undefined ? 0 : DAY_MS))
+        .toISOString()
+        .slice(0, 7),
       text: `${recipient}: ${sentAt === null ? `not sent (${error ?? 'queued'})` : `sent ${instant(sentAt)}`}`,
     })),
   ];

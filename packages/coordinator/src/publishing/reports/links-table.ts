@@ -1,18 +1,33 @@
 /** Reports that are open to anyone with their link. */
-import type { ReportLinkResource } from '@trustmonitor/protocol';
+import type { ReportLinkResource, ReportPresentation } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export type ReportLink = Omit<ReportLinkResource, 'url'>;
 
-type Row = Omit<ReportLink, 'from' | 'to' | 'at'> & Record<'from' | 'to' | 'at', Date>;
+type Row = Omit<ReportLink, 'from' | 'to' | 'at'> &
+  Record<'from' | 'to' | 'at', Date> & { presentation: ReportPresentation };
 
 const COLUMNS = `id, group_name as "group", monitors, starts_at as "from", ends_at as "to",
-                 created_by as by, created_at as at`;
+                 created_by as by, created_at as at, presentation`;
+const SAME = `select * from report_link
+               where group_name is not distinct from $1 and monitors = $2 and starts_at = $3 and ends_at = $4
+                 and presentation = $5`;
+
+export type Shown = Omit<ReportLink, 'id' | 'by' | 'at'>;
+
+const valuesOf = ({ group, monitors, from, to, timezone, statusPage }: Shown): unknown[] => [
+  group,
+  monitors,
+  from,
+  to,
+  { timezone, statusPage },
+];
 
 async function linksBy(db: Queryable, sql: string, values: unknown[]): Promise<ReportLink[]> {
   const { rows } = await db.query<Row>(sql, values);
-  return rows.map(({ from, to, at, ...link }) => ({
+  return rows.map(({ from, to, at, presentation, ...link }) => ({
     ...link,
+    ...presentation,
     from: from.toISOString(),
     to: to.toISOString(),
     at: at.toISOString(),
@@ -28,21 +43,24 @@ export async function selectReportLink(db: Queryable, id: string): Promise<Repor
 export const selectReportLinks = (db: Queryable): Promise<ReportLink[]> =>
   linksBy(db, `select ${COLUMNS} from report_link order by created_at desc, id`, []);
 
+export async function selectLinkShowing(db: Queryable, shown: Shown): Promise<ReportLink | null> {
+  const [link] = await linksBy(db, `select ${COLUMNS} from (${SAME}) as link`, valuesOf(shown));
+  return link ?? null;
+}
+
 /** Returns the link that shows the same, if there is one. */
 export async function insertReportLink(
   tx: Queryable,
-  { id, group, monitors, from, to, by }: Omit<ReportLink, 'at'>,
+  { id, by, ...shown }: Omit<ReportLink, 'at'>,
 ): Promise<ReportLink | null> {
   const [link] = await linksBy(
     tx,
-    `with same as (
-       select * from report_link
-        where group_name is not distinct from $2 and monitors = $3 and starts_at = $4 and ends_at = $5),
+    `with same as (${SAME}),
      added as (
-       insert into report_link (id, group_name, monitors, starts_at, ends_at, created_by)
-       select $1, $2, $3, $4, $5, $6 where not exists (table same) returning *)
+       insert into report_link (group_name, monitors, starts_at, ends_at, presentation, id, created_by)
+       select $1, $2, $3, $4, $5, $6, $7 where not exists (table same) returning *)
      select ${COLUMNS} from (table same union all table added) as link`,
-    [id, group, monitors, from, to, by],
+    [...valuesOf(shown), id, by],
   );
   return link ?? null;
 }

@@ -3,8 +3,36 @@ import { randomBytes } from 'node:crypto';
 import { formatTimestamp, TrustMonitorError } from '@trustmonitor/protocol';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { deleteReportLink, insertReportLink, type ReportLink } from './links-table.ts';
+import {
+  deleteReportLink,
+  insertReportLink,
+  selectLinkShowing,
+  type ReportLink,
+  type Shown,
+} from './links-table.ts';
 import { signAll, type Selection, type SelectionDeps } from './selection.ts';
+
+type Choice = Omit<Selection, 'monitors'> & { readonly monitors: readonly string[] };
+
+const shownBy = ({ group, monitors, period, presentation }: Choice): Shown => ({
+  group,
+  monitors: [...monitors],
+  from: formatTimestamp(period.fromMs),
+  to: formatTimestamp(period.toMs),
+  ...presentation,
+});
+
+export const urlOfLink = (publicUrl: string, { id }: ReportLink): string =>
+  `${publicUrl.replace(/\/$/, '')}/report/${id}`;
+
+/** Null unless exactly this is shared. */
+export async function findLinkUrl(
+  { database, publicUrl }: { readonly database: Queryable; readonly publicUrl: string },
+  choice: Choice,
+): Promise<string | null> {
+  const link = await selectLinkShowing(database, shownBy(choice));
+  return link && urlOfLink(publicUrl, link);
+}
 
 /** Signs the reports that are not signed yet. Sharing the same again gives the same link. */
 export async function shareReports(
@@ -13,17 +41,13 @@ export async function shareReports(
   deps: SelectionDeps,
 ): Promise<ReportLink> {
   await signAll(selection, actor, deps);
-  const { group, monitors, period } = selection;
+  const shown = shownBy({
+    ...selection,
+    monitors: selection.monitors.map(({ monitor }) => monitor),
+  });
   const id = randomBytes(16).toString('base64url');
   return deps.database.transaction(async (tx) => {
-    const link = await insertReportLink(tx, {
-      id,
-      group,
-      monitors: monitors.map(({ monitor }) => monitor),
-      from: formatTimestamp(period.fromMs),
-      to: formatTimestamp(period.toMs),
-      by: actor.name,
-    });
+    const link = await insertReportLink(tx, { ...shown, id, by: actor.name });
     if (link === null) throw new TrustMonitorError('internal', 'a link was not written');
     if (link.id === id) await audit(tx, 'report.shared', link, actor);
     return link;

@@ -1,6 +1,8 @@
 /** How often a monitor was checked in a report's period. */
-import type { Span } from '@trustmonitor/evidence';
+import { overlap, type Span } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS, TrustMonitorError } from '@trustmonitor/protocol';
+import { readRows } from '../../history/rollups/read.ts';
+import { VERDICTS } from '../../platform/store/blocks/rollup-rows.ts';
 import { selectPackedRounds } from '../../platform/store/rounds.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
@@ -25,10 +27,25 @@ export async function countRounds(
         },
       );
     }
-    count += days.get(fromMs) ?? (await selectRoundsWithin(db, monitor, { fromMs, toMs }));
+    const isExpiredPart = toMs <= rawFromMs && toMs - fromMs < DAY_MS;
+    const read = isExpiredPart ? countByHours : selectRoundsWithin;
+    count += days.get(fromMs) ?? (await read(db, monitor, { fromMs, toMs }));
     fromMs = toMs;
   }
   return count;
+}
+
+/** An hour that a zone's midnight divides counts in proportion. */
+async function countByHours(db: Queryable, monitor: string, part: Span): Promise<number> {
+  const fromMs = Math.floor(part.fromMs / HOUR_MS) * HOUR_MS;
+  const toMs = Math.ceil(part.toMs / HOUR_MS) * HOUR_MS;
+  const { verdicts } = await readRows(db, { monitor, level: 'hour', fromMs, toMs });
+  const counts = verdicts.map((row) => {
+    const hourMs = row.atMs - (row.atMs % HOUR_MS);
+    const share = overlap({ fromMs: hourMs, toMs: hourMs + HOUR_MS }, part) / HOUR_MS;
+    return share * VERDICTS.reduce((sum, verdict) => sum + row[verdict], 0);
+  });
+  return Math.round(counts.reduce((sum, count) => sum + count, 0));
 }
 
 /** The rounds of each day by its start; null while its rollup is due. */

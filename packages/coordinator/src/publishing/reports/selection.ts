@@ -13,9 +13,11 @@ import {
   MAX_GROUP_REPORTS,
   PAYLOAD_TYPES,
   TrustMonitorError,
+  type ReportPresentation,
   type ReportSummary,
 } from '@trustmonitor/protocol';
 import { tooLarge } from '../../platform/runtime/errors.ts';
+import type { Retention } from '../../platform/retention-periods.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
@@ -37,15 +39,26 @@ export interface Selection {
   /** Outside a group: the monitor and, after `addVendor`, its vendor. */
   readonly monitors: readonly ReportedMonitor[];
   readonly period: Span;
+  readonly presentation: ReportPresentation;
 }
+
+/** Without the default zone, so that the same report has one link. */
+export const presentationOf = ({
+  timezone,
+  statusPage,
+}: ReportPresentation): ReportPresentation => ({
+  ...(timezone !== undefined && timezone !== 'UTC' && { timezone }),
+  ...(statusPage !== undefined && { statusPage }),
+});
 
 /** Throws `input.invalid`, `not_found` or `input.too_large`. */
 export async function selectionOf(
   db: Queryable,
-  { monitor, group }: { readonly monitor?: string; readonly group?: string },
+  choice: ReportPresentation & { readonly monitor?: string; readonly group?: string },
   period: Span,
   reach: Reach,
 ): Promise<Selection> {
+  const { monitor, group } = choice;
   if ((monitor === undefined) === (group === undefined)) {
     throw new TrustMonitorError('input.invalid', 'name either a monitor or a group', {
       where: '/monitor',
@@ -69,7 +82,7 @@ export async function selectionOf(
     const message = `the group has more than ${MAX_GROUP_REPORTS} monitors`;
     throw tooLarge('/group', message, 'Report its monitors one by one.');
   }
-  return { group: group ?? null, monitors, period };
+  return { group: group ?? null, monitors, period, presentation: presentationOf(choice) };
 }
 
 /** A document about one monitor also covers its vendor. */
@@ -88,7 +101,11 @@ export async function addVendor(
   return vendor === null ? selection : { ...selection, monitors: [own, vendor] };
 }
 
-export interface SelectionDeps extends DraftingDeps {
+interface PreviewDeps extends DraftingDeps {
+  readonly retention: Pick<Retention, 'rawDays' | 'hourDays'>;
+}
+
+export interface SelectionDeps extends PreviewDeps {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
 }
 
@@ -114,7 +131,7 @@ export async function signAll(
 /** Signs nothing. */
 export async function summariesOf(
   { group, monitors, period }: Selection,
-  deps: DraftingDeps,
+  deps: PreviewDeps,
 ): Promise<ReportSummary[]> {
   const [own, vendor] = monitors;
   if (group === null && own !== undefined && vendor !== undefined) {
@@ -130,7 +147,7 @@ export async function summariesOf(
 async function summaryOf(
   { monitor, name, createdAtMs }: ReportedMonitor,
   period: Span,
-  deps: DraftingDeps,
+  deps: PreviewDeps,
 ): Promise<ReportSummary> {
   const stored = await selectReport(deps.database, monitor, period);
   if (stored === null)

@@ -1,25 +1,31 @@
-/** SLAs. `saved_until` and `sla_day` serve only earlier releases, which keep an SLA's days there. */
+/**
+ * SLAs. `next_from` is a time on the clocks of the SLA's zone, so that it names the same month to a release without zones.
+ * `saved_until` and `sla_day` serve only earlier releases, which keep an SLA's days there.
+ */
 import type { Span } from '@trustmonitor/evidence';
 import type { Sla } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { restOfMonth } from './period.ts';
+import { restOfMonth, startOfMonth } from './period.ts';
 
 export interface StoredSla {
   readonly monitor: string;
   readonly definition: Sla;
   /** The period of the next report. */
   readonly next: Span;
+  /** Its start as it is stored. */
+  readonly nextFromMs: number;
   readonly error: string | null;
 }
 
-type Row = Omit<StoredSla, 'next'> & { next_from: Date };
+type Row = Omit<StoredSla, 'next' | 'nextFromMs'> & { next_from: Date };
 
-const SELECT = `select monitor, definition, next_from, error
+const SELECT = `select monitor, definition || presentation as definition, next_from, error
                   from sla join monitor m on m.id = sla.monitor`;
 
 const toSla = ({ next_from, ...row }: Row): StoredSla => ({
   ...row,
-  next: restOfMonth(next_from.getTime()),
+  next: restOfMonth(next_from.getTime(), row.definition.timezone),
+  nextFromMs: next_from.getTime(),
 });
 
 export async function selectSla(db: Queryable, monitor: string): Promise<StoredSla | null> {
@@ -39,13 +45,13 @@ export async function selectRunningSlas(db: Queryable): Promise<StoredSla[]> {
 export async function upsertSla(
   tx: Queryable,
   monitor: string,
-  definition: Sla,
+  { timezone, statusPage, ...definition }: Sla,
   fromMs: number,
 ): Promise<void> {
   await tx.query(
-    `insert into sla (monitor, definition, next_from, saved_until) values ($1, $2, $3, $3)
-     on conflict (monitor) do update set definition = excluded.definition`,
-    [monitor, definition, new Date(fromMs)],
+    `insert into sla (monitor, definition, next_from, saved_until, presentation) values ($1, $2, $3, $3, $4)
+     on conflict (monitor) do update set definition = excluded.definition, presentation = excluded.presentation`,
+    [monitor, definition, new Date(fromMs), { timezone, statusPage }],
   );
 }
 
@@ -60,7 +66,7 @@ export async function updateSlaError(db: Queryable, monitor: string, error: stri
 /** Advances to the next month and queues this month's emails. Idempotent. */
 export async function closeMonth(
   db: Queryable,
-  { monitor, next }: StoredSla,
+  { monitor, next, nextFromMs }: StoredSla,
   sendAtMs: number,
 ): Promise<void> {
   await db.query(
@@ -69,7 +75,12 @@ export async function closeMonth(
         where monitor = $1 and next_from = $2 returning definition),
      dropped as (delete from sla_day where monitor = $1 and starts_at < $3)
      insert into sla_delivery (monitor, starts_at, ends_at, recipient, due_at)
-     select $1, $2, $3, jsonb_array_elements_text(definition #> '{email,to}'), $4 from moved`,
-    [monitor, new Date(next.fromMs), new Date(next.toMs), new Date(sendAtMs)],
+     select $1, $5, $6, jsonb_array_elements_text(definition #> '{email,to}'), $4 from moved`,
+    [
+      monitor,
+      ...[nextFromMs, startOfMonth(nextFromMs, 1), sendAtMs, next.fromMs, next.toMs].map(
+        (ms) => new Date(ms),
+      ),
+    ],
   );
 }

@@ -17,7 +17,7 @@ export async function termsFor(
   if (sla === null || sla.definition.credits.length === 0) return null;
   // The first report of an SLA that an earlier release set may begin later in its month.
   const isNext = sla.next.fromMs === period.fromMs && sla.next.toMs === period.toMs;
-  if (!isNext && !isMonth(period)) return null;
+  if (!isNext && !isMonth(period, sla.definition.timezone)) return null;
   const { credits, minCoverage, agreedRevisions = [] } = sla.definition;
   const agreed = await selectRevisionsNumbered(db, monitor, agreedRevisions);
   return {
@@ -30,4 +30,4 @@ export async function termsFor(
   };
 }
 
-const ppmOf = (percent: number): number => Math.round(percent * (PPM / 100));
+export const ppmOf = (percent: number): number => Math.round(percent * (PPM / 100));

@@ -1,14 +1,15 @@
 /** Sets or deletes a monitor's SLA: one transaction each, with its audit entry. */
 import { isDeepStrictEqual } from 'node:util';
-import { TrustMonitorError, type Sla } from '@trustmonitor/protocol';
+import { requireTimezone, TrustMonitorError, type Sla } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
+import { requireSender } from '../documents/report/sender.ts';
 import { selectRevisionsNumbered } from '../reports/history-table.ts';
-import { startOfMonth } from '../reports/period.ts';
+import { startOfMonthIn } from '../reports/period.ts';
 import { deleteSla, selectSla, upsertSla, type StoredSla } from '../reports/sla-table.ts';
 import { requireEmailChannel } from '../../platform/store/channels.ts';
 
@@ -22,15 +23,18 @@ export async function writeSla(
   actor: Actor,
   guard: EmailGuard,
 ): Promise<void> {
+  requireTimezone(sla.timezone, '/timezone');
   await database.transaction(async (tx) => {
     if ((await selectMonitor(tx, id)) === null) throw notFound(`monitor ${id}`);
     const stored = await selectSla(tx, id);
     if (!isDeepStrictEqual(stored?.definition.email, sla.email)) guard(sla.email);
     await requireEmailChannel(tx, sla.email?.channel, '/email/channel');
     await requireRevisions(tx, id, sla.agreedRevisions ?? []);
+    if (sla.statusPage !== stored?.definition.statusPage)
+      await requireSender(tx, [id], sla.statusPage);
     const [before, after] = [stored && digestOfState(stored.definition), digestOfState(sla)];
     if (before === after) return;
-    await upsertSla(tx, id, sla, startOfMonth(clock()));
+    await upsertSla(tx, id, sla, startOfMonthIn(clock(), sla.timezone));
     await insertAudit(tx, { actor, action: 'sla.updated', subject: id, before, after });
   });
 }

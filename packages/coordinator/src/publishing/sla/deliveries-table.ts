@@ -1,5 +1,5 @@
 /** The emails of monthly reports: one for each recipient, retried until a server takes it. */
-import type { SlaResource } from '@trustmonitor/protocol';
+import type { ReportPresentation, SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
 
@@ -9,6 +9,7 @@ export interface ReportDelivery {
   readonly to: Date;
   readonly recipient: string;
   readonly channel: string;
+  readonly presentation: ReportPresentation;
   readonly attempts: number;
 }
 
@@ -16,14 +17,15 @@ export interface ReportDelivery {
 export async function claimDelivery(db: Queryable, nowMs: number): Promise<ReportDelivery | null> {
   const { rows } = await db.query<ReportDelivery>(
     `with next as materialized (
-       select monitor, starts_at, recipient, definition #>> '{email,channel}' as channel
+       select monitor, starts_at, recipient, definition #>> '{email,channel}' as channel, presentation
          from sla_delivery d join sla using (monitor)
         where sent_at is null and due_at <= $1 and definition #> '{email,to}' ? recipient
         order by due_at, recipient limit 1 for update of d skip locked)
      update sla_delivery d
         set attempts = attempts + 1, due_at = $1 + interval '1 hour'
        from next n where (d.monitor, d.starts_at, d.recipient) = (n.monitor, n.starts_at, n.recipient)
-     returning d.monitor, d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel, d.attempts`,
+     returning d.monitor, d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel,
+               n.presentation, d.attempts`,
     [new Date(nowMs)],
   );
   return rows[0] ?? null;

@@ -5,50 +5,53 @@ import {
   type ReportEmail,
   type ReportEmailOutcome,
 } from '@trustmonitor/protocol';
-import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
-import type { Queryable } from '../../platform/store/database.ts';
-import { writeReport } from '../../alerting/messages/kinds/report.ts';
-import { renderPdf } from '../pdf/pdf.ts';
-import { loadDocument } from '../pdf/documents.ts';
+import { renderPdf } from '../documents/pdf/render.ts';
+import { writeLetter } from '../documents/report/letter.ts';
+import { loadReport, type DocumentChoice, type DocumentDeps } from '../documents/report/load.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import { requireEmailChannel } from '../../platform/store/channels.ts';
 import { selectReport, type StoredReport } from '../reports/reports-table.ts';
-import { signAll, type Selection, type SelectionDeps } from '../reports/selection.ts';
+import {
+  presentationOf,
+  signAll,
+  type Selection,
+  type SelectionDeps,
+} from '../reports/selection.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
 import { sendMail } from '../../alerting/channels/send-mail.ts';
 
 /** For all the mails of one request, whose user is waiting. */
 const REQUEST_MS = 120_000;
 
-interface EmailDeps {
-  readonly database: Queryable;
-  readonly keyRings: KeyRings;
+interface EmailDeps extends DocumentDeps {
   readonly secretBox: SecretBox;
 }
 
-async function writeLetter(
+async function prepareLetter(
   deps: EmailDeps,
-  choice: Pick<Selection, 'group' | 'period'>,
+  choice: DocumentChoice,
   reports: readonly StoredReport[],
 ) {
-  const document = await loadDocument(deps, choice, reports);
-  // The summary, or a group's overview. The rest is in the PDF.
-  const rows = document.sections[0]?.rows ?? [];
-  return writeReport({ ...document, rows, root: deps.keyRings.root }, await renderPdf(document));
+  const report = await loadReport(deps, choice, reports);
+  return writeLetter(report, await renderPdf(report), deps.keyRings.root);
 }
 
 /** Throws unless the server accepts the mail. The error message is safe to show. */
 export async function emailReport(
-  { monitor, from, to, recipient, channel }: ReportDelivery,
+  { monitor, from, to, recipient, channel, presentation }: ReportDelivery,
   deps: EmailDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const period = { fromMs: from.getTime(), toMs: to.getTime() };
   const report = await selectReport(deps.database, monitor, period);
   if (report === null) throw new TrustMonitorError('internal', 'the report is not stored');
-  const letter = await writeLetter(deps, { group: null, period }, [report]);
+  const letter = await prepareLetter(
+    deps,
+    { group: null, period, presentation: presentationOf(presentation) },
+    [report],
+  );
   await sendMail(deps, channel, { to: recipient, letter, id: report.digest, signal });
 }
 
@@ -61,7 +64,7 @@ export async function emailReportsNow(
 ): Promise<ReportEmailOutcome[]> {
   const { group, monitors, period } = selection;
   await requireEmailChannel(deps.database, channel, '/email/channel');
-  const letter = await writeLetter(deps, selection, await signAll(selection, actor, deps));
+  const letter = await prepareLetter(deps, selection, await signAll(selection, actor, deps));
   const signal = AbortSignal.timeout(REQUEST_MS);
   const outcomes = await Promise.all(
     to.map(async (recipient) => ({

@@ -34,6 +34,7 @@ interface ReporterDeps extends Omit<ReportingDeps, 'signer'> {
   readonly keyRings: KeyRings;
   readonly reportKey: Pick<ReportKey, 'inForce'>;
   readonly secretBox: SecretBox;
+  readonly apiUrl: string;
   readonly log: Logger;
   readonly settled: Clock;
 }
@@ -45,6 +46,7 @@ export class MonthlyReporter extends PeriodicTask<ReporterDeps> {
   /** A failing monitor or recipient does not block the others. */
   async run(): Promise<void> {
     const { database, clock, log } = this.parts;
+    const sending = { ...this.parts, publicUrl: this.parts.apiUrl };
     for (const sla of await selectRunningSlas(database)) {
       if (this.isStopping) return;
       await this.#advance(sla).catch((error: unknown) => {
@@ -55,7 +57,7 @@ export class MonthlyReporter extends PeriodicTask<ReporterDeps> {
     while (!this.isStopping) {
       const delivery = await claimDelivery(database, clock());
       if (delivery === null) return;
-      const error = await emailReport(delivery, this.parts, this.stopSignal)
+      const error = await emailReport(delivery, sending, this.stopSignal)
         .catch(acceptUnconfirmed(log))
         .then(() => null, errorText);
       if (error !== null) log.warn({ monitor: delivery.monitor, error }, 'cannot email a report');

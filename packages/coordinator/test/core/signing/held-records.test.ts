@@ -9,7 +9,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { ReportCache } from '../../../src/publishing/pdf/report-cache.ts';
+import { ReportCache } from '../../../src/publishing/documents/report/cache.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
@@ -117,12 +117,10 @@ test('a report skips an incident without records, and counts its rounds as down'
 
 test('a shared report is verified once for each root', async () => {
   const [cache, bytes] = [new ReportCache(), await reportOf('whole')];
-  const [first, again] = await cache.documentsOf([bytes, bytes.slice()], root);
-  expect(again?.sections).toBe(first?.sections);
-  expect(again?.evidence.bytes).toEqual(bytes);
+  const first = await cache.read(bytes, root);
+  expect(await cache.read(bytes.slice(), root)).toBe(first);
   const other = { ...root, network: 'another' };
-  const anew = await cache.documentsOf([bytes], other).catch(() => []);
-  expect(anew[0]?.sections).not.toBe(first?.sections);
+  expect(await cache.read(bytes, other).catch(() => null)).not.toBe(first);
 
   const body = { monitor: 'whole', from, to };
   const link = await network.api.call<ReportLinkResource>('POST', '/v1/report-links', { body });

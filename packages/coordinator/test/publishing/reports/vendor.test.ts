@@ -18,8 +18,7 @@ import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { countVotes } from '../../../src/core/votes/count-votes.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
-import { reportDocument } from '../../../src/publishing/pdf/report.ts';
-import { mergeVendor } from '../../../src/publishing/pdf/vendor.ts';
+import { composeReport } from '../../../src/publishing/documents/report/load.ts';
 import { makeReport } from '../../../src/publishing/reports/make-report.ts';
 import { reportFileOf } from '../../../src/publishing/reports/signed-report.ts';
 import { testStore } from '../../support/database.ts';
@@ -92,12 +91,12 @@ async function add(id: string, settings: object): Promise<ScheduledMonitor> {
   return scheduledMonitor(id, { interval: '2m', ...settings });
 }
 
-async function documentOf(monitor: string) {
+async function fileOf(monitor: string) {
   const report = await makeReport({ monitor, period, actor: SYSTEM }, deps);
   const bytes = await reportFileOf(database, report, keyRings);
   const { checks } = verifyReport(bytes, root, { verifier: nodeVerifier });
   expect(checks.filter(({ ok }) => !ok)).toEqual([]);
-  return reportDocument(bytes, root);
+  return bytes;
 }
 
 const { statuspage: feed } = STATUS_FEEDS;
@@ -144,9 +143,15 @@ test.each([
   expect(lines).toEqual(new Map([[id, line]]));
   expect((await readVendorLines(database, [id], atMinute(50))).get(id)).toContain('no recent data');
 
-  const documents = [await documentOf(id), await documentOf(vendor)];
-  const [claim] = await mergeVendor(database, { group: null, period }, documents);
-  const rows = new Map(claim!.sections[1]!.rows.map(([label, text]) => [label, text]));
+  const claim = await composeReport(
+    { database, keyRings, publicUrl: links.apiUrl },
+    { group: null, period, presentation: {} },
+    [await fileOf(id), await fileOf(vendor)],
+  );
+  expect(claim.outages).toMatchObject([
+    { when: '31 Jan, 12:04', lasted: '30 min', cause: expect.stringContaining('HTTP 500') },
+  ]);
+  const rows = new Map(claim.appendix[0]!.rows.map(([label, text]) => [label, text]));
   expect([rows.get('Downtime measured'), rows.get('Downtime admitted')]).toEqual([
     '30 min',
     admitted,
@@ -158,6 +163,6 @@ test.each([
       ? []
       : [expect.stringContaining(`Reported: down for 16 min (${REPORTS})`)]),
   ]);
-  const attached = Buffer.from(claim!.several!.others[0]!.bytes);
+  const attached = Buffer.from(claim.files[1]!.bytes);
   expect(attached.includes(REPORTS)).toBe(vendor === 'late');
 });

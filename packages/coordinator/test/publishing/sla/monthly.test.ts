@@ -1,5 +1,5 @@
 /** An SLA's month on a fake clock: rounds expire, the report is signed, and emails arrive. */
-import { creditOf, verifyReport } from '@trustmonitor/evidence';
+import { creditOf, parseUptimeStatement, payloadOf, verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Verdict } from '@trustmonitor/protocol';
 import { pino } from 'pino';
@@ -7,7 +7,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { network, REPORT } from '../../../../evidence/test/fixture/network.ts';
 import { writeChannel } from '../../../src/alerting/channels/channels.ts';
 import { selectReportDeliveries } from '../../../src/publishing/sla/deliveries-table.ts';
-import { periodOfMonth } from '../../../src/publishing/reports/period.ts';
+import { isMonth, periodOfMonth, requirePeriod } from '../../../src/publishing/reports/period.ts';
+import { selectReport } from '../../../src/publishing/reports/reports-table.ts';
 import { MonthlyReporter } from '../../../src/publishing/sla/reporter.ts';
 import { selectSla, upsertSla } from '../../../src/publishing/reports/sla-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
@@ -72,6 +73,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
       secretBox,
       reportKey: { inForce },
       network: ring.network,
+      apiUrl: 'https://tm.example',
       isLogged: false,
       retention,
       clock: () => nowMs,
@@ -116,9 +118,9 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   expect(smtp.mails.map(({ to }) => to)).toEqual([['a@example.com'], ['b@example.com']]);
 
   const { text } = smtp.mails[1]!;
-  expect(text).toContain('Subject: Uptime of The checkout, 1 February 2026 to 28 February 2026');
-  expect(text).toContain('Uptime: 98.0000 % over the 25 d measured (89.2857 %');
-  expect(text).toContain('SLA credit: 25 %');
+  expect(text).toContain('Subject: Uptime of The checkout, February 2026');
+  expect(text).toContain('Uptime: 98.00 % (target 99.9 %)');
+  expect(text).toContain('Credit: 25 %');
   expect(text).toContain('filename=root.json');
   const attached = (extension: string) =>
     Buffer.from(
@@ -134,6 +136,31 @@ test('the report covers days whose rounds have expired, and each recipient gets 
     sla: { creditPpm: 250_000 },
   });
   expect(attached('json').toString()).toContain('report.v5+json');
+
+  // February in Kolkata ends 5.5 hours earlier, and that in New York begins 5 hours later, on an expired day.
+  for (const [timezone, rounds] of [
+    ['Asia/Kolkata', 666],
+    ['America/New_York', 667],
+  ] as const) {
+    await database.query('delete from sla');
+    await upsertSla(database, 'checkout', { credits, timezone }, FEBRUARY);
+    await workAt(MARCH + 50 * HOUR_MS);
+    const { envelope } = (await selectReport(
+      database,
+      'checkout',
+      periodOfMonth('2026-02', Infinity, timezone),
+    ))!;
+    const { predicate } = parseUptimeStatement(payloadOf(envelope, envelope.payloadType));
+    expect(predicate).toMatchObject({
+      figure: { downMs: 12 * HOUR_MS },
+      sla: { creditPpm: 250_000 },
+    });
+    expect(Math.abs(predicate.rounds - rounds)).toBeLessThanOrEqual(1);
+    expect(await selectSla(database, 'checkout')).toMatchObject({
+      nextFromMs: MARCH,
+      next: periodOfMonth('2026-03', Infinity, timezone),
+    });
+  }
 });
 
 test('a month is reported as far as it has passed', () => {
@@ -143,6 +170,21 @@ test('a month is reported as far as it has passed', () => {
     toMs: MARCH + HOUR_MS - 6_000,
   });
   expect(() => periodOfMonth('2026-04', MARCH)).toThrow('2026-04 has not begun');
+});
+
+test('a month of a time zone can be reported for as long as hours are kept', () => {
+  const month = periodOfMonth('2026-03', Infinity, 'Europe/Berlin');
+  expect(month).toEqual({ fromMs: MARCH - HOUR_MS, toMs: Date.UTC(2026, 3) - 2 * HOUR_MS });
+  expect([undefined, 'Europe/Berlin', 'UTC'].map((zone) => isMonth(month, zone))).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect(isMonth({ ...month, toMs: month.toMs - 24 * HOUR_MS })).toBe(false);
+  const after = (days: number) => () =>
+    requirePeriod(month, { ...retention, createdAtMs: 0, nowMs: MARCH + days * 24 * HOUR_MS });
+  expect(after(179)).not.toThrow();
+  expect(after(180)).toThrow('the results of 2026-02-28 have expired');
 });
 
 test('uptime at the threshold meets the SLA, and unknown uptime has no credit', () => {

@@ -1,25 +1,27 @@
 /** Links to reports: managed with access to incidents, and readable by anyone who has one. */
+import { readReportScript } from '@trustmonitor/evidence/node';
 import { isTrustMonitorError, ReportLinkResource, Slug, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
-import { ReportCache } from '../../../publishing/pdf/report-cache.ts';
-import { noticePage, PAGE_POLICY, reportPage } from '../../../publishing/pdf/report-page.ts';
-import { selectionDocument } from '../../../publishing/pdf/report.ts';
-import { addUnsigned } from '../../../publishing/pdf/documents.ts';
+import { ReportCache } from '../../../publishing/documents/report/cache.ts';
+import { readCalendar } from '../../../publishing/documents/report/calendar.ts';
+import { loadReport } from '../../../publishing/documents/report/load.ts';
+import { noticePage, reportPage, type Page } from '../../../publishing/documents/report/page.ts';
 import {
   selectReportLink,
   selectReportLinks,
   type ReportLink,
 } from '../../../publishing/reports/links-table.ts';
-import { shareReports, withdrawReports } from '../../../publishing/reports/links.ts';
+import { shareReports, urlOfLink, withdrawReports } from '../../../publishing/reports/links.ts';
 import { reportFilesOf } from '../../../publishing/reports/signed-report.ts';
+import { presentationOf } from '../../../publishing/reports/selection.ts';
 import { selectReport } from '../../../publishing/reports/reports-table.ts';
 import { isOwnLink } from '../../../publishing/reports/teams.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';
-import { ReportChoice, reportingParts, selectionToSign } from './reports.ts';
+import { documentParts, ReportChoice, reportingParts, selectionToSign } from './reports.ts';
 import { sendBundle, sendPdf } from './send-evidence.ts';
 
 const id = Type.String({ pattern: '^[A-Za-z0-9_-]{1,64}$' });
@@ -34,7 +36,7 @@ export function reportLinkRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'reports');
   const show = (link: ReportLink): ReportLinkResource => ({
     ...link,
-    url: `${settings.publicUrl.replace(/\/$/, '')}/report/${link.id}`,
+    url: urlOfLink(settings.publicUrl, link),
   });
 
   api.post('/v1/report-links', {
@@ -81,25 +83,30 @@ const readPeriod = ({ from, to }: ReportLink) => ({
 });
 
 /** The page's files are below its path, so it works behind any prefix. */
-function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
+function publicRoutes(app: Router, context: ApiContext): void {
+  const { database, keyRings } = context;
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Strict({ id }) } };
   const what = 'report at this address';
   const requireLink = async (key: string) => found(await selectReportLink(database, key), what);
-  const filesOf = async (link: ReportLink): Promise<Uint8Array[]> => {
+  const reportsOf = async (link: ReportLink) => {
     const reports = [];
     for (const one of link.monitors)
       reports.push(found(await selectReport(database, one, readPeriod(link)), what));
-    return reportFilesOf(database, reports, keyRings);
+    return reports;
   };
   const cache = new ReportCache();
-  const documentsOf = async (link: ReportLink) => {
-    const documents = await cache.documentsOf(await filesOf(link), keyRings.root);
-    return addUnsigned(database, { ...link, period: readPeriod(link) }, documents);
+  const load = async (link: ReportLink) => {
+    const choice = {
+      group: link.group,
+      period: readPeriod(link),
+      presentation: presentationOf(link),
+    };
+    return loadReport({ ...documentParts(context), cache }, choice, await reportsOf(link));
   };
-  const pageOf = async (link: ReportLink | null): Promise<[status: number, html: string]> => {
+  const pageOf = async (link: ReportLink | null): Promise<[status: number, Page]> => {
     if (link === null) return [404, noticePage('gone')];
     try {
-      return [200, reportPage(link, await documentsOf(link))];
+      return [200, await reportPage(await load(link), link.id)];
     } catch (error) {
       if (isTrustMonitorError(error, 'evidence.pending')) return [503, noticePage('pending')];
       throw error;
@@ -107,16 +114,22 @@ function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
   };
 
   app.get('/report/:id', options, async ({ params }, reply) => {
-    const [status, html] = await pageOf(await selectReportLink(database, params.id));
-    return secured(reply.status(status), PAGE_POLICY)
+    const [status, { html, policy }] = await pageOf(await selectReportLink(database, params.id));
+    return secured(reply.status(status), policy)
       .type('text/html; charset=utf-8')
       .header('cache-control', 'no-store')
       .send(html);
   });
   app.get('/report/:id/pdf', options, async ({ params }, reply) => {
-    const link = await requireLink(params.id);
-    const document = selectionDocument(link.group, await documentsOf(link));
-    return sendPdf(reply.header('cache-control', 'no-store'), document);
+    const report = await load(await requireLink(params.id));
+    return sendPdf(reply.header('cache-control', 'no-store'), report);
+  });
+  app.get('/report/:id/verify.js', options, async ({ params }, reply) => {
+    await requireLink(params.id);
+    return secured(reply, null)
+      .type('text/javascript; charset=utf-8')
+      .header('cache-control', 'no-cache')
+      .send(Buffer.from(await readReportScript()));
   });
   app.get('/report/:id/root.json', options, async ({ params }) => {
     await requireLink(params.id);
@@ -126,8 +139,13 @@ function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
   app.get('/report/:id/files/:monitor', ofMonitor, async ({ params }, reply) => {
     const link = await requireLink(params.id);
     const monitors = link.monitors.filter((monitor) => monitor === params.monitor);
-    const [bytes = null] = await filesOf({ ...link, monitors });
-    const name = `uptime-${params.monitor}-${link.from.slice(0, 10)}`;
+    const [bytes = null] = await reportFilesOf(
+      database,
+      await reportsOf({ ...link, monitors }),
+      keyRings,
+    );
+    const { firstDay } = readCalendar(readPeriod(link), link.timezone ?? 'UTC');
+    const name = `uptime-${params.monitor}-${firstDay}`;
     return sendBundle(
       reply.header('cache-control', 'no-store'),
       found(bytes, what),

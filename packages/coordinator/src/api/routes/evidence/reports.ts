@@ -4,6 +4,8 @@ import {
   formatTimestamp,
   REPORT_MEDIA_TYPES,
   ReportList,
+  ReportPresentation,
+  requireTimezone,
   Slug,
   Strict,
   TrustMonitorError,
@@ -13,7 +15,8 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { Instant } from '../../http/pagination.ts';
 import { found, requireInstant } from '../../../platform/runtime/input-errors.ts';
-import { loadDocument } from '../../../publishing/pdf/documents.ts';
+import { loadReport, type DocumentDeps } from '../../../publishing/documents/report/load.ts';
+import { listSenders, requireSender } from '../../../publishing/documents/report/sender.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
 import { periodOfMonth } from '../../../publishing/reports/period.ts';
 import { reportFileOf } from '../../../publishing/reports/signed-report.ts';
@@ -42,11 +45,13 @@ const PERIOD = {
     Type.String({
       pattern: '^2\\d{3}-(?:0[1-9]|1[0-2])$',
       patternErrorMessage: 'must be a month, such as 2026-01',
-      description: 'Instead of `from` and `to`: a month (UTC), or as much of it as has passed.',
+      description:
+        'Instead of `from` and `to`: a month of `timezone`, or as much of it as has passed.',
     }),
   ),
   from: Type.Optional(Instant('Start of the period.')),
   to: Type.Optional(Instant('End of the period, exclusive. It must be in the past.')),
+  ...ReportPresentation.properties,
 };
 
 /** A monitor or a group, and a period. */
@@ -56,9 +61,13 @@ export const ReportChoice = Strict({
   ...PERIOD,
 });
 
-function requestedPeriod({ month, from, to }: Static<typeof ReportChoice>, nowMs: number): Span {
+function requestedPeriod(
+  { month, from, to, timezone }: Static<typeof ReportChoice>,
+  nowMs: number,
+): Span {
+  requireTimezone(timezone, '/timezone');
   if (month !== undefined && from === undefined && to === undefined)
-    return periodOfMonth(month, nowMs);
+    return periodOfMonth(month, nowMs, timezone);
   if (month === undefined && from !== undefined && to !== undefined) {
     return {
       fromMs: requireInstant(from, '/from').getTime(),
@@ -71,6 +80,8 @@ function requestedPeriod({ month, from, to }: Static<typeof ReportChoice>, nowMs
   });
 }
 
+const idsOf = ({ monitors }: Selection): string[] => monitors.map(({ monitor }) => monitor);
+
 /** The reports to sign or hand out. Throws `auth.forbidden` if they would name another team's monitors. */
 export async function selectionToSign(
   { database, clock }: ApiContext,
@@ -79,6 +90,7 @@ export async function selectionToSign(
   { withVendor } = { withVendor: true },
 ): Promise<Selection> {
   const chosen = await selectionOf(database, choice, requestedPeriod(choice, clock()), reach);
+  await requireSender(database, idsOf(chosen), choice.statusPage);
   const selection = withVendor ? await addVendor(database, chosen, reach) : chosen;
   await requireOwnReports(database, reach, selection);
   return selection;
@@ -89,8 +101,15 @@ export function reportingParts(context: ApiContext): SelectionDeps {
   return { ...context, network, retention, isLogged: context.transparency !== null };
 }
 
+export const documentParts = ({ database, keyRings, settings }: ApiContext): DocumentDeps => ({
+  database,
+  keyRings,
+  publicUrl: settings.publicUrl,
+});
+
 async function signDocument(context: ApiContext, selection: Selection, actor: Actor) {
-  return loadDocument(context, selection, await signAll(selection, actor, reportingParts(context)));
+  const reports = await signAll(selection, actor, reportingParts(context));
+  return loadReport(documentParts(context), selection, reports);
 }
 
 export function reportRoutes(app: Router, context: ApiContext): void {
@@ -139,7 +158,8 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       const selection = await selectionOf(database, request.query, period, reachIn(request));
       const { fromMs, toMs } = selection.period;
       const data = await summariesOf(await addVendor(database, selection, reachIn(request)), parts);
-      return { from: formatTimestamp(fromMs), to: formatTimestamp(toMs), data };
+      const senders = await listSenders(database, idsOf(selection));
+      return { from: formatTimestamp(fromMs), to: formatTimestamp(toMs), data, senders };
     },
   });
 

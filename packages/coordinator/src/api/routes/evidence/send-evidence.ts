@@ -4,8 +4,7 @@ import { WARNING_HEADER, type RootFile } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { FastifyReply } from 'fastify';
 import { warningAbout } from '../../../history/evidence/unverifiable.ts';
-import type { EvidenceDocument } from '../../../publishing/pdf/content.ts';
-import { renderPdf } from '../../../publishing/pdf/pdf.ts';
+import { renderPdf, type Printable } from '../../../publishing/documents/pdf/render.ts';
 
 const PDF_MEDIA_TYPE = 'application/pdf';
 
@@ -37,10 +36,7 @@ export async function sendBundle(
 export const sendSigstore = (reply: FastifyReply, bundle: string | Uint8Array) =>
   reply.type(SIGSTORE_MEDIA_TYPE).send(Buffer.from(bundle));
 
-export async function sendPdf(reply: FastifyReply, document: EvidenceDocument) {
+export async function sendPdf(reply: FastifyReply, document: Printable) {
   const pdf = await renderPdf(document);
-  return attachment(
-    reply.type(PDF_MEDIA_TYPE),
-    `${(document.several ?? document.evidence).name}.pdf`,
-  ).send(pdf);
+  return attachment(reply.type(PDF_MEDIA_TYPE), `${document.name}.pdf`).send(pdf);
 }

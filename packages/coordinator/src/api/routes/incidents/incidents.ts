@@ -12,7 +12,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
-import { incidentDocument } from '../../../publishing/pdf/content.ts';
+import { incidentDocument } from '../../../publishing/documents/content.ts';
 import { bundleOf, foreignEvidenceOf } from '../../../history/evidence/evidence.ts';
 import {
   countIncidents,

@@ -1,4 +1,4 @@
-/** The content of an incident's document, and the parts that reports share, taken entirely from the attached signed file. */
+/** The content of an incident's document, taken entirely from the attached signed file, and the parts that reports share. */
 import {
   asOfFile,
   dayOf,
@@ -30,20 +30,21 @@ export interface Section {
   readonly rows: readonly Row[];
 }
 
+export interface SignedFile {
+  /** Without an extension. */
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
 export interface EvidenceDocument {
+  readonly kind: 'incident';
+  /** Of its file, without an extension. */
+  readonly name: string;
   readonly title: string;
-  /** The monitors in its title, headings and labels. The id stands in for a name that the font lacks. */
-  readonly names?: readonly { readonly name: string; readonly id: string }[];
   /** When its newest statement was signed. */
   readonly asOf: Date;
   readonly sections: readonly Section[];
-  /** The signed file; its name is without an extension. */
-  readonly evidence: { readonly name: string; readonly bytes: Uint8Array };
-  /** A document about several signed files has the others here, and a name of its own. */
-  readonly several?: {
-    readonly name: string;
-    readonly others: readonly EvidenceDocument['evidence'][];
-  };
+  readonly files: readonly SignedFile[];
 }
 
 export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDocument {
@@ -71,9 +72,17 @@ export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDoc
       rows: regions.map(({ region, group, seen }) => [`${region} (${group})`, seen ?? 'no answer']),
     },
     { heading: 'Timeline', rows: steps.map(({ atMs, words }) => [moment(atMs), words]) },
-    verification(evidence, verified, root, []),
+    verification(evidence, verified, root),
   ];
-  return { title: headline, asOf: new Date(recordedAt), sections, evidence };
+  const asOf = new Date(recordedAt);
+  return {
+    kind: 'incident',
+    name: evidence.name,
+    title: headline,
+    asOf,
+    sections,
+    files: [evidence],
+  };
 }
 
 export function asOfRow(
@@ -86,11 +95,10 @@ export function asOfRow(
   return ['As of', `${moment(asOf.at)} (${sourceOfAsOf(asOf)})`];
 }
 
-export function verification(
-  { name, bytes }: EvidenceDocument['evidence'],
+function verification(
+  { name, bytes }: SignedFile,
   verified: VerificationReport<object>,
   root: RootFile,
-  limits: readonly Row[],
 ): Section {
   return {
     heading: 'Verification',
@@ -99,15 +107,16 @@ export function verification(
       ['Evidence', `The attached file ${name}.json is signed. This text is not: verify the file.`],
       ['Command', `trustmonitor verify ${name}.json --root root.json`],
       ['SHA-256 of the file', digestOf(bytes)],
-      [
-        'Root fingerprint',
-        `${rootFingerprint(root)}\nCompare it with one from another source, such as your contract.`,
-      ],
-      ...limits,
+      fingerprintRow(root),
       ['Not proven', listOf(NOT_PROVEN)],
     ],
   };
 }
+
+export const fingerprintRow = (root: RootFile): Row => [
+  'Root fingerprint',
+  `${rootFingerprint(root)}\nCompare it with one from another source, such as your contract.`,
+];
 
 /** As `verify` grades the attached file. */
 function gradeRows({ grade, checks }: VerificationReport<object>): Row[] {

@@ -1,6 +1,15 @@
 /** Checks PDFs with Poppler, and with veraPDF in `npm run test:long`. */
-import { rootFingerprint, verifyBundle, verifyReport } from '@trustmonitor/evidence';
+import {
+  decodeUtf8,
+  parseUptimeStatement,
+  payloadOf,
+  periodIn,
+  rootFingerprint,
+  verifyBundle,
+  verifyReport,
+} from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
+import type { ReportFile, RootFile } from '@trustmonitor/protocol';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,22 +21,32 @@ import { AGENTS } from '../../../../evidence/test/fixture/network.ts';
 import { writeReport } from '../../../../evidence/test/fixture/report-attempts.ts';
 import { World } from '../../../../evidence/test/fixture/world.ts';
 import { reportFile, withHistory } from '../../../../evidence/test/fixture/uptime.ts';
-import {
-  incidentDocument,
-  type EvidenceDocument,
-  type Row,
-} from '../../../src/publishing/pdf/content.ts';
-import { reportDocument, selectionDocument, withName } from '../../../src/publishing/pdf/report.ts';
-import { renderPdf } from '../../../src/publishing/pdf/pdf.ts';
+import { incidentDocument, type Row } from '../../../src/publishing/documents/content.ts';
+import { renderPdf, type Printable } from '../../../src/publishing/documents/pdf/render.ts';
+import { composeReport } from '../../../src/publishing/documents/report/load.ts';
+import { testStore } from '../../support/database.ts';
+import { insertMonitor } from '../../support/rows.ts';
 
-const textOf = ({ title, sections }: EvidenceDocument) =>
+const textOf = (document: Printable) =>
   [
-    title,
-    ...sections.flatMap(({ heading, rows }) => [
-      heading,
-      ...rows.map(([label, text]) => `${label}: ${text}`),
-    ]),
+    document.title,
+    ...(document.kind === 'report' ? document.appendix : document.sections).flatMap(
+      ({ heading, rows }) => [heading, ...rows.map(([label, text]) => `${label}: ${text}`)],
+    ),
   ].join('\n');
+
+const { database } = await testStore();
+// No font of a PDF has Devanagari.
+await insertMonitor(database, 'checkout', { name: 'दुकान' });
+
+function reportDocument(file: Uint8Array, root: RootFile) {
+  const { report: envelope } = JSON.parse(decodeUtf8(file)) as ReportFile;
+  const period = periodIn(
+    parseUptimeStatement(payloadOf(envelope, envelope.payloadType)).predicate,
+  );
+  const deps = { database, keyRings: { root }, publicUrl: 'https://tm.example' };
+  return composeReport(deps, { group: null, period, presentation: {} }, [file]);
+}
 
 const cwd = mkdtempSync(join(tmpdir(), 'tm-document-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -37,7 +56,7 @@ const lacks = (program: string): boolean => spawnSync(program, ['--help']).error
 
 const { net, bytes, steps } = incidentFixture();
 const incident = incidentDocument(bytes, net.root);
-const ODD = 'Zürich Київ 東 <b>&) \u202e\u0000';
+const ODD = 'Zürich Київ क <b>&) \u202e\u0000';
 const rows = Array.from({ length: 120 }, (_, i): Row => [
   `row ${i}`,
   i === 50 ? 'line\n'.repeat(90) : ODD,
@@ -52,13 +71,6 @@ const DOCUMENTS = {
   named: incidentDocument(vouched.incident(AGENTS, OPENED, RESOLVED), vouched.root),
   incident,
   report,
-  group: selectionDocument(
-    'Shop',
-    [withName(report, 'Café & Bar'), withName(report, '東京')].map((one, i) => ({
-      ...one,
-      evidence: { ...one.evidence, name: `uptime-${i}` },
-    })),
-  ),
   long: { ...incident, title: ODD, sections: [{ heading: 'Rows', rows }] },
 };
 for (const [name, document] of Object.entries(DOCUMENTS)) {
@@ -77,15 +89,11 @@ test.for([
     'report',
     [
       '88.6792 % over the 8 min 50 s measured (88.3333 % of the period)',
-      'Incidents (1)',
+      'checkout was available 88.67 % of the time measured, with one outage.',
       rootFingerprint(net.root),
     ],
   ],
-  [
-    'group',
-    ['Café & Bar: Summary', 'checkout: Summary', "Name the operator's label, which is not signed"],
-  ],
-  ['long', ['row 119 Zürich Київ [U+6771] <b>&) [U+202E][U+0000]']],
+  ['long', ['row 119 Zürich Київ [U+0915] <b>&) [U+202E][U+0000]']],
 ] as const)(
   '%s.pdf has its text, and the evidence byte for byte',
   { tags: 'scenario' },
@@ -94,37 +102,58 @@ test.for([
     const text = run('pdftotext', '-layout', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
     for (const phrase of phrases) expect(text).toContain(phrase);
     run('pdfdetach', '-saveall', `${name}.pdf`);
-    const { evidence } = DOCUMENTS[name];
+    const evidence = DOCUMENTS[name].files[0]!;
     expect(readFileSync(join(cwd, `${evidence.name}.json`)).equals(evidence.bytes)).toBe(true);
   },
 );
 
-test(
-  'the first page of a report says what changed, and what is not proven',
-  { tags: 'scenario' },
-  ({ skip }) => {
-    skip(lacks('pdftotext'), 'needs poppler-utils');
-    const text = run('pdftotext', '-layout', '-l', '1', 'edited.pdf', '-').replaceAll(/\s+/g, ' ');
-    expect(text).toContain('20 times, at intervals from 10 s to 10 min');
-    expect(text).toContain('1 edit; changed in this period: the interval');
-    expect(text).toContain('revision 2: interval changed from 10 s to 10 min');
-    expect(text).toContain('does not prove that it lists every incident');
-    expect(JSON.stringify(DOCUMENTS.edited.sections[0])).not.toMatch(/--token-file|lost/);
-    expect(textOf(DOCUMENTS.edited)).toContain('log audit --monitor checkout');
-  },
-);
+test('a report says that its checks changed, and its appendix how, and what is not proven', () => {
+  const text = textOf(DOCUMENTS.edited);
+  expect(DOCUMENTS.edited.notes).toContain(
+    'The checks were changed in this period; the appendix says how.',
+  );
+  expect(text).toContain('20 times, at intervals from 10 s to 10 min');
+  expect(text).toContain('1 edit; changed in this period: the interval');
+  expect(text).toContain('revision 2: interval changed from 10 s to 10 min');
+  expect(text).toContain('does not prove that it lists every incident');
+  expect(text).toContain('log audit --monitor checkout');
+});
 
 test.for([
-  ['incident', verifyBundle, net.root, 1],
-  ['named', verifyBundle, vouched.root, 2],
-  ['report', verifyReport, net.root, 1],
-  ['edited', verifyReport, world.root, 2],
+  ['report', net.root, 1],
+  ['edited', world.root, 2],
+] as const)('the appendix of %s has the grade of `verify`', ([name, root, level]) => {
+  const { grade } = verifyReport(DOCUMENTS[name].files[0]!.bytes, root, { verifier: nodeVerifier });
+  const text = textOf(DOCUMENTS[name]);
+  expect(text).toContain(`Grade ${level} of 3. ${grade!.sentence} ${grade!.trust}`);
+  for (const note of [...grade!.notes, grade!.raise!])
+    expect(text).toContain(note.replaceAll('`', ''));
+});
+
+test('a report that does not verify says so instead of its result', async () => {
+  const forged = reportFile(net, [bytes], (predicate) => ({
+    ...predicate,
+    figure: { ...predicate.figure, availabilityPpm: 1_000_000 },
+  }));
+  const document = await reportDocument(forged, net.root);
+  expect(document.result).toEqual({
+    sentence: expect.stringContaining('Do not rely on this report'),
+    tone: 'bad',
+  });
+  expect(textOf(document)).toContain('No grade: The file does not verify');
+});
+
+test.for([
+  ['incident', net.root, 1],
+  ['named', vouched.root, 2],
 ] as const)(
   '%s.pdf begins with the grade of `verify`',
   { tags: 'scenario' },
-  ([name, verify, root, level], { skip }) => {
+  ([name, root, level], { skip }) => {
     skip(lacks('pdftotext'), 'needs poppler-utils');
-    const { grade } = verify(DOCUMENTS[name].evidence.bytes, root, { verifier: nodeVerifier });
+    const { grade } = verifyBundle(DOCUMENTS[name].files[0]!.bytes, root, {
+      verifier: nodeVerifier,
+    });
     const text = run('pdftotext', '-layout', '-l', '1', `${name}.pdf`, '-').replaceAll(/\s+/g, ' ');
     expect(text).toContain(`Grade ${level} of 3 ${grade!.sentence}`);
     for (const note of [...grade!.notes, grade!.raise!]) {
@@ -163,7 +192,7 @@ test('a report from before its monitor existed says so', async () => {
     return { ...report, rounds: 0, history: { revisions, drains: [] } };
   });
   const text = textOf(await reportDocument(early, net.root));
-  expect(text).toMatch(/^Uptime of checkout, 31 January 2026\n/);
+  expect(text).toMatch(/^Uptime of दुकान, 31 January 2026\n/);
   expect(text).toContain('Checked: never: the monitor was created later');
 });
 

@@ -1,0 +1,102 @@
+/** Lays a signed report's downtime out over its days and outages, by the rules that gave its figure. */
+import {
+  excludedIn,
+  intersection,
+  measureTimeline,
+  outsideOf,
+  periodIn,
+  sortSpans,
+  withProvenDown,
+  type Availability,
+  type Span,
+  type Timeline,
+  type VerdictSpan,
+} from '@trustmonitor/evidence';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import { readSpans, readStableTimeline } from '../../../history/timeline/timelines.ts';
+import { mapInSlices } from '../../../platform/runtime/yield.ts';
+import type { Database } from '../../../platform/store/database.ts';
+import type { SignedIncident, SignedReport } from './signed.ts';
+
+/** From the first to the last moment of it that the report counts. */
+export interface Outage extends Span {
+  readonly incident: Uuid7;
+  /** Without downtime: it failed only from some regions. */
+  readonly isPartial: boolean;
+  readonly lastedMs: number;
+  /** Where the rest of it lies, which is not counted. */
+  readonly rest: 'maintenance' | 'outside' | null;
+}
+
+export interface Measures {
+  /** One for each slot. */
+  readonly slots: readonly Availability[];
+  /** Without those that lie entirely in maintenance or outside the period. */
+  readonly outages: readonly Outage[];
+}
+
+export async function measureReport(
+  database: Database,
+  { predicate, incidents }: SignedReport,
+  slots: readonly Span[],
+): Promise<Measures> {
+  const { monitor } = predicate;
+  const [period, excluded] = [periodIn(predicate), excludedIn(predicate)];
+  const signedMs = Date.parse(predicate.recordedAt);
+  const proven = incidents.flatMap((incident) => incident.proven);
+  const cutsMs = [...slots, ...excluded, ...proven].flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
+  const totals = await readStableTimeline(database, monitor, period, signedMs, cutsMs);
+  const whole = overrule(totals, proven, period);
+  // One that was resolved by hand has counted the outage until then.
+  const apart = incidents.map((incident, i) => ({
+    ...incident,
+    fromMs: Math.max(incident.fromMs, incidents[i - 1]?.toMs ?? 0),
+  }));
+  const ranges = apart.map((incident) => ({ monitor, ...intersection(incident, period) }));
+  const exact = ranges.length === 0 ? null : await readSpans(database, ranges, signedMs);
+  const outages = await mapInSlices(apart, (incident) => {
+    const range = intersection(incident, period);
+    const timeline = overrule(clip(exact?.spans(monitor) ?? [], range), incident.proven, range);
+    return measureOutage(incident, timeline, period, excluded);
+  });
+  return {
+    slots: await mapInSlices(slots, (slot) => measureTimeline(whole, excluded, slot)),
+    outages: outages.flatMap((outage) => outage ?? []),
+  };
+}
+
+const clip = (timeline: Timeline, range: Span): Timeline =>
+  timeline
+    .filter(({ fromMs, toMs }) => fromMs < range.toMs && toMs > range.fromMs)
+    .map((span) => ({ ...span, ...intersection(span, range) }));
+
+function overrule(timeline: Timeline, proven: readonly Span[], period: Span): Timeline {
+  const spans = timeline.filter((span): span is VerdictSpan => span.verdict !== 'paused');
+  return sortSpans(withProvenDown(spans, proven, period));
+}
+
+function measureOutage(
+  incident: SignedIncident,
+  timeline: Timeline,
+  period: Span,
+  excluded: readonly Span[],
+): Outage | null {
+  const { down, partial } = measureTimeline(timeline, excluded, period).timeMs;
+  const [verdict, lastedMs] =
+    down > 0 ? (['down', down] as const) : (['partial', partial] as const);
+  const failed = timeline.filter((span) => span.verdict === verdict);
+  const counted = failed.flatMap((span) => outsideOf(span, excluded));
+  const [first, last] = [counted[0], counted.at(-1)];
+  if (first === undefined || last === undefined) return null;
+  const isOutside =
+    incident.fromMs < period.fromMs || (incident.toMs > period.toMs && last.toMs === period.toMs);
+  const isPlanned = measureTimeline(timeline, [], period).timeMs[verdict] > lastedMs;
+  return {
+    incident: incident.id,
+    fromMs: first.fromMs,
+    toMs: last.toMs,
+    isPartial: down === 0,
+    lastedMs,
+    rest: isOutside ? 'outside' : isPlanned ? 'maintenance' : null,
+  };
+}

@@ -1,0 +1,100 @@
+/** The list of a report's outages. Its times add up to each service's downtime. */
+import type { Span } from '@trustmonitor/evidence';
+import type { Calendar } from './calendar.ts';
+import type { Outage } from './measure.ts';
+import type { OutageRow } from './model.ts';
+import type { Service } from './service.ts';
+import { listNames, showLength } from './words.ts';
+
+/** Outages of several services at the same time, and in the same words, are one to the reader. */
+export interface JointOutage extends Span {
+  readonly cause: string;
+  readonly isPartial: boolean;
+  readonly parts: readonly (Outage & { readonly service: Service })[];
+}
+
+const RESTS = {
+  maintenance: 'Its time within planned maintenance is not counted.',
+  outside: 'Only its time within this period is counted.',
+};
+
+/** Oldest first. */
+export function joinOutages(services: readonly Service[]): JointOutage[] {
+  const all = services
+    .flatMap((service) => service.outages.map((outage) => ({ ...outage, service })))
+    .sort((a, b) => a.fromMs - b.fromMs);
+  const joined: JointOutage[] = [];
+  const latest = new Map<string, number>();
+  for (const part of all) {
+    const { fromMs, toMs, isPartial, service, incident } = part;
+    const cause = service.causes.get(incident)?.text ?? '';
+    const key = `${isPartial} ${cause}`;
+    const index = latest.get(key) ?? joined.length;
+    const open = joined[index];
+    if (
+      open === undefined ||
+      open.toMs <= fromMs ||
+      open.parts.some((one) => one.service === service)
+    )
+      latest.set(key, joined.push({ fromMs, toMs, cause, isPartial, parts: [part] }) - 1);
+    else joined[index] = { ...open, toMs: Math.max(open.toMs, toMs), parts: [...open.parts, part] };
+  }
+  return joined;
+}
+
+export const longestOf = ({ parts }: JointOutage): number =>
+  Math.max(...parts.map(({ lastedMs }) => lastedMs));
+
+export function listOutages(
+  services: readonly Service[],
+  outages: readonly JointOutage[],
+  { showTime }: Calendar,
+): OutageRow[] {
+  const rows = outages.map((outage): OutageRow => {
+    const { fromMs, cause, isPartial, parts } = outage;
+    const seen = new Set(
+      parts.map(({ service, incident }) => service.causes.get(incident)?.seen ?? ''),
+    );
+    const remarks = [
+      ...(seen.size === 1 ? seen : []),
+      isPartial ? 'It failed only in some places, which is not counted as downtime.' : '',
+      ...new Set(parts.map(({ rest }) => (rest === null ? '' : RESTS[rest]))),
+    ];
+    return {
+      when: showTime(fromMs),
+      services: nameServices(
+        parts.map(({ service }) => service),
+        services,
+      ),
+      cause,
+      remark: remarks.filter((remark) => remark !== '').join(' '),
+      lasted: showLongest(parts.map(({ lastedMs }) => lastedMs)),
+    };
+  });
+  const brief = services.filter((service) => findBriefMs(service) > 0);
+  if (brief.length === 0) return rows;
+  const cause = 'Brief failures that were not confirmed as outages.';
+  const lasted = showLongest(brief.map(findBriefMs));
+  const remark = 'Their total counts as downtime.';
+  return [
+    ...rows,
+    { when: 'Other times', services: nameServices(brief, services), cause, remark, lasted },
+  ];
+}
+
+const nameServices = (some: readonly Service[], all: readonly Service[]): string =>
+  some.length === all.length && all.length > 2
+    ? 'All services'
+    : listNames(some.map(({ name }) => name));
+
+function showLongest(lengthsMs: readonly number[]): string {
+  const longest = showLength(Math.max(...lengthsMs));
+  return lengthsMs.every((ms) => showLength(ms) === longest) ? longest : `up to ${longest}`;
+}
+
+/** The downtime that belongs to no outage. Beside an outage, less than a second of it is only rounding. */
+function findBriefMs({ signed, outages }: Service): number {
+  const listedMs = outages.reduce((sum, one) => sum + (one.isPartial ? 0 : one.lastedMs), 0);
+  const restMs = signed.predicate.figure.downMs - listedMs;
+  return listedMs > 0 && restMs < 1_000 ? 0 : restMs;
+}

@@ -1,0 +1,115 @@
+/** One monitor of a report: its signed file, and what the database adds to it. */
+import { slaFigureOf, type Span } from '@trustmonitor/evidence';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import { selectLevelledMonitors } from '../../../alerting/slo/slos-table.ts';
+import type { Database, Queryable } from '../../../platform/store/database.ts';
+import { selectIncident } from '../../../platform/store/incidents.ts';
+import { selectSla } from '../../reports/sla-table.ts';
+import { ppmOf } from '../../reports/terms.ts';
+import { stripMarkdown } from '../../status-pages/render/markdown.ts';
+import { selectUpdates } from '../../status-pages/tables/updates-table.ts';
+import { measureReport, type Measures } from './measure.ts';
+import type { SignedReport } from './signed.ts';
+
+const MOST_CAUSE_LENGTH = 240;
+
+export interface Service extends Measures {
+  readonly name: string;
+  readonly signed: SignedReport;
+  readonly target: Target | null;
+  /** The uptime that the target and the credit go by. An SLA may count more as down than the report does. */
+  readonly judgedPpm: number | null;
+  readonly causes: ReadonlyMap<Uuid7, Cause>;
+}
+
+export interface Target {
+  readonly ppm: number;
+  readonly source: 'signed' | 'sla' | 'slo';
+}
+
+export interface Cause {
+  readonly text: string;
+  /** Which locations saw it, where no status update explains it; else empty. */
+  readonly seen: string;
+}
+
+export async function loadService(
+  database: Database,
+  name: string,
+  signed: SignedReport,
+  slots: readonly Span[],
+): Promise<Service> {
+  const { predicate } = signed;
+  const measures = await measureReport(database, signed, slots);
+  const { sla, figure } = predicate;
+  return {
+    ...measures,
+    name,
+    signed,
+    target: await findTarget(database, signed),
+    judgedPpm: (sla === undefined ? figure : slaFigureOf(sla, predicate)).availabilityPpm,
+    causes: await findCauses(
+      database,
+      measures.outages.map(({ incident }) => incident),
+    ),
+  };
+}
+
+/** An SLA's target is the uptime from which no credit is due. */
+async function findTarget(db: Queryable, { predicate }: SignedReport): Promise<Target | null> {
+  const { sla, monitor } = predicate;
+  if (sla !== undefined)
+    return { ppm: Math.max(...sla.credits.map(({ belowPpm }) => belowPpm)), source: 'signed' };
+  const credits = (await selectSla(db, monitor))?.definition.credits ?? [];
+  if (credits.length > 0)
+    return { ppm: ppmOf(Math.max(...credits.map(({ below }) => below))), source: 'sla' };
+  const level = (await selectLevelledMonitors(db, [monitor]))[0]?.level ?? null;
+  // Any other SLO is about another figure than the report's.
+  if (level === null || level.source !== undefined) return null;
+  if (level.degraded === 'bad' || level.partial === 'bad') return null;
+  return { ppm: ppmOf(level.target), source: 'slo' };
+}
+
+async function findCauses(db: Queryable, incidents: readonly Uuid7[]): Promise<Map<Uuid7, Cause>> {
+  const causes = new Map<Uuid7, Cause>();
+  const updates = incidents.length === 0 ? [] : await selectUpdates(db, incidents);
+  for (const id of incidents) {
+    const own = updates.filter(({ incident }) => incident === id);
+    // Later updates tend to say only that it is over.
+    const text = (own.findLast(({ phase }) => phase === 'identified') ?? own.at(-1))?.text ?? null;
+    causes.set(
+      id,
+      text === null ? await describeChecks(db, id) : { text: shorten(text), seen: '' },
+    );
+  }
+  return causes;
+}
+
+function shorten(markdown: string): string {
+  const characters = Array.from(stripMarkdown(markdown).replaceAll(/\s+/g, ' '));
+  if (characters.length <= MOST_CAUSE_LENGTH) return characters.join('');
+  const start = characters.slice(0, MOST_CAUSE_LENGTH).join('');
+  return /^.{80,}[.!?。](?= )/u.exec(start)?.[0] ?? `${start.replace(/ \S{0,30}$/, '')} …`;
+}
+
+/** A check's own reason may name hosts and assertions, which mean nothing to a customer. */
+async function describeChecks(db: Queryable, id: Uuid7): Promise<Cause> {
+  const {
+    reason = '',
+    regions = [],
+    regionsDown = [],
+  } = (await selectIncident(db, id))?.summary ?? {};
+  const [status] = /\bHTTP [45]\d\d\b/.exec(reason) ?? [];
+  const share = regionsDown.length === regions.length ? 'all' : `${regionsDown.length} of`;
+  return {
+    text:
+      status === undefined
+        ? 'The service failed its checks.'
+        : `The service answered with an error (${status}).`,
+    seen: regions.length < 2 ? '' : `Seen from ${share} ${regions.length} locations.`,
+  };
+}
+
+/** Null without a target or a figure. */
+export const hasMetTarget = ({ target, judgedPpm }: Service): boolean | null =>
+  target === null || judgedPpm === null ? null : judgedPpm >= target.ppm;

@@ -1,0 +1,210 @@
+/** The top of a report: its result in one sentence, its main figures, and what qualifies them. */
+import { excludedIn, excludedMs, periodIn } from '@trustmonitor/evidence';
+import type { Calendar } from './calendar.ts';
+import { creditPpmOf, showCredit, showUptimeOf, toneOf } from './chart.ts';
+import type { Figure, Report } from './model.ts';
+import { longestOf, type JointOutage } from './outages.ts';
+import { hasMetTarget, type Service } from './service.ts';
+import {
+  capitalise,
+  countOf,
+  listNames,
+  showLength,
+  showShare,
+  showUptime,
+  spell,
+} from './words.ts';
+
+/** From this share of the period on, time that was not measured is named. The appendix always has it. */
+const NOTABLE_SHARE = 0.001;
+
+const namesOf = (services: readonly Service[]): string =>
+  listNames(
+    services.map(({ name }) => name),
+    2,
+  );
+const figureOf = ({ signed }: Service) => signed.predicate.figure;
+
+/** Of those that have a figure. */
+const findLowest = (services: readonly Service[]): Service | undefined =>
+  services
+    .filter((one) => figureOf(one).availabilityPpm !== null)
+    .sort((a, b) => (figureOf(a).availabilityPpm ?? 0) - (figureOf(b).availabilityPpm ?? 0))[0];
+
+export function stateResult(
+  services: readonly Service[],
+  outages: readonly JointOutage[],
+): Report['result'] {
+  const lowest = findLowest(services);
+  if (services.some(({ signed }) => signed.fault !== null)) {
+    const sentence =
+      'Do not rely on this report: its signed data fails verification, as the appendix explains.';
+    return { sentence, tone: 'bad' };
+  }
+  const missed = services.filter((one) => hasMetTarget(one) === false);
+  const met = services.filter((one) => hasMetTarget(one) === true);
+  const [onlyMissed] = missed;
+  if (onlyMissed !== undefined)
+    return { sentence: stateMissed(onlyMissed, missed, services), tone: 'bad' };
+  if (lowest === undefined)
+    return { sentence: 'Nothing was measured in this period.', tone: 'plain' };
+  const isPerfect = services.every((one) => figureOf(one).downMs === 0);
+  const isWhole = !services.some((one) => isNotable(one, findUnmeasuredMs(one)));
+  const count = outages.filter(({ isPartial }) => !isPartial).length;
+  const tone = isPerfect || met.length > 0 ? 'good' : 'plain';
+  const time = isWhole ? 'the time' : 'the time measured';
+  const link = met.length === 0 ? 'with' : 'despite';
+  const events = count === 0 ? 'without an outage' : `${link} ${countOf(count, 'outage')}`;
+  if (met.length === 0) {
+    const share = `${services.length === 1 || isPerfect ? '' : 'at least '}${showUptimeOf(lowest)}`;
+    const measured = services.filter((one) => figureOf(one).availabilityPpm !== null);
+    const were = measured.length === 1 ? 'was' : 'were';
+    return {
+      sentence: `${nameAll(measured, services, 'measured')} ${were} available ${share} of ${time}, ${events}.`,
+      tone,
+    };
+  }
+  const who = nameAll(met, services, 'with a target and a figure');
+  const when = isWhole ? '' : ' in the time measured';
+  return { sentence: `${who} met ${nameTargets(met)}${when}, ${events}.`, tone };
+}
+
+function nameAll(some: readonly Service[], all: readonly Service[], which: string): string {
+  if (some.length === 1) return namesOf(some);
+  const who = some.length === 2 ? 'Both services' : `All ${spell(some.length)} services`;
+  return some.length === all.length ? who : `${who} ${which}`;
+}
+
+function nameTargets(services: readonly Service[]): string {
+  const [only, ...others] = new Set(services.map(({ target }) => target?.ppm ?? 0));
+  if (only === undefined || others.length > 0) return 'their targets';
+  return `${services.length === 1 ? 'its' : 'their'} target of ${showShare(only)}`;
+}
+
+function stateMissed(first: Service, missed: readonly Service[], all: readonly Service[]): string {
+  const target = nameTargets(missed);
+  if (missed.length > 1) {
+    const share = `${capitalise(spell(missed.length))} of ${spell(all.length)} services`;
+    if (missed.length === all.length) return `${nameAll(missed, all, '')} missed ${target}.`;
+    return `${share} missed ${target}: ${listNames(missed.map(({ name }) => name))}.`;
+  }
+  const uptime = showUptime(first.judgedPpm, first.target?.ppm ?? null);
+  const terms = first.judgedPpm === figureOf(first).availabilityPpm ? '' : ' by the agreed terms';
+  const met = all.filter((one) => hasMetTarget(one) === true).length;
+  const others =
+    met === 0 ? '' : `; ${countOf(met, 'other service')} met ${met === 1 ? 'its own' : 'theirs'}`;
+  return `${first.name} missed ${target}, with an uptime of ${uptime}${terms}${others}.`;
+}
+
+export function listFigures(
+  services: readonly Service[],
+  outages: readonly JointOutage[],
+): Figure[] {
+  const [first, ...others] = services;
+  if (first === undefined) return [];
+  const lowest = findLowest(services) ?? first;
+  const isEven = services.every((one) => showUptimeOf(one) === showUptimeOf(lowest));
+  const target = lowest.target === null ? [] : [`target ${showShare(lowest.target.ppm)}`];
+  const whose = others.length === 0 ? [] : [isEven ? 'all services' : lowest.name];
+  const down = outages.filter(({ isPartial }) => !isPartial);
+  const longest = showLength(down.reduce((most, one) => Math.max(most, longestOf(one)), 0));
+  const windows = services.flatMap(({ signed }) => excludedIn(signed.predicate));
+  const plannedMs = excludedMs(periodIn(first.signed.predicate), windows);
+  const { countedMs, downMs } = figureOf(lowest);
+  const plain = (label: string, value: string, note: string): Figure => ({
+    label,
+    value,
+    note,
+    tone: 'plain',
+  });
+  return [
+    {
+      label: isEven ? 'Uptime' : 'Lowest uptime',
+      value: showUptimeOf(lowest),
+      note: [...whose, ...target].join('; '),
+      tone: toneOf(lowest),
+    },
+    others.length === 0
+      ? plain(
+          'Downtime',
+          countedMs === 0 ? '–' : showLength(downMs),
+          countOf(down.length, 'outage'),
+        )
+      : plain(
+          'Outages',
+          String(down.length || 'None'),
+          down.length === 0 ? '' : `${down.length === 1 ? 'it' : 'the longest'} lasted ${longest}`,
+        ),
+    plain(
+      'Planned maintenance',
+      showLength(plannedMs),
+      plannedMs === 0 ? '' : 'not counted as downtime',
+    ),
+    ...stateCredit(services).map(([value, note]) => plain('Credit', value, note)),
+  ];
+}
+
+/** Nothing where no service has an SLA. */
+function stateCredit(services: readonly Service[]): [value: string, note: string][] {
+  if (!services.some(({ target }) => target !== null && target.source !== 'slo')) return [];
+  const decided = services.flatMap((one) => creditPpmOf(one) ?? []);
+  if (decided.length === 0) return [['–', 'not decided by this report']];
+  const due = services.filter((one) => (creditPpmOf(one) ?? 0) > 0);
+  if (due.length === 0) return [['None', 'by the agreed terms']];
+  const most = Math.max(...decided);
+  const value = `${due.every((one) => creditPpmOf(one) === most) ? '' : 'up to '}${showCredit(most)}`;
+  if (services.length === 1) return [[value, 'of the monthly fee']];
+  return [
+    [value, `of the fee for ${due.length === 1 ? namesOf(due) : countOf(due.length, 'service')}`],
+  ];
+}
+
+const findUnmeasuredMs = ({ signed: { predicate } }: Service): number =>
+  predicate.time.unknownMs + predicate.time.unmeasuredMs;
+
+function isNotable({ signed }: Service, ms: number): boolean {
+  const { fromMs, toMs } = periodIn(signed.predicate);
+  return ms > NOTABLE_SHARE * (toMs - fromMs);
+}
+
+/** How much of the period had passed when the monitor was created. */
+function findLateMs({ signed: { predicate } }: Service): number {
+  const first = predicate.history?.revisions[0];
+  const { fromMs, toMs } = periodIn(predicate);
+  return first?.revision === 1 ? Math.max(Math.min(Date.parse(first.since), toMs) - fromMs, 0) : 0;
+}
+
+function isChanged({ signed }: Service): boolean {
+  const rules = (signed.predicate.history?.revisions ?? []).map(
+    ({ check, intervalMs, policy, regions }) =>
+      JSON.stringify([check, intervalMs, policy, regions]),
+  );
+  return new Set(rules).size > 1;
+}
+
+export function listNotes(services: readonly Service[], { showDay }: Calendar): string[] {
+  const of = (some: readonly Service[]): string =>
+    some.length === services.length ? '' : ` of ${namesOf(some)}`;
+  const late = services.filter((one) => isNotable(one, findLateMs(one)));
+  const starts = new Set(
+    late.map(({ signed }) =>
+      showDay(Date.parse(signed.predicate.history?.revisions[0]?.since ?? '')),
+    ),
+  );
+  const gapMs = (one: Service): number => findUnmeasuredMs(one) - findLateMs(one);
+  const gaps = services.filter((one) => isNotable(one, gapMs(one)));
+  const stricter = services.filter((one) => one.judgedPpm !== figureOf(one).availabilityPpm);
+  const changed = services.filter(isChanged);
+  const began = starts.size === 1 ? `on ${[...starts].join()}` : 'later than the period';
+  const missing = `${gaps.length > 1 ? 'up to ' : ''}${showLength(Math.max(0, ...gaps.map(gapMs)))}`;
+  const notes = [
+    [late, `Monitoring${of(late)} began ${began}; the time before is not counted.`],
+    [gaps, `Measurements${of(gaps)} are missing for ${missing}, which the uptime leaves out.`],
+    [
+      stricter,
+      `For the target and the credit${of(stricter)}, time that was not measured as agreed counts as downtime.`,
+    ],
+    [changed, `The checks${of(changed)} were changed in this period; the appendix says how.`],
+  ] as const;
+  return notes.flatMap(([some, note]) => (some.length === 0 ? [] : note));
+}
