@@ -6,8 +6,8 @@ const LATE_MS = 500;
 const POLL_MS = 25;
 /** Work that takes less never waits. */
 const FREE_MS = 2;
-/** A commit takes dozens of round trips, and each may wait for one slice. */
 const SLICE_MS = 5;
+const LONGEST_REST_MS = 100;
 
 /**
  * Waits for the decision loop to catch up, but at most `limitMs`, so that the work advances even on
@@ -22,15 +22,37 @@ export async function yieldToChecks(lagMs: () => number, limitMs: number): Promi
 const waiting: (() => void)[] = [];
 let isServing = false;
 
-/** Gives out one slice for each turn of the event loop. */
+let urgentCount = 0;
+
+/** While urgent work is under way, long work gets at most half of the thread. */
+export async function runUrgently<T>(work: () => Promise<T>): Promise<T> {
+  urgentCount += 1;
+  try {
+    return await work();
+  } finally {
+    urgentCount -= 1;
+  }
+}
+
+/**
+ * Gives out one slice for each turn of the event loop. A commit takes dozens of round trips, and each would wait
+ * for a slice, so urgent work gets a rest after each that is as long as the slice was.
+ */
 async function serve(): Promise<void> {
   isServing = true;
+  await nextTurn();
   while (waiting.length > 0) {
-    await nextTurn();
+    const startMs = performance.now();
     waiting.shift()?.();
+    await nextTurn();
+    const endMs = performance.now();
+    const restsUntilMs = endMs + Math.min(endMs - startMs, LONGEST_REST_MS);
+    while (isUrgentUnderWay() && performance.now() < restsUntilMs) await sleep(1);
   }
   isServing = false;
 }
+
+const isUrgentUnderWay = (): boolean => urgentCount > 0;
 
 /**
  * Returns what long work awaits between two steps. It waits only once the work's slice is used up. The first wait

@@ -5,6 +5,7 @@
  * they come first for the shared ones. The other lanes have only shared ones. No lane can take all of these.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { runUrgently } from '../runtime/yield.ts';
 
 interface LaneLimits {
   readonly reserved: number;
@@ -79,7 +80,7 @@ export class Lanes {
     if (this.#hasRoom(lane)) lane.inUse += 1;
     else await this.#wait(name);
     try {
-      return await work();
+      return await (lane.reserved > 0 ? runUrgently(work) : work());
     } finally {
       lane.inUse -= 1;
       this.#admitNext();

@@ -81,9 +81,10 @@ export class StagedOutage {
     }));
   }
 
-  /** Takes a verified result. Those of other rounds are ignored. */
-  take({ round, final, failure, region, agent }: Result): void {
-    if (round !== this.#round || !final || failure === null || UNFIT.has(failure.class)) return;
+  /** Takes a verified result. False if it is no vote on this outage. */
+  take({ round, final, failure, region, agent }: Result): boolean {
+    if (round !== this.#round || !final || failure === null || UNFIT.has(failure.class)) return false;
     this.#votes.set(region, { region, agent, vote: 'down', slow: false });
+    return true;
   }
 }

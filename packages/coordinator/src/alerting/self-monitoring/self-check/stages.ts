@@ -133,8 +133,7 @@ export class Stages {
     const outage = new StagedOutage(newRoundId(clock()), monitors, keyRings.members);
     const confirmed = new Promise<void>((resolve) => {
       this.#onResult = (result) => {
-        outage.take(result);
-        if (result.failure !== null && outage.isConfirmed) resolve();
+        if (outage.take(result) && outage.isConfirmed) resolve();
       };
     });
     const sender = { network, coordinator: me.id, shard: loop().cycle.firstShard };
