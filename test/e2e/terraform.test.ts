@@ -123,7 +123,7 @@ describe('tofu', async () => {
   });
 
   test('errors point at their attribute, and change nothing', async () => {
-    const { write, run, apply, expectEmptyPlan } = await initialise(
+    const { write, run, tofu, apply, expectEmptyPlan } = await initialise(
       monitor('a', 'alerts = [{ notify = "x", remind_evry = "1h" }]') +
         monitor('b', 'http {\n max_redirects = -1\n}'),
     );
@@ -136,6 +136,10 @@ describe('tofu', async () => {
     await apply();
     await write('main.tf', monitor('a', 'alerts = [{ notify = "nowhere" }]'));
     expect(await apply(1)).toMatch(/Invalid alerts\[0\].notify .* 4: alerts = .*nowhere/);
+    await write('main.tf', monitor('a', 'labels = { escalation = "nosuch" }'));
+    expect(await tofu('plan')).toMatch(
+      /Warning: This change would open a gap .* escalation=nosuch, which chooses nothing \(a\)/,
+    );
     await write('main.tf', monitor('a'));
     await expectEmptyPlan();
   });

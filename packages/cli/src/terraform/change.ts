@@ -1,10 +1,13 @@
 /** Plans, writes and destroys one resource. */
 import {
   describeGap,
+  isTrustMonitorError,
   monitorIdOf,
   TrustMonitorError,
+  type GapResource,
   type ResourceKind,
 } from '@trustmonitor/protocol';
+import { isDeepStrictEqual } from 'node:util';
 import { hasUnknown, isUnknown, UNKNOWN, type Wire } from './cty.ts';
 import { describeError, warn } from './diagnostics.ts';
 import type { Diagnostic } from './messages.ts';
@@ -14,6 +17,8 @@ import { isObjection, type Session } from './session.ts';
 import { keepEqual, toInput, type Input } from './values.ts';
 
 const GAP = 'Gap in who is notified';
+
+const explainGap = (gap: GapResource): string => `${describeGap(gap)}.\n\n${gap.remedy}`;
 
 interface Outcome {
   readonly state: Wire | null;
@@ -46,6 +51,30 @@ export function planChange(
     id,
     owner: session?.owner ?? UNKNOWN,
   };
+}
+
+/** A warning for each gap that a planned write would open. */
+export async function reviewPlanned(
+  session: Session | null,
+  { kind, fields }: ResourceType,
+  prior: Wire | null,
+  planned: Wire,
+): Promise<Diagnostic[]> {
+  const input = toInput(fields, planned);
+  const isSame = prior !== null && isDeepStrictEqual(input, toInput(fields, prior));
+  if (session === null || isSame || hasUnknown(input)) return [];
+  try {
+    return (await session.foreseeGaps(kind, input)).map((gap) =>
+      warn(
+        'This change would open a gap in who is notified',
+        `${explainGap(gap)}\n\nThe plan's other changes were not considered.`,
+      ),
+    );
+  } catch (error) {
+    // The same run may create what it names, or even the server. The apply reports any real fault.
+    if (isTrustMonitorError(error)) return [];
+    throw error;
+  }
 }
 
 function deriveId(input: Input): unknown {
@@ -102,9 +131,7 @@ export async function writeResource(
       );
     requireOwn(session, kind, id, change.previousOwner);
   }
-  const diagnostics = (await session.write(kind, input)).map((gap) =>
-    warn(GAP, `${describeGap(gap)}.\n\n${gap.remedy}`),
-  );
+  const diagnostics = (await session.write(kind, input)).map((gap) => warn(GAP, explainGap(gap)));
   if (!Object.values(planned).some(isUnknown)) return { state: planned, diagnostics };
   try {
     return {

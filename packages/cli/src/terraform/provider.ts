@@ -3,7 +3,7 @@ import { checkItem, parsePointer } from '@trustmonitor/import/monitors-file';
 import { isTrustMonitorError, parserOf, TrustMonitorError } from '@trustmonitor/protocol';
 import { CHECKS } from '../platform/monitors-file/checks.ts';
 import type { Settings } from '../platform/settings.ts';
-import { destroyResource, planChange, writeResource } from './change.ts';
+import { destroyResource, planChange, reviewPlanned, writeResource } from './change.ts';
 import { hasUnknown, pack, unpack } from './cty.ts';
 import { describeError, describeFault } from './diagnostics.ts';
 import type { Handlers, Value } from './messages.ts';
@@ -69,11 +69,15 @@ export function createProvider(settings: Settings): Handlers {
         { type: type.name, value: pack(await importResource(requireKnown(session), type, id)) },
       ],
     })),
-    PlanResourceChange: forResource((type, request: Change) => {
+    PlanResourceChange: forResource(async (type, request: Change) => {
       const [prior, config] = [unpack(request.prior), unpack(request.config)];
       const planned = config && planChange(session, type, prior, config);
       const isReplaced = prior !== null && planned?.['id'] !== prior['id'];
-      return { state: pack(planned), replacedBy: isReplaced ? [{ steps: [{ name: 'id' }] }] : [] };
+      return {
+        state: pack(planned),
+        replacedBy: isReplaced ? [{ steps: [{ name: 'id' }] }] : [],
+        diagnostics: planned === null ? [] : await reviewPlanned(session, type, prior, planned),
+      };
     }),
     ApplyResourceChange: forResource(async (type, request: Change) => {
       const [prior, planned] = [unpack(request.prior), unpack(request.planned)];

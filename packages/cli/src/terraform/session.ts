@@ -71,6 +71,12 @@ export class Session {
     return change === undefined ? null : { previousOwner: this.owner, ...change };
   }
 
+  /** The gaps in who is notified that writing it, and nothing else, would open. */
+  async foreseeGaps(kind: ResourceKind, input: Input): Promise<GapResource[]> {
+    const body = { ...this.#asFile(kind, input), keepOwners: true };
+    return (await this.#call((api) => api.plan(body))).gaps ?? [];
+  }
+
   /** Returns the gaps in who is notified that it has opened. */
   async write(kind: ResourceKind, input: Input): Promise<GapResource[]> {
     const { gaps = [] } = await this.#call((api) =>
