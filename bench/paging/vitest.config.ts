@@ -7,7 +7,7 @@ export default defineConfig({
   ssr: { resolve },
   test: {
     root: '.',
-    include: ['bench/paging/paging.ts', 'bench/paging/crowd.ts'],
+    include: ['bench/paging/paging.ts', 'bench/paging/crowd.ts', 'bench/paging/gaps.ts'],
     globalSetup: ['packages/testkit/src/servers/global-setup.ts', 'test/support/program-setup.ts'],
     setupFiles: ['test/support/stop-on-interrupt.ts'],
     testTimeout: 600_000,
