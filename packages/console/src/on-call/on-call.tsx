@@ -91,10 +91,8 @@ const timesOf = ({ fromMs, untilMs }: Stretch) => ({
 });
 const nextDay = () => timesOf({ fromMs: Date.now(), untilMs: Date.now() + DAY_MS });
 
-function RotationSection({ rotation, names, isAsked, reload }: Props) {
-  const { id, name, shifts, calendar } = rotation;
-  const [mayWrite, mayRespond] = [useMay('channels:write'), useMay('incidents:write')];
-  const [opened, setOpened] = useState<'edit' | 'convert' | null>(null);
+/** The times of the override that is being written; null while its form is closed. */
+function useChosenTimes(isAsked: boolean, mayRespond: boolean) {
   const [times, setTimes] = useState<ReturnType<typeof timesOf> | null>(null);
   // Each choice gives the form the focus again.
   const [choices, setChoices] = useState(0);
@@ -107,6 +105,14 @@ function RotationSection({ rotation, names, isAsked, reload }: Props) {
     if (mayRespond) choose(nextDay());
     setQuery({ do: null });
   }, [isAsked, mayRespond]);
+  return { times, setTimes, choices, choose };
+}
+
+function RotationSection({ rotation, names, isAsked, reload }: Props) {
+  const { id, name, shifts, calendar } = rotation;
+  const [mayWrite, mayRespond] = [useMay('channels:write'), useMay('incidents:write')];
+  const [opened, setOpened] = useState<'edit' | 'convert' | null>(null);
+  const { times, setTimes, choices, choose } = useChosenTimes(isAsked, mayRespond);
   const path = route('/v1/rotations/{id}', { id });
   const close = (): void => {
     setOpened(null);
