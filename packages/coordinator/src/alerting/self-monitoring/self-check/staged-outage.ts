@@ -83,7 +83,8 @@ export class StagedOutage {
 
   /** Takes a verified result. False if it is no vote on this outage. */
   take({ round, final, failure, region, agent }: Result): boolean {
-    if (round !== this.#round || !final || failure === null || UNFIT.has(failure.class)) return false;
+    if (round !== this.#round || !final || failure === null || UNFIT.has(failure.class))
+      return false;
     this.#votes.set(region, { region, agent, vote: 'down', slow: false });
     return true;
   }
