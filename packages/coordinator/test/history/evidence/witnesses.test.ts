@@ -26,11 +26,12 @@ import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   agentPermissions,
   coordinatorPermissions,
+  type WitnessReply,
   type WitnessRequest,
 } from '@trustmonitor/protocol';
 import { testNats } from '@trustmonitor/testkit';
 import { pino } from 'pino';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { appendToLog } from '../../../src/core/signing/log.ts';
 import { Checkpointer } from '../../../src/history/evidence/log/checkpointer.ts';
 import { witnessSetOf, type LogIdentity } from '../../../src/history/evidence/log/witnesses.ts';
@@ -224,10 +225,12 @@ test('one good public witness meets the quorum despite misbehaving ones', async 
   await second.stop();
 });
 
-test('a witness gets one proof of a missing batch, and a second refusal raises an alarm', async () => {
-  const [early] = await grow(1);
+type Answer = Partial<WitnessReply> & Pick<WitnessReply, 'status' | 'size'>;
+
+/** A checkpointer whose only witness is an agent that gives these answers to a request. It cosigns with 200. */
+async function startBesideAgent(answer: (request: WitnessRequest, size: number) => Answer[]) {
   const agentBus = await connectBus({ url: nats.url, client: 'stern', seed: agentSeed });
-  afterAll(() => agentBus.close());
+  onTestFinished(() => agentBus.close());
   const signer = generateSigner();
   const key = noteKeyOf('witness/stern', 'cosignature', signer.publicKey);
   const witness = { agent: 'stern', name: 'stern', key };
@@ -248,7 +251,6 @@ test('a witness gets one proof of a missing batch, and a second refusal raises a
     { level: 'error' },
     { write: (line: string) => void lines.push(JSON.parse(line) as (typeof lines)[number]) },
   );
-  let missing = early!;
   const asked: WitnessRequest[] = [];
   onWitnessRequest(
     agentBus,
@@ -256,17 +258,12 @@ test('a witness gets one proof of a missing batch, and a second refusal raises a
     (request) => {
       asked.push(request);
       const { size } = parseCheckpoint(parseNote(request.note).text);
-      const isShown = request.batches.some(({ batch }) => batch === missing);
-      sendWitnessReply(agentBus, {
-        v: 1,
-        agent: 'stern',
-        checkpoint: size,
-        status: isShown ? 200 : 422,
-        size: isShown ? size : 0,
-        line: isShown ? cosign(request.note, 'witness/stern', signer, 1_800_000_000) : null,
-        reason: isShown ? '' : 'a batch is missing',
-        missing: isShown ? [] : [missing],
-      });
+      for (const one of answer(request, size)) {
+        const line =
+          one.status === 200 ? cosign(request.note, 'witness/stern', signer, 1_800_000_000) : null;
+        const reply = { agent: 'stern', checkpoint: size, line, reason: '', missing: [], ...one };
+        sendWitnessReply(agentBus, { v: 1, ...reply });
+      }
     },
     (error) => {
       expect(error).toBeNull();
@@ -285,6 +282,17 @@ test('a witness gets one proof of a missing batch, and a second refusal raises a
     witnessUrls: new Map(),
   });
   await checkpointer.start();
+  return { checkpointer, asked, lines };
+}
+
+test('a witness gets one proof of a missing batch, and a second refusal raises an alarm', async () => {
+  const [early] = await grow(1);
+  let missing = early!;
+  const { checkpointer, asked, lines } = await startBesideAgent(({ batches }, size) => [
+    batches.some(({ batch }) => batch === missing)
+      ? { status: 200, size }
+      : { status: 422, size: 0, reason: 'a batch is missing', missing: [missing] },
+  ]);
   const { size } = await selectLogTree(database);
   await until('a cosigned head', async () => (await cosignedSize()) === size);
   expect(asked.map(({ batches }) => batches.map(({ index }) => index))).toEqual([[], [size - 1]]);
@@ -298,4 +306,16 @@ test('a witness gets one proof of a missing batch, and a second refusal raises a
   expect(asked).toHaveLength(4);
   expect(await cosignedSize()).toBe(size);
   await checkpointer.stop();
+});
+
+test('a slow witness that answers a repeated request with 409 raises no alarm', async () => {
+  await grow(1);
+  const { checkpointer, lines } = await startBesideAgent((_request, size) => [
+    { status: 200, size },
+    { status: 409, size, reason: 'another tree is known here' },
+  ]);
+  const { size } = await selectLogTree(database);
+  await until('a cosigned head', async () => (await cosignedSize()) === size);
+  await checkpointer.stop();
+  expect(lines).toEqual([]);
 });

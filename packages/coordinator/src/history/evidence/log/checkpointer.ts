@@ -212,8 +212,9 @@ export class Checkpointer {
     if (head === null || witness === undefined || reply.checkpoint !== head.size) return;
     // A witness that has seen a larger tree than ours is refusing.
     const isBehind = reply.size <= head.size;
-    if (reply.status === 409 && isBehind && !head.answered.has(reply.agent)) {
-      this.#askAgain(head, witness, reply.size);
+    if (reply.status === 409 && isBehind) {
+      // A slow witness is asked twice, and answers the second request so once it has cosigned the first.
+      if (!head.answered.has(reply.agent)) this.#askAgain(head, witness, reply.size);
       return;
     }
     const shown = head.shown.get(reply.agent) ?? [];
