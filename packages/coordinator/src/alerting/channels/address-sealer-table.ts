@@ -23,8 +23,9 @@ export async function swapChannel(
   before: ChannelRow,
   after: StoredChannel,
 ): Promise<void> {
+  const { isPersonal } = before;
   await db.query(
-    before.isPersonal
+    isPersonal
       ? `update personal_channel set definition = jsonb_set(definition, '{channel}', $4), sealed_secrets = $5
           where id = $1 and definition -> 'channel' = $2 and sealed_secrets = $3`
       : `update channel set definition = $4, sealed_secrets = $5

@@ -12,6 +12,7 @@ const TABLE = { table: 'Object.keys(PARTITIONED)', cutoffDay: '[20000]' };
 
 /** The values of parameters that other files pass, by file and function. */
 const GIVEN: Readonly<Record<string, Given>> = {
+  'alerting/channels/address-sealer-table.ts swapChannel': { isPersonal: '[true, false]' },
   'history/rollups/rollup-blocks-table.ts packParts': PACKED,
   'history/rollups/rollup-blocks-table.ts selectOldestInRows': PACKED,
   'history/rollups/measurements-table.ts rollUpByMeasurement': LEVEL,
