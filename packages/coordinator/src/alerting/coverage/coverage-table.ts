@@ -51,3 +51,17 @@ export async function selectChangeMark(db: Queryable): Promise<string> {
   );
   return rows[0]?.mark ?? '';
 }
+
+/** A status page that emails its subscribers through a shared channel. */
+export interface MailingPage {
+  readonly id: string;
+  readonly channel: string;
+}
+
+export async function selectMailingPages(db: Queryable): Promise<MailingPage[]> {
+  const { rows } = await db.query<MailingPage>(
+    `select id, definition -> 'updates' ->> 'channel' as channel from status_page
+      where definition -> 'updates' ->> 'channel' is not null order by id`,
+  );
+  return rows;
+}

@@ -37,10 +37,12 @@ export function gatherGaps(
     const teams = subject?.facts.monitor?.teams ?? [];
     if (subject === null ? !seesNames : !reach.has({ teams })) continue;
     const problem = seesNames ? whole : withoutNames(whole);
-    const group = groups.get(problem.id) ?? { problem, subjects: [] };
+    // Somebody who cannot be reached is one gap, whether they are on call or next.
+    const key = problem.kind === 'unreachable' ? (problem.detail ?? problem.id) : problem.id;
+    const group = groups.get(key) ?? { problem, subjects: [] };
     if ((problem.fromMs ?? 0) < (group.problem.fromMs ?? 0)) group.problem = problem;
     if (subject !== null && group.subjects.at(-1) !== subject) group.subjects.push(subject);
-    groups.set(problem.id, group);
+    groups.set(key, group);
   }
   return [...groups.values()]
     .map(({ problem, subjects }) => showGap(problem, subjects, counts))

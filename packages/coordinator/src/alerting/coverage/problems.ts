@@ -106,7 +106,7 @@ export function late(afterMs: number, isOfPerson: boolean): Problem {
   const when = `for the first ${formatSpan(afterMs)} of an alert`;
   const says = isOfPerson ? (['pages nobody', 'page nobody'] as const) : NOBODY;
   return {
-    id: `late/${isOfPerson ? 'person' : 'channel'}/${afterMs}`,
+    id: `late/${afterMs}`,
     kind: 'late',
     says: [`${says[0]} ${when}`, `${says[1]} ${when}`],
     remedy: `Shorten the first step's \`after\`, or ${isOfPerson ? 'page' : 'notify'} somebody at once. ${OR_MARK}`,

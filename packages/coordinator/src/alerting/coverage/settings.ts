@@ -9,6 +9,7 @@ import { listCalleeTeams } from '../on-call/callees.ts';
 import { readKnown, recipientsAt, type Known } from '../routing/config.ts';
 import { selectSlos, type StoredSlo } from '../slo/slos-table.ts';
 import { selectSources } from '../sources/sources-table.ts';
+import { selectMailingPages, type MailingPage } from './coverage-table.ts';
 
 export interface Settings {
   readonly known: Known;
@@ -18,6 +19,7 @@ export interface Settings {
   readonly tree: Routing;
   readonly slos: readonly Pick<StoredSlo, 'definition' | 'claim'>[];
   readonly sources: readonly Source[];
+  readonly mailingPages: readonly MailingPage[];
 }
 
 export async function readSettings(db: Queryable): Promise<Settings> {
@@ -29,6 +31,7 @@ export async function readSettings(db: Queryable): Promise<Settings> {
     routing: (await selectRouting(db)) ?? {},
     slos: (await selectSlos(db)).map(({ definition, claim }) => ({ definition, claim })),
     sources: (await selectSources(db)).map(({ definition }) => definition),
+    mailingPages: await selectMailingPages(db),
   });
 }
 

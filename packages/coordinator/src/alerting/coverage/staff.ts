@@ -12,6 +12,7 @@ export const findStaffProblems = (settings: Settings): Problem[] => [
   ...findInRotations(settings),
   ...findUnreadCalendars(settings),
   ...findInRouting(settings),
+  ...findInPages(settings),
 ];
 
 const CARRIERS = [
@@ -93,4 +94,15 @@ function findInRouting({ routing, known }: Settings): Problem[] {
       },
     ];
   });
+}
+
+function findInPages({ mailingPages, known }: Settings): Problem[] {
+  return mailingPages
+    .filter(({ channel }) => known.channels.every(({ id }) => id !== channel))
+    .map(({ id, channel }) => ({
+      id: `unknown_name/status_page:${id}/${channel}`,
+      kind: 'unknown_name',
+      detail: `The subscribers of the status page ${id} get no email, because there is no channel ${channel}`,
+      remedy: `Add an email channel with the id ${channel}, or give the page another one.`,
+    }));
 }

@@ -215,7 +215,7 @@ class Assessor {
       const isAlone =
         isNext &&
         callees.some((one) => one.name === `rotation:${named.id}` && one.isReached) &&
-        listCalledNext(named.id, known, atMs).length === 0;
+        isOfOne(named.id, known, atMs);
       if (isAlone) return [];
       const why = listUnreached(name, scene).map((sentence) => sentence.replace(/\.$/, ''));
       if (why.length === 0) return [];
@@ -277,7 +277,10 @@ function findLate({ tracks, reached }: Forecast, config: RoutingConfig, hasRotat
   return afterMs > LATE_AFTER_MS ? [late(afterMs, paging.length > 0)] : [];
 }
 
-function listCalledNext(id: string, { rotations, people }: Settings['known'], atMs: number) {
+/** Not if it names others who have left. */
+function isOfOne(id: string, { rotations, people }: Settings['known'], atMs: number): boolean {
   const rotation = rotations.find(({ definition }) => definition.id === id);
-  return rotation === undefined ? [] : listCalled(rotation, true, people, atMs);
+  if (rotation === undefined) return true;
+  const named = new Set(rotation.definition.people);
+  return named.size <= 1 && listCalled(rotation, true, people, atMs).length === 0;
 }

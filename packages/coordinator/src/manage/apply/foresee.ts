@@ -7,6 +7,7 @@ import {
   ROUTING_KIND,
   SLO_KIND,
   SOURCE_KIND,
+  STATUS_PAGE_KIND,
   completeSource,
   type Channel,
   type FiledPersonalChannel,
@@ -15,6 +16,7 @@ import {
   type Routing,
   type Slo,
   type Source,
+  type StatusPage,
 } from '@trustmonitor/protocol';
 import {
   selectRoutedMonitors,
@@ -105,6 +107,9 @@ async function settingsAfter(db: Queryable, was: Settings, plan: Planned): Promi
   const sources = (plan.listItems(SOURCE_KIND) as Source[]).map((source) =>
     completeSource(source, was.sources.find(({ id }) => id === source.id) ?? null),
   );
+  const mailing = (plan.listItems(STATUS_PAGE_KIND) as StatusPage[]).flatMap(({ id, updates }) =>
+    updates?.channel === undefined ? [] : { id, channel: updates.channel },
+  );
   return withTree(db, {
     known: {
       ...known,
@@ -119,6 +124,7 @@ async function settingsAfter(db: Queryable, was: Settings, plan: Planned): Promi
     routing: routing?.definition ?? was.routing,
     slos: overlay(was.slos, slos, plan.listIds(SLO_KIND), byDefinition),
     sources: overlay(was.sources, sources, plan.listIds(SOURCE_KIND), byId),
+    mailingPages: overlay(was.mailingPages, mailing, plan.listIds(STATUS_PAGE_KIND), byId),
   });
 }
 

@@ -5,12 +5,13 @@ import {
   type PlanResult,
   type RoutingPreview,
 } from '@trustmonitor/protocol';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { List } from '../../support/api-client.ts';
 import { change, dailyTurns, describeGaps, idle, listGaps, twilioAt } from '../../support/gaps.ts';
 import { testNetwork } from '../../support/network.ts';
 import { invite, joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
+import { startSmtp } from '../../support/smtp.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -210,6 +211,33 @@ test('removing a person ends their override, and their turns go to the next memb
     rotations: [dailyTurns('primary', [mail('cy')])],
     routing: { notify: ['rotation:primary'] },
   });
+  expect(await gaps()).toEqual([]);
+});
+
+test('a step for the next on call is a gap once all others have left the rotation', async () => {
+  await invite(api, mail('eve'), { role: 'responder' });
+  const alerts = [{ notify: 'rotation:pair' }, { notify: 'rotation:pair/next', after: '5m' }];
+  const withPeople = (...names: string[]) => ({ rotations: [dailyTurns('pair', names.map(mail))] });
+  const file = { monitors: [idle('pair', { alerts })], personalChannels: [push('eve')] };
+  expect(await apply({ ...file, ...withPeople('cy', 'eve') })).toEqual([]);
+  expect(await write('DELETE', `/v1/users/${mail('eve')}`)).toContain('Nobody is next in pair');
+  // In a rotation of one, nobody is meant to be next.
+  await apply(withPeople('cy'));
+  expect(await gaps()).toEqual([]);
+  await write('DELETE', '/v1/monitors/pair');
+});
+
+test('deleting the channel of a status page names its subscribers', async () => {
+  const smtp = await startSmtp();
+  onTestFinished(() => smtp.close());
+  const channel = { ...smtp.channel, id: 'news' };
+  const page = { id: 'shop', title: 'Shop', groups: [{ name: 'All', select: {} }] };
+  await apply({ channels: [channel], statusPages: [{ ...page, updates: { channel: 'news' } }] });
+  const said =
+    'The subscribers of the status page shop get no email, because there is no channel news';
+  expect(await write('DELETE', '/v1/channels/news')).toBe(`${said}.`);
+  expect(await gaps()).toEqual([said]);
+  await apply({ statusPages: [page] });
   expect(await gaps()).toEqual([]);
 });
 
