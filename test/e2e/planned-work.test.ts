@@ -142,6 +142,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       });
       expect(overrun.row.planned).toBeUndefined();
       expect(overrun.index).toContain(`since <time datetime="${beganAt}">`);
+      expect(JSON.stringify(overrun.summary) + overrun.feed).not.toContain(openedAt);
       expect(overrun.feed).toContain('Search is down');
       expect(overrun.list).toContain('open: down');
       expect(readMail()).toMatch(/Search has been down since .* longer than planned/s);

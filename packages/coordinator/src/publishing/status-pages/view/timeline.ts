@@ -1,5 +1,5 @@
 /** The public timeline of an incident: its signed steps and its updates. Pure. */
-import type { UpdatePhase } from '@trustmonitor/protocol';
+import { formatTimestamp, type UpdatePhase } from '@trustmonitor/protocol';
 import type { Words } from '../languages/index.ts';
 import type { PublicNote, PublicStep } from '../tables/status-pages-table.ts';
 import { STATES, type IncidentView } from './view.ts';
@@ -21,14 +21,18 @@ export interface TimelineItem {
 
 /** Oldest first. */
 export function timelineOf(incident: IncidentView, words: Words): TimelineItem[] {
-  const { notes, resolvedAtMs } = incident;
-  const records = changesOf(incident).map(({ at, step, verdict, digest }): TimelineItem => {
-    const state = verdict === null ? null : lowered(words.states[STATES[verdict]]);
-    const what = state === null ? words.steps[step] : `${words.steps[step]}: ${state}`;
-    const text = step === 'open' ? what + describeAgreement(incident, words) : what;
-    const isOver = step === 'resolve' || step === 'amend';
-    return { id: digest, at, kind: 'record', phase: null, edits: [], isOver, text };
-  });
+  const { notes, beganAtMs, resolvedAtMs } = incident;
+  const records = changesOf(incident).map(
+    ({ at: signedAt, step, verdict, digest }): TimelineItem => {
+      // What was confirmed during maintenance is news only once the outage outlasts it.
+      const at = Date.parse(signedAt) < beganAtMs ? formatTimestamp(beganAtMs) : signedAt;
+      const state = verdict === null ? null : lowered(words.states[STATES[verdict]]);
+      const what = state === null ? words.steps[step] : `${words.steps[step]}: ${state}`;
+      const text = step === 'open' ? what + describeAgreement(incident, words) : what;
+      const isOver = step === 'resolve' || step === 'amend';
+      return { id: digest, at, kind: 'record', phase: null, edits: [], isOver, text };
+    },
+  );
   const updates = notes.map((note) => ({
     ...noteItem(note),
     isOver: resolvedAtMs !== null && Date.parse(note.at) >= resolvedAtMs,
