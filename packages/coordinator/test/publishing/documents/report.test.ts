@@ -214,6 +214,16 @@ test('an SLA gives credits only for the months of its own time zone', async () =
   expect([report.dates, figuresOf(report)[3]]).toEqual(['1 to 31 May 2026, UTC', 'Credit: –']);
 });
 
+test('without a target, one bad service does not hide those that had no downtime', async () => {
+  const ids = ['plain-a', 'plain-b', 'plain-c'];
+  const outages = [{ at: '2026-04-10T10:00:00Z', minutes: 432 }];
+  for (const id of ids)
+    await script.addMonitor(id, { name: id }, WATCHED, id === 'plain-b' ? outages : []);
+  expect((await script.report(ids, choose(3, APRIL))).result.sentence).toBe(
+    'Two of three services had no downtime; the lowest uptime was 99.00 %, of plain-b.',
+  );
+});
+
 test('the page and the email say what the model does, and users’ text stays text', async () => {
   const report = REPORTS['twenty-bad'];
   const mail = renderMail(writeLetter(report, Buffer.from(''), script.root), 'a@example.com');

@@ -1,5 +1,6 @@
 /** The top of a report: its result in one sentence, its main figures, and what qualifies them. */
 import { excludedIn, excludedMs, periodIn } from '@trustmonitor/evidence';
+import { PPM } from '@trustmonitor/protocol';
 import type { Calendar } from './calendar.ts';
 import { creditPpmOf, showCredit, showUptimeOf, toneOf } from './chart.ts';
 import type { Figure, Report } from './model.ts';
@@ -55,6 +56,12 @@ export function stateResult(
   const time = isWhole ? 'the time' : 'the time measured';
   const link = met.length === 0 ? 'with' : 'despite';
   const events = count === 0 ? 'without an outage' : `${link} ${countOf(count, 'outage')}`;
+  const flawless = services.filter((one) => figureOf(one).availabilityPpm === PPM).length;
+  if (met.length === 0 && !isPerfect && flawless > 0) {
+    const share = `${capitalise(spell(flawless))} of ${spell(services.length)} services`;
+    const sentence = `${share} had no downtime; the lowest uptime was ${showUptimeOf(lowest)}, of ${lowest.name}.`;
+    return { sentence, tone };
+  }
   if (met.length === 0) {
     const share = `${services.length === 1 || isPerfect ? '' : 'at least '}${showUptimeOf(lowest)}`;
     const measured = services.filter((one) => figureOf(one).availabilityPpm !== null);
