@@ -21,8 +21,8 @@ export function roughly(ms: number): string {
   return `${count} ${unit}`;
 }
 
-/** Whole seconds below a minute: `42 s`, `2 h 5 min`. */
-export const lasted = (ms: number): string => formatSpan(Math.max(SECOND, ms - (ms % SECOND)));
+/** Rounded as in messages and reports, to a second at least: `42 s`, `2 h 5 min`. */
+export const lasted = (ms: number): string => formatSpan(Math.max(SECOND, ms));
 
 export const ago = (at: string, nowMs: number): string => `${roughly(nowMs - Date.parse(at))} ago`;
 

@@ -121,7 +121,8 @@ export function GroupPreview({
         ))}
       </Table>
       <p className="muted">
-        Open a monitor to see its changes, or to set its SLA and monthly email.
+        Incidents include those in maintenance. Open a monitor to see its changes, or to set its SLA
+        and monthly email.
       </p>
     </Section>
   );

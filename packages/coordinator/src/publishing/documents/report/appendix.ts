@@ -1,5 +1,12 @@
 /** The proof of a report and its limits, in the verifier's words. */
-import { auditFact, historyOf, NOT_PROVEN, TAKEN_ON_TRUST } from '@trustmonitor/evidence';
+import {
+  auditFact,
+  excludedIn,
+  historyOf,
+  NOT_PROVEN,
+  TAKEN_ON_TRUST,
+  type Span,
+} from '@trustmonitor/evidence';
 import { formatSpan, type RootFile } from '@trustmonitor/protocol';
 import { grouped } from '../../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
@@ -102,7 +109,7 @@ function listFacts({ signed, target }: Service, nameFile: NameFile): Row[] {
     ['Target', target === null ? '' : `${showShare(target.ppm)}, ${TARGET_SOURCES[target.source]}`],
     ...facts.slice(1),
     ...describeGrade(signed),
-    ['Incidents', incidents.map(describeIncident).join('\n')],
+    ['Incidents', incidents.map((one) => describeIncident(one, excludedIn(predicate))).join('\n')],
     [
       'History',
       historyOf(predicate)
@@ -128,8 +135,13 @@ function describeGrade({ grade, fault, incidents }: SignedReport): Row[] {
   ];
 }
 
-function describeIncident({ openedAt, resolvedAt, isSeenUp }: SignedIncident): string {
-  const start = `confirmed ${moment(openedAt)}`;
+function describeIncident(
+  { openedAt, resolvedAt, isSeenUp }: SignedIncident,
+  maintenance: readonly Span[],
+): string {
+  const openedMs = Date.parse(openedAt);
+  const isPlanned = maintenance.some(({ fromMs, toMs }) => fromMs <= openedMs && openedMs < toMs);
+  const start = `confirmed ${moment(openedAt)}${isPlanned ? ', during planned maintenance' : ''}`;
   if (resolvedAt === null) return `${start}; ongoing`;
   return isSeenUp
     ? `${start}; resolved ${moment(resolvedAt)}`
