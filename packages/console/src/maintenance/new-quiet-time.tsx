@@ -25,11 +25,6 @@ const SCHEDULES = [
   ['cron', 'by a cron expression'],
 ] as const;
 
-const ENDS = [
-  ['duration', 'after a fixed time'],
-  ['endTime', 'at a time of day'],
-] as const;
-
 const EFFECTS = [
   ['excluded', 'excluded'],
   ['counted', 'included'],
@@ -106,12 +101,7 @@ function Recurring({ field }: FieldsProps) {
       ) : (
         <Field label="Starts at" type="time" {...field('time')} required />
       )}
-      <Select label="Ends" {...field('ends')} options={ENDS} />
-      {field('ends').value === 'endTime' ? (
-        <Field label="End time" type="time" {...field('endTime')} required />
-      ) : (
-        <Field label="Duration" {...field('duration')} required placeholder="2h" />
-      )}
+      <Field label="Duration or end" {...field('duration')} required hint="such as 2h, or 18:00" />
       <ZoneSelect {...field('timezone')} />
     </>
   );

@@ -13,9 +13,8 @@ export interface WindowText extends Omit<Recurrence, 'schedule'> {
   readonly from: string;
   readonly until: string;
   readonly cron: string;
-  readonly ends: 'duration' | 'endTime';
+  /** Or the time of day at which it ends. */
   readonly duration: string;
-  readonly endTime: string;
   readonly timezone: string;
 }
 
@@ -30,9 +29,7 @@ export const noWindow = (timezone: string): WindowText => ({
   time: '03:00',
   weekdays: ['0'],
   monthDay: '1 * *',
-  ends: 'duration',
   duration: '1h',
-  endTime: '04:00',
   timezone,
 });
 
@@ -46,10 +43,13 @@ function whenOf({ schedule, ...text }: WindowText) {
   if (schedule === 'once') return { from: instantOf(text.from), until: instantOf(text.until) };
   return {
     cron: schedule === 'cron' ? text.cron.trim() : cronOf({ ...text, schedule }),
-    ...(text.ends === 'endTime' ? { endTime: text.endTime } : { duration: text.duration.trim() }),
+    ...readEnd(text.duration.trim()),
     timezone: text.timezone.trim(),
   };
 }
+
+const readEnd = (text: string) =>
+  /^\d\d?:\d\d$/.test(text) ? { endTime: text.padStart(5, '0') } : { duration: text };
 
 const instantOf = (local: string): string => new Date(local).toISOString();
 
