@@ -29,32 +29,38 @@ export interface NewMessage {
   readonly isInbound?: boolean;
 }
 
-/** Also retries at once the messages that the new one has to wait for. */
-export async function insertOutbox(
+export const insertOutbox = (tx: Queryable, message: NewMessage): Promise<void> =>
+  insertOutboxInOrder(tx, [message]);
+
+/** Also retries at once the messages that the new ones have to wait for. */
+export async function insertOutboxInOrder(
   tx: Queryable,
-  { channels, incidents, keys, payload, isInbound = false }: NewMessage,
+  messages: readonly NewMessage[],
 ): Promise<void> {
-  if (channels.length === 0) return;
-  const [incident = null, ...others] = incidents;
-  const isOne = others.length === 0;
+  const rows = messages.flatMap(({ channels, incidents, keys, payload, isInbound = false }) => {
+    const about = incidents.length > 1 ? { incidents } : { incident: incidents[0] };
+    return channels.map((channel) => ({ channel, ...about, keys, payload, is_inbound: isInbound }));
+  });
+  if (rows.length === 0) return;
   await tx.query(
-    `with hurried as (
+    `with m as (
+       select * from rows from (jsonb_to_recordset($1::jsonb) as (
+           channel text, incident uuid, incidents uuid[], keys text[], payload jsonb, is_inbound boolean))
+         with ordinality),
+     hurried as (
        update outbox set next_attempt_at = now()
         where id in (select o.id from outbox_turn e join outbox o using (channel, number)
-                      where e.channel = any($1::text[]) and e.key = any($4::text[])
+                      where e.channel = any($2::text[]) and e.key = any($3::text[])
                         and (e.yields_until is null or e.yields_until <= now())
                         and o.phase = 'backoff' and o.next_attempt_at > now()
+                        and exists (select from m where m.channel = e.channel and e.key = any(m.keys))
                         for update of o skip locked))
      insert into outbox (channel, incident, incidents, keys, payload, is_inbound)
-     select channel, $2::uuid, $3::uuid[], $4::text[], $5::jsonb, $6
-       from unnest($1::text[]) as channel`,
+     select channel, incident, incidents, keys, payload, is_inbound from m order by ordinality`,
     [
-      channels,
-      isOne ? incident : null,
-      isOne ? null : incidents,
-      keys,
-      JSON.stringify(payload),
-      isInbound,
+      JSON.stringify(rows),
+      [...new Set(rows.map(({ channel }) => channel))],
+      [...new Set(messages.flatMap(({ keys }) => keys))],
     ],
   );
 }

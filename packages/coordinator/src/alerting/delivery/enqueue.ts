@@ -3,7 +3,7 @@ import { cleanText, markUnsafe, type Uuid7 } from '@trustmonitor/protocol';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { type Message, buildStory } from '../messages/story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { insertOutbox } from '../channels/outbox-table.ts';
+import { insertOutbox, type NewMessage } from '../channels/outbox-table.ts';
 import { readAwaitingChannels, readNoticeChannels } from '../on-call/notice-channels.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
 import { isInbound } from '../messages/kinds/inbound.ts';
@@ -17,15 +17,17 @@ export async function enqueue(
   channels: readonly string[],
   message: Message,
 ): Promise<void> {
-  const { keys } = buildStory(message);
-  const payload = withPlainTexts(message);
-  await insertOutbox(tx, {
+  await insertOutbox(tx, prepareMessage(channels, message));
+}
+
+export function prepareMessage(channels: readonly string[], message: Message): NewMessage {
+  return {
     channels,
     incidents: incidentsOf(message),
-    keys,
-    payload,
+    keys: buildStory(message).keys,
+    payload: withPlainTexts(message),
     isInbound: ungroup(message).every(isInbound),
-  });
+  };
 }
 
 /** For messages about the monitoring itself, which are not routed. A recovery follows its notice. */

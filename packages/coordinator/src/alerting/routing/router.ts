@@ -36,7 +36,8 @@ import { readRoutingConfig } from './config.ts';
 import { listSubjectKeys } from './subjects-table.ts';
 import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { loadCompletions } from './complete-incidents.ts';
-import { enqueue } from '../delivery/enqueue.ts';
+import { insertOutboxInOrder } from '../channels/outbox-table.ts';
+import { prepareMessage } from '../delivery/enqueue.ts';
 import { writeFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import { messageOf, groupMessages } from '../messages/message.ts';
@@ -247,7 +248,10 @@ async function writeMessages(
     };
     return writeFlapping(complete(message), news, apiUrl);
   };
-  for (const { channel, alerts } of drafts)
-    await enqueue(tx, [channel], groupMessages(alerts.map(finish), atMs));
+  // In one statement: an outage waits for this turn, which in a storm has hundreds of messages.
+  const queued = drafts.map(({ channel, alerts }) =>
+    prepareMessage([channel], groupMessages(alerts.map(finish), atMs)),
+  );
+  await insertOutboxInOrder(tx, queued);
   return drafts.length;
 }
