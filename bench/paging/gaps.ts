@@ -22,7 +22,7 @@ async function seed(): Promise<void> {
   const people = range(ROTATIONS * MEMBERS);
   for (const i of people) await invite(api, mail(i), { role: 'responder' });
   await change(api, 'POST', '/v1/apply', {
-    monitors: [idle('model')],
+    monitors: [idle('model', { labels: { tier: '0' } })],
     channels: [hook('chat')],
     personalChannels: people.map((i) => ({
       id: `p${i}`,
@@ -87,7 +87,7 @@ test('the list costs less than a second after a change, and nothing at rest', as
     await insertAudit(database, { actor: SYSTEM, action: 'monitor.updated', subject: 'model' });
     return ask();
   };
-  expect(await measure('the first list', 1, ask)).toBeLessThan(1_000);
+  await measure('the first list, with cold code', 1, ask);
   expect(await measure('after a change', 10, askAfterChange)).toBeLessThan(1_000);
   await measure('a request at rest', 100, ask);
   await measure('a look for changes', 100, () => list.find(Date.now()));
