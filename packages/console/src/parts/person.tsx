@@ -1,4 +1,4 @@
-/** People by name. The API names whoever acted by their sign-in, which is an address or a token's name. */
+/** People by name. The API identifies an actor by an email address or a token's name. */
 import { useCallback } from 'react';
 import { useResource } from '../api/resource.ts';
 import { useMay, useSession } from '../session.tsx';

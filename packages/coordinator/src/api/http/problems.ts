@@ -42,19 +42,21 @@ function hasRoute(app: FastifyInstance, method: string, url: string): boolean {
   );
 }
 
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** The status with which the route says that there is nothing to show. */
+    readonly absentStatus?: 401 | 404;
+  }
+}
+
 /**
- * Browsers log every 4xx as an error. So the console asks for these two as optional, and gets 204 if there is none.
+ * Browsers log every 4xx as an error. So the console asks for what may be absent as optional, and gets 204 if it is.
  * A wrong token stays a 401, which counts towards a ban.
  */
-function isExpectedAbsence(
-  { method, headers, routeOptions }: FastifyRequest,
-  status: number,
-): boolean {
-  if (method !== 'GET' || headers['x-trustmonitor-optional'] === undefined) return false;
-  if (routeOptions.url === '/v1/monitors/:id/sla') return status === 404;
-  return (
-    routeOptions.url === '/v1/session' && status === 401 && headers.authorization === undefined
-  );
+function isExpectedAbsence({ headers, routeOptions }: FastifyRequest, status: number): boolean {
+  if (headers['x-trustmonitor-optional'] === undefined) return false;
+  const isWrongToken = status === 401 && headers.authorization !== undefined;
+  return status === routeOptions.config.absentStatus && !isWrongToken;
 }
 
 export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLimits): void {

@@ -5,6 +5,7 @@ import { enqueue } from '../../../src/alerting/delivery/enqueue.ts';
 import {
   claimOutbox,
   insertOutbox,
+  insertOutboxInOrder,
   markDelivered,
   markFailed,
   releaseClaim,
@@ -200,4 +201,21 @@ test('retries leave the last connections to new messages', async () => {
   const claimUrgent = () => claimOutbox(database, 'ops', 600, { isUrgentOnly: true });
   expect(await claimUrgent()).toMatchObject({ payload: { n: 'new' } });
   expect(await claimUrgent()).toBeNull();
+});
+
+test('messages that are queued together keep their order, and hurry only their own channel', async () => {
+  await write('failed', ['b']);
+  const failure = { error: 'refused', retryInSeconds: 3_600, refusedFor: null, canHurry: true };
+  await markFailed(database, (await claimOutbox(database, 'ops', 60))!, failure);
+  const to = (channel: string, key: string, n: number) => ({
+    channels: [channel],
+    incidents: [],
+    keys: [key],
+    payload: { n },
+  });
+  await insertOutboxInOrder(database, [to('ops', 'a', 3), to('chat', 'b', 2), to('ops', 'a', 1)]);
+  const first = (await claimOutbox(database, 'ops', 60))!;
+  expect([first.payload, await claim(), await claim('chat')]).toEqual([{ n: 3 }, null, { n: 2 }]);
+  await markDelivered(database, first.id);
+  expect([await claim(), await claim()]).toEqual([{ n: 1 }, null]);
 });

@@ -185,3 +185,16 @@ test('a request resets the idle time of its session only', async () => {
   expect((await anonymous.call('GET', '/v1/session', { headers: { cookie } })).status).toBe(200);
   expect(await sql.count('session', "last_used_at > now() - interval '1 hour'")).toBe(1);
 });
+
+test('what may be absent is answered with 204 on request, but a wrong token never is', async () => {
+  const headers = { 'x-trustmonitor-optional': '1' };
+  const statusOf = async (client: typeof api, path: string) =>
+    (await client.call('GET', path, { headers })).status;
+  expect(await statusOf(anonymous, '/v1/session')).toBe(204);
+  expect(await statusOf(api.as('tm_wrong_00000000'), '/v1/session')).toBe(401);
+  expect(await statusOf(api, '/v1/monitors/absent/sla')).toBe(204);
+  expect(await statusOf(anonymous, '/v1/monitors/absent/sla')).toBe(401);
+  expect(await statusOf(api, '/v1/monitors/absent')).toBe(404);
+  expect(await statusOf(api, '/v1/absent')).toBe(404);
+  expect((await anonymous.call('GET', '/v1/session')).status).toBe(401);
+});

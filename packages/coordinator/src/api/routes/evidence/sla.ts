@@ -24,6 +24,7 @@ export function slaRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
 
   api.get(PATH, {
+    config: { absentStatus: 404 },
     scope: 'monitors:read',
     teams: ofMonitor,
     summary: "Show a monitor's SLA and the emails of its monthly reports",

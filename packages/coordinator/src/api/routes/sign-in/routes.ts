@@ -23,6 +23,7 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
   accountRoutes(app, context);
 
   api.get('/v1/session', {
+    config: { absentStatus: 401 },
     scope: 'token',
     teams: 'shared',
     summary: 'Show the caller and their permissions',
