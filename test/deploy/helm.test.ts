@@ -143,6 +143,8 @@ test('every coordinator and agent setting is either set or configurable', () => 
   const never = ['DATABASE_URL', 'TM_GLOBALPING_TOKEN', 'TM_OPA_TOKEN', 'TM_OIDC_CLIENT_SECRET'];
   // The root key stays out of the cluster.
   never.push('TM_ROOT_KEY_FILE');
+  // Only `up` has a demo.
+  never.push('TM_DEMO_URL', 'TM_DEMO_SECRET_FILE');
   // Only the supervisor of `up` reads it.
   never.push('TM_CHANNELS_FILE');
   // Every agent of a cluster joins.

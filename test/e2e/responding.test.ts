@@ -79,10 +79,15 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     const { width, height } = page.viewportSize()!;
     for (const part of parts) {
       await part.waitFor();
-      await page.evaluate('scrollTo(0, 0)');
-      const box = (await part.boundingBox())!;
-      const isInside = box.x + box.width <= width && box.y + box.height <= height;
-      expect(isInside, `${part.toString()}, ${width} wide`).toBe(true);
+      // The layout follows a new viewport a frame or more later.
+      const overflow = async () => {
+        await page.evaluate('scrollTo(0, 0)');
+        const box = (await part.boundingBox())!;
+        return Math.max(box.x + box.width - width, box.y + box.height - height);
+      };
+      await expect
+        .poll(overflow, { message: `${part.toString()}, ${width} wide` })
+        .toBeLessThanOrEqual(0);
     }
   }
 
