@@ -91,13 +91,21 @@ export interface ClaimedRow extends OutboxRow {
 /** Names one attempt, so that a process which has lost its claim cannot undo the next. */
 type Claim = Pick<OutboxRow, 'id' | 'attempts'>;
 
-/** True if every earlier message of the same channel and subject as `w` is done, or yields its turn. */
+/**
+ * True if every earlier message of the same channel and subject as `w` is done, or yields its turn.
+ *
+ * `offset 0` keeps it one look-up in the index for each key. A storm comes when the statistics say that nothing waits, and as a
+ * join PostgreSQL would then compare each waiting message with every other.
+ */
 const HAS_TURN = `
   w.delivered_at is null and w.given_up_at is null
   and not exists (
     select from unnest(w.keys) as own (key)
-      join outbox_turn e on e.channel = w.channel and e.key = own.key and e.number < w.number
-     where e.yields_until is null or e.yields_until <= now())`;
+     where exists (
+       select from outbox_turn e
+        where e.channel = w.channel and e.key = own.key and e.number < w.number
+          and (e.yields_until is null or e.yields_until <= now())
+       offset 0))`;
 
 /** Joins `outbox_turn t` to a message `m`. */
 const OWN_TURNS = 't.channel = m.channel and t.key = any(m.keys) and t.number = m.number';

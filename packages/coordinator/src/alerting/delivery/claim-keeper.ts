@@ -5,16 +5,18 @@
 import type { Wait } from '@trustmonitor/channels';
 import type { Logger } from 'pino';
 import type { Queryable } from '../../platform/store/database.ts';
-import { renewClaim, type ClaimedRow } from '../channels/outbox-table.ts';
-import { YIELD_AFTER_SENT_MS } from './turns.ts';
+import { renewClaim, selectKeysToldLater, type ClaimedRow } from '../channels/outbox-table.ts';
+import { YIELD_AFTER_MS } from './turns.ts';
 
 export const CLAIM_SECONDS = 20;
 const RENEW_EVERY_MS = 5_000;
 
 export class ClaimKeeper {
-  /** Aborts at a stop, and when another process has taken over a message that is not yet sent. */
+  /** Aborts at a stop, and when a message that is not yet sent is taken over by another process or gives way. */
   readonly signal: AbortSignal;
-  readonly #lost = new AbortController();
+  /** The attempt was ended for a later message about the same, and counts as failed. */
+  hasGivenWay = false;
+  readonly #ended = new AbortController();
   readonly #timer: NodeJS.Timeout;
   #wait: (Wait & { readonly sinceMs: number }) | null = null;
   #renewing: Promise<void> | null = null;
@@ -24,7 +26,7 @@ export class ClaimKeeper {
     row: ClaimedRow,
     stop: AbortSignal,
   ) {
-    this.signal = AbortSignal.any([stop, this.#lost.signal]);
+    this.signal = AbortSignal.any([stop, this.#ended.signal]);
     this.#timer = setInterval(() => {
       this.#renewing ??= this.#renew(database, row)
         .catch((err: unknown) => log.warn({ err, message: row.id }, 'cannot renew a claim'))
@@ -44,12 +46,21 @@ export class ClaimKeeper {
 
   async #renew(database: Queryable, row: ClaimedRow): Promise<void> {
     const wait = this.#wait;
+    const isLong = wait !== null && performance.now() - wait.sinceMs >= YIELD_AFTER_MS;
     const isHeld = await renewClaim(database, row, {
       claimSeconds: CLAIM_SECONDS,
       // With it the channel counts as failing, so a person's next one does not wait for the deadline.
       note: wait && `still waiting for ${wait.what}`,
-      yields: wait?.isSent === true && performance.now() - wait.sinceMs >= YIELD_AFTER_SENT_MS,
+      yields: isLong && wait.isSent,
     });
-    if (!isHeld && this.#wait?.isSent !== true) this.#lost.abort();
+    const isInTheWay =
+      isHeld &&
+      isLong &&
+      !wait.isSent &&
+      row.attempts > 1 &&
+      (await selectKeysToldLater(database, row.id)).length > 0;
+    // The receiver may have gone on meanwhile.
+    if (isInTheWay && this.#wait === wait) this.hasGivenWay = true;
+    if (this.hasGivenWay || (!isHeld && this.#wait?.isSent !== true)) this.#ended.abort();
   }
 }

@@ -16,13 +16,7 @@ import { deliver, type Message } from '../channels/registry.ts';
 import { backOffSeconds, repeatInSeconds } from '../channels/delivery-backoff.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { buildStory } from '../messages/story.ts';
-import {
-  canHurry,
-  dropSuperseded,
-  OVERDUE_MS,
-  YIELD_AFTER_SENT_MS,
-  yieldSeconds,
-} from './turns.ts';
+import { canHurry, dropSuperseded, OVERDUE_MS, YIELD_AFTER_MS, yieldSeconds } from './turns.ts';
 
 /** Slow attempts of one channel. Retries leave room for a new message. */
 const MAX_AT_ONCE = { all: 16, retries: 8 };
@@ -49,6 +43,8 @@ interface Queued {
   yields: { readonly fromMs: number; readonly untilMs: number } | null;
   /** Set during an attempt. */
   startedAtMs: number | null;
+  /** Set while a retry has sent nothing: from when it gives way to a later message, and what ends it. */
+  givesWay: { readonly fromMs: number; readonly end: () => void } | null;
 }
 
 const shareKey = (a: Queued, b: Queued): boolean => a.keys.some((key) => b.keys.includes(key));
@@ -82,6 +78,7 @@ export class DirectSender {
       canHurry: false,
       yields: null,
       startedAtMs: null,
+      givesWay: null,
     };
     for (const one of queue) if (one.canHurry && shareKey(one, added)) one.dueAtMs = -Infinity;
     this.#queues.set(channel, queue.add(added));
@@ -103,6 +100,7 @@ export class DirectSender {
       const nowMs = this.#deps.clock();
       const ages = [...queue].flatMap(({ startedAtMs: at }) => (at === null ? [] : nowMs - at));
       if (ages.some((ageMs) => ageMs >= OVERDUE_MS)) this.failing.add(channel);
+      endHangingRetries([...queue], nowMs);
       const next = ages.some((ageMs) => ageMs < SLOW_MS) ? undefined : findNext([...queue], nowMs);
       if (next === undefined) return;
       if (!(await finishesWithin(SLOW_MS, this.#attempt(channel, next, queue)))) return;
@@ -117,14 +115,18 @@ export class DirectSender {
     if (channel === undefined || payload === null) return void queue.delete(queued);
     queued.startedAtMs = clock();
     queued.yields = null;
+    const attempt = new AbortController();
     const failure = await sendDirectly(channel, { ...queued.message, payload }, this.#deps, {
-      signal: new AbortController().signal,
+      signal: attempt.signal,
       onWait({ isSent }) {
-        const fromMs = clock() + YIELD_AFTER_SENT_MS;
+        const fromMs = clock() + YIELD_AFTER_MS;
         queued.yields = isSent ? { fromMs, untilMs: Infinity } : null;
+        queued.givesWay =
+          isSent || queued.failures === 0 ? null : { fromMs, end: () => attempt.abort() };
       },
     });
     queued.startedAtMs = null;
+    queued.givesWay = null;
     if (failure === null || failure.retry === 'unconfirmed') {
       supersedeEarlier(queued, queue);
       if (findNews() !== null) queued.onSent();
@@ -153,6 +155,13 @@ export class DirectSender {
     queued.canHurry = canHurry(failure);
     queued.yields = { fromMs: nowMs, untilMs: nowMs + yieldMs };
     return true;
+  }
+}
+
+function endHangingRetries(queue: readonly Queued[], nowMs: number): void {
+  for (const [place, one] of queue.entries()) {
+    if (one.givesWay === null || nowMs < one.givesWay.fromMs) continue;
+    if (queue.slice(place + 1).some((later) => shareKey(one, later))) one.givesWay.end();
   }
 }
 

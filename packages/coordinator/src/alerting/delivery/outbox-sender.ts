@@ -264,7 +264,7 @@ export class OutboxSender {
     if (delivery.ok) {
       await markDelivered(this.#database, row.id);
       this.#log.info(namesOf(row), 'message delivered');
-    } else if (claim.signal.aborted) await releaseClaim(this.#database, row);
+    } else if (claim.signal.aborted && !claim.hasGivenWay) await releaseClaim(this.#database, row);
     else await this.#recordFailure(row, delivery);
     // They find themselves superseded, and stop holding back the next message.
     const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';

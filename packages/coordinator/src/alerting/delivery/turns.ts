@@ -2,8 +2,10 @@
  * The order of one channel's messages about the same thing, in the outbox and past it.
  *
  * A message waits for the earlier ones, but not for long. One that keeps failing yields its turn after
- * each failure, and so does one whose confirmation is long in coming. A receiver that is down thus gets
- * all of them in order once it is back. If the later one does arrive first, it supersedes the earlier.
+ * each failure, and so does one whose confirmation is long in coming. A retry that hangs before it has sent
+ * anything is ended for a later message. A first attempt never is, or a server that is always slow would get none.
+ * A receiver that is down thus gets all of them in order once it is back. If the later one does arrive first, it
+ * supersedes the earlier.
  */
 import type { FailedDelivery } from '@trustmonitor/channels';
 import { groupMessages } from '../messages/message.ts';
@@ -11,8 +13,8 @@ import { buildStory, type Message } from '../messages/story.ts';
 
 /** A message that is not confirmed at this age makes its channel count as failing. */
 export const OVERDUE_MS = 15_000;
-/** By then a receiver has dealt with what it was sent, even if it has not said so. */
-export const YIELD_AFTER_SENT_MS = 30_000;
+/** How long one wait may hold back a later message. By then a receiver has dealt with what it was sent. */
+export const YIELD_AFTER_MS = 30_000;
 const LONGEST_YIELD_SECONDS = 30;
 
 /** For how long a message yields after a failure. It ends before the retry, so that the two do not race. */

@@ -1,6 +1,8 @@
 /** The outbox with two couriers: exclusive claims, and ordering by key. */
 import { cleanText } from '@trustmonitor/protocol';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { pino } from 'pino';
+import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { ClaimKeeper } from '../../../src/alerting/delivery/claim-keeper.ts';
 import { enqueue } from '../../../src/alerting/delivery/enqueue.ts';
 import {
   claimOutbox,
@@ -192,6 +194,66 @@ test('a message whose confirmation is overdue lets the next one pass', async () 
   expect(await claim()).toBeNull();
   await renewClaim(database, opened, { claimSeconds: 600, note: null, yields: true });
   expect(await claimOutbox(other, 'ops', 60)).toMatchObject({ passes: [opened.id] });
+});
+
+test.each([
+  { attempts: 2, isSent: false, later: 'a', givesWay: true },
+  { attempts: 1, isSent: false, later: 'a', givesWay: false },
+  { attempts: 2, isSent: true, later: 'a', givesWay: false },
+  { attempts: 2, isSent: false, later: 'b', givesWay: false },
+])(
+  'only a retry that hangs before it has sent gives way to news of the same: %o',
+  async ({ attempts, isSent, later, givesWay }) => {
+    await write('opened', ['a']);
+    await sql.rows('update outbox set attempts = $1', [attempts - 1]);
+    const opened = (await claimOutbox(database, 'ops', 600))!;
+    await write('later', [later]);
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const deps = { database, log: pino({ enabled: false }) };
+    const startsAt = performance.now();
+    const keeper = new ClaimKeeper(deps, opened, new AbortController().signal);
+    // The first renewal comes 5 s from now, when this wait has lasted 30 s.
+    vi.spyOn(performance, 'now').mockReturnValueOnce(startsAt - 25_000);
+    keeper.onWait({ what: 'the greeting', isSent });
+    vi.advanceTimersByTime(5_000);
+    await keeper.end();
+    vi.restoreAllMocks();
+    expect([keeper.hasGivenWay, keeper.signal.aborted]).toEqual([givesWay, givesWay]);
+  },
+);
+
+test('a storm that the statistics do not expect costs a claim one look at each message', async () => {
+  const storm = (count: number) =>
+    insertOutboxInOrder(
+      database,
+      Array.from({ length: count }, (_, n) => ({
+        channels: ['ops'],
+        incidents: [],
+        keys: [`${count}/${n}`],
+        payload: { n },
+        isInbound: true,
+      })),
+    );
+  await storm(200);
+  await sql.rows('update outbox set delivered_at = now()');
+  await sql.rows('analyze outbox, outbox_turn');
+  await storm(3_000);
+  await write('outage', ['a']);
+  const read = await database.transaction(async (tx) => {
+    const count = async () => {
+      const { rows } = await tx.query<{ n: string }>(
+        `select seq_tup_read + idx_tup_fetch as n from pg_stat_xact_user_tables
+          where relname = 'outbox_turn'`,
+      );
+      return Number(rows[0]!.n);
+    };
+    const before = await count();
+    expect(await claimOutbox(tx, 'ops', 60)).toMatchObject({ payload: { n: 'outage' } });
+    await selectOutboxDue(tx);
+    return (await count()) - before;
+  });
+  expect(read).toBeLessThan(10 * 3_000);
 });
 
 test('retries leave the last connections to new messages', async () => {

@@ -1,7 +1,9 @@
 /** Two senders on one outbox, and the sender past it, against receivers that hang or refuse one message. */
+import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { pino } from 'pino';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { sealChannel } from '../../../src/alerting/channels/channels.ts';
 import { selectFailingChannels } from '../../../src/alerting/channels/deliveries-table.ts';
 import { SUPERSEDED } from '../../../src/alerting/channels/outbox-table.ts';
@@ -165,6 +167,38 @@ describe.concurrent('the outbox', () => {
     expect(sent).toEqual(['monitoring.recovered']);
     expect(sender.failing).toContain('direct');
   });
+});
+
+test('past the outbox, a retry that gets no greeting gives way to its recovery', async () => {
+  const sockets: Socket[] = [];
+  const server = createServer((socket) => {
+    if (sockets.push(socket.resume().on('error', () => undefined)) === 1)
+      socket.end('421 busy\r\n');
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+    server.close();
+  });
+  const { port } = server.address() as AddressInfo;
+  const mail = { host: '127.0.0.1', port, from: 'a@example.com', to: ['b@example.com'] };
+  let nowMs = 0;
+  const sender = new DirectSender({ ...common, clock: () => nowMs });
+  const channel = { id: 'mail', type: 'email', security: 'none', ...mail } as const;
+  sender.channels = [sealChannel(channel, null, common.secretBox, true)];
+  const connected = (count: number) =>
+    until(`${count} connections`, async () => {
+      nowMs += 5_000;
+      await sender.sendDue();
+      return sockets.length >= count;
+    });
+  const send = (payload: Message) =>
+    sender.enqueue('mail', { id: 'id', payload, createdAt: new Date() }, () => undefined);
+  send(down('eu'));
+  await connected(2);
+  send(up('eu'));
+  await connected(3);
+  await until('the end of the retry', () => sockets[1]!.destroyed);
 });
 
 /** A message that has failed often, and whose next retry is an hour away. */
