@@ -51,6 +51,7 @@ test('neither a crowd nor a storm delays a page', { timeout: 1_800_000 }, async 
   print(`load average: ${loadavg()[0]?.toFixed(1)}`);
   expect.soft(visits.filter(({ failures }) => failures.length > 0)).toEqual([]);
   expect.soft(listMissed(busy, startMs)).toEqual([]);
+  expect.soft(busy.complaints).toEqual([]);
   for (const { slowestMs, stallMs } of [crowded, stormy]) {
     expect.soft(slowestMs - alone.slowestMs).toBeLessThanOrEqual(MOST_ADDED_MS);
     expect.soft(stallMs).toBeLessThanOrEqual(LONGEST_STALL_MS);

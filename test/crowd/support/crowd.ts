@@ -4,7 +4,6 @@
  */
 import { DAY_MS, type CreatedToken, type MonitorResource } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import type { ApiClient } from '../../../packages/coordinator/test/support/api-client.ts';
 import { readDocument } from '../../../packages/coordinator/test/support/openapi-document.ts';
 import { addSource, callOk, firing } from '../../../packages/coordinator/test/support/sources.ts';
 import { FLICKERING, ROUTING, type BusyNetwork } from './busy-network.ts';
@@ -50,17 +49,19 @@ export async function gatherCrowd(busy: BusyNetwork) {
   );
   routes.push(...UNDOCUMENTED.map((path) => ({ method: 'GET', path })));
   routes.sort((a, b) => ORDER.indexOf(a.method) - ORDER.indexOf(b.method));
-  const clients: ApiClient[] = [];
+  const tokens: string[] = [];
   for (let i = 0; i < CLIENTS; i += 1) {
     const body = { name: `client-${i}`, scopes: ['admin'] };
-    clients.push(api.as((await callOk<CreatedToken>(api, 'POST', '/v1/tokens', body)).token));
+    tokens.push((await callOk<CreatedToken>(api, 'POST', '/v1/tokens', body)).token);
   }
   const writer = await openWriter(busy);
 
   async function visit(route: Route): Promise<Visit> {
     const write = await writer(route);
     const [startMs, seen] = [performance.now(), stalls.length];
-    const answers = await Promise.all(clients.map((client, i) => send(client, route, write(i))));
+    const answers = await Promise.all(
+      tokens.map((token, i) => send(api.url, token, route, write(i))),
+    );
     const failed = answers.filter(
       ({ status, text }) => (status >= 500 || status === 429) && !STATED_LIMIT.test(text),
     );
@@ -86,25 +87,36 @@ export async function gatherCrowd(busy: BusyNetwork) {
 interface Call {
   readonly path: string;
   readonly body: unknown;
-  readonly token: string;
 }
 
-async function send(client: ApiClient, { method }: Route, { path, body, token }: Call) {
-  if (path !== '/v1/events') {
-    const answer = await client.call(method, path, { body });
-    if (answer.status !== PRECONDITION_REQUIRED) return answer;
-    return client.call(method, path, { body, headers: { 'if-match': '*' } });
+/** Discards the body of a success: this process also serves the targets, which parsing megabytes would delay. */
+async function send(url: string, token: string, { method }: Route, { path, body }: Call) {
+  const ask = (more: Record<string, string>) =>
+    fetch(url + path, {
+      method,
+      headers: {
+        authorization: `Bearer ${token}`,
+        ...(body !== undefined && { 'content-type': 'application/json' }),
+        ...more,
+      },
+      body: body === undefined ? null : JSON.stringify(body),
+    });
+  let response = await ask({});
+  if (response.status === PRECONDITION_REQUIRED) {
+    await response.body?.cancel();
+    response = await ask({ 'if-match': '*' });
   }
-  // This stream never ends.
-  const response = await fetch(client.url + path, {
-    headers: { authorization: `Bearer ${token}` },
-  });
-  await response.body?.cancel();
-  return { status: response.status, text: '' };
+  const { ok, status } = response;
+  if (!ok) return { status, text: await response.text() };
+  // The stream of events never ends.
+  await (path === '/v1/events'
+    ? response.body?.cancel()
+    : response.body?.pipeTo(new WritableStream()));
+  return { status, text: '' };
 }
 
 /** Returns what writes a route's call for each client. */
-async function openWriter({ api, network, origin, file, stageOutage }: BusyNetwork) {
+async function openWriter({ api, origin, file, stageOutage }: BusyNetwork) {
   await stageOutage();
   const hook = await addSource(api, 'prometheus');
   const events = await addSource(api, 'events', { type: 'pagerduty' });
@@ -141,7 +153,7 @@ async function openWriter({ api, network, origin, file, stageOutage }: BusyNetwo
         ?.replaceAll(/https:\/\/[^"]+/g, `${origin}/${own}`)
         .replaceAll(/"checkout"/gi, `"${own}"`);
       const query = method === 'GET' ? (listQueries(id)[path] ?? '') : '';
-      return { path: filled + query, body: local && JSON.parse(local), token: network.api.token };
+      return { path: filled + query, body: local && JSON.parse(local) };
     };
   };
 }
