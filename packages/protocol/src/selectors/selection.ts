@@ -57,23 +57,18 @@ export function isSelected(monitor: Selectable, selector: ConfinedSelector): boo
   const { id, name, group, labels } = monitor;
   return (
     isWithinClaim(monitor, selector.within) &&
-    (fitsOne(id, selector.monitors) || fitsOne(name, selector.monitors?.filter(mayBeName))) &&
-    fitsOne(group, selector.groups) &&
-    Object.entries(selector.labels ?? {}).every(
-      ([name, pattern]) => Object.hasOwn(labels, name) && fits(labels[name], pattern),
-    )
+    (selector.monitors?.some((one) => fits(id, one) || (fits(name, one) && mayBeName(one))) ??
+      true) &&
+    (selector.groups?.some((one) => fits(group, one)) ?? true) &&
+    (selector.labels === undefined ||
+      Object.entries(selector.labels).every(
+        ([label, pattern]) => Object.hasOwn(labels, label) && fits(labels[label], pattern),
+      ))
   );
 }
 
 /** Anybody can call a monitor `source:ID`, which must not give it the routes of that source. */
 const mayBeName = (pattern: string): boolean => !/^source:[a-z0-9*-]+$/.test(pattern);
-
-function fitsOne(
-  value: string | null | undefined,
-  patterns: readonly string[] | undefined,
-): boolean {
-  return patterns === undefined || patterns.some((pattern) => fits(value, pattern));
-}
 
 /**
  * Linear time for any pattern: the parts between stars are searched left to right, and the last is
@@ -99,7 +94,8 @@ function fits(value: string | null | undefined, pattern: string): boolean {
 export const NO_MONITOR: Selector = { monitors: ['-'] };
 
 export const selectsMonitors = (select: Selector | undefined): select is Selector =>
-  select !== undefined && select.monitors?.join() !== NO_MONITOR.monitors?.join();
+  select !== undefined &&
+  (select.monitors?.length !== 1 || select.monitors[0] !== NO_MONITOR.monitors?.[0]);
 
 /** Whether a group of a status page selects the monitor. */
 export const isInGroup = (

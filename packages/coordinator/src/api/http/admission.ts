@@ -13,10 +13,15 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Set for the routes of `URGENT_ROUTES`. */
     isUrgent?: boolean;
+    /** Its handler holds much in memory for long, so only a few run at once. */
+    isLong?: boolean;
   }
 }
 
 const ORDINARY: readonly Lane[] = ['requests', 'writes', 'history'];
+
+/** For each long route. More would end no sooner, and collecting their garbage would stop the thread. */
+const LONG_AT_ONCE = 2;
 
 const isUrgent = ({ routeOptions }: FastifyRequest): boolean =>
   routeOptions.config.isUrgent === true;
@@ -31,6 +36,7 @@ export const databaseFor = (
 export function admitRequests(app: FastifyInstance, { countWaiting, settings }: ApiContext): void {
   const limits = settings.apiLimits;
   const arrived: (() => void)[] = [];
+  const countWaitingLong = queueLongRequests(app);
   // One for each turn of the event loop, so that votes and commits are served between any two.
   const startNext = (): void => {
     const start = arrived.shift();
@@ -40,12 +46,43 @@ export function admitRequests(app: FastifyInstance, { countWaiting, settings }: 
   app.addHook('onRequest', (request, _reply, done) => {
     const waiting = isUrgent(request)
       ? countWaiting('receiving')
-      : ORDINARY.reduce((sum, lane) => sum + countWaiting(lane), arrived.length);
+      : ORDINARY.reduce(
+          (sum, lane) => sum + countWaiting(lane),
+          arrived.length + countWaitingLong(),
+        );
     if (waiting >= limits['waiting-requests']) {
       done(limitExceeded('waiting-requests', limits, 'server.busy'));
     } else if (isUrgent(request)) done();
     else if (arrived.push(done) === 1) setImmediate(startNext);
   });
+}
+
+/** Each route has its own queue, so that exports do not hold up a list. Returns what counts the waiting. */
+function queueLongRequests(app: FastifyInstance): () => number {
+  let waiting = 0;
+  app.addHook('onRoute', (route) => {
+    if (route.config?.isLong !== true) return;
+    const { handler } = route;
+    const queue: (() => void)[] = [];
+    let running = 0;
+    route.handler = async function (request, reply) {
+      if (running < LONG_AT_ONCE) running += 1;
+      else {
+        waiting += 1;
+        await new Promise<void>((resolve) => queue.push(resolve));
+        waiting -= 1;
+      }
+      try {
+        // Nobody reads the answer to a client that has left.
+        return request.socket.destroyed ? reply.hijack() : await handler.call(this, request, reply);
+      } finally {
+        const next = queue.shift();
+        if (next === undefined) running -= 1;
+        else next();
+      }
+    };
+  });
+  return () => waiting;
 }
 
 /**

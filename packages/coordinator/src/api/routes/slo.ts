@@ -67,6 +67,7 @@ const ofOwnOrNewSlo: TeamGuard = async (request, reach, db) => {
 
 function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): void {
   api.get('/v1/slos', {
+    config: { isLong: true },
     scope: 'monitors:read',
     teams: 'filtered',
     summary: 'List SLOs with their error budgets, by id',
@@ -111,6 +112,7 @@ function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): 
 
 function budgetRoute(api: Endpoints, { database, reader, clock }: ApiContext): void {
   api.get('/v1/slos/:id/budget', {
+    config: { isLong: true },
     scope: 'monitors:read',
     teams: 'filtered',
     summary: 'Show how the error budget of an SLO was spent over its window',

@@ -67,6 +67,18 @@ test('an apply that is under way holds up no page of its monitors, and then clos
   await api.pauseAll();
 });
 
+test('a long route runs two requests at a time, and holds up no other route', async () => {
+  const { api } = network;
+  const release = await sql.lock('slo', 'access exclusive');
+  onTestFinished(release);
+  const lists = Array.from({ length: 6 }, () => api.call('GET', '/v1/slos'));
+  await until('two lists to wait', async () => (await countBlocked()) >= 2);
+  // Six would have taken all the connections of ordinary requests.
+  expect((await api.call('GET', '/v1/tokens')).status).toBe(200);
+  await release();
+  expect((await Promise.all(lists)).map(({ status }) => status)).toEqual(lists.map(() => 200));
+});
+
 test('with a full queue, requests are told to retry while pages, pings and acknowledgements go through', async () => {
   await network.stop();
   await network.start({ apiLimits: { ...DEFAULT_LIMITS, 'waiting-requests': 12 } });

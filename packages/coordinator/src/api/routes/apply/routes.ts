@@ -34,6 +34,7 @@ export function planRoutes(app: Router, context: ApiContext): void {
   const validation = validateInSlices();
 
   api.post('/v1/plan', {
+    config: { isLong: true },
     scope: 'monitors:read',
     teams: 'filtered',
     summary: 'Preview the changes that an apply would make',

@@ -27,6 +27,7 @@ const Query = Strict({
 
 export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContext): void {
   endpoints(app, 'history').get('/v1/uptime', {
+    config: { isLong: true },
     scope: 'monitors:read',
     teams: 'filtered',
     operationId: 'getUptimeOverview',

@@ -72,6 +72,7 @@ export function definitionRoutes(app: Router, context: ApiContext): void {
   });
 
   api.get('/v1/status-pages/:id/files', {
+    config: { isLong: true },
     scope: 'pages:read',
     teams: ofPage,
     summary: 'Export a status page as files for another host',
@@ -102,6 +103,7 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
   });
 
   api.get('/v1/public-incidents', {
+    config: { isLong: true },
     scope: 'pages:read',
     teams: 'filtered',
     summary: `List the ongoing incidents on the first ${MAX_PAGES} status pages, as visitors see them`,

@@ -6,6 +6,7 @@ import {
   type Selectable,
   type StatusPage,
 } from '@trustmonitor/protocol';
+import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import { kindsOf } from './subscriber-kinds.ts';
 
 export interface Showing {
@@ -20,8 +21,8 @@ const shownOn = (page: StatusPage, monitors: readonly Selectable[]): string[] =>
   monitors.filter((one) => page.groups.some((group) => isInGroup(one, group))).map(({ id }) => id);
 
 /** A page that is published, opened further or begins to offer evidence counts with all of its monitors. */
-export function publishedBy(before: Showing, after: Showing): Published[] {
-  return after.pages.flatMap((page): Published[] => {
+export async function publishedBy(before: Showing, after: Showing): Promise<Published[]> {
+  const published = await mapInSlices(after.pages, (page): Published[] => {
     const { id, title, access = 'public', draft = false, evidence = false } = page;
     if (draft) return [];
     const earlier = before.pages.find((one) => one.id === id && one.draft !== true);
@@ -36,4 +37,5 @@ export function publishedBy(before: Showing, after: Showing): Published[] {
     const notifies = kindsOf(page).length > 0;
     return [{ page: id, title, access, evidence, notifies, count: added.length, monitors }];
   });
+  return published.flat();
 }

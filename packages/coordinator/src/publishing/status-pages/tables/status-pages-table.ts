@@ -175,7 +175,11 @@ export interface PublicMonitor {
 }
 
 /** The monitors of the page's teams that are active, or retired since it was created, by name. */
-export async function selectPublicMonitors(db: Queryable, page: string): Promise<PublicMonitor[]> {
+export async function selectPublicMonitors(
+  db: Queryable,
+  page: string,
+  among: readonly string[] | null = null,
+): Promise<PublicMonitor[]> {
   const { rows } = await db.query<PublicMonitor>(
     `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict,
             m.created_at as "createdAt",
@@ -183,13 +187,21 @@ export async function selectPublicMonitors(db: Queryable, page: string): Promise
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
        left join monitor_state s on s.monitor = m.id
-      where (m.deleted_at is null and (r.definition ->> 'enabled')::boolean)
-         or coalesce(m.deleted_at, r.created_at) > (select created_at from status_page where id = $1)
+      where ($2::text[] is null or m.id = any($2))
+        and (m.deleted_at is null and (r.definition ->> 'enabled')::boolean
+             or coalesce(m.deleted_at, r.created_at) > (select created_at from status_page where id = $1))
       order by r.definition ->> 'name', m.id`,
-    [page],
+    [page, among],
   );
   const [owned] = await selectClaimed(db, 'status_page', page);
   return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim));
+}
+
+export async function selectMonitorsInIncident(db: Queryable): Promise<string[]> {
+  const { rows } = await db.query<{ monitor: string }>(
+    'select monitor from incident where resolved_at is null',
+  );
+  return rows.map(({ monitor }) => monitor);
 }
 
 /** The public part of an incident. */

@@ -9,9 +9,15 @@ import { selectedFor, type PublicWindow } from './view.ts';
 
 const MAX_INCIDENTS = 500;
 
-/** Incidents that are open, or were open or updated after `since`. `ids` are the page's monitors. */
-export async function loadIncidents(db: Queryable, page: StatusPage, since: Date, nowMs: number) {
-  const monitors = await selectPublicMonitors(db, page.id);
+/** Incidents that are open, or were open or updated after `since`. `ids` are the page's monitors, or those `among` some. */
+export async function loadIncidents(
+  db: Queryable,
+  page: StatusPage,
+  since: Date,
+  nowMs: number,
+  among: readonly string[] | null = null,
+) {
+  const monitors = await selectPublicMonitors(db, page.id, among);
   const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
   const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
   const also = declared.flatMap(({ incidents }) => incidents);

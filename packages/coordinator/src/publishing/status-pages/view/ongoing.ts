@@ -3,6 +3,7 @@ import { formatTimestamp, type OngoingIncident, type StatusPage } from '@trustmo
 import type { Queryable } from '../../../platform/store/database.ts';
 import { loadIncidents } from './load-view.ts';
 import { isDeclared, statusOf, storiesOf } from './stories.ts';
+import { selectMonitorsInIncident } from '../tables/status-pages-table.ts';
 import { pageView } from './view.ts';
 
 /** Newest first. */
@@ -11,7 +12,9 @@ export async function readOngoing(
   page: StatusPage,
   nowMs: number,
 ): Promise<OngoingIncident[]> {
-  const shown = await loadIncidents(db, page, new Date(nowMs), nowMs);
+  // The console asks this of every page, which must not read the whole fleet each time.
+  const among = await selectMonitorsInIncident(db);
+  const shown = await loadIncidents(db, page, new Date(nowMs), nowMs, among);
   return storiesOf(pageView(page, { ...shown, windows: [], past: [] }, nowMs))
     .filter(({ resolvedAtMs }) => resolvedAtMs === null)
     .map((story) => ({
