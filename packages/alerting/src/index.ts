@@ -72,6 +72,7 @@ export { gridOf, measuredIn, startOf, type Grid, type Segments } from './slo/win
 export { budgetWords, burningWords, describeBudgetUse, rateWords } from './slo/words.ts';
 export {
   doraOf,
+  rolloutEndMs,
   type Deployed,
   type Dora,
   type DoraInput,
@@ -95,7 +96,13 @@ export { interpolatedQuantile, type Bucket } from './gate/quantile.ts';
 export { NO_BASELINE, learnMinute, type FloodBaseline } from './flood/baseline.ts';
 export { clientName, networkName } from './flood/client-name.ts';
 export { FLOOD_ESCALATION, banAfter, doubling, type Ban } from './flood/escalation.ts';
-export { deservesBan, judgeMinute, type ClientLoad, type Flood, type Load } from './flood/flood.ts';
+export {
+  deservesBan,
+  judgeMinute,
+  type ClientLoad,
+  type Flood,
+  type Load,
+} from './flood/flood.ts';
 export {
   banned,
   blame,

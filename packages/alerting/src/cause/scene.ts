@@ -32,7 +32,9 @@ export interface Neighbour {
 export interface DeployedBefore {
   readonly service: string;
   readonly version: string;
+  /** The start of its rollout, and the end if that is later. */
   readonly deployedAtMs: number;
+  readonly endMs?: number;
 }
 
 export interface PlannedWork {

@@ -2,19 +2,21 @@
  * The DORA metrics (https://dora.dev/guides/dora-metrics-four-keys/) of one service over a period,
  * from its deployments and from the incidents of its monitors.
  *
- * An incident is attributed to the latest deployment within the window before it. A deployment failed if
- * its outcome says so or if it has an incident. The newest deployment is left out of the failure rate
- * until it fails or its window ends.
+ * An incident is attributed to the latest deployment, from the start of its rollout until the window after its
+ * end. A deployment failed if its outcome says so or if it has an incident. The newest deployment is left out of
+ * the failure rate until it fails or its window ends.
  *
  * A deployment and later reports of its rollback count as one deployment: the first, with the outcome
  * of the last.
  */
-import { DAY_MS, type DeploymentOutcome } from '@trustmonitor/protocol';
+import { DAY_MS, HOUR_MS, type DeploymentOutcome } from '@trustmonitor/protocol';
 
 export interface Deployed {
   readonly id: string;
   readonly version: string;
+  /** The start of its rollout, and the end if that is known. */
   readonly deployedAtMs: number;
+  readonly finishedAtMs?: number | undefined;
   readonly committedAtMs: number | null;
   readonly outcome: DeploymentOutcome;
 }
@@ -71,6 +73,17 @@ export interface Dora {
   readonly failures: readonly Failure[];
 }
 
+/** A job that was killed never reports its end, and must not get the blame indefinitely. */
+const LONGEST_OPEN_ROLLOUT_MS = HOUR_MS;
+
+/** Until when a rollout was changing the service. */
+export function rolloutEndMs(
+  one: Pick<Deployed, 'deployedAtMs' | 'finishedAtMs' | 'outcome'>,
+): number {
+  if (one.outcome === 'running') return one.deployedAtMs + LONGEST_OPEN_ROLLOUT_MS;
+  return one.finishedAtMs ?? one.deployedAtMs;
+}
+
 export function doraOf(reported: DoraInput): Dora {
   const input = { ...reported, deployments: withoutRollbacks(reported.deployments) };
   const { fromMs, toMs, deployments, incidents } = input;
@@ -79,7 +92,8 @@ export function doraOf(reported: DoraInput): Dora {
   const belonging = belongingTo(input);
   const failures = inPeriod.flatMap((deployment): Failure[] => {
     const incident = belonging.get(deployment.id)?.[0] ?? null;
-    const isFailed = deployment.outcome !== 'succeeded' || incident !== null;
+    const { outcome } = deployment;
+    const isFailed = outcome === 'failed' || outcome === 'rolled_back' || incident !== null;
     return isFailed ? [{ deployment, incident }] : [];
   });
   return {
@@ -122,7 +136,7 @@ function belongingTo({ deployments, incidents, windowMs }: DoraInput): Map<strin
   for (const incident of incidents.toSorted((a, b) => a.openedAtMs - b.openedAtMs)) {
     const { openedAtMs } = incident;
     const last = deployments.findLast(({ deployedAtMs }) => deployedAtMs <= openedAtMs);
-    if (last === undefined || openedAtMs - last.deployedAtMs > windowMs) continue;
+    if (last === undefined || openedAtMs - rolloutEndMs(last) > windowMs) continue;
     const others = belonging.get(last.id);
     if (others === undefined) belonging.set(last.id, [incident]);
     else others.push(incident);
@@ -130,7 +144,7 @@ function belongingTo({ deployments, incidents, windowMs }: DoraInput): Map<strin
   return belonging;
 }
 
-const wentLive = ({ outcome }: Deployed): boolean => outcome !== 'failed';
+const wentLive = ({ outcome }: Deployed): boolean => outcome !== 'failed' && outcome !== 'running';
 
 function frequencyOf(inPeriod: readonly Deployed[], { fromMs, toMs }: DoraInput): Figure {
   const n = inPeriod.filter(wentLive).length;
@@ -143,9 +157,7 @@ function frequencyOf(inPeriod: readonly Deployed[], { fromMs, toMs }: DoraInput)
 function leadTimeOf(inPeriod: readonly Deployed[]): Figure {
   const leadsMs = inPeriod
     .filter(wentLive)
-    .flatMap(({ deployedAtMs, committedAtMs }) =>
-      committedAtMs === null ? [] : [deployedAtMs - committedAtMs],
-    );
+    .flatMap((one) => (one.committedAtMs === null ? [] : [rolloutEndMs(one) - one.committedAtMs]));
   return medianOf(leadsMs, 'no deployment of the period is known with its time of commit');
 }
 
@@ -157,7 +169,9 @@ function failureRateOf(
   const failed = new Set(failures.map(({ deployment }) => deployment.id));
   const newest = deployments.at(-1)?.id;
   const decided = inPeriod.filter(
-    ({ id, deployedAtMs }) => failed.has(id) || id !== newest || deployedAtMs + windowMs <= nowMs,
+    (one) =>
+      failed.has(one.id) ||
+      (one.outcome !== 'running' && (one.id !== newest || rolloutEndMs(one) + windowMs <= nowMs)),
   );
   const n = decided.length;
   if (n > 0) return { value: failed.size / n, n, reason: null };

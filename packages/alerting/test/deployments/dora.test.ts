@@ -172,3 +172,20 @@ describe('the metrics', () => {
     );
   });
 });
+
+test('a rollout gets the incidents from its start, and its window and lead time count from its end', () => {
+  const long = deployed('long', DAY, { committedAtMs: DAY, finishedAtMs: DAY + 2 * HOUR });
+  const ended = dora({
+    deployments: [deployed('before', DAY - MINUTE), long],
+    incidents: [outage('late', DAY + 2.5 * HOUR, null)],
+  });
+  expect(ended.failures.map(({ deployment }) => deployment.id)).toEqual(['long']);
+  expect(ended.leadTime.value).toBe(2 * HOUR);
+
+  const deployments = [deployed('killed', DAY, { outcome: 'running' })];
+  const open = dora({ deployments, incidents: [outage('next day', 2 * DAY, null)] });
+  expect([open.failures, open.changeFailureRate.n, open.deploymentFrequency.n]).toEqual([[], 0, 0]);
+  expect(dora({ deployments, incidents: [outage('during', DAY + 1, null)] }).failures).toHaveLength(
+    1,
+  );
+});

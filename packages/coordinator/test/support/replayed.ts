@@ -34,7 +34,7 @@ export async function expectKept(
 function anotherBody(schema: TSchema, body: object): object {
   const { properties = {} } = schema as { properties?: object };
   const names = Object.keys({ ...properties, ...body });
-  const values = ['another', '2998-01-01T00:00:00.000Z', 7, true, [], ['read']];
+  const values = ['another', '2998-01-01T00:00:00.000Z', 7, true, [], ['read'], 'failed'];
   const found = names
     .flatMap((name) => values.map((value) => ({ ...body, [name]: value })))
     .find((other) => Value.Check(schema, other) && !isDeepStrictEqual(other, body));

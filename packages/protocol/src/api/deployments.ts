@@ -6,8 +6,10 @@ import { ServiceName } from '../selectors/service.ts';
 import { writtenText } from '../parsing/text.ts';
 import { Instant } from '../values/time.ts';
 
-/** `failed`: never went live. `rolled_back`: went live and was reverted. */
-export const DeploymentOutcome = Type.Enum(['succeeded', 'failed', 'rolled_back']);
+const FINAL_OUTCOMES = ['succeeded', 'failed', 'rolled_back'] as const;
+
+/** `failed`: its rollout did not complete. `rolled_back`: went live and was reverted. `running`: no end is recorded yet. */
+export const DeploymentOutcome = Type.Enum([...FINAL_OUTCOMES, 'running']);
 export type DeploymentOutcome = Static<typeof DeploymentOutcome>;
 
 export const DeploymentInput = Strict({
@@ -16,12 +18,18 @@ export const DeploymentInput = Strict({
   committedAt: Type.Optional(
     Instant('When the change was committed, such as the oldest deployed commit.'),
   ),
-  deployedAt: Type.Optional(Instant('When it went live. Default: now.')),
+  deployedAt: Type.Optional(Instant('When its rollout started. Default: now.')),
+  finishedAt: Type.Optional(Instant('When its rollout ended.')),
   outcome: Type.Optional(
-    Type.Enum(DeploymentOutcome.enum, { description: 'Default: `succeeded`.' }),
+    Type.Enum(DeploymentOutcome.enum, {
+      description: 'Default: `succeeded`. Finish one that is `running` when its rollout ends.',
+    }),
   ),
 });
 export type DeploymentInput = Static<typeof DeploymentInput>;
+
+export const DeploymentFinish = Strict({ outcome: Type.Enum([...FINAL_OUTCOMES]) });
+export type DeploymentFinish = Static<typeof DeploymentFinish>;
 
 export const DeploymentResource = Strict({
   id: Uuid7,
@@ -29,6 +37,8 @@ export const DeploymentResource = Strict({
   version: DeployedVersion,
   committedAt: Nullable(Timestamp),
   deployedAt: Timestamp,
+  /** Absent unless the end of its rollout was recorded. */
+  finishedAt: Type.Optional(Timestamp),
   outcome: DeploymentOutcome,
   createdAt: Timestamp,
   createdBy: Type.String(),

@@ -18,7 +18,10 @@ const DEPLOYED_WITHIN_MS = 5 * 60_000;
 /** The last deployment before the failure. */
 export function newestDeployment({ deployments, failedAtMs }: Scene): DeployedBefore | null {
   const [last] = deployments
-    .filter(({ deployedAtMs: at }) => at <= failedAtMs && at >= failedAtMs - DEPLOYED_WITHIN_MS)
+    .filter(
+      ({ deployedAtMs: at, endMs = at }) =>
+        at <= failedAtMs && endMs >= failedAtMs - DEPLOYED_WITHIN_MS,
+    )
     .toSorted((a, b) => b.deployedAtMs - a.deployedAtMs);
   return last ?? null;
 }

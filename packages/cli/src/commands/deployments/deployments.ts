@@ -1,5 +1,6 @@
-/** `trustmonitor deployments [list|add]` */
-import { DeploymentResource } from '@trustmonitor/protocol';
+/** `trustmonitor deployments [list|run|add|finish]` */
+import { route } from '@trustmonitor/client';
+import { DeploymentFinish, DeploymentOutcome, DeploymentResource } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
@@ -7,33 +8,29 @@ import { positiveInteger, withApiData, type ApiDataOptions } from '../../platfor
 import { periodQuery } from '../../platform/input/times.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant, lasted } from '../../platform/output/words.ts';
-
-const OUTCOMES = ['succeeded', 'failed', 'rolled_back'] as const;
+import { runCommand, withRelease, type ReleaseOptions } from './run.ts';
 
 export function command(context: Context): Command {
   return new Command('deployments')
     .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(addCommand(context));
+    .addCommand(runCommand(context))
+    .addCommand(addCommand(context))
+    .addCommand(finishCommand(context));
 }
 
-interface AddOptions extends ApiDataOptions {
-  readonly service: string;
-  readonly release: string;
-  readonly committed?: string;
+interface AddOptions extends ApiDataOptions, ReleaseOptions {
   readonly deployed?: string;
-  readonly outcome: (typeof OUTCOMES)[number];
+  readonly outcome: DeploymentOutcome;
 }
+
+const outcomeOption = (choices: readonly string[]): Option =>
+  new Option('--outcome <outcome>', 'the result').choices(choices).default('succeeded');
 
 function addCommand(context: Context): Command {
-  return withApiData(new Command('add'))
+  return withRelease(withApiData(new Command('add')))
     .description('record a deployment')
-    .requiredOption('-s, --service <name>', 'the deployed service')
-    .requiredOption('-r, --release <version>', 'the version')
-    .option('--committed <time>', 'when the change was committed: $(git show -s --format=%cI)')
-    .option('--deployed <time>', 'when it went live (now)')
-    .addOption(
-      new Option('--outcome <outcome>', 'the result').choices(OUTCOMES).default('succeeded'),
-    )
+    .option('--deployed <time>', 'when its rollout started (now)')
+    .addOption(outcomeOption(DeploymentOutcome.enum))
     .action(async (options: AddOptions) => {
       const { service, release, committed, deployed, outcome } = options;
       const api = await connectApi(options, context.settings);
@@ -44,9 +41,28 @@ function addCommand(context: Context): Command {
         committedAt: committed,
         deployedAt: deployed,
       });
-      if (options.json === true) context.terminal.json(added);
-      else context.terminal.print(`${added.service} ${added.version} ${words(added.outcome)}.`);
+      printRecorded(added, options, context);
     });
+}
+
+function finishCommand(context: Context): Command {
+  return withApiData(new Command('finish'))
+    .description('record the end of a deployment that is running')
+    .argument('<id>', 'as printed by `add --outcome running`')
+    .addOption(outcomeOption(DeploymentFinish.properties.outcome.enum))
+    .action(async (id: string, options: ApiDataOptions & DeploymentFinish) => {
+      const api = await connectApi(options, context.settings);
+      const path = route('/v1/deployments/{id}/finish', { id });
+      const finished = await api.post(path, DeploymentResource, { outcome: options.outcome });
+      printRecorded(finished, options, context);
+    });
+}
+
+function printRecorded(one: DeploymentResource, options: ApiDataOptions, context: Context): void {
+  const { id, service, version, outcome } = one;
+  if (options.json === true) context.terminal.json(one);
+  else if (outcome === 'running') context.terminal.print(id);
+  else context.terminal.print(`${service} ${version} ${words(outcome)}.`);
 }
 
 interface ListOptions extends ApiDataOptions {
@@ -73,7 +89,12 @@ function listCommand(context: Context): Command {
     });
 }
 
-const COLOURS = { succeeded: 'green', failed: 'red', rolled_back: 'yellow' } as const;
+const COLOURS = {
+  succeeded: 'green',
+  failed: 'red',
+  rolled_back: 'yellow',
+  running: 'dim',
+} as const;
 const words = (outcome: DeploymentResource['outcome']): string => outcome.replace('_', ' ');
 
 const COLUMNS: Column<DeploymentResource>[] = [
@@ -87,7 +108,7 @@ const COLUMNS: Column<DeploymentResource>[] = [
   {
     title: 'LEAD TIME',
     align: 'right',
-    cell: ({ committedAt, deployedAt }) =>
-      committedAt === null ? '-' : lasted(committedAt, deployedAt, 0),
+    cell: ({ committedAt, deployedAt, finishedAt = deployedAt }) =>
+      committedAt === null ? '-' : lasted(committedAt, finishedAt, 0),
   },
 ];

@@ -1,8 +1,10 @@
 /** Deployments and their metrics from the command line. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXIT } from '../../../src/platform/exit.ts';
-import { fakeApi } from '../../support/fake-api.ts';
-import { tm } from '../../support/harness.ts';
+import { fakeApi, problem, tmWith, type FakeResponse } from '../../support/fake-api.ts';
+import { scratchFolder, tm } from '../../support/harness.ts';
 
 const ID = '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17';
 const DEPLOYMENT = {
@@ -88,5 +90,54 @@ test('deployments are recorded, listed and counted', async () => {
     version: 'v2',
     outcome: 'rolled_back',
     committedAt: '2026-01-31T10:00:00+01:00',
+  });
+});
+
+/** A rollout that leaves a file, and what the server was asked before and after it. */
+async function rollOut(exitCode: number, ...answers: FakeResponse[]) {
+  const mark = join(await scratchFolder(), 'deployed');
+  const rollout = ['sh', '-c', `touch "$0"; exit ${exitCode}`, mark, '--version'];
+  const hadRun: boolean[] = [];
+  const ran = await tmWith(
+    ['deployments', 'run', '-s', 'checkout', '-r', 'v2', '--', ...rollout],
+    () => {
+      hadRun.push(existsSync(mark));
+      return answers.shift() ?? { body: DEPLOYMENT };
+    },
+  );
+  const asked = ran.asked.map(({ url, body }, i) => [hadRun[i], url, body]);
+  return { ...ran, asked, hasRun: existsSync(mark) };
+}
+
+test.each([
+  [0, 'succeeded'],
+  [42, 'failed'],
+])(
+  'a rollout that exits with %i is recorded before it starts, and then as %s',
+  async (code, outcome) => {
+    expect(await rollOut(code)).toMatchObject({
+      code,
+      asked: [
+        [false, '/v1/deployments', { service: 'checkout', version: 'v2', outcome: 'running' }],
+        [true, `/v1/deployments/${ID}/finish`, { outcome }],
+      ],
+    });
+  },
+);
+
+test('an unavailable server does not hold up a rollout, but a wrong token does', async () => {
+  const away = problem(503, 'postgres.unavailable');
+  const times = { deployedAt: expect.any(String), finishedAt: expect.any(String) };
+  expect(await rollOut(0, away)).toMatchObject({
+    code: EXIT.ok,
+    asked: [expect.anything(), [true, '/v1/deployments', { outcome: 'succeeded', ...times }]],
+  });
+  expect(await rollOut(0, { body: DEPLOYMENT }, away)).toMatchObject({
+    code: EXIT.ok,
+    stderr: expect.stringContaining(`deployments finish ${ID} --outcome succeeded`),
+  });
+  expect(await rollOut(0, problem(403, 'auth.forbidden'))).toMatchObject({
+    code: EXIT.notAllowed,
+    hasRun: false,
   });
 });

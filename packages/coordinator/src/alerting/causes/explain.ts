@@ -1,5 +1,11 @@
 /** Collects the findings for an incident, and derives its likely cause. */
-import { causeOf, type RegionFinding, type Scene, type Witness } from '@trustmonitor/alerting';
+import {
+  rolloutEndMs,
+  causeOf,
+  type RegionFinding,
+  type Scene,
+  type Witness,
+} from '@trustmonitor/alerting';
 import {
   checkKindOf,
   MACHINE_FINDING,
@@ -15,7 +21,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { reasonIn } from '../messages/reason.ts';
-import { selectDeploymentsWithin } from '../../history/deployments/deployments-table.ts';
+import { selectLastDeployments } from '../../history/deployments/deployments-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Explanation } from '../../platform/store/incidents.ts';
 import { usersFindings } from '../traffic/users.ts';
@@ -111,15 +117,16 @@ async function deploymentsBefore(
 ): Promise<Scene['deployments']> {
   const service = labels[SERVICE_LABEL];
   if (service === undefined) return [];
-  const from = new Date(failedAtMs - DEPLOYED_WITHIN_MS);
   // The end is exclusive.
-  const to = new Date(failedAtMs + 1);
-  const all = await selectDeploymentsWithin(db, service, from, to, MAX_DEPLOYMENTS);
-  return all
-    .filter(({ outcome }) => outcome !== 'failed')
-    .map(({ version, deployedAt }) => {
-      return { service, version, deployedAtMs: deployedAt.getTime() };
-    });
+  const all = await selectLastDeployments(db, service, new Date(failedAtMs + 1), MAX_DEPLOYMENTS);
+  return all.flatMap(({ version, outcome, deployedAt, finishedAt }) => {
+    const deployedAtMs = deployedAt.getTime();
+    const endMs = rolloutEndMs({ outcome, deployedAtMs, finishedAtMs: finishedAt?.getTime() });
+    // A rollout that failed midway has changed the service too.
+    const hasRun = outcome !== 'failed' || finishedAt !== null;
+    const isRecent = endMs >= failedAtMs - DEPLOYED_WITHIN_MS;
+    return hasRun && isRecent ? { service, version, deployedAtMs, endMs } : [];
+  });
 }
 
 /** The coordinator's own knowledge, as findings. */

@@ -1,6 +1,7 @@
 /** Records deployments, and serves a service's DORA metrics. */
 import {
   DAY_MS,
+  DeploymentFinish,
   DeploymentInput,
   DeploymentResource,
   DoraMetrics,
@@ -29,7 +30,7 @@ import {
   timeRangeOf,
 } from '../http/pagination.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
-import { recordDeployment } from '../../history/deployments/record.ts';
+import { finishDeployment, recordDeployment } from '../../history/deployments/record.ts';
 
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;
 const LONGEST_PERIOD_MS = 5 * 366 * DAY_MS;
@@ -54,12 +55,13 @@ const DoraQuery = Strict({
   ),
 });
 
-export function deploymentRoutes(app: Router, { database, clock }: ApiContext): void {
+export function deploymentRoutes(app: Router, context: ApiContext): void {
+  const { database, clock } = context;
   const api = endpoints(app, 'deployments');
 
   api.post('/v1/deployments', {
     scope: 'deployments:write',
-    summary: 'Record a deployment; it cannot be changed afterwards',
+    summary: 'Record a deployment; only one that is `running` can be changed afterwards',
     body: DeploymentInput,
     response: { 201: DeploymentResource },
     handler: async ({ body, actor }, reply) => {
@@ -67,6 +69,17 @@ export function deploymentRoutes(app: Router, { database, clock }: ApiContext): 
       reply.status(201).header('location', `/v1/deployments/${stored.id}`);
       return show(stored);
     },
+  });
+
+  api.post('/v1/deployments/:id/finish', {
+    scope: 'deployments:write',
+    operationId: 'finishDeployment',
+    summary: 'Record the end and the outcome of a running deployment',
+    params: Strict({ id: Uuid7 }),
+    body: DeploymentFinish,
+    response: { 200: DeploymentResource },
+    handler: async ({ params: { id }, body, actor }) =>
+      show(await finishDeployment(database, { id, ...body }, actor, clock())),
   });
 
   api.get('/v1/deployments', {
@@ -90,7 +103,11 @@ export function deploymentRoutes(app: Router, { database, clock }: ApiContext): 
       show(found(await selectDeployment(database, id), `deployment ${id}`)),
   });
 
-  api.get('/v1/dora', {
+  doraRoute(app, context);
+}
+
+function doraRoute(app: Router, { database, clock }: ApiContext): void {
+  endpoints(app, 'deployments').get('/v1/dora', {
     scope: 'deployments:read',
     summary: 'Show the DORA metrics of a service, with their definitions and inputs',
     querystring: DoraQuery,
@@ -117,7 +134,7 @@ function requireValidPeriod({ fromMs, toMs, windowMs }: DoraRequest): void {
 }
 
 function show(deployment: StoredDeployment): DeploymentResource {
-  const { id, service, version, committedAt, deployedAt, outcome } = deployment;
+  const { id, service, version, committedAt, deployedAt, finishedAt, outcome } = deployment;
   return {
     id,
     service,
@@ -126,6 +143,7 @@ function show(deployment: StoredDeployment): DeploymentResource {
     createdBy: deployment.createdBy,
     committedAt: committedAt?.toISOString() ?? null,
     deployedAt: deployedAt.toISOString(),
+    ...(finishedAt !== null && { finishedAt: finishedAt.toISOString() }),
     createdAt: deployment.createdAt.toISOString(),
   };
 }

@@ -1,5 +1,10 @@
 /** Recorded deployments, and the inputs of the DORA metrics. */
-import type { DeploymentOutcome, ServiceName, Uuid7 } from '@trustmonitor/protocol';
+import type {
+  DeploymentFinish,
+  DeploymentOutcome,
+  ServiceName,
+  Uuid7,
+} from '@trustmonitor/protocol';
 import type { Outage } from '@trustmonitor/alerting';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
@@ -9,6 +14,7 @@ export interface NewDeployment {
   readonly version: string;
   readonly committedAt: Date | null;
   readonly deployedAt: Date;
+  readonly finishedAt: Date | null;
   readonly outcome: DeploymentOutcome;
   readonly createdBy: string;
 }
@@ -19,20 +25,38 @@ export interface StoredDeployment extends NewDeployment {
 }
 
 const COLUMNS = `id, service, version, committed_at as "committedAt", deployed_at as "deployedAt",
-  outcome, created_at as "createdAt", created_by as "createdBy"`;
+  finished_at as "finishedAt", case when is_running then 'running' else outcome end as outcome,
+  created_at as "createdAt", created_by as "createdBy"`;
 
 export async function insertDeployment(
   tx: Queryable,
-  { service, version, committedAt, deployedAt, outcome, createdBy }: NewDeployment,
+  { service, version, committedAt, deployedAt, finishedAt, outcome, createdBy }: NewDeployment,
 ): Promise<StoredDeployment> {
   const { rows } = await tx.query<StoredDeployment>(
-    `insert into deployment (service, version, committed_at, deployed_at, outcome, created_by)
-     values ($1, $2, $3, $4, $5, $6) returning ${COLUMNS}`,
-    [service, version, committedAt, deployedAt, outcome, createdBy],
+    `insert into deployment (service, version, committed_at, deployed_at, finished_at, is_running,
+                             outcome, created_by)
+     values ($1, $2, $3, $4, $5, $6::text = 'running', replace($6, 'running', 'succeeded'), $7)
+     returning ${COLUMNS}`,
+    [service, version, committedAt, deployedAt, finishedAt, outcome, createdBy],
   );
   const [row] = rows;
   if (row === undefined) throw new Error('an insert returned nothing');
   return row;
+}
+
+/** Null unless it was running. */
+export async function updateFinished(
+  tx: Queryable,
+  id: Uuid7,
+  outcome: DeploymentFinish['outcome'],
+  at: Date,
+): Promise<StoredDeployment | null> {
+  const { rows } = await tx.query<StoredDeployment>(
+    `update deployment set is_running = false, outcome = $2, finished_at = greatest(deployed_at, $3)
+      where id = $1 and is_running returning ${COLUMNS}`,
+    [id, outcome, at],
+  );
+  return rows[0] ?? null;
 }
 
 export async function selectDeployment(db: Queryable, id: Uuid7): Promise<StoredDeployment | null> {
@@ -83,6 +107,21 @@ export async function selectDeploymentsWithin(
     [service, from, to, limit],
   );
   return rows;
+}
+
+/** The last that started before `to`, oldest first. */
+export async function selectLastDeployments(
+  db: Queryable,
+  service: ServiceName,
+  to: Date,
+  limit: number,
+): Promise<StoredDeployment[]> {
+  const { rows } = await db.query<StoredDeployment>(
+    `select ${COLUMNS} from deployment
+      where service = $1 and deployed_at < $2 order by deployed_at desc, id desc limit $3`,
+    [service, to, limit],
+  );
+  return rows.toReversed();
 }
 
 /** Ids of all monitors with this label, including deleted ones, whose history still counts. */

@@ -66,9 +66,15 @@ export async function doraMetricsOf(
   };
 }
 
-const asDeployed = ({ deployedAt, committedAt, ...rest }: StoredDeployment): Deployed => ({
+const asDeployed = ({
+  deployedAt,
+  finishedAt,
+  committedAt,
+  ...rest
+}: StoredDeployment): Deployed => ({
   ...rest,
   deployedAtMs: deployedAt.getTime(),
+  finishedAtMs: finishedAt?.getTime(),
   committedAtMs: committedAt?.getTime() ?? null,
 });
 

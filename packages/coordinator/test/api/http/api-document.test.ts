@@ -8,6 +8,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { quick, type List } from '../../support/api-client.ts';
 import { MAINTENANCE_SAMPLES } from '../../support/maintenance-samples.ts';
+import { deploymentSamples } from '../../support/deployment-samples.ts';
 import { banSamples } from '../../support/ban-samples.ts';
 import { channelSamples } from '../../support/channel-samples.ts';
 import { pageSamples } from '../../support/page-samples.ts';
@@ -41,7 +42,6 @@ let stuck = '';
 let round = '';
 let pingPath = '';
 let token = '';
-let deployment = '';
 let decision = '';
 let silence = '';
 const quiet = { match: {}, all: true, until: '2999-01-01T00:00:00.000Z', reason: 'sample' };
@@ -59,9 +59,6 @@ beforeAll(async () => {
   network.vote('retired', {});
   const disposable = { name: 'disposable', scopes: ['read'] };
   token = (await api.call<CreatedToken>('POST', '/v1/tokens', { body: disposable })).body.id;
-  const reported = { service: 'shop', version: '1.0' };
-  const added = await api.call<{ id: string }>('POST', '/v1/deployments', { body: reported });
-  deployment = added.body.id;
   const asked = { body: { service: 'shop' } };
   decision = (await api.call<{ id: string }>('POST', '/v1/gate', asked)).body.id;
   silence = (await api.call<SilenceResource>('POST', '/v1/silences', { body: quiet })).body.id;
@@ -145,9 +142,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   ...channelSamples(channel),
   ...(await pageSamples(network)),
   'GET /v1/join-regions': at('/v1/join-regions'),
-  'POST /v1/deployments': at('/v1/deployments', 201, { service: 'shop', version: '1' }),
-  'GET /v1/deployments': () => ({ path: '/v1/deployments?service=shop', status: 200 }),
-  'GET /v1/deployments/{id}': () => ({ path: `/v1/deployments/${deployment}`, status: 200 }),
+  ...(await deploymentSamples(api)),
   'GET /v1/dora': () => ({ path: '/v1/dora?service=shop', status: 200 }),
   'POST /v1/gate': () => ({ path: '/v1/gate', status: 200, body: { service: 'shop' } }),
   'GET /v1/gate/decisions': () => ({ path: '/v1/gate/decisions?service=shop', status: 200 }),

@@ -55,7 +55,39 @@ test('a deployment is recorded once, listed and audited', async () => {
   expect(audit.data[1]?.detail).toEqual({ id, version: 'v1', outcome: 'succeeded' });
 });
 
+test('a long rollout is blamed for an outage during it, and is finished once', async () => {
+  const service = 'rolling';
+  await add({ service, version: 'good-1', deployedAt: ago(41 * 60_000) });
+  const started = await add({
+    service,
+    version: 'bad-2',
+    outcome: 'running',
+    deployedAt: ago(40 * 60_000),
+  });
+  expect(started.body).toMatchObject({ outcome: 'running' });
+  network.voteAll(service, 'down');
+  await api.create(service, { labels: { service } });
+  const incident = await api.incidentOf(service, 'open');
+  expect(incident.cause).toContain('the deployment of rolling bad-2');
+
+  const finish = (outcome: string) =>
+    api.call<DeploymentResource>('POST', `/v1/deployments/${started.body.id}/finish`, {
+      body: { outcome },
+    });
+  const finished = await finish('succeeded');
+  expect(finished.body).toEqual({
+    ...started.body,
+    outcome: 'succeeded',
+    finishedAt: expect.any(String),
+  });
+  expect((await finish('succeeded')).body).toEqual(finished.body);
+  expect((await finish('failed')).status).toBe(422);
+  const { failures } = await api.get<DoraMetrics>(`/v1/dora?service=${service}`);
+  expect(failures).toMatchObject([{ version: 'bad-2', incident: incident.id }]);
+});
+
 test.each([
+  ['that ends before it starts', { finishedAt: ago(HOUR) }, '/finishedAt'],
   ['in the future', { deployedAt: ago(-HOUR) }, '/deployedAt'],
   ['before its commit', { deployedAt: ago(HOUR), committedAt: ago(HOUR - 1) }, '/committedAt'],
   ['with an invalid date', { deployedAt: '2026-02-31T12:00:00Z' }, '/deployedAt'],

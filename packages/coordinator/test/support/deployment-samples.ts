@@ -1,0 +1,20 @@
+/** Sample requests for deployments. */
+import type { ApiClient } from './api-client.ts';
+
+export async function deploymentSamples(api: ApiClient) {
+  const body = { service: 'shop', version: '1.0', outcome: 'running' };
+  const { id } = (await api.call<{ id: string }>('POST', '/v1/deployments', { body })).body;
+  const at = (path: string, status: number, sent?: object) => () => ({
+    path,
+    status,
+    ...(sent && { body: sent }),
+  });
+  return {
+    'POST /v1/deployments': at('/v1/deployments', 201, { service: 'shop', version: '1' }),
+    'GET /v1/deployments': at('/v1/deployments?service=shop', 200),
+    'GET /v1/deployments/{id}': at(`/v1/deployments/${id}`, 200),
+    'POST /v1/deployments/{id}/finish': at(`/v1/deployments/${id}/finish`, 200, {
+      outcome: 'succeeded',
+    }),
+  };
+}
