@@ -44,8 +44,11 @@ describe.skipIf(because(why?.trim() ?? '', why !== null)).each(['nginx', 'caddy'
         const text = JSON.stringify([{ service: 'shop', log: site.log, addresses: 'shown', ban }]);
         const sources = parseSources(text, 'f').logs as [LogSource];
         let minute = 0;
-        const now = (): number => Date.UTC(2026, 0, 1) + minute * 60_000 + 9_000;
-        const common = { sources, clock: { now, at: now }, log: pino({ level: 'silent' }) };
+        const now = (): number => Date.UTC(2026, 0, 1) + minute * 60_000 + 49_000;
+        // The requests of a minute are sent at once, and count as spread over it.
+        let lines = 0;
+        const at = (): number => now() - ((lines++ * 7_919) % 49_000);
+        const common = { sources, clock: { now, at }, log: pino({ level: 'silent' }) };
         const defence = await Defence.open({ ...common, folder: site.folder });
         defence.bans.obey({ lift: [], protect: [] });
         const sums = new Sums();
@@ -64,7 +67,10 @@ describe.skipIf(because(why?.trim() ?? '', why !== null)).each(['nginx', 'caddy'
             return unread <= 0 || null;
           });
           await defence.look();
-          minute += 1;
+          // A ban is reported once its client's requests have stopped for ten seconds.
+          minute += 0.25;
+          if (attack.length > 0) await defence.bans.enforce();
+          minute += 0.75;
           return defence.bans.takeNews()!.changed.map(({ client, error }) => error ?? client);
         }
 
@@ -99,9 +105,9 @@ describe.skipIf(because(why?.trim() ?? '', why !== null)).each(['nginx', 'caddy'
     test('a deny list rejects only the banned client', async () => {
       const site = await startSite(proxy, 'deny-list');
       const blocks = [BOT, '2001:db8:1::/48'].map((client) => ({ client, seconds: 600 }));
-      expect(await sendBlocks(site.socket, blocks), site.helper.log).toBeNull();
+      expect((await sendBlocks(site.socket, blocks)).error, site.helper.log).toBeNull();
       await expect.poll(() => site.statuses(BOT, NEIGHBOUR)).toEqual([403, 200]);
-      expect(await sendBlocks(site.socket, [])).toBeNull();
+      expect((await sendBlocks(site.socket, [])).error).toBeNull();
       await expect.poll(() => site.statuses(BOT, NEIGHBOUR)).toEqual([200, 200]);
     });
   },
@@ -118,7 +124,7 @@ test.skipIf(because(why?.trim() ?? '', why !== null))(
           clients.map((client) => ({ client, seconds })),
         ),
         site.helper.log,
-      ).toBeNull();
+      ).toEqual({ error: null, method: 'nftables' });
     await block(null, '2001:db8:1:1::/64');
     expect(await site.statuses(...IPV6_CLIENTS)).toEqual([0, 0, 200, 200]);
     await block(600, '2001:db8:1:1::/64', '2001:db8:1::/48');

@@ -68,7 +68,7 @@ test.skipIf(because(why?.trim() ?? '', why !== null))(
 
     const visitors = Array.from({ length: 30 }, (_, i) => ({
       from: `198.18.${180 + i}.9`,
-      count: 10,
+      count: 25,
       everyMs: 2_000,
     }));
     const floodAtMs = Date.now();

@@ -21,3 +21,4 @@ export { DENY_LIST_FORMATS, openDenyList, type DenyListFormat } from './ban-help
 export { openNftables } from './ban-helper/nftables.ts';
 export { BAN_HELPER_SOCKET } from './ban-helper/protocol.ts';
 export { startBanHelper } from './ban-helper/server.ts';
+export { tryLog, tryTrafficFile, type LogTrial } from './traffic/trial.ts';

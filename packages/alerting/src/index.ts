@@ -102,6 +102,7 @@ export {
   type ClientLoad,
   type Flood,
   type Load,
+  type SteppedLoad,
 } from './flood/flood.ts';
 export {
   banned,

@@ -52,7 +52,7 @@ export async function openDenyList({ file, format, reload }: DenyListOptions): P
     });
   }
   let loaded: string | null = null;
-  return async (blocks) => {
+  const block: Blocker = async (blocks) => {
     const text = textOf(blocks.map(({ client }) => client).toSorted());
     if (text === loaded) return;
     loaded = null;
@@ -60,4 +60,5 @@ export async function openDenyList({ file, format, reload }: DenyListOptions): P
     await run('sh', ['-c', reload]);
     loaded = text;
   };
+  return Object.assign(block, { method: format });
 }

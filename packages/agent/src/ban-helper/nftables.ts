@@ -28,7 +28,8 @@ export async function openNftables(ports: readonly number[]): Promise<Blocker> {
       cause,
     });
   }
-  return (blocks) => load(elementsOf(blocks));
+  const block: Blocker = (blocks) => load(elementsOf(blocks));
+  return Object.assign(block, { method: 'nftables' });
 }
 
 function rulesFor(ports: readonly number[]): string[] {

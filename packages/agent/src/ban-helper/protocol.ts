@@ -20,8 +20,14 @@ const Block = Strict({
 });
 export type Block = Static<typeof Block>;
 
-/** Replaces the block list. Rejects if that did not take effect. */
-export type Blocker = (blocks: readonly Block[]) => Promise<void>;
+/** The header of the answer that says how the helper blocks: `nftables`, or the format of its deny list. */
+export const METHOD_HEADER = 'x-block-method';
+
+export interface Blocker {
+  /** Replaces the block list. Rejects if that did not take effect. */
+  (blocks: readonly Block[]): Promise<void>;
+  readonly method?: string;
+}
 
 const parser = parserOf(Type.Array(Block, { maxItems: MAX_BLOCKS }));
 

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 import { messageOf } from '../errors.ts';
 import { closeServer } from '../http-server.ts';
-import { BLOCKS_PATH, parseBlocks, type Block, type Blocker } from './protocol.ts';
+import { BLOCKS_PATH, METHOD_HEADER, parseBlocks, type Block, type Blocker } from './protocol.ts';
 
 export interface BanHelperOptions {
   readonly socket: string;
@@ -52,8 +52,9 @@ export async function startBanHelper({
     }
   }
 
+  const headers = blocker.method === undefined ? {} : { [METHOD_HEADER]: blocker.method };
   const server = createServer((request, response) => {
-    void handle(request).then((status) => response.writeHead(status).end());
+    void handle(request).then((status) => response.writeHead(status, headers).end());
   });
   await listen(server, socket);
   return {

@@ -1,17 +1,16 @@
-/** Reads one log, and attributes each line to the first source that matches. */
+/** Follows one log, and counts its requests for their sources. */
 import type { Logger } from 'pino';
 import type { TrafficClock } from '../vitals/clock.ts';
 import type { FloodWatch } from './floods/flood-watch.ts';
 import { Follower } from './follow/follower.ts';
 import type { Position } from './follow/tail.ts';
-import { lineReader } from './lines/detect.ts';
-import { isProbe, type LineReader, type LoggedRequest } from './lines/request.ts';
-import type { LogSource } from './settings.ts';
+import { isProbe } from './lines/request.ts';
+import { LogLines } from './log-lines.ts';
+import type { LogGroup } from './settings.ts';
 import type { Sums } from './sums.ts';
 
 export interface LogReaderOptions {
-  /** The sources that share this log, in configured order. */
-  readonly sources: readonly [LogSource, ...LogSource[]];
+  readonly sources: LogGroup;
   readonly positions: readonly Position[] | null;
   readonly sums: Sums;
   /** By service. */
@@ -22,25 +21,19 @@ export interface LogReaderOptions {
 
 /** How much of an unparsable line is logged. */
 const EXCERPT_CHARS = 200;
-/** A proxy's own health checks forward no address either, so a few prove nothing. */
-const UNFORWARDED_BEFORE_WARNING = 100;
-/** From the range for documentation, so no client has it. */
-const ANY_CLIENT = '192.0.2.1';
 
 export class LogReader {
   readonly #options: LogReaderOptions;
-  readonly #sources: readonly Matcher[];
-  readonly #read: LineReader;
+  readonly #lines: LogLines;
   readonly #follower: Follower;
   #hasWarned = false;
-  /** Requests of trusted proxies that name no client; null once one did, or after the warning. */
-  #unforwarded: number | null = 0;
+  #problems: readonly string[] = [];
+  readonly #notes = new Set<string>();
 
   constructor(options: LogReaderOptions) {
     const { sources, positions, log } = options;
     this.#options = options;
-    this.#sources = sources.map(matcherOf);
-    this.#read = lineReader(sources.reduce((all, { fields }) => ({ ...fields, ...all }), {}));
+    this.#lines = new LogLines(sources);
     this.#follower = new Follower({
       path: sources[0].log,
       positions,
@@ -83,41 +76,41 @@ export class LogReader {
       if (line !== '') this.#takeLine(line);
       from = end + 1;
     }
+    this.#report();
   }
 
   #takeLine(line: string): void {
-    const request = this.#read(line);
-    if (request === null) {
+    const found = this.#lines.read(line);
+    if (found === null) {
       this.#noteUnread(line);
       return;
     }
-    const found = this.#sources.find(({ matches }) => matches(request));
-    if (found === undefined) return;
-    const { clock, sums } = this.#options;
+    const { request, source, route } = found;
+    if (source === null) return;
+    const { clock, sums, floods } = this.#options;
     const nowMs = clock.now();
     // Clamp to now, in case the proxy's clock is ahead.
     const atMs = request.atMs === null ? nowMs : Math.min(clock.at(request.atMs), nowMs);
     // Probes are not users: one can fail while the other succeeds.
-    if (!isProbe(request)) sums.add(found.source, atMs, request);
-    const { service } = found.source;
-    const client = this.#clientOf(found.source, request);
-    this.#options.floods.get(service)?.add(atMs, client, request);
+    if (!isProbe(request)) sums.add(source, atMs, request);
+    floods.get(source.service)?.add(atMs, route.client, request, route);
   }
 
-  #clientOf({ clientOf, trustedProxies }: LogSource, request: LoggedRequest): string | null {
-    const { address } = request;
-    if (trustedProxies.length === 0) return clientOf(address, null);
-    const client = clientOf(address, request.forwardedFor);
-    if (this.#unforwarded === null || clientOf(address, ANY_CLIENT) !== ANY_CLIENT) return client;
-    this.#unforwarded = client === clientOf(address, null) ? this.#unforwarded + 1 : null;
-    if (this.#unforwarded === UNFORWARDED_BEFORE_WARNING) {
-      this.#unforwarded = null;
-      this.#options.log.warn(
-        { path: this.path, proxy: address },
-        'trustedProxies is set, but the log names no forwarded address, so all clients count as the proxy: add X-Forwarded-For to the log format',
-      );
+  /** Logs each guess and each setting without effect once, and the end of the latter. */
+  #report(): void {
+    const { log } = this.#options;
+    const { path } = this;
+    const problems = this.#lines.problems();
+    for (const problem of this.#problems) {
+      if (!problems.includes(problem)) log.info({ path, problem }, 'a setting has taken effect');
     }
-    return client;
+    for (const problem of problems)
+      if (!this.#problems.includes(problem)) log.warn({ path }, problem);
+    this.#problems = problems;
+    for (const note of this.#lines.notes()) {
+      if (!this.#notes.has(note)) log.warn({ path }, note);
+      this.#notes.add(note);
+    }
   }
 
   #noteUnread(line: string): void {
@@ -128,40 +121,7 @@ export class LogReader {
     const excerpt = line.slice(0, EXCERPT_CHARS);
     log.warn(
       { path: this.path, line: excerpt },
-      'unrecognised log line; further ones are only counted',
+      'unrecognised log line; further ones are only counted: check the log with "trustmonitor traffic test"',
     );
   }
-}
-
-interface Matcher {
-  readonly source: LogSource;
-  readonly matches: (request: LoggedRequest) => boolean;
-}
-
-function matcherOf(source: LogSource): Matcher {
-  const wanted = source.match.map(([name, texts]) => [name, texts.map(patternOf)] as const);
-  const matches = (request: LoggedRequest): boolean =>
-    wanted.every(([name, patterns]) => {
-      const value = request.field(name);
-      return value !== null && patterns.some((pattern) => pattern(value));
-    });
-  return { source, matches };
-}
-
-/** `10.0.0.7:*`: `*` matches any text. */
-function patternOf(text: string): (value: string) => boolean {
-  const [first = '', ...others] = text.split('*');
-  if (others.length === 0) return (value) => value === text;
-  const last = others.pop() ?? '';
-  return (value) => {
-    if (value.length < first.length + last.length) return false;
-    if (!value.startsWith(first) || !value.endsWith(last)) return false;
-    let at = first.length;
-    for (const part of others) {
-      at = value.indexOf(part, at);
-      if (at < 0) return false;
-      at += part.length;
-    }
-    return at <= value.length - last.length;
-  };
 }

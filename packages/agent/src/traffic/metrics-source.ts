@@ -41,9 +41,21 @@ export class MetricsReader {
   /** The last reading, by series. */
   #before: ReadonlyMap<string, Series> | null = null;
   #problem: string | null = null;
+  #unmatched: readonly string[] = [];
+  #notes: readonly string[] = [];
 
   constructor(options: MetricsReaderOptions) {
     this.#options = options;
+  }
+
+  /** Why the last scrape failed, or the settings that matched nothing in it. */
+  get problems(): readonly string[] {
+    return this.#problem === null ? this.#unmatched : [`it cannot be read: ${this.#problem}`];
+  }
+
+  /** The labels of `match` that the gauges lack. */
+  get notes(): readonly string[] {
+    return this.#notes;
   }
 
   /** Scrapes once, and adds the increase to the step containing `atMs`. Never rejects. */
@@ -65,6 +77,7 @@ export class MetricsReader {
       throw new Error(`there is no histogram ${name ?? 'of requests: name it as `latency`'}`);
     }
     const matching = all.filter((series) => matches(series, source));
+    this.#reportSettings(unmatchedIn(all, matching, name, source), labelNotes(all, source));
     const latencies = matching.filter(
       (series) => series.name === name && series.buckets.length > 0,
     );
@@ -93,8 +106,19 @@ export class MetricsReader {
     sums.addCounted(source, atMs, {
       ...found,
       histogram,
-      saturationPpm: saturationOf(matching, source.saturation),
+      saturationPpm: saturationOf(all, source),
     });
+  }
+
+  /** Logs each once while it lasts. */
+  #reportSettings(unmatched: readonly string[], notes: readonly string[]): void {
+    const { source, log } = this.#options;
+    const known = [...this.#unmatched, ...this.#notes];
+    for (const text of [...unmatched, ...notes]) {
+      if (!known.includes(text)) log.warn({ url: source.metrics }, text);
+    }
+    this.#unmatched = unmatched;
+    this.#notes = notes;
   }
 
   /** Logs only changes. */
@@ -147,14 +171,58 @@ function add(
   if (status.startsWith('4')) found.clientErrors += count;
 }
 
+const gaugesOf = ({ saturation }: MetricsSource): string[] =>
+  saturation?.split('/').map((name) => name.trim()) ?? [];
+
+/** A gauge of the whole process has none of the labels that select requests, so only those that it has count. */
+function seriesOfGauge(all: readonly Series[], name: string, source: MetricsSource): Series[] {
+  const named = all.filter((series) => series.name === name);
+  const match = source.match.filter(([label]) => named.some(({ labels }) => label in labels));
+  return named.filter((series) => matches(series, { ...source, match }));
+}
+
 /** `in_flight / limit`, or a single gauge that is already a ratio. */
-function saturationOf(matching: readonly Series[], expression: string | undefined): number | null {
-  if (expression === undefined) return null;
-  const [part, whole] = expression.split('/').map((name) => {
-    const found = matching.filter((series) => series.name === name.trim());
+function saturationOf(all: readonly Series[], source: MetricsSource): number | null {
+  const [part, whole] = gaugesOf(source).map((name) => {
+    const found = seriesOfGauge(all, name, source);
     return found.length === 0 ? null : found.reduce((sum, { value }) => sum + value, 0);
   });
   if (part === null || part === undefined || whole === null || whole === 0) return null;
   const share = Math.round((part / (whole ?? 1)) * PPM);
   return Number.isFinite(share) && share >= 0 ? share : null;
+}
+
+function labelNotes(all: readonly Series[], source: MetricsSource): string[] {
+  return gaugesOf(source).flatMap((name) => {
+    const found = seriesOfGauge(all, name, source);
+    return source.match
+      .filter(([label]) => found.length > 0 && !found.some(({ labels }) => label in labels))
+      .map(
+        ([label]) =>
+          `the saturation gauge ${name} has no label ${label}, so \`match\` does not narrow it`,
+      );
+  });
+}
+
+/** The settings that select no series. */
+function unmatchedIn(
+  all: readonly Series[],
+  matching: readonly Series[],
+  latency: string,
+  source: MetricsSource,
+): string[] {
+  const labels = source.match.map(([name, texts]) => `${name}=${texts.join('|')}`).join(', ');
+  const missing = (setting: string, name: string, among: readonly Series[]): string[] => {
+    if (among.some((series) => series.name === name)) return [];
+    const exists = all.some((series) => series.name === name);
+    const why = exists ? `no series of ${name} has ${labels}` : `there is no metric ${name}`;
+    return [`${setting} of ${source.service} matches nothing: ${why}`];
+  };
+  return [
+    ...missing('latency', latency, matching),
+    ...(source.requests === undefined ? [] : missing('requests', source.requests, matching)),
+    ...gaugesOf(source).flatMap((name) =>
+      missing('saturation', name, seriesOfGauge(all, name, source)),
+    ),
+  ];
 }

@@ -18,7 +18,10 @@ import { BAN_HELPER_SOCKET } from '../ban-helper/protocol.ts';
 import { errnoOf, messageOf } from '../errors.ts';
 import { rangeOf } from '../address-ranges.ts';
 import { MAX_SETTINGS_BYTES, TOO_LARGE } from '../settings-size.ts';
-import { clientReader, type ClientOf } from './floods/client.ts';
+import { lineReader } from './lines/detect.ts';
+import { exactReader } from './lines/exact.ts';
+import { compileFormat } from './lines/format/compile.ts';
+import type { LineReader } from './lines/request.ts';
 
 const Text = Type.String({ minLength: 1, maxLength: 4_096 });
 const Unit = Type.Enum(['ns', 'us', 'ms', 's']);
@@ -45,9 +48,13 @@ const WrittenMetrics = Strict({
   saturation: Type.Optional(Text),
 });
 
+const Ranges = Type.Array(Type.String({ maxLength: 64 }), { maxItems: 1_000 });
+
 const WrittenBan = Strict({
   mode: Type.Optional(Type.Enum(['dry-run', 'enforce'])),
-  allow: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 1_000 })),
+  allow: Type.Optional(Ranges),
+  /** Likely proxies that may be banned, with every client behind them. */
+  confirmedProxies: Type.Optional(Ranges),
   maxClientsPercent: Type.Optional(Type.Number({ minimum: 1, maximum: 90 })),
   minRequests: Type.Optional(Type.Integer({ minimum: 120 })),
   helper: Type.Optional(Type.String({ minLength: 1, maxLength: 100 })),
@@ -56,6 +63,8 @@ const WrittenBan = Strict({
 const WrittenLog = Strict({
   ...common,
   log: Text,
+  /** nginx's `log_format` or Apache's `LogFormat`. Without it, the format is detected. */
+  format: Type.Optional(Type.String({ minLength: 1, maxLength: 16_384 })),
   /** Proxies whose `X-Forwarded-For` is trusted. */
   trustedProxies: Type.Optional(Type.Array(Text, { maxItems: 100 })),
   /** Whether alerts of floods name addresses: as they are, or as a keyed hash. */
@@ -91,6 +100,7 @@ export interface BanSettings {
   /** Socket of the ban helper; null in a dry run. */
   readonly helper: string | null;
   readonly allow: readonly string[];
+  readonly confirmedProxies: readonly string[];
   readonly maxClientsPercent: number;
   /** Per address and minute. */
   readonly minRequests: number;
@@ -99,14 +109,17 @@ export interface BanSettings {
 export interface LogSource extends Source {
   /** Absolute. */
   readonly log: string;
+  readonly format: string | null;
   readonly fields: NonNullable<WrittenLog['fields']>;
-  readonly clientOf: ClientOf;
   readonly trustedProxies: readonly string[];
   /** Null: floods are only reported. */
   readonly ban: BanSettings | null;
   readonly addresses: NonNullable<WrittenLog['addresses']>;
   readonly paths: NonNullable<WrittenLog['paths']>;
 }
+
+/** The sources that share a log, in the order of the settings. */
+export type LogGroup = readonly [LogSource, ...LogSource[]];
 
 export type MetricsSource = Source & Omit<Static<typeof WrittenMetrics>, keyof Source>;
 
@@ -119,7 +132,9 @@ const NONE: Sources = { logs: [], metrics: [] };
 
 /** The default, in the data folder. */
 const FILE_NAME = 'traffic.yaml';
-const EXAMPLE = '- service: checkout\n  log: /var/log/nginx/access.log';
+const SOURCE_HINT =
+  'Each source has a service, and a log or metrics, such as:\n- service: checkout\n  log: /var/log/nginx/access.log';
+const FORMAT_HINT = `Paste the server's directive as a block, such as:\n  format: |\n    log_format short '$remote_addr [$time_local] "$request" $status $request_time';`;
 
 /** Empty if the default file is missing. Throws `config.invalid` with the location in the file. */
 export async function readSources(file: string | null, dataDirectory: string): Promise<Sources> {
@@ -141,7 +156,13 @@ export function parseSources(text: string, path: string): Sources {
   try {
     value = parseNamingSlips(text, parse);
   } catch (error) {
-    throw invalid(path, messageOf(error), error);
+    // A pasted directive has quotes, braces and colons, which YAML takes only in a block.
+    throw invalid(
+      path,
+      messageOf(error),
+      error,
+      /\bformat:/.test(text) ? FORMAT_HINT : SOURCE_HINT,
+    );
   }
   if (value === null || value === undefined) return NONE;
   if (!Array.isArray(value)) throw invalid(path, 'it must be a list of sources');
@@ -156,7 +177,34 @@ export function parseSources(text: string, path: string): Sources {
       `ban is set twice for ${twice}; set it on one source, and it applies to all`,
     );
   }
+  for (const group of byLog(logs)) {
+    try {
+      readerOf(group);
+    } catch (error) {
+      const number = all.indexOf(group.findLast(({ format }) => format !== null) ?? group[0]) + 1;
+      throw invalid(path, `source ${number}: format: ${messageOf(error)}`, error, FORMAT_HINT);
+    }
+  }
   return { logs, metrics: all.filter((one) => 'metrics' in one) };
+}
+
+export function byLog(sources: readonly LogSource[]): LogGroup[] {
+  const logs = new Map<string, LogGroup>();
+  for (const source of sources) {
+    const others = logs.get(source.log);
+    logs.set(source.log, others === undefined ? [source] : [...others, source]);
+  }
+  return [...logs.values()];
+}
+
+/** A `format` or `fields` of one source holds for its whole log. Throws for a format that cannot be read. */
+export function readerOf(group: readonly Pick<LogSource, 'format' | 'fields'>[]): LineReader {
+  const names = group.reduce((all, { fields }) => ({ ...fields, ...all }), {});
+  const [format, other] = new Set(group.flatMap((source) => source.format?.trim() ?? []));
+  if (other !== undefined) {
+    throw new Error('another source gives this log another format: give it once');
+  }
+  return format === undefined ? lineReader(names) : exactReader(compileFormat(format), names);
 }
 
 function sourceOf(value: unknown, path: string, number: number): LogSource | MetricsSource {
@@ -170,11 +218,12 @@ function sourceOf(value: unknown, path: string, number: number): LogSource | Met
     const { trustedProxies = [] } = written;
     requireRanges('trustedProxies', trustedProxies);
     requireRanges('ban/allow', written.ban?.allow ?? []);
+    requireRanges('ban/confirmedProxies', written.ban?.confirmedProxies ?? []);
     return {
       ...commonOf(written),
       log: resolve(written.log),
       fields: written.fields ?? {},
-      clientOf: clientReader(trustedProxies),
+      format: written.format ?? null,
       trustedProxies,
       addresses: written.addresses ?? 'hidden',
       paths: written.paths ?? 'hidden',
@@ -202,10 +251,15 @@ function commonOf({ service, stage, match = {} }: Pick<WrittenLog, keyof typeof 
   return { service, stage: stage ?? STABLE_STAGE, match: wanted };
 }
 
-function invalid(path: string, detail: string, cause?: unknown): TrustMonitorError {
+function invalid(
+  path: string,
+  detail: string,
+  cause?: unknown,
+  hint = SOURCE_HINT,
+): TrustMonitorError {
   return new TrustMonitorError('config.invalid', `${path}: ${detail}`, {
     where: path,
-    hint: `Each source has a service, and a log or metrics, such as:\n${EXAMPLE}`,
+    hint,
     cause,
   });
 }
@@ -214,6 +268,7 @@ function banSettingsOf(written: Static<typeof WrittenBan>): BanSettings {
   return {
     helper: written.mode === 'enforce' ? resolve(written.helper ?? BAN_HELPER_SOCKET) : null,
     allow: written.allow ?? [],
+    confirmedProxies: written.confirmedProxies ?? [],
     maxClientsPercent: written.maxClientsPercent ?? 10,
     minRequests: written.minRequests ?? 600,
   };

@@ -30,8 +30,9 @@ interface Cell {
   readonly latencies: Map<number, number>;
 }
 
-const FIRST_SERVER_ERROR = 500;
-const FIRST_CLIENT_ERROR = 400;
+export const isServerError = (status: number): boolean => status >= 500;
+export const isClientError = (status: number): boolean =>
+  status === 0 || (status >= 400 && status < 500);
 
 export class Sums {
   readonly #cells = new Map<string, Cell>();
@@ -49,8 +50,8 @@ export class Sums {
   ): void {
     const cell = this.#cell(origin, atMs);
     cell.requests += 1;
-    if (status >= FIRST_SERVER_ERROR) cell.errors += 1;
-    else if (status >= FIRST_CLIENT_ERROR || status === 0) cell.clientErrors += 1;
+    if (isServerError(status)) cell.errors += 1;
+    else if (isClientError(status)) cell.clientErrors += 1;
     if (durationUs === null) return;
     const bucket = bucketOf(durationUs);
     cell.totalUs += durationUs;

@@ -24,7 +24,7 @@ import { LogReader } from './log-source.ts';
 import { Outbox, type OutboxFile } from './report/outbox.ts';
 import { Sender } from './report/sender.ts';
 import { MetricsReader } from './metrics-source.ts';
-import type { LogSource, Sources } from './settings.ts';
+import { byLog, type Sources } from './settings.ts';
 import { Sums } from './sums.ts';
 
 export interface TrafficOptions {
@@ -186,16 +186,4 @@ export class Traffic {
       sealTraffic({ v: 1, network, agent, id, seq: this.#seq, ...content }, signer),
     );
   }
-}
-
-type LogGroup = readonly [LogSource, ...LogSource[]];
-
-/** In the order of the settings. */
-function byLog(sources: readonly LogSource[]): LogGroup[] {
-  const logs = new Map<string, LogGroup>();
-  for (const source of sources) {
-    const others = logs.get(source.log);
-    logs.set(source.log, others === undefined ? [source] : [...others, source]);
-  }
-  return [...logs.values()];
 }

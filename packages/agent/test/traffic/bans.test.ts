@@ -9,6 +9,7 @@ import { sendBlocks } from '../../src/ban-helper/client.ts';
 import { openDenyList, startBanHelper } from '../../src/index.ts';
 import { Crawlers } from '../../src/traffic/crawlers.ts';
 import { Defence } from '../../src/traffic/defence.ts';
+import type { CountedRoute } from '../../src/traffic/floods/window.ts';
 import { parseSources } from '../../src/traffic/settings.ts';
 import { logTo, type LogLine } from '../kit/network.ts';
 
@@ -30,12 +31,23 @@ afterAll(() => dns.close());
 const resolver = new Resolver({ timeout: 60_000 });
 resolver.setServers([dns.address]);
 
-/** A service with 100 visitors whose baseline is known. */
-async function site(ban: object | null = { mode: 'enforce' }, more: object = {}) {
+interface Manner {
+  readonly path?: string;
+  /** Until now. */
+  readonly overMs?: number;
+  readonly route?: CountedRoute;
+}
+
+/** A service with 100 visitors whose baseline is known. Its helper claims to block by `method`. */
+async function site(ban: object | null = { mode: 'enforce' }, more: object = {}, method = 'plain') {
   const folder = await mkdtemp(join(tmpdir(), 'tm-bans-'));
   const [file, socket, broken] = [join(folder, 'deny'), join(folder, 's'), join(folder, 'broken')];
   const blocker = await openDenyList({ file, format: 'plain', reload: `test ! -e '${broken}'` });
-  const helper = await startBanHelper({ socket, blocker, onError: () => undefined });
+  const helper = await startBanHelper({
+    socket,
+    blocker: Object.assign(blocker, { method }),
+    onError: () => undefined,
+  });
   onTestFinished(async () => {
     await helper.stop();
     await rm(folder, { recursive: true });
@@ -60,10 +72,16 @@ async function site(ban: object | null = { mode: 'enforce' }, more: object = {})
     });
   };
   let defence = await open(ban);
-  const request = (address: string, count: number, status = 200, userAgent = 'curl/8'): void => {
+  const request = (
+    address: string,
+    count: number,
+    status = 200,
+    userAgent = 'curl/8',
+    { path = '/login', overMs = 45_000, route }: Manner = {},
+  ): void => {
     const watch = defence.watches.get('shop')!;
-    for (let i = 0; i < count; i += 1)
-      watch.add(nowMs, address, { status, path: '/login', userAgent });
+    for (let i = 1; i <= count; i += 1)
+      watch.add(nowMs - overMs * (1 - i / count), address, { status, path, userAgent }, route);
   };
   /** Scans once, then advances the clock. */
   const pass = async (minutes = 1): Promise<void> => {
@@ -78,6 +96,14 @@ async function site(ban: object | null = { mode: 'enforce' }, more: object = {})
     broken,
     request,
     pass,
+    /** Scans every five seconds, each time after `act`. */
+    async scan(seconds: number, act: () => void = () => undefined) {
+      for (let passed = 0; passed < seconds; passed += 5) {
+        act();
+        await defence.look();
+        nowMs += 5_000;
+      }
+    },
     async flood(...addresses: string[]) {
       for (const address of addresses) request(address, 700);
       await pass();
@@ -109,6 +135,7 @@ test('banning is off by default and starts as a dry run, whose offences do not c
   ]);
   await shop.restart({ mode: 'enforce' });
   await shop.flood(BOT);
+  await shop.pass();
   expect([shop.news()?.changed.at(-1), await shop.denied()]).toMatchObject([
     { offence: 1, dryRun: false },
     [BOT],
@@ -122,6 +149,7 @@ test('bans last 10 minutes, 30 minutes, 2 hours and then permanently, across res
   const shop = await site();
   for (const minutes of [10, 30, 120, null]) {
     await shop.flood(BOT);
+    await shop.scan(5);
     const { startedAt, until } = shop.news()!.changed.at(-1)!;
     expect(until && (Date.parse(until) - Date.parse(startedAt)) / MINUTE).toBe(minutes);
     await shop.restart();
@@ -139,7 +167,7 @@ test('neither a ban nor a lift is reported as done before the proxy has reloaded
   const { id, error } = shop.news()!.changed[0]!;
   expect(error).toBe('the ban helper could not apply the list; see its log');
   await rm(shop.broken);
-  await shop.pass();
+  await shop.scan(15);
   expect(shop.news()?.changed).toMatchObject([{ id, error: null }]);
 
   await writeFile(shop.broken, '');
@@ -186,10 +214,89 @@ test('a heavy page, retries in an outage and probes earn no ban; failed logins a
   shop.request('203.0.113.2', 400, 503);
   shop.request('203.0.113.3', 1_000, 200, 'TrustMonitor/0.1');
   shop.request('203.0.113.4', 150, 401);
-  shop.request('203.0.113.5', 2_000, 200, 'TrustMonitor/0.1');
+  shop.request('203.0.113.5', 8_000, 200, 'TrustMonitor/0.1');
   await shop.flood('not an address');
   expect(await shop.denied()).toEqual(['203.0.113.4', '203.0.113.5']);
 });
+
+test.each([
+  [130, 404, '/gallery/1', 7_000, 0],
+  [130, 200, '/gallery/1.jpg', 7_000, 0],
+  [900, 200, '/gallery/1.jpg', 20_000, 0],
+  [5_000, 401, '/login', 20_000, 1],
+])(
+  'a single burst of %i requests with %i is no offence',
+  async (count, status, path, overMs, alerts) => {
+    const shop = await site();
+    shop.request(BOT, 30);
+    shop.request(BOT, count, status, 'Firefox', { path, overMs });
+    await shop.pass();
+    expect([shop.floods().length, await shop.denied()]).toEqual([alerts, []]);
+  },
+);
+
+test('missing images are not held against a visitor who goes on browsing', async () => {
+  const shop = await site();
+  shop.request(BOT, 400, 404, 'Firefox', { path: '/gallery/1.JPG' });
+  await shop.pass();
+  expect(await shop.denied()).toEqual([]);
+});
+
+test('an address that forwards for several clients is called a proxy, and banned only if confirmed', async () => {
+  const [edge, confirmed, forger] = ['198.19.100.7', '198.19.101.7', '198.19.102.7'];
+  const shop = await site({ mode: 'enforce', confirmedProxies: [confirmed] });
+  const forward = (address: string, speaksFor: string, count: number) =>
+    shop.request(address, count, 200, 'Firefox', { route: { isForwarded: false, speaksFor } });
+  for (const client of ['198.18.20.1', '198.18.30.1']) {
+    forward('198.19.100.8', client, 1);
+    forward(confirmed, client, 1);
+  }
+  await shop.pass(5);
+  for (const [i, address] of [edge, confirmed, forger].entries()) forward(address, BOT, 900 - i);
+  await shop.pass();
+  expect(shop.floods()).toEqual([expect.stringMatching(/\(198\.19\.100\.7\).* likely a proxy/)]);
+  expect(shop.spared()).toEqual([[edge, expect.stringContaining('ban.confirmedProxies')]]);
+  expect(await shop.denied()).toEqual([confirmed, forger]);
+  await shop.pass();
+  expect(shop.news()?.changed.map(({ reason }) => reason.includes('likely a proxy'))).toEqual([
+    true,
+    false,
+  ]);
+});
+
+const errorsIn = (shop: Awaited<ReturnType<typeof site>>) =>
+  shop.news()?.changed.map(({ error }) => error);
+
+test('a ban works only once its requests have stopped, and not if the client only pauses', async () => {
+  const shop = await site({ mode: 'enforce' }, {}, 'nginx');
+  const answer = (status: number) => () =>
+    shop.request(BOT, 60, status, 'curl/8', { overMs: 4_000 });
+  shop.request(BOT, 700);
+  await shop.scan(10, answer(200));
+  expect(errorsIn(shop)).toEqual([]);
+  await shop.scan(10, answer(200));
+  expect(errorsIn(shop)).toEqual([expect.stringContaining('still served')]);
+  await shop.restart();
+  await shop.scan(60);
+  expect(errorsIn(shop)).toEqual([expect.stringContaining('still served')]);
+  await shop.scan(5, answer(403));
+  expect(errorsIn(shop)).toEqual([null]);
+});
+
+test.each([
+  ['nftables', 403, /^nftables cannot block a client behind a trusted proxy/],
+  ['nginx', 499, /none of its requests was denied/],
+  ['nginx', 403, null],
+])(
+  'behind a trusted proxy, a ban by %s whose client gets %i: %s',
+  async (method, status, error) => {
+    const shop = await site({ mode: 'enforce' }, {}, method);
+    const route = { isForwarded: true, speaksFor: null };
+    shop.request(BOT, 700, 200, 'curl/8', { route });
+    await shop.scan(20, () => shop.request(BOT, 1, status, 'curl/8', { route }));
+    expect(errorsIn(shop)).toEqual([error && expect.stringMatching(error)]);
+  },
+);
 
 test('at most the set share of clients is banned, the worst first', async () => {
   const shop = await site({ mode: 'enforce', maxClientsPercent: 2 });
@@ -210,8 +317,10 @@ test.each([
 ])('with addresses: %s, none leaves the machine', async (addresses, paths, words) => {
   const shop = await site({ mode: 'enforce' }, { addresses, paths });
   await shop.flood(BOT);
+  const floods = shop.floods();
+  await shop.pass();
   const news = shop.news();
-  expect([...shop.floods(), news?.changed[0]?.reason]).toEqual([
+  expect([...floods, news?.changed[0]?.reason]).toEqual([
     expect.stringMatching(words),
     expect.stringMatching(words),
   ]);
@@ -221,7 +330,9 @@ test.each([
 test('the helper takes only public clients, and expires them without the agent', async () => {
   const { socket, denied } = await site();
   for (const client of ['0.0.0.0/0', '198.18.0.0/15', '127.0.0.1', 'all', `${BOT};`, `${BOT}\n`]) {
-    expect(await sendBlocks(socket, [{ client, seconds: 60 }])).toContain('could not apply');
+    expect((await sendBlocks(socket, [{ client, seconds: 60 }])).error).toContain(
+      'could not apply',
+    );
   }
   expect(await denied()).toEqual([]);
   const blocks = [
@@ -229,9 +340,11 @@ test('the helper takes only public clients, and expires them without the agent',
     { client: BOT, seconds: 1 },
     { client: '2001:db8:1::/48', seconds: 1 },
   ];
-  expect(await sendBlocks(socket, blocks)).toBeNull();
+  expect(await sendBlocks(socket, blocks)).toEqual({ error: null, method: 'plain' });
   await expect.poll(denied).toEqual([BOT]);
-  expect(await sendBlocks(`${socket}-gone`, [])).toContain('cannot reach the ban helper (ENOENT)');
+  expect((await sendBlocks(`${socket}-gone`, [])).error).toContain(
+    'cannot reach the ban helper (ENOENT)',
+  );
 });
 
 test.each([

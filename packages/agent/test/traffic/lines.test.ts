@@ -141,3 +141,60 @@ test.each([
 ])('a tunnel or stream has no latency: %s', (line) => {
   expect(read(line)).toMatchObject({ durationUs: null });
 });
+
+const timed = (rest: string, user = '-'): string =>
+  `192.0.2.7 - ${user} [21/Dec/2026:07:20:04 +0000] "GET /cart HTTP/1.1" 200 2 ${rest}`;
+
+test.each([
+  ['"-" "rt=30" 0.012', 12],
+  ['"30.000" "5ms"', null],
+  ['"-" "curl" 0.012 "rt=30"', 12],
+  ['"-" "curl" 0.012 "30.000"', 12],
+  ['"-" "curl" "30.000"', null],
+  ['"-" "curl" "21.18"', null],
+  ['"-" "curl" 0.012 21.18', 12],
+  ['"-" "curl" 0.012 0.000', 12],
+  ['"-" "curl" 0.004, 0.007 0.012', 12],
+  ['"-" "curl" 0.012 1797837604.123', 12],
+  ['0.012', 12],
+])('the latency of a line that ends in %s is %s ms', (rest, ms) => {
+  expect(factsOf(timed(rest))?.[1]).toBe(ms);
+});
+
+test.each(['a [b', '""', 'x [01/Jan/2020:00:00:00 +0000]', '- -', String.raw`a\"] \"b`])(
+  'the user name %s changes nothing else',
+  (user) => expect(factsOf(timed('"-" "curl" 0.012', user))).toEqual(whole(200)),
+);
+
+test('a source that relies on an unnamed latency goes on working, and says which field it takes', () => {
+  const [bare, micros, quoted] = [lineReader(), lineReader({ unit: 'us' }), lineReader()];
+  bare(timed('"-" "curl" "-" 0.012'));
+  expect(bare.notes?.()).toEqual([
+    expect.stringContaining('taken from field 2 after the standard'),
+  ]);
+  expect(micros(timed('"-" "curl" 512 12000'))?.durationUs).toBe(12_000);
+  const latencies = Array.from(
+    { length: 30 },
+    (_, i) => quoted(timed(`"-" "curl" "${i === 0 ? '-' : '30.000'}" "0.012"`))?.durationUs,
+  );
+  expect(new Set(latencies)).toEqual(new Set([null, 12_000]));
+  expect(latencies.at(-1)).toBe(12_000);
+});
+
+test.each([
+  [
+    String.raw`{"status":200,"source_ip":"192.0.2.7","agent":"a\x22b\\x22"}`,
+    200,
+    String.raw`a"b\x22`,
+  ],
+  ['{"status":009,"up":,"took":-,"source_ip":"192.0.2.7","agent":"a","n":0.1, 0.2}', 9, 'a'],
+  ['{"response":{"status_code":000},"source_ip":"192.0.2.7","agent":"a"}', 0, 'a'],
+])('JSON that a request has made invalid is read: %s', (line, status, userAgent) => {
+  expect(read(line)).toMatchObject({ status, userAgent, address: '192.0.2.7' });
+});
+
+test('what one line of JSON lacks does not decide how the next is read', () => {
+  const next = lineReader();
+  next(JSON.stringify({ ...envoy, path: null, duration: null }));
+  expect(next(JSON.stringify(envoy))).toMatchObject({ path: '/cart', durationUs: 12_000 });
+});

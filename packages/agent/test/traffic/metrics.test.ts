@@ -168,6 +168,45 @@ test('a counter reset is handled, and a missing histogram is reported', async ()
   expect(lines.join('')).toContain('there is no histogram of requests: name it as `latency`');
 });
 
+test('a gauge without the label of `match` counts, and a setting that selects nothing is logged', async () => {
+  const text = `http_request_duration_seconds_bucket{handler="/a",le="+Inf"} 1
+http_request_duration_seconds_sum{handler="/a"} 1
+open 1
+most 4
+busy{handler="/b"} 1
+`;
+  const plain = createServer((_request, response) => response.end(text));
+  await new Promise<void>((resolve) => plain.listen(0, '127.0.0.1', resolve));
+  closing.push(() => new Promise((resolve) => plain.close(resolve)));
+  const metrics = `http://127.0.0.1:${(plain.address() as AddressInfo).port}/`;
+  const scrape = async (settings: object) => {
+    const file = JSON.stringify([
+      { service: 'shop', metrics, match: { handler: '/a' }, ...settings },
+    ]);
+    const [sums, said] = [new Sums(), [] as string[]];
+    const log = pino({}, { write: (line: string) => void said.push(line) });
+    const one = new MetricsReader({ source: parseSources(file, 'f').metrics[0]!, sums, log });
+    await one.read(0);
+    await one.read(0);
+    return [sums.take()[0]?.saturationPpm, ...said];
+  };
+  const says = (message: string): unknown => expect.stringContaining(message);
+  expect(await scrape({ saturation: 'open / most' })).toEqual([
+    250_000,
+    says('open has no label handler'),
+    says('most has no label handler'),
+  ]);
+  expect(await scrape({ saturation: 'busy' })).toEqual([
+    null,
+    says('no series of busy has handler=/a'),
+  ]);
+  expect(await scrape({ requests: 'all' })).toEqual([null, says('there is no metric all')]);
+  expect(await scrape({ match: { handler: '/c' } })).toEqual([
+    null,
+    says('latency of shop matches nothing'),
+  ]);
+});
+
 test('a native histogram whose spans exceed its counts is rejected', () => {
   const histogram = [...bytes(12, int(2, varint(1_000))), ...bytes(13, zigzag(1))];
   const content = bytes(4, bytes(7, histogram));

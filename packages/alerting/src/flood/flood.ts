@@ -3,7 +3,7 @@
  *
  * The narrowest source is blamed: a network is judged without its flooding addresses, and the total without
  * flooding networks. A busy day is not a flood, so the total is one only if each address asks for far more than
- * usual, or far more requests are rejected.
+ * usual, or far more requests are rejected. Nor is a burst, such as a page with all its images: the rate must last.
  */
 import {
   peakOfHour,
@@ -21,12 +21,17 @@ export interface Load {
   readonly errors: number;
 }
 
-export interface ClientLoad extends Load {
+export interface SteppedLoad extends Load {
+  /** Each ten seconds of the minute, with gaps for idle ones. Absent: spread evenly. */
+  readonly steps?: readonly (Load | undefined)[] | undefined;
+}
+
+export interface ClientLoad extends SteppedLoad {
   readonly name: string;
   readonly network: string;
 }
 
-export interface Flood extends Load {
+export interface Flood extends SteppedLoad {
   readonly from: FloodSource;
   /** The address or network; null for `all`. */
   readonly name: string | null;
@@ -52,11 +57,16 @@ const PEAK_TIMES = 1.5;
 const MAX_CROWD = 4;
 /** Lower rates per minute can come from a person with many tabs, or a polite crawler. */
 const MIN_REQUESTS = { address: 120, network: 300, all: 600 } as const;
+const STEPS = 6;
+/** A burst of up to twenty seconds touches three steps at most. */
+const LASTING_STEPS = 4;
+/** No page is this many times the threshold, so such a burst is an alert, though no ban. */
+const HUGE_TIMES = 10;
 
 /** `all` also has the requests whose client is unknown. */
 export function judgeMinute(
   clients: readonly ClientLoad[],
-  all: Load,
+  all: SteppedLoad,
   baseline: FloodBaseline,
   atMs: number,
 ): JudgedMinute {
@@ -82,7 +92,8 @@ export function judgeMinute(
     addresses: others.length,
     networks: networks.calm.length,
   };
-  const distributed = distributedIn(rest, recent, ruleFor('all'));
+  const steps = all.steps && floods.reduce((left, one) => addSteps(left, one, -1), all.steps);
+  const distributed = distributedIn(rest, steps, recent, ruleFor('all'));
   if (distributed !== null) floods.push(distributed);
   return {
     floods: floods.toSorted((a, b) => b.requests - a.requests),
@@ -96,13 +107,34 @@ export function judgeMinute(
  * A ban needs more than an alert: on a quiet night one page with all its images is far above the usual.
  * `minRequests` is for an address in a minute.
  */
-export function deservesBan({ from, requests, errors }: Flood, minRequests: number): boolean {
-  if (from === 'all') return false;
-  const least = from === 'network' ? 3 * minRequests : minRequests;
-  return requests >= least || (errors >= least / 5 && errors > requests / 2);
+export function deservesBan(flood: Flood, minRequests: number): boolean {
+  if (flood.from === 'all') return false;
+  const least = flood.from === 'network' ? 3 * minRequests : minRequests;
+  const offends = ({ requests, errors }: Load): boolean =>
+    requests >= least || (errors >= least / 5 && errors > requests / 2);
+  return offends(flood) && offends(lastingOf(flood));
 }
 
-type Rule = (load: Load, name: string | null) => Flood | null;
+/** A minute at twice the rate that most of its steps reach. That leaves room for an uneven flood. */
+function lastingOf(load: SteppedLoad): Load {
+  const { steps } = load;
+  if (steps === undefined) return load;
+  const rateOf = (key: keyof Load): number => {
+    const counts = Array.from(steps, (step) => step?.[key] ?? 0).toSorted((a, b) => b - a);
+    return 2 * STEPS * (counts[LASTING_STEPS - 1] ?? 0);
+  };
+  return { requests: rateOf('requests'), errors: rateOf('errors') };
+}
+
+type Steps = NonNullable<SteppedLoad['steps']>;
+
+const addSteps = (steps: Steps, other: SteppedLoad, sign: 1 | -1): Steps =>
+  Array.from({ length: STEPS }, (_, i) => ({
+    requests: (steps[i]?.requests ?? 0) + sign * (other.steps?.[i]?.requests ?? 0),
+    errors: (steps[i]?.errors ?? 0) + sign * (other.steps?.[i]?.errors ?? 0),
+  }));
+
+type Rule = (load: SteppedLoad, name: string | null) => Flood | null;
 
 function ruleOf(from: FloodSource, recent: readonly Minute[], crowd: number, peak: number): Rule {
   if (recent.length < MIN_MINUTES) return () => null;
@@ -115,17 +147,26 @@ function ruleOf(from: FloodSource, recent: readonly Minute[], crowd: number, pea
   const floor = Math.max(mean + DEVIATIONS * Math.sqrt(variance), PEAK_TIMES * peak);
   const limit = Math.max(MIN_REQUESTS[from], TIMES * mean * crowd);
   const share = suspiciousErrorShare(recent);
-  return ({ requests, errors }, name) =>
-    requests > floor && requests >= (errors >= share * requests ? limit / 2 : limit)
-      ? { from, name, requests, errors, usual: Math.round(mean) }
-      : null;
+  const exceeds = ({ requests, errors }: Load): boolean =>
+    requests > floor && requests >= (errors >= share * requests ? limit / 2 : limit);
+  return (load, name) => {
+    if (!exceeds(load)) return null;
+    const { requests, errors, steps } = load;
+    if (requests < HUGE_TIMES * limit && !exceeds(lastingOf(load))) return null;
+    return { from, name, requests, errors, steps, usual: Math.round(mean) };
+  };
 }
 
-function distributedIn(rest: Minute, recent: readonly Minute[], rule: Rule): Flood | null {
+function distributedIn(
+  rest: Minute,
+  steps: Steps | undefined,
+  recent: readonly Minute[],
+  rule: Rule,
+): Flood | null {
   const each = ({ all, addresses }: Minute): number => all / Math.max(1, addresses);
   const isOdd =
     each(rest) > 2 * meanOf(recent, each) || rest.errors >= suspiciousErrorShare(recent) * rest.all;
-  return isOdd ? rule({ requests: rest.all, errors: rest.errors }, null) : null;
+  return isOdd ? rule({ requests: rest.all, errors: rest.errors, steps }, null) : null;
 }
 
 function suspiciousErrorShare(recent: readonly Minute[]): number {
@@ -148,14 +189,16 @@ function split<T extends NamedLoad>(loads: readonly T[], rule: Rule) {
 }
 
 function byNetwork(clients: readonly ClientLoad[]): NamedLoad[] {
-  const networks = new Map<string, { name: string; requests: number; errors: number }>();
-  for (const { network: name, requests, errors } of clients) {
+  const networks = new Map<string, { -readonly [K in keyof NamedLoad]: NamedLoad[K] }>();
+  for (const client of clients) {
+    const { network: name, requests, errors, steps } = client;
     const known = networks.get(name);
     if (known === undefined) {
-      networks.set(name, { name, requests, errors });
+      networks.set(name, { name, requests, errors, steps });
     } else {
       known.requests += requests;
       known.errors += errors;
+      known.steps &&= addSteps(known.steps, client, 1);
     }
   }
   return [...networks.values()];

@@ -130,6 +130,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ],
     ['sources', 'receive alerts from other tools', () => import('./alerts/sources.ts')],
     ['silences', 'manage silences', () => import('./alerts/silences.ts')],
+    ['traffic', 'test how an agent reads access logs', () => import('./agents/traffic.ts')],
     ['bans', 'list and lift bans of flooding clients', () => import('./agents/bans/bans.ts')],
     ['maintenance', 'manage maintenance windows', () => import('./alerts/maintenance.ts')],
   ],

@@ -64,7 +64,7 @@ export const TrafficBanResource = Strict({
   agent: Slug,
   state: Type.Enum(['active', 'dry-run', 'failed', 'lifting', 'lifted', 'expired'], {
     description:
-      '`failed`: the ban helper has not confirmed it, see `error`. `lifting`: the agent has not confirmed the lift yet.',
+      '`active`: the requests of the client have stopped. `failed`: it is not enforced, or requests still get through, see `error`. `lifting`: the agent has not confirmed the lift yet.',
   }),
   liftedAt: Nullable(Timestamp),
   liftedBy: Nullable(Type.String()),

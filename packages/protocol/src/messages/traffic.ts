@@ -62,7 +62,7 @@ export const TrafficBan = Strict({
   startedAt: Timestamp,
   /** Null: permanent. */
   until: Nullable(Timestamp),
-  /** Why the ban helper has not confirmed it; null if it has. */
+  /** Why it does not work; null if it does. */
   error: Nullable(Type.String({ maxLength: 300 })),
 });
 export type TrafficBan = Static<typeof TrafficBan>;

@@ -5,8 +5,9 @@
  *     open -- its time is over ------------------------------------------------> expired: the next is longer
  *     open -- an operator lifts it, it becomes protected, or the mode changes --> lifted: the next is a first
  *
- * A ban is saved before it is enforced, and reported with the helper's answer. A lift is reported only after
- * the helper has confirmed it. The helper gets the whole list each time, so either side can restart.
+ * A ban is saved before it is enforced, and reported once it is known whether it works (effect.ts). A lift is
+ * reported only after the helper has confirmed it. The helper gets the whole list each time, so either side
+ * can restart.
  */
 import { randomBytes } from 'node:crypto';
 import { FLOOD_ESCALATION, banAfter, deservesBan } from '@trustmonitor/alerting';
@@ -28,8 +29,9 @@ import type { BanSettings, LogSource } from '../settings.ts';
 import type { StateFile } from '../state-file.ts';
 import { Audience } from './audience.ts';
 import type { Crawlers } from '../crawlers.ts';
+import { Effect, UNDECIDED } from './effect.ts';
 import { endOf, isOpen, ledgerFile, pruned, type Entry, type Ledger } from './ledger.ts';
-import { crawlerProtection, protectionOf, type Protection } from './protection.ts';
+import { crawlerProtection, isConfirmed, protectionOf, type Protection } from './protection.ts';
 
 export interface BansOptions {
   readonly sources: readonly LogSource[];
@@ -48,6 +50,8 @@ interface Service extends BanSettings {
 /** Time to put a client on the allow list after its ban was lifted. */
 const GRACE_MS = 3_600_000;
 const MAX_AT_ONCE = 250;
+const UNCONFIRMED_PROXY =
+  'it is likely a proxy: add it to trustedProxies, or to ban.confirmedProxies to ban it with all its clients';
 
 export class Bans {
   readonly #options: BansOptions;
@@ -58,6 +62,7 @@ export class Bans {
   readonly #helperErrors = new Map<string, string | null>();
   /** Every entry is reported again after a restart; the coordinator knows it by its id. */
   readonly #reported = new WeakMap<Entry, string>();
+  readonly #effects = new WeakMap<Entry, Effect>();
   readonly #changed = new Map<string, TrafficBan>();
   readonly #lifted = new Set<string>();
   #protection: Protection;
@@ -113,8 +118,12 @@ export class Bans {
     let reserve: ((name: string) => boolean) | undefined;
     for (const { flood, name, asCrawler } of suspects) {
       reserve ??= audience.quota(maxClientsPercent, banned);
+      const isUnconfirmed =
+        sighting.isProxy(name) &&
+        !isConfirmed(name, flood.from === 'network', settings.confirmedProxies);
       const why =
         this.#whySpared(name, last.get(name), nowMs) ??
+        (isUnconfirmed ? UNCONFIRMED_PROXY : null) ??
         asCrawler ??
         (room > 0 ? null : `${MAX_BLOCKS} bans are open already`) ??
         (reserve(name) ? null : `more than ${maxClientsPercent} % of all clients would be banned`);
@@ -133,6 +142,7 @@ export class Bans {
       }
     }
     settings.spared = spared;
+    this.#observe(service, sighting);
   }
 
   /** Saves the ledger, and brings the helpers in line with it. */
@@ -147,6 +157,8 @@ export class Bans {
     await Promise.all([...helpers].map((helper) => this.#send(helper)));
     await this.#file.write(ledger);
     for (const entry of ledger.entries) {
+      const isEnforced = entry.helper !== null && isOpen(entry, this.#options.clock.now());
+      if (isEnforced && this.#effectOf(entry).verdict === UNDECIDED) continue;
       const isLifted = entry.liftedAtMs !== null && !entry.isHeld;
       const state = isLifted ? 'lifted' : `error: ${entry.ban.error ?? ''}`;
       if (this.#reported.get(entry) === state) continue;
@@ -184,6 +196,24 @@ export class Bans {
 
   get #isOff(): boolean {
     return this.#services.size === 0 && this.#ledger.entries.length === 0;
+  }
+
+  #observe(service: string, sighting: Sighting): void {
+    const nowMs = this.#options.clock.now();
+    const enforced = this.#ledger.entries.filter(
+      (entry) => entry.ban.service === service && entry.helper !== null && isOpen(entry, nowMs),
+    );
+    const activities = sighting.activityOf(enforced.map(({ name }) => name));
+    for (const entry of enforced) {
+      const activity = activities.get(entry.name);
+      if (activity !== undefined) this.#effectOf(entry).observe(activity);
+    }
+  }
+
+  #effectOf(entry: Entry): Effect {
+    const effect = this.#effects.get(entry) ?? new Effect(entry.ban);
+    this.#effects.set(entry, effect);
+    return effect;
   }
 
   #whySpared(name: string, last: Entry | undefined, nowMs: number): string | null {
@@ -243,7 +273,8 @@ export class Bans {
       client: entry.name,
       seconds: entry.ban.until === null ? null : Math.ceil((endOf(entry) - nowMs) / 1_000),
     }));
-    const error = await sendBlocks(helper, blocks);
+    const answer = await sendBlocks(helper, blocks);
+    const { error } = answer;
     if (error !== this.#helperErrors.get(helper)) {
       if (error === null) log.info({ helper }, 'the ban helper is ready');
       else log.error({ helper }, error);
@@ -251,8 +282,13 @@ export class Bans {
     }
     for (const entry of own) {
       if (open.has(entry)) {
-        entry.ban.error = error;
-        entry.wasServed ||= error === null;
+        const verdict = this.#effectOf(entry).judge(answer, clock.now());
+        if (verdict === UNDECIDED) continue;
+        if (error === null && verdict !== null && verdict !== entry.ban.error) {
+          log.error({ id: entry.ban.id, client: entry.name }, `a ban does not work: ${verdict}`);
+        }
+        entry.ban.error = verdict;
+        if (error === null) entry.wasServed = verdict === null;
       } else if (error === null || entry.liftedAtMs === null) {
         entry.isHeld = false;
       }

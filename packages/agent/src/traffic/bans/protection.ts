@@ -23,6 +23,14 @@ export function protectionOf(sources: readonly LogSource[], fleet: readonly stri
   };
 }
 
+/** Whether the operator has agreed to ban this proxy. One confirmed address does not confirm its network. */
+export function isConfirmed(name: string, isNetwork: boolean, listed: readonly string[]): boolean {
+  const range = rangeOf(name);
+  if (range === null) return false;
+  const covering = rangesOf(listed).filter(([, bits]) => !isNetwork || bits <= range[1]);
+  return overlaps(range, covering);
+}
+
 /** Per network. */
 const MAX_LOOKUPS = 4;
 

@@ -1,13 +1,24 @@
 /** Finds a request's client address behind trusted proxies. */
 import { BlockList, isIP } from 'node:net';
 
-export type ClientOf = (address: string | null, forwardedFor: string | null) => string | null;
+/** How a request reached the server. */
+export interface Route {
+  readonly client: string | null;
+  /** Whether the peer is a trusted proxy. */
+  readonly isFromProxy: boolean;
+  /** Whether that proxy named the client. No packet then has the client's address. */
+  readonly isForwarded: boolean;
+  /** The address for which the client claims to forward. */
+  readonly speaksFor: string | null;
+}
 
 /**
  * Picks the last untrusted address, since earlier `X-Forwarded-For` entries can be forged. Throws
  * if a proxy is not an address or network.
  */
-export function clientReader(trustedProxies: readonly string[]): ClientOf {
+export function routeReader(
+  trustedProxies: readonly string[],
+): (peer: string | null, forwardedFor: string | null) => Route {
   const trusted = new BlockList();
   for (const written of trustedProxies) {
     const [address = '', bits] = written.split('/');
@@ -17,15 +28,22 @@ export function clientReader(trustedProxies: readonly string[]): ClientOf {
     else trusted.addSubnet(address, Number(bits), family);
   }
   const isTrusted = (address: string): boolean => {
-    const family = familyOf(address);
+    const family = trustedProxies.length === 0 ? null : familyOf(address);
     return family !== null && trusted.check(address, family);
   };
-  return (peer, forwardedFor) => {
-    let client = peer === null ? null : bare(peer);
-    if (client === null || forwardedFor === null || forwardedFor === '-') return client;
+  return (written, forwardedFor) => {
+    const peer = written === null ? null : bare(written);
+    const isFromProxy = peer !== null && isTrusted(peer);
+    if (peer === null || forwardedFor === null || forwardedFor === '-' || forwardedFor === '') {
+      return { client: peer, isFromProxy, isForwarded: false, speaksFor: null };
+    }
     const hops = forwardedFor.split(',').map((hop) => bare(hop.trim()));
-    while (isTrusted(client) && hops.length > 0) client = hops.pop() ?? client;
-    return client;
+    let client = isFromProxy ? (hops.pop() ?? peer) : peer;
+    while (isFromProxy && hops.length > 0 && isTrusted(client)) client = hops.pop() ?? client;
+    // A server that takes its peer from the header logs the client twice.
+    const next = hops.findLast((hop) => hop !== client);
+    const speaksFor = next !== undefined && isIP(next) !== 0 ? next : null;
+    return { client, isFromProxy, isForwarded: client !== peer, speaksFor };
   };
 }
 

@@ -6,7 +6,7 @@ import {
   type Flood,
   type FloodBaseline,
 } from '@trustmonitor/alerting';
-import { RequestWindow, type Client, type CountedRequest } from './window.ts';
+import { RequestWindow, type Client, type CountedRequest, type CountedRoute } from './window.ts';
 
 /** The last minute of a service. */
 export interface Sighting {
@@ -15,6 +15,9 @@ export interface Sighting {
   readonly requests: number;
   readonly clients: readonly Client[];
   readonly paths: readonly string[];
+  /** Whether an address or network forwards requests for several clients. */
+  readonly isProxy: (name: string) => boolean;
+  readonly activityOf: RequestWindow['activityOf'];
 }
 
 const LEARN_EVERY_MS = 60_000;
@@ -32,8 +35,8 @@ export class FloodWatch {
     return this.#baseline;
   }
 
-  add(atMs: number, address: string | null, request: CountedRequest): void {
-    this.#window.add(atMs, address, request);
+  add(atMs: number, address: string | null, request: CountedRequest, route?: CountedRoute): void {
+    this.#window.add(atMs, address, request, route);
   }
 
   look(nowMs: number): Sighting {
@@ -45,7 +48,13 @@ export class FloodWatch {
       this.#baseline = learnMinute(this.#baseline, judged, nowMs);
       this.#learnAtMs = nowMs + LEARN_EVERY_MS;
     }
-    const paths = this.#window.busiestPaths();
-    return { floods: judged.floods, requests: all.requests, clients, paths };
+    return {
+      floods: judged.floods,
+      requests: all.requests,
+      clients,
+      paths: this.#window.busiestPaths(),
+      isProxy: (name) => this.#window.forwarders.isProxy(name, nowMs),
+      activityOf: (names) => this.#window.activityOf(names),
+    };
   }
 }

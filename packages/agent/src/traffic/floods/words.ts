@@ -17,6 +17,8 @@ export const IN_FULL: Privacy = { addresses: 'shown', paths: 'shown', key: new U
 
 const HASH_CHARS = 12;
 const MAX_PATHS_CHARS = 150;
+const LIKELY_PROXY =
+  'it forwards for several clients, so it is likely a proxy that belongs in trustedProxies, and is banned only if you confirm it';
 
 export function shownName(name: string | null, { addresses, key }: Privacy): string | null {
   if (name === null || addresses === 'hidden') return null;
@@ -41,10 +43,13 @@ export function floodWords(flood: Flood, sighting: Sighting, privacy: Privacy): 
     from === 'all'
       ? `${sighting.clients.length} addresses made ${sighting.requests} requests in the last minute (usually ${usual})`
       : `${who} made ${percent(requests, sighting.requests)} of ${sighting.requests} requests in the last minute (the busiest usually makes ${usual})`;
-  const paths = privacy.paths === 'shown' ? visibleText(sighting.paths.join(', ')) : '';
+  const isProxy = flood.name !== null && sighting.isProxy(flood.name);
+  // A report has room for only one of the two.
+  const paths = privacy.paths === 'shown' && !isProxy ? visibleText(sighting.paths.join(', ')) : '';
   return [
     made,
     ...(errors === 0 ? [] : [`${percent(errors, requests)} got 4xx`]),
+    ...(isProxy ? [LIKELY_PROXY] : []),
     ...(paths === '' ? [] : [`most requested: ${markUnsafe(paths.slice(0, MAX_PATHS_CHARS))}`]),
   ].join('; ');
 }

@@ -3,54 +3,57 @@
  *
  *     [host] address ident user [time] "request" status bytes "referer" "agent" ...
  *
- * Further fields are custom. Latency is recognised as `rt=0.012`, `request_time=0.012`, `12ms`
- * (Traefik) or decimal seconds (nginx's `$request_time`). An integer could be Apache's microseconds
- * or seconds, so its unit must be configured. `X-Forwarded-For` is recognised by its name, or
- * as addresses after the agent, where nginx's `main` format has it.
+ * Servers escape quotes in values, so the time is the `[...]` before the first bare quote. What follows the
+ * agent is custom. `X-Forwarded-For` is recognised there by its name, or as addresses, as in nginx's `main` format.
  */
 import { isIP } from 'node:net';
-import { durationOf, rememberingTime, type DurationUnit } from './time.ts';
-import { isTunnel, pathOf, type LineReader, type LoggedRequest } from './request.ts';
+import { LatencyFinder, isQuoted, named, unquoted } from './custom-fields.ts';
+import { rememberingTime } from './time.ts';
+import {
+  isTunnel,
+  pathOf,
+  type FieldNames,
+  type LineReader,
+  type LoggedRequest,
+} from './request.ts';
 
-const NAMED_LATENCY = ['rt', 'request_time', 'duration'] as const;
 const NAMED_FORWARDED = ['xff', 'x_forwarded_for', 'http_x_forwarded_for', 'forwarded_for'];
-const SECONDS = /^\d+\.\d+$/;
-const WHOLE = /^\d+$/;
 
-/** `unit`: the unit of an integer latency; null if not configured. */
-export function commonReader(unit: DurationUnit | null): LineReader {
+const ESCAPED = String.raw`[^"\\]*(?:\\.[^"\\]*)*`;
+/** Apache writes an empty user name as two bare quotes. */
+const START = new RegExp(
+  String.raw`^((?:[^"\\]|\\.)*?(?: "")?) \[([^[\]"]{8,40})\] "(${ESCAPED})" +(\d{1,3}|-)(?= |$)`,
+  's',
+);
+/** A word, a quoted string, or both: `urt="0.004, 0.1"`. */
+const WORDS = new RegExp(`(?:[^ "]+|"${ESCAPED}"?)+`, 'gs');
+
+export function commonReader(names: FieldNames): LineReader {
   const timeOf = rememberingTime();
-  return (line) => {
-    const timeAt = line.indexOf(' [');
-    const timeEnd = line.indexOf('] "', timeAt);
-    if (timeAt < 0 || timeEnd < 0) return null;
-    const before = line.slice(0, timeAt).split(' ');
-    if (before.length < 3) return null;
-    const requestEnd = closingQuote(line, timeEnd + 3);
-    if (requestEnd < 0) return null;
-    const rest = tokensOf(line, requestEnd + 1);
-    const status = Number(rest[0]);
-    const atMs = timeOf(line.slice(timeAt + 2, timeEnd));
-    if (atMs === null || !isStatus(rest[0], status)) return null;
-    return new CommonRequest(atMs, status, {
-      before,
-      request: line.slice(timeEnd + 3, requestEnd),
-      after: rest.slice(2),
-      unit,
-    });
+  const latencies = new LatencyFinder(names);
+  const read = (line: string): LoggedRequest | null => {
+    const [start, head = '', time, request = '', code] = START.exec(line) ?? [];
+    const before = head.split(' ');
+    const atMs = timeOf(time);
+    if (start === undefined || before.length < 3 || atMs === null) return null;
+    const [, ...after] = line.slice(start.length).match(WORDS) ?? [];
+    const hasHeaders = isQuoted(after[0]) && isQuoted(after[1]);
+    const headers = hasHeaders ? after.splice(0, 2) : [];
+    const status = code === '-' ? 0 : Number(code);
+    const durationUs = isTunnel(status, request) ? null : latencies.find(after);
+    return new CommonRequest(atMs, status, durationUs, { before, request, headers, custom: after });
   };
+  return Object.assign(read, { notes: () => latencies.notes() });
 }
 
-const isStatus = (text: string | undefined, status: number): boolean =>
-  text === '-' || (Number.isInteger(status) && status >= 0 && status < 1_000);
-
-interface Deps {
+interface Parts {
   /** Before the time. */
   readonly before: readonly string[];
   readonly request: string;
-  /** After the number of bytes. */
-  readonly after: readonly string[];
-  readonly unit: DurationUnit | null;
+  /** The referer and the agent, in their quotes; empty in the common format. */
+  readonly headers: readonly string[];
+  /** With their quotes. */
+  readonly custom: readonly string[];
 }
 
 class CommonRequest implements LoggedRequest {
@@ -58,21 +61,19 @@ class CommonRequest implements LoggedRequest {
   readonly status: number;
   readonly durationUs: number | null;
   readonly address: string;
-  readonly #deps: Deps;
+  readonly #parts: Parts;
 
-  constructor(atMs: number, status: number, deps: Deps) {
+  constructor(atMs: number, status: number, durationUs: number | null, parts: Parts) {
     this.atMs = atMs;
-    this.status = Number.isNaN(status) ? 0 : status;
-    this.durationUs = isTunnel(this.status, deps.request) ? null : latencyIn(deps);
-    // With the virtual host in front there are four words, and the user's name may add more.
-    const { before } = deps;
+    this.status = status;
+    this.durationUs = durationUs;
+    const { before } = parts;
     this.address = (hasHost(before) ? before[1] : before[0]) ?? '';
-    this.#deps = deps;
+    this.#parts = parts;
   }
 
   get forwardedFor(): string | null {
-    // Clients choose the referer and the agent.
-    const custom = this.#deps.after.slice(2);
+    const { custom } = this.#parts;
     for (const name of NAMED_FORWARDED) {
       const value = named(custom, name);
       if (value !== null) return value;
@@ -80,98 +81,34 @@ class CommonRequest implements LoggedRequest {
     // `-` stands for a missing header. An upstream's address has a port.
     const isHeader = (word: string): boolean =>
       word === '-' || isIP(word.slice(word.lastIndexOf(',') + 1).trim()) !== 0;
-    const found = custom.find(isHeader);
+    const found = custom.map(unquoted).find(isHeader);
     return found === undefined || found === '-' ? null : found;
   }
 
   get path(): string | null {
-    return pathOf(this.#deps.request);
+    return pathOf(this.#parts.request);
   }
 
   get userAgent(): string | null {
-    return this.#deps.after[1] ?? null;
+    return valueOf(this.#parts.headers[1]);
   }
 
   field(name: string): string | null {
-    const { before, after, request } = this.#deps;
-    if (name === 'host') return hasHost(before) ? (before[0] ?? null) : null;
+    const { before, headers, custom, request } = this.#parts;
+    if (name === 'host') return hasHost(before) ? (before[0] ?? null) : named(custom, name);
     if (name === 'request') return request;
-    if (name === 'referer') return after[0] ?? null;
-    if (name === 'user_agent') return after[1] ?? null;
+    if (name === 'referer') return valueOf(headers[0]);
+    if (name === 'user_agent') return this.userAgent;
     // Traefik: number of requests, router, server, duration.
-    if (name === 'router') return after[3] ?? null;
-    if (name === 'upstream') return after[4] ?? null;
-    return named(after, name);
+    if (name === 'router') return named(custom, name) ?? valueOf(custom[1]);
+    if (name === 'upstream') return named(custom, name) ?? valueOf(custom[2]);
+    return named(custom, name);
   }
 }
 
-/** `shop.example:443 192.0.2.1 - -`: ident and user are two words at least. */
+const valueOf = (word: string | undefined): string | null =>
+  word === undefined ? null : unquoted(word);
+
+/** `shop.example:443 192.0.2.1 - -`. Without a host the second word is `-`, whatever words the user's name adds. */
 const hasHost = (before: readonly string[]): boolean =>
   before.length >= 4 && before[2] === '-' && before[1] !== '-';
-
-function latencyIn({ after, unit }: Deps): number | null {
-  for (const name of NAMED_LATENCY) {
-    const value = named(after, name);
-    if (value !== null) return durationOf(value, 's');
-  }
-  // Search backwards: latency is usually appended to the line.
-  for (let i = after.length - 1; i >= 0; i -= 1) {
-    const word = after[i] ?? '';
-    if (word.endsWith('ms')) return durationOf(word, 'ms');
-    if (SECONDS.test(word)) return durationOf(word, 's');
-    if (unit !== null && WHOLE.test(word)) return durationOf(word, unit);
-  }
-  return null;
-}
-
-function named(words: readonly string[], name: string): string | null {
-  const word = words.find((one) => one.startsWith(name) && one[name.length] === '=');
-  return word === undefined ? null : unquoted(word.slice(name.length + 1));
-}
-
-const unquoted = (text: string): string =>
-  text.startsWith('"') && text.endsWith('"') ? text.slice(1, -1) : text;
-
-/** Index of the next unescaped quote. */
-function closingQuote(line: string, from: number): number {
-  let at = line.indexOf('"', from);
-  while (at > 0 && isEscaped(line, at)) at = line.indexOf('"', at + 1);
-  return at;
-}
-
-function isEscaped(line: string, at: number): boolean {
-  let slashes = 0;
-  while (line[at - 1 - slashes] === '\\') slashes += 1;
-  return slashes % 2 === 1;
-}
-
-/** Splits into words and quoted strings, without their quotes. */
-function tokensOf(line: string, from: number): string[] {
-  const tokens: string[] = [];
-  let at = from;
-  while (at < line.length) {
-    if (line[at] === ' ') {
-      at += 1;
-    } else if (line[at] === '"') {
-      const end = closingQuote(line, at + 1);
-      tokens.push(line.slice(at + 1, end < 0 ? line.length : end));
-      at = end < 0 ? line.length : end + 1;
-    } else {
-      const end = wordEnd(line, at);
-      tokens.push(line.slice(at, end));
-      at = end;
-    }
-  }
-  return tokens;
-}
-
-/** `urt="0.004, 0.1"` is one word. */
-function wordEnd(line: string, from: number): number {
-  const space = line.indexOf(' ', from);
-  const quote = line.indexOf('="', from);
-  if (quote >= 0 && (space < 0 || quote < space)) {
-    const end = closingQuote(line, quote + 2);
-    return end < 0 ? line.length : end + 1;
-  }
-  return space < 0 ? line.length : space;
-}

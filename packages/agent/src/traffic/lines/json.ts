@@ -4,7 +4,15 @@
  * name one.
  */
 import { durationOf, rememberingTime, type DurationUnit, type TimeReader } from './time.ts';
-import { isTunnel, pathOf, type LineReader, type LoggedRequest } from './request.ts';
+import { repairedJson } from './repair-json.ts';
+import {
+  isEventStream,
+  isTunnel,
+  pathOf,
+  type FieldNames,
+  type LineReader,
+  type LoggedRequest,
+} from './request.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -23,7 +31,8 @@ const ENDED = keyPaths('ts time_iso8601 msec @timestamp time_local timestamp tim
 const BEGAN = keyPaths('start_time request_date StartUTC StartLocal date');
 const ADDRESS = keyPaths(
   'request.client_ip request.remote_ip remote_addr client_ip ClientHost remote_ip client_addr ' +
-    'downstream_remote_address client.ip clientip remote_address',
+    'downstream_remote_address client.ip clientip remote_address source_ip src_ip source.ip ' +
+    'remoteAddr remoteIp remoteIP clientIp clientIP client_address ip',
 );
 const FORWARDED = keyPaths(
   'request.headers.X-Forwarded-For http_x_forwarded_for x_forwarded_for request_X-Forwarded-For ' +
@@ -56,38 +65,35 @@ const DURATION: readonly (readonly [KeyPath, DurationUnit | null])[] = [
   [['Tt'], 'ms'],
 ];
 
-/** Configured field names, which override the common ones. */
-export interface JsonNames {
-  readonly status?: string | undefined;
-  readonly time?: string | undefined;
-  readonly duration?: string | undefined;
-  readonly unit?: DurationUnit | undefined;
-  readonly address?: string | undefined;
-  readonly path?: string | undefined;
-}
-
-/** Field locations, detected from one line. */
-interface Layout {
-  readonly status: KeyPath;
-  readonly ended: KeyPath | null;
-  readonly began: KeyPath | null;
-  readonly duration: readonly [KeyPath, DurationUnit] | null;
-  readonly address: KeyPath | null;
-  readonly method: KeyPath | null;
-  readonly path: KeyPath | null;
-}
-
-export function jsonReader(names: JsonNames = {}): LineReader {
+export function jsonReader(names: FieldNames): LineReader {
   const timeOf = rememberingTime();
-  let layout: Layout | null = null;
-  return (line) => {
-    const json = parse(line);
-    if (json === null) return null;
-    // Reuse the previous line's layout while it still matches.
-    if (layout === null || statusIn(json, layout) === null) layout = layoutOf(json, names);
-    const status = layout === null ? null : statusIn(json, layout);
-    return layout === null || status === null ? null : requestOf(json, layout, status, timeOf);
+  const orNamed = (name: string | undefined, usual: readonly KeyPath[]): readonly KeyPath[] =>
+    name === undefined ? usual : [[name], name.split('.')];
+  const keys: Keys = {
+    status: orNamed(names.status, STATUS),
+    ended: orNamed(names.time, ENDED),
+    began: names.time === undefined ? BEGAN : [],
+    address: orNamed(names.address, ADDRESS),
+    path: orNamed(names.path, PATH),
+    duration:
+      names.duration === undefined
+        ? DURATION.map(([path, unit]) => [path, names.unit ?? unit])
+        : orNamed(names.duration, []).map((path) => [path, names.unit ?? 's']),
   };
+  // Each line is read by itself: what one request lacks must not decide how the next is read.
+  return (line) => {
+    const json = parse(line) ?? parse(repairedJson(line));
+    const status = json === null ? null : statusOf(firstValue(json, keys.status));
+    return json === null || status === null ? null : requestOf(json, keys, status, timeOf);
+  };
+}
+
+/** Where to look for each field. */
+interface Keys extends Record<
+  'status' | 'ended' | 'began' | 'address' | 'path',
+  readonly KeyPath[]
+> {
+  readonly duration: typeof DURATION;
 }
 
 function parse(line: string): Json | null {
@@ -99,38 +105,19 @@ function parse(line: string): Json | null {
   }
 }
 
-function layoutOf(json: Json, names: JsonNames): Layout | null {
-  const find = (name: string | undefined, candidates: readonly KeyPath[]): KeyPath | null =>
-    (name === undefined ? candidates : [name.split('.')]).find((keys) => hasValue(json, keys)) ??
-    null;
-  const status = find(names.status, STATUS);
-  if (status === null) return null;
-  return {
-    status,
-    ended: find(names.time, ENDED),
-    began: names.time === undefined ? find(undefined, BEGAN) : null,
-    duration: durationField(json, names),
-    address: find(names.address, ADDRESS),
-    method: find(undefined, METHOD),
-    path: find(names.path, PATH),
-  };
-}
-
-function durationField(json: Json, { duration, unit }: JsonNames): Layout['duration'] {
-  if (duration !== undefined) return [duration.split('.'), unit ?? 's'];
-  const found = DURATION.find(([keys]) => hasValue(json, keys));
-  return found === undefined ? null : [found[0], unit ?? found[1] ?? unitOf(json)];
-}
-
 /** `response_code` identifies Envoy. */
 const unitOf = (json: Json): DurationUnit => (json['response_code'] === undefined ? 's' : 'ms');
 
-const hasValue = (json: Json, keys: KeyPath): boolean => {
-  const value = valueAt(json, keys);
-  return (
-    value !== undefined && value !== null && (typeof value !== 'object' || Array.isArray(value))
-  );
-};
+const isValue = (value: unknown): boolean =>
+  value !== undefined && value !== null && (typeof value !== 'object' || Array.isArray(value));
+
+function firstValue(json: Json, candidates: readonly KeyPath[]): unknown {
+  for (const keys of candidates) {
+    const value = valueAt(json, keys);
+    if (isValue(value)) return value;
+  }
+  return undefined;
+}
 
 function valueAt(json: Json, keys: KeyPath): unknown {
   let value: unknown = json;
@@ -141,44 +128,31 @@ function valueAt(json: Json, keys: KeyPath): unknown {
   return value;
 }
 
-function statusIn(json: Json, layout: Layout): number | null {
-  const value = valueAt(json, layout.status);
-  if (value === undefined || value === null || typeof value === 'object') return null;
+function statusOf(value: unknown): number | null {
+  if (value === undefined || typeof value === 'object') return null;
   // If the client disconnected before a response, HAProxy logs -1, and others `-` or nothing.
   const status = value === '-' || value === '' ? 0 : Number(value);
   return Number.isInteger(status) && status < 1_000 ? Math.max(0, status) : null;
 }
 
-function requestOf(json: Json, layout: Layout, status: number, timeOf: TimeReader): LoggedRequest {
-  const { ended, began, duration, address, method, path } = layout;
-  const durationUs = duration && durationOf(valueAt(json, duration[0]), duration[1]);
-  const beganMs = ended === null && began !== null ? timeOf(valueAt(json, began)) : null;
-  const text = (keys: KeyPath | null): string | null =>
-    keys === null ? null : textOf(valueAt(json, keys));
-  // Headers come and go from line to line, so they are no part of the layout.
-  const header = (candidates: readonly KeyPath[]): string | null => {
-    const keys = candidates.find((one) => hasValue(json, one));
-    const value = keys && valueAt(json, keys);
+function requestOf(json: Json, keys: Keys, status: number, timeOf: TimeReader): LoggedRequest {
+  const [path, unit] = keys.duration.find(([one]) => isValue(valueAt(json, one))) ?? [];
+  const durationUs = path ? durationOf(valueAt(json, path), unit ?? unitOf(json)) : null;
+  const ended = firstValue(json, keys.ended);
+  const beganMs = ended === undefined ? timeOf(firstValue(json, keys.began)) : null;
+  const text = (candidates: readonly KeyPath[]): string | null => {
+    const value = firstValue(json, candidates);
     return Array.isArray(value) ? value.map(textOf).join(', ') : textOf(value);
   };
-  const isStream = header(CONTENT_TYPE)?.startsWith('text/event-stream') === true;
+  const isLasting = isTunnel(status, text(METHOD)) || isEventStream(text(CONTENT_TYPE));
   return {
-    atMs:
-      ended === null
-        ? beganMs && beganMs + (durationUs ?? 0) / 1_000
-        : timeOf(valueAt(json, ended)),
+    atMs: ended === undefined ? beganMs && beganMs + (durationUs ?? 0) / 1_000 : timeOf(ended),
     status,
-    durationUs: isStream || isTunnel(status, text(method)) ? null : durationUs,
-    address: text(address),
-    get forwardedFor() {
-      return header(FORWARDED);
-    },
-    get path() {
-      return pathOf(text(path));
-    },
-    get userAgent() {
-      return header(USER_AGENT);
-    },
+    durationUs: isLasting ? null : durationUs,
+    address: text(keys.address),
+    forwardedFor: text(FORWARDED),
+    path: pathOf(text(keys.path)),
+    userAgent: text(USER_AGENT),
     // A dot is either part of the name or a path separator.
     field: (name) => textOf(json[name] ?? valueAt(json, name.split('.'))),
   };

@@ -1,3 +1,5 @@
+import type { DurationUnit } from './time.ts';
+
 /** One request from an access log. */
 export interface LoggedRequest {
   /** End time; null if the line has none. */
@@ -17,8 +19,24 @@ export interface LoggedRequest {
   field(name: string): string | null;
 }
 
-/** Null if the line is not a request in this format. */
-export type LineReader = (line: string) => LoggedRequest | null;
+export interface LineReader {
+  /** Null if the line is not a request in this format. */
+  (line: string): LoggedRequest | null;
+  /** What it has guessed or left out so far, each with its remedy. */
+  readonly notes?: () => readonly string[];
+  /** Why a field of the format is not read; null if there is no such field. */
+  readonly whyMissing?: (name: string) => string | null;
+}
+
+/** A source's `fields`, which override the usual names. */
+export interface FieldNames {
+  readonly status?: string | undefined;
+  readonly time?: string | undefined;
+  readonly duration?: string | undefined;
+  readonly unit?: DurationUnit | undefined;
+  readonly address?: string | undefined;
+  readonly path?: string | undefined;
+}
 
 /** `GET /cart?id=1 HTTP/1.1` or `/cart?id=1` -> `/cart` */
 export function pathOf(request: string | null): string | null {
@@ -31,8 +49,11 @@ export function pathOf(request: string | null): string | null {
 
 /** A WebSocket is status 101 in HTTP/1.1, and an accepted CONNECT in HTTP/2 and 3 (RFC 8441). */
 export function isTunnel(status: number, request: string | null): boolean {
-  return status === 101 || (status < 300 && request?.startsWith('CONNECT') === true);
+  return status === 101 || (status < 300 && request !== null && /^CONNECT(?: |$)/.test(request));
 }
+
+export const isEventStream = (contentType: string | null): boolean =>
+  contentType?.startsWith('text/event-stream') === true;
 
 /** By its user agent, which any client can send. */
 export function isProbe({ userAgent }: Pick<LoggedRequest, 'userAgent'>): boolean {

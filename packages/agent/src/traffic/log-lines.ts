@@ -1,0 +1,80 @@
+/** What the lines of one log mean to its sources: each counts for the first that matches. */
+import { Coverage } from './coverage.ts';
+import { routeReader, type Route } from './floods/client.ts';
+import type { LineReader, LoggedRequest } from './lines/request.ts';
+import { readerOf, type LogGroup, type LogSource } from './settings.ts';
+
+export interface ReadLine {
+  readonly request: LoggedRequest;
+  /** Null if none matches. */
+  readonly source: LogSource | null;
+  readonly route: Route;
+}
+
+export class LogLines {
+  readonly #read: LineReader;
+  readonly #matchers: readonly Matcher[];
+  readonly #routeOf: ReturnType<typeof routeReader>;
+  readonly #coverage: Coverage;
+
+  constructor(sources: LogGroup) {
+    this.#read = readerOf(sources);
+    this.#matchers = sources.map(matcherOf);
+    // The same proxies stand before a canary as before the other stages.
+    this.#routeOf = routeReader(sources.flatMap(({ trustedProxies }) => trustedProxies));
+    this.#coverage = new Coverage(sources, this.#read);
+  }
+
+  /** Null if the line is no request. */
+  read(line: string): ReadLine | null {
+    const request = this.#read(line);
+    if (request === null) return null;
+    const source = this.#matchers.find(({ matches }) => matches(request))?.source ?? null;
+    const route = this.#routeOf(request.address, request.forwardedFor);
+    this.#coverage.add(request, source, route);
+    return { request, source, route };
+  }
+
+  /** Settings that have had no effect on the lines so far. */
+  problems(): string[] {
+    return this.#coverage.problems();
+  }
+
+  /** What was guessed or left out. */
+  notes(): readonly string[] {
+    return this.#read.notes?.() ?? [];
+  }
+}
+
+interface Matcher {
+  readonly source: LogSource;
+  readonly matches: (request: LoggedRequest) => boolean;
+}
+
+function matcherOf(source: LogSource): Matcher {
+  const wanted = source.match.map(([name, texts]) => [name, texts.map(patternOf)] as const);
+  const matches = (request: LoggedRequest): boolean =>
+    wanted.every(([name, patterns]) => {
+      const value = request.field(name);
+      return value !== null && patterns.some((pattern) => pattern(value));
+    });
+  return { source, matches };
+}
+
+/** `10.0.0.7:*`: `*` matches any text. */
+function patternOf(text: string): (value: string) => boolean {
+  const [first = '', ...others] = text.split('*');
+  if (others.length === 0) return (value) => value === text;
+  const last = others.pop() ?? '';
+  return (value) => {
+    if (value.length < first.length + last.length) return false;
+    if (!value.startsWith(first) || !value.endsWith(last)) return false;
+    let at = first.length;
+    for (const part of others) {
+      at = value.indexOf(part, at);
+      if (at < 0) return false;
+      at += part.length;
+    }
+    return at <= value.length - last.length;
+  };
+}

@@ -1,0 +1,243 @@
+/** Reads whole logs, and scrapes metrics once, as an agent would: for `trustmonitor traffic test`. */
+import { createReadStream } from 'node:fs';
+import { isIP } from 'node:net';
+import { pipeline, type Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { STABLE_STAGE, TrustMonitorError } from '@trustmonitor/protocol';
+import { pino } from 'pino';
+import { errnoOf, messageOf } from '../errors.ts';
+import { NO_ADDRESS, lacksField } from './coverage.ts';
+import { isProbe } from './lines/request.ts';
+import { LogLines, type ReadLine } from './log-lines.ts';
+import { MetricsReader } from './metrics-source.ts';
+import { byLog, readSources, type LogGroup, type MetricsSource } from './settings.ts';
+import { Sums, isClientError, isServerError } from './sums.ts';
+
+export interface TrialSample {
+  readonly line: number;
+  readonly at: string | null;
+  readonly client: string | null;
+  readonly status: number;
+  readonly latencyMs: number | null;
+  readonly path: string | null;
+  readonly stage: string | null;
+}
+
+export interface LogTrial {
+  readonly log: string;
+  /** Of users, for one of the sources. */
+  readonly requests: number;
+  readonly errors: number;
+  readonly clientErrors: number;
+  readonly unread: number;
+  /** TrustMonitor's own checks. */
+  readonly probes: number;
+  /** Requests that no source matches. */
+  readonly unmatched: number;
+  /** Null without a latency. */
+  readonly p50Ms: number | null;
+  readonly p95Ms: number | null;
+  readonly p99Ms: number | null;
+  readonly stages: readonly { service: string; stage: string; requests: number }[];
+  readonly samples: readonly TrialSample[];
+  readonly unreadSamples: readonly { line: number; text: string }[];
+  /** What the lines lack for each feature; null if nothing. */
+  readonly missing: Readonly<Record<'latency' | 'bans' | 'canaries', string | null>>;
+  /** What was guessed or left out. */
+  readonly notes: readonly string[];
+  /** Settings without effect. */
+  readonly problems: readonly string[];
+}
+
+export interface TrafficFileTrial {
+  readonly logs: readonly LogTrial[];
+  readonly metrics: readonly {
+    url: string;
+    notes: readonly string[];
+    problems: readonly string[];
+  }[];
+}
+
+const SAMPLES = 5;
+const EXCERPT_CHARS = 200;
+/** As the agent's buffer. */
+const MAX_LINE_CHARS = 256 * 1_024;
+/** What tells a canary's requests from the others in nginx, Envoy, Traefik and Apache. */
+const UPSTREAM_FIELDS = [
+  'upstream_addr',
+  'upstream_host',
+  'upstream',
+  'ServiceName',
+  'BALANCER_WORKER_NAME',
+];
+
+/** Throws `config.invalid` for a format that cannot be read, and `input.malformed` for such a file. */
+export async function tryLog(log: string, format: string | null): Promise<LogTrial> {
+  const source = { service: 'service', stage: STABLE_STAGE, log, format, match: [], fields: {} };
+  const rest = { trustedProxies: [], ban: null, addresses: 'hidden', paths: 'hidden' } as const;
+  return { ...(await tryGroup([{ ...source, ...rest }])), stages: [] };
+}
+
+/** Also throws `config.invalid` for the file itself. */
+export async function tryTrafficFile(path: string): Promise<TrafficFileTrial> {
+  const sources = await readSources(path, '');
+  const logs: LogTrial[] = [];
+  for (const group of byLog(sources.logs)) logs.push(await tryGroup(group));
+  return { logs, metrics: await Promise.all(sources.metrics.map(tryMetrics)) };
+}
+
+async function tryMetrics(source: MetricsSource): Promise<TrafficFileTrial['metrics'][number]> {
+  const reader = new MetricsReader({ source, sums: new Sums(), log: pino({ level: 'silent' }) });
+  await reader.read(0);
+  return { url: source.metrics, notes: reader.notes, problems: reader.problems };
+}
+
+async function tryGroup(sources: LogGroup): Promise<LogTrial> {
+  const { log } = sources[0];
+  const lines = logLinesOf(sources);
+  const tally = new Tally(sources);
+  let number = 0;
+  for await (const chunk of linesIn(log)) {
+    for (const line of chunk) {
+      number += 1;
+      if (line !== '') tally.add(number, line, lines.read(line));
+    }
+  }
+  return { log, ...tally.result(), notes: lines.notes(), problems: lines.problems() };
+}
+
+function logLinesOf(sources: LogGroup): LogLines {
+  try {
+    return new LogLines(sources);
+  } catch (cause) {
+    const message = `the format cannot be used: ${messageOf(cause)}`;
+    throw new TrustMonitorError('config.invalid', message, { where: '--format', cause });
+  }
+}
+
+/** In chunks. Only a line feed ends a line, as for the agent. */
+async function* linesIn(path: string): AsyncGenerator<string[]> {
+  const file = createReadStream(path);
+  const bytes: Readable = path.endsWith('.gz')
+    ? pipeline(file, createGunzip(), () => undefined)
+    : file;
+  const decoder = new TextDecoder();
+  const withoutReturn = (line: string): string => (line.endsWith('\r') ? line.slice(0, -1) : line);
+  let rest = '';
+  try {
+    for await (const chunk of bytes as AsyncIterable<Buffer>) {
+      if (rest === '' && /^(?:fffe|feff)/.test(chunk.toString('hex', 0, 2)) && chunk.includes(0)) {
+        throw new Error('it is UTF-16, and servers write logs in UTF-8');
+      }
+      const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
+      rest = (lines.pop() ?? '').slice(0, MAX_LINE_CHARS);
+      yield lines.map(withoutReturn);
+    }
+  } catch (cause) {
+    const why = errnoOf(cause) === 'ENOENT' ? 'there is no such file' : messageOf(cause);
+    throw new TrustMonitorError('input.malformed', `the log ${path} cannot be read: ${why}`, {
+      hint: 'Name a file as the server wrote it, and run this as a user who may read it.',
+      cause,
+    });
+  }
+  yield [withoutReturn(rest)];
+}
+
+class Tally {
+  readonly #counts = {
+    requests: 0,
+    errors: 0,
+    clientErrors: 0,
+    unread: 0,
+    probes: 0,
+    unmatched: 0,
+  };
+  readonly #bySource: Map<LogGroup[number], number>;
+  /** Requests by microseconds, rounded to four digits to bound memory. */
+  readonly #latencies = new Map<number, number>();
+  /** The last ones, which have the format that the server writes now. */
+  readonly #samples: (readonly [line: number, read: ReadLine])[] = [];
+  readonly #unreadSamples: { line: number; text: string }[] = [];
+  readonly #canaryFields: readonly string[];
+  readonly #has = { latency: false, address: false, canary: false };
+
+  constructor(sources: LogGroup) {
+    this.#bySource = new Map(sources.map((source) => [source, 0]));
+    const matched = sources.flatMap(({ match }) => match.map(([name]) => name));
+    this.#canaryFields = [...matched, ...UPSTREAM_FIELDS];
+  }
+
+  add(line: number, text: string, read: ReadLine | null): void {
+    const counts = this.#counts;
+    if (read === null) {
+      counts.unread += 1;
+      if (counts.unread <= SAMPLES)
+        this.#unreadSamples.push({ line, text: text.slice(0, EXCERPT_CHARS) });
+      return;
+    }
+    const { request, source, route } = read;
+    this.#has.latency ||= request.durationUs !== null;
+    this.#has.address ||= isIP(route.client ?? '') !== 0;
+    this.#has.canary ||= this.#canaryFields.some((name) => request.field(name) !== null);
+    this.#samples.push([line, read]);
+    if (this.#samples.length > SAMPLES) this.#samples.shift();
+    if (source === null) counts.unmatched += 1;
+    else if (isProbe(request)) counts.probes += 1;
+    else this.#count(source, request);
+  }
+
+  result(): Omit<LogTrial, 'log' | 'notes' | 'problems'> {
+    const { latency, address, canary } = this.#has;
+    return {
+      ...this.#counts,
+      p50Ms: this.#quantileMs(0.5),
+      p95Ms: this.#quantileMs(0.95),
+      p99Ms: this.#quantileMs(0.99),
+      stages: [...this.#bySource].map(([{ service, stage }, requests]) => ({
+        service,
+        stage,
+        requests,
+      })),
+      samples: this.#samples.map((sample) => sampleOf(...sample)),
+      unreadSamples: this.#unreadSamples,
+      missing: {
+        latency: latency
+          ? null
+          : 'the lines have no latency: log $request_time, or %D for Apache, and give the source its `format`',
+        bans: address ? null : NO_ADDRESS,
+        canaries: canary ? null : lacksField('upstream_addr'),
+      },
+    };
+  }
+
+  #count(source: LogGroup[number], { status, durationUs }: ReadLine['request']): void {
+    this.#counts.requests += 1;
+    this.#counts.errors += Number(isServerError(status));
+    this.#counts.clientErrors += Number(isClientError(status));
+    this.#bySource.set(source, (this.#bySource.get(source) ?? 0) + 1);
+    if (durationUs === null) return;
+    const us = Number(durationUs.toPrecision(4));
+    this.#latencies.set(us, (this.#latencies.get(us) ?? 0) + 1);
+  }
+
+  /** By nearest rank. */
+  #quantileMs(q: number): number | null {
+    const sorted = [...this.#latencies].toSorted(([a], [b]) => a - b);
+    let left = Math.ceil(q * sorted.reduce((sum, [, count]) => sum + count, 0));
+    const us = sorted.find(([, count]) => (left -= count) <= 0)?.[0];
+    return us === undefined ? null : us / 1_000;
+  }
+}
+
+function sampleOf(line: number, { request, source, route }: ReadLine): TrialSample {
+  const { atMs, status, durationUs, path } = request;
+  return {
+    line,
+    at: atMs === null ? null : new Date(atMs).toISOString(),
+    client: route.client,
+    status,
+    latencyMs: durationUs === null ? null : durationUs / 1_000,
+    path,
+    stage: source?.stage ?? null,
+  };
+}
