@@ -4,7 +4,8 @@
 #     TM_OPA_URL=http://127.0.0.1:8181/v1/data/trustmonitor/gate
 #
 # `input` is the facts of one decision, with the stage's thresholds under `thresholds`. The coordinator
-# allows a deployment only for `allow: true` with no `reasons`.
+# allows a deployment only for `allow: true` with no `reasons`. If every reason is also in
+# `indeterminate`, a fact is missing, and the outcome is `indeterminate` instead of `refused`.
 package trustmonitor.gate
 
 import rego.v1
@@ -15,6 +16,8 @@ allow if {
 	complete
 	count(reasons) == 0
 }
+
+reasons contains reason if some reason in indeterminate
 
 # A rule with a missing fact is undefined and gives no reason, so require all facts.
 complete if {
@@ -30,7 +33,7 @@ complete if {
 	object.get(input, "latency", "missing") != "missing"
 }
 
-reasons contains "input: facts are missing" if not complete
+indeterminate contains "input: facts are missing" if not complete
 
 # service.monitored: the service has a monitor.
 reasons contains sprintf("service.monitored: no monitor of %s is watched", [input.service]) if {
@@ -38,11 +41,11 @@ reasons contains sprintf("service.monitored: no monitor of %s is watched", [inpu
 }
 
 # monitoring.current: every verdict is recent, and no incidents are held.
-reasons contains "monitoring.current: much of the fleet changed at once: incidents are held back" if {
+indeterminate contains "monitoring.current: much of the fleet changed at once: incidents are held back" if {
 	input.incidentsHeld
 }
 
-reasons contains sprintf("monitoring.current: nothing current is known of %s", [monitor.monitor]) if {
+indeterminate contains sprintf("monitoring.current: nothing current is known of %s", [monitor.monitor]) if {
 	some monitor in input.monitors
 	blind(monitor)
 }
@@ -72,7 +75,7 @@ reasons contains sprintf("incidents.open: %d open, %d allowed", [
 }
 
 # budget.left: each SLO has enough budget left. Skipped without SLOs.
-reasons contains sprintf("budget.left: nothing is measured yet for %s", [objective.objective]) if {
+indeterminate contains sprintf("budget.left: nothing is measured yet for %s", [objective.objective]) if {
 	some objective in input.objectives
 	objective.budgetLeftPpm == null
 }
@@ -87,7 +90,7 @@ reasons contains sprintf("budget.left: %d ppm of the budget of %s left", [
 }
 
 # burn.rate: no budget burns too fast. Skipped without SLOs.
-reasons contains sprintf("burn.rate: nothing is measured yet for %s", [objective.objective]) if {
+indeterminate contains sprintf("burn.rate: nothing is measured yet for %s", [objective.objective]) if {
 	some objective in input.objectives
 	objective.burnRateMilli == null
 }
@@ -102,7 +105,7 @@ reasons contains sprintf("burn.rate: %s burns at %d thousandths", [
 }
 
 # latency.p99: probes are fast enough. Skipped without a limit, or for heartbeats.
-reasons contains "latency.p99: no probe succeeded" if {
+indeterminate contains "latency.p99: no probe succeeded" if {
 	is_number(input.thresholds.maxP99Us)
 	input.latency.p99Us == null
 }
@@ -134,6 +137,6 @@ reasons contains "traffic.latency: requests are slower than allowed" if {
 	input.traffic.overLimitByChancePpm <= 5000
 }
 
-reasons contains "traffic.errors: not enough data" if input.traffic.own.requests < 30
+indeterminate contains "traffic.errors: not enough data" if input.traffic.own.requests < 30
 
-reasons contains "traffic.errors: not enough data" if input.traffic.others.requests < 30
+indeterminate contains "traffic.errors: not enough data" if input.traffic.others.requests < 30

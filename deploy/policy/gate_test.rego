@@ -40,6 +40,14 @@ incident := {
 refused(changes, rule) if {
 	facts := object.union(good, changes)
 	not gate.allow with input as facts
+	some reason in (gate.reasons - gate.indeterminate) with input as facts
+	startswith(reason, rule)
+}
+
+indeterminate(changes, rule) if {
+	facts := object.union(good, changes)
+	not gate.allow with input as facts
+	gate.reasons == gate.indeterminate with input as facts
 	some reason in gate.reasons with input as facts
 	startswith(reason, rule)
 }
@@ -70,29 +78,29 @@ test_missing_facts_are_refused if {
 
 test_nobody_watches if refused({"monitors": []}, "service.monitored")
 
-test_no_round_yet if refused(monitor({"verdict": null, "decidedMsAgo": null}), "monitoring.current")
+test_no_round_yet if indeterminate(monitor({"verdict": null, "decidedMsAgo": null}), "monitoring.current")
 
-test_undecided if refused(monitor({"verdict": "unknown"}), "monitoring.current")
+test_undecided if indeterminate(monitor({"verdict": "unknown"}), "monitoring.current")
 
-test_stale if refused(monitor({"decidedMsAgo": 90001}), "monitoring.current")
+test_stale if indeterminate(monitor({"decidedMsAgo": 90001}), "monitoring.current")
 
-test_down_without_incident if refused(monitor({"verdict": "down"}), "monitoring.current")
+test_down_without_incident if indeterminate(monitor({"verdict": "down"}), "monitoring.current")
 
-test_held if refused({"incidentsHeld": true}, "monitoring.current")
+test_held if indeterminate({"incidentsHeld": true}, "monitoring.current")
 
 test_incident if refused({"incidents": [incident]}, "incidents.open")
 
 test_budget if refused(objective({"budgetLeftPpm": -25000}), "budget.left")
 
-test_budget_unknown if refused(objective({"budgetLeftPpm": null}), "budget.left")
+test_budget_unknown if indeterminate(objective({"budgetLeftPpm": null}), "budget.left")
 
 test_burn if refused(objective({"burnRateMilli": 6001}), "burn.rate")
 
-test_burn_unknown if refused(objective({"burnRateMilli": null}), "burn.rate")
+test_burn_unknown if indeterminate(objective({"burnRateMilli": null}), "burn.rate")
 
 test_slow if refused({"latency": {"p99Us": 2000001}}, "latency.p99")
 
-test_no_probe if refused({"latency": {"p99Us": null}}, "latency.p99")
+test_no_probe if indeterminate({"latency": {"p99Us": null}}, "latency.p99")
 
 traffic(changes) := {"traffic": object.union(
 	{
@@ -111,7 +119,7 @@ test_alike if gate.allow with input as object.union(good, traffic({}))
 
 test_failing if refused(traffic({"own": {"errors": 100}, "errorsByChancePpm": 0}), "traffic.errors")
 
-test_few if refused(traffic({"own": {"requests": 29}}), "traffic.errors")
+test_few if indeterminate(traffic({"own": {"requests": 29}}), "traffic.errors")
 
 test_slower if refused(traffic({"slow": 100, "slowByChancePpm": 0}), "traffic.latency")
 

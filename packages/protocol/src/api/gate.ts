@@ -39,5 +39,7 @@ export const GateDecision = Strict({
   digest: Sha256Hex,
   /** The signed statement behind the other fields. */
   envelope: Envelope,
+  /** Only in the answer to a question, and not signed: what may be wrong with the question. */
+  notes: Type.Optional(Type.Array(Type.String())),
 });
 export type GateDecision = Static<typeof GateDecision>;

@@ -94,6 +94,23 @@ test.each<[string, number, Partial<GatePredicate>]>([
   ]);
 });
 
+test('too few requests exit with 7 under any policy, and a note is shown', async () => {
+  const policy = { kind: 'opa', url: 'http://opa/v1/data/g', decisionId: null } as const;
+  const ask = (...reasons: string[]) =>
+    tmWith(['gate', '-s', 'checkout'], () => ({
+      body: {
+        ...decisionOf({ policy, rules: [], outcome: 'indeterminate', reasons }),
+        notes: ['No such stage.'],
+      },
+    }));
+  const few = await ask('traffic.errors: not enough data');
+  expect([few.code, few.stdout]).toEqual([
+    EXIT.notEnoughData,
+    expect.stringContaining('No such stage.'),
+  ]);
+  expect((await ask('traffic.errors: few', 'burn.rate: none')).code).toBe(EXIT.indeterminate);
+});
+
 test('shows the reasons of an external policy, and fails on an invalid response', async () => {
   const policy = { kind: 'opa', url: 'http://opa/v1/data/g', decisionId: null } as const;
   const changes = { policy, rules: [], reasons: ['frozen\u001b[31m'] };

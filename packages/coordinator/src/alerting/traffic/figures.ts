@@ -106,7 +106,7 @@ function byStage(rows: readonly TrafficRow[]): Record<string, TrafficFigures> {
   return Object.fromEntries([...stages].map(([stage, some]) => [stage, figuresOf(some)]));
 }
 
-function figuresOf(rows: readonly TrafficRow[]): TrafficFigures {
+export function figuresOf(rows: readonly TrafficRow[]): TrafficFigures {
   const sum = (key: 'clientErrors' | 'totalUs' | 'unread'): number =>
     rows.reduce((total, row) => total + row[key], 0);
   const total = sumTraffic(rows);

@@ -157,6 +157,16 @@ export async function selectTrafficStages(db: Queryable, since: Date) {
   return rows;
 }
 
+/** The stages of one service that were reported since that time. */
+export async function selectServiceStages(db: Queryable, service: string, since: Date) {
+  const { rows } = await db.query<{ stage: string; hasRequests: boolean }>(
+    `select stage, bool_or(requests > 0) as "hasRequests" from traffic_step
+      where service = $1 and at >= $2 group by stage order by stage`,
+    [service, since],
+  );
+  return rows;
+}
+
 /** Whether the stage has any report since then, even one with zero requests. */
 export async function hasTraffic(
   db: Queryable,

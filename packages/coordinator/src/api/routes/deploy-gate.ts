@@ -12,6 +12,7 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
+import { stageNotes } from '../../publishing/deploy-gate/facts.ts';
 import { askGate } from '../../publishing/deploy-gate/gate.ts';
 import { FLEET_KEPT_MS, type Fleet } from '../../publishing/deploy-gate/objectives.ts';
 import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
@@ -47,8 +48,12 @@ export function gateRoutes(app: Router, context: ApiContext): void {
       '`allowed` lets it through',
     body: GateInput,
     response: { 200: GateDecision },
-    handler: async ({ body, actor }) =>
-      show(await askGate(body, actor, { ...parts, signer: context.reportKey.inForce() })),
+    handler: async ({ body, actor }) => {
+      const notes = await stageNotes(database, body, context.clock());
+      const signer = context.reportKey.inForce();
+      const decision = show(await askGate(body, actor, { ...parts, signer }));
+      return notes.length === 0 ? decision : { ...decision, notes };
+    },
   });
 
   api.get('/v1/gate/decisions', {

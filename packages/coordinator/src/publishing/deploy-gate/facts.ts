@@ -1,5 +1,10 @@
 /** The gate's facts: a snapshot of everything known about a service. */
-import { interpolatedQuantile, boundsOf, trafficFacts } from '@trustmonitor/alerting';
+import {
+  DEFAULT_STAGE,
+  interpolatedQuantile,
+  boundsOf,
+  trafficFacts,
+} from '@trustmonitor/alerting';
 import {
   isProbed,
   MAX_GATE_MONITORS,
@@ -7,6 +12,7 @@ import {
   formatTimestamp,
   TRAFFIC_STEP_MS,
   type GateFacts,
+  type GateInput,
   type GateLatency,
   type GateMonitor,
   type GateTraffic,
@@ -17,7 +23,11 @@ import { selectGateView, type GateViewMonitor } from './gate-table.ts';
 import { selectLatencyDelta } from './latency-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
-import { hasTraffic, selectTraffic } from '../../alerting/traffic/traffic-table.ts';
+import {
+  hasTraffic,
+  selectServiceStages,
+  selectTraffic,
+} from '../../alerting/traffic/traffic-table.ts';
 import { sumTraffic, reportedUntilMs } from '../../alerting/traffic/figures.ts';
 
 /** A monitor without a verdict for this many intervals counts as unknown. */
@@ -153,4 +163,29 @@ async function stageTraffic(
     sumTraffic(rows.filter((row) => row.stage !== stage)),
     { windowMs, maxP99Us },
   );
+}
+
+/** Says so if the question is about a stage that no request has. */
+export async function stageNotes(
+  db: Queryable,
+  { service, stage = DEFAULT_STAGE, windowMs }: GateInput,
+  nowMs: number,
+): Promise<string[]> {
+  const stages = await selectServiceStages(db, service, new Date(nowMs - REMEMBERED_MS));
+  const own = stages.find((one) => one.stage === stage);
+  if (own?.hasRequests === true) return [];
+  if (own !== undefined) {
+    return [
+      `The stage ${stage} has had no request for a day: check its \`match\` with "trustmonitor traffic test traffic.yaml" on its agent.`,
+    ];
+  }
+  if (stages.length === 0) {
+    return windowMs === undefined
+      ? []
+      : [`No agent reports the requests of ${service}: add it to an agent's traffic.yaml.`];
+  }
+  const names = stages.map((one) => one.stage).join(', ');
+  return [
+    `Users' requests are not judged, because none has the stage ${stage}; those of ${service} have ${names}. To judge a canary, give its source in traffic.yaml the same stage as the gate.`,
+  ];
 }

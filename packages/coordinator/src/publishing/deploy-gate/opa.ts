@@ -28,6 +28,8 @@ export type OpaAnswer =
       readonly decided: true;
       readonly allow: boolean;
       readonly reasons: readonly string[];
+      /** Set if every reason is a missing fact. */
+      readonly isIndeterminate?: true;
       readonly decisionId: string | null;
     }
   | { readonly decided: false; readonly fault: OpaFault; readonly reason: string };
@@ -49,6 +51,8 @@ const Answer = Type.Object({
     Type.Object({
       allow: Type.Boolean(),
       reasons: Type.Optional(Type.Array(Type.String())),
+      /** The reasons that are missing facts. An older policy may use the name for something else. */
+      indeterminate: Type.Optional(Type.Unknown()),
     }),
   ),
 });
@@ -97,7 +101,18 @@ function read(text: string): OpaAnswer {
   if (result.allow && reasons.length > 0) {
     return undecided('malformed', `OPA allows and gives reasons against it: ${reasons.join('; ')}`);
   }
-  return { decided: true, allow: result.allow, reasons, decisionId };
+  const missing: readonly unknown[] = Array.isArray(result.indeterminate)
+    ? result.indeterminate
+    : [];
+  const isIndeterminate =
+    reasons.length > 0 && result.reasons?.every((one) => missing.includes(one));
+  return {
+    decided: true,
+    allow: result.allow,
+    reasons,
+    decisionId,
+    ...(isIndeterminate === true && { isIndeterminate }),
+  };
 }
 
 const undecided = (fault: OpaFault, reason: string): OpaAnswer => ({

@@ -33,6 +33,7 @@ export async function judgeFacts(
   });
   if (!answer.decided) return judged('indeterminate', [answer.reason]);
   if (answer.allow) return judged('allowed', []);
+  if (answer.isIndeterminate === true) return judged('indeterminate', answer.reasons);
   return judged(
     'refused',
     answer.reasons.length > 0 ? answer.reasons : ['the policy gave no reason'],

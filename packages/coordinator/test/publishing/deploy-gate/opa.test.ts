@@ -56,6 +56,21 @@ test('is queried through the Data API, and its decision applies', async () => {
   expect(silent.judgement.reasons).toEqual(['the policy gave no reason']);
 });
 
+test.each([
+  [['few'], ['few'], 'indeterminate'],
+  [['few', 'frozen'], ['few'], 'refused'],
+  [['few'], true, 'refused'],
+  [[], [], 'refused'],
+])(
+  'the reasons %j, of which %j are missing facts, are %s',
+  async (reasons, indeterminate, outcome) => {
+    const { url, answer } = await policyServer();
+    answer({ body: { result: { allow: false, reasons, indeterminate } } });
+    const judged = await judgeFacts(FACTS, thresholds, { url, token: null });
+    expect(judged).toMatchObject({ fault: null, judgement: { outcome } });
+  },
+);
+
 test.each<[string, string, PolicyAnswer]>([
   ['an undefined decision', 'undefined', { body: {} }],
   ['a bare yes', 'malformed', { body: { result: true } }],

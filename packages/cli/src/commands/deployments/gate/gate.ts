@@ -17,10 +17,9 @@ interface Options extends ApiDataOptions {
 
 const EXIT_OF = { allowed: EXIT.ok, refused: EXIT.failed, indeterminate: EXIT.indeterminate };
 
-/** A separate exit code if only requests are missing, since waiting helps then. */
-function exitCodeOf({ outcome, rules }: Pick<GateDecision, 'outcome' | 'rules'>): ExitCode {
-  const unknown = rules.filter(({ result }) => result === 'unknown');
-  const isTraffic = unknown.length > 0 && unknown.every(({ rule }) => rule.startsWith('traffic.'));
+/** A separate exit code if only requests are missing, since waiting helps then. A reason starts with its rule. */
+function exitCodeOf({ outcome, reasons }: GateDecision): ExitCode {
+  const isTraffic = reasons.length > 0 && reasons.every((reason) => reason.startsWith('traffic.'));
   return outcome === 'indeterminate' && isTraffic ? EXIT.notEnoughData : EXIT_OF[outcome];
 }
 
@@ -79,6 +78,7 @@ function print(decision: GateDecision, { terminal }: Context): void {
     terminal.print(`\n${policyName(policy)} says:`);
     terminal.print((reasons.length === 0 ? ['proceed'] : reasons.map(printable)).join('\n'));
   }
+  for (const note of decision.notes ?? []) terminal.print(`\n${printable(note)}`);
   const word = paint(COLOUR_OF_OUTCOME[outcome], outcome.toUpperCase());
   terminal.print(`\n${word}: ${service} to ${stage}`);
   terminal.say(`Decision ${id}, signed: ${digest}`);
