@@ -38,6 +38,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: trustmonitor, instance: a }
             exp_annotations:
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/server.lost.md
               summary: Coordinator a is unreachable
               description: Any other coordinators take over its shards within 15 seconds.
       - { eval_time: 5m, alertname: TrustMonitorDecidesNothing, exp_alerts: [] }
@@ -46,6 +47,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/server.lost.md
               summary: No coordinator is running checks
               description: Nothing is monitored. Check the coordinators and the database.
 
@@ -63,8 +65,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/database.away.md
               summary: No coordinator reaches the database
-              description: Decisions wait in memory and results in the agents; docs/operations.md, losing the database.
+              description: Decisions wait in memory and results in the agents.
       - { eval_time: 5m, alertname: TrustMonitorCoordinatorGone, exp_alerts: [] }
       - { eval_time: 15m, alertname: TrustMonitorDatabaseAway, exp_alerts: [] }
 
@@ -88,17 +91,19 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, region: eu }
             exp_annotations:
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.lost.md
               summary: No agent of eu is connected
-              description: The others decide without it; docs/operations.md, losing a region.
+              description: The others decide without it.
       - eval_time: 15m
         alertname: TrustMonitorLogNotCosigned
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
+              runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/log.refused.md
               summary: The log has had no cosigned head for 60 leaves
               description: >-
                 Witnesses are away, or refuse: a refusal is in the coordinator's log as an error. Incidents have
-                no evidence until it is fixed; docs/log.md.
+                no evidence until it is fixed.
 
   - name: DORA alerts need a bad figure and enough samples
     interval: 1m

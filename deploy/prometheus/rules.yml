@@ -13,6 +13,7 @@ groups:
         annotations:
           summary: Coordinator {{ $labels.instance }} is unreachable
           description: Any other coordinators take over its shards within 15 seconds.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/server.lost.md
 
       - alert: TrustMonitorDecidesNothing
         expr: (sum(trustmonitor_leases_fresh) or vector(0)) == 0
@@ -21,6 +22,7 @@ groups:
         annotations:
           summary: No coordinator is running checks
           description: Nothing is monitored. Check the coordinators and the database.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/server.lost.md
 
       - alert: TrustMonitorDatabaseAway
         expr: max(trustmonitor_database_up) == 0
@@ -28,7 +30,8 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No coordinator reaches the database
-          description: Decisions wait in memory and results in the agents; docs/operations.md, losing the database.
+          description: Decisions wait in memory and results in the agents.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/database.away.md
 
       - alert: TrustMonitorNotice
         expr: max by (topic) (trustmonitor_notices_open) > 0
@@ -36,7 +39,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Monitoring problem: {{ $labels.topic }}'
-          description: See the topic's runbook in docs/runbooks.
+          description: trustmonitor status shows the notice.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/{{ $labels.topic }}.md
 
       - alert: TrustMonitorRoundsLate
         expr: trustmonitor:round_lateness_seconds:p99 > 1
@@ -45,6 +49,7 @@ groups:
         annotations:
           summary: 1% of checks start {{ $value | humanizeDuration }} late
           description: Detection gets slower. Add a coordinator, or look at the load of this one.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/rounds.overdue.md
 
       - alert: TrustMonitorRoundsMissed
         expr: sum(rate(trustmonitor_rounds_missed_total[5m])) > 0
@@ -53,6 +58,7 @@ groups:
         annotations:
           summary: Checks are being skipped, {{ $value | humanize }} a second
           description: The database was unavailable, or the coordinators are overloaded.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/rounds.overdue.md
 
       - alert: TrustMonitorRegionSilent
         expr: |
@@ -62,7 +68,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: No agent of {{ $labels.region }} is connected
-          description: The others decide without it; docs/operations.md, losing a region.
+          description: The others decide without it.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.lost.md
 
       - alert: TrustMonitorRegionQuarantined
         expr: max by (region) (trustmonitor_region_quarantined) == 1
@@ -71,6 +78,7 @@ groups:
         annotations:
           summary: '{{ $labels.region }} is in quarantine'
           description: trustmonitor regions says why, and how far its probation is.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/region.quarantined.md
 
       - alert: TrustMonitorMessagesWait
         expr: max(trustmonitor_outbox_oldest_seconds) > 600
@@ -79,6 +87,7 @@ groups:
         annotations:
           summary: A message has waited for {{ $value | humanizeDuration }}
           description: People are not notified. GET /v1/channels/{id}/deliveries says why.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/outbox.growing.md
 
       - alert: TrustMonitorMessagesGivenUp
         expr: sum(increase(trustmonitor_messages_given_up_total[1h])) > 0
@@ -86,6 +95,7 @@ groups:
         annotations:
           summary: Notifications failed permanently
           description: They will not be retried. GET /v1/channels/{id}/deliveries says which, and why.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/outbox.given_up.md
 
       - alert: TrustMonitorLogNotCosigned
         expr: max(trustmonitor_log_size) - max(trustmonitor_checkpoint_size) > 0 and max(trustmonitor_checkpoint_age_seconds) > 300
@@ -95,7 +105,8 @@ groups:
           summary: The log has had no cosigned head for {{ $value | humanize }} leaves
           description: >-
             Witnesses are away, or refuse: a refusal is in the coordinator's log as an error. Incidents have
-            no evidence until it is fixed; docs/log.md.
+            no evidence until it is fixed.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/log.refused.md
 
       - alert: TrustMonitorClockSkew
         expr: max by (agent, region) (abs(trustmonitor_agent_clock_skew_seconds)) > 2
@@ -104,6 +115,7 @@ groups:
         annotations:
           summary: The clock of {{ $labels.agent }} is off by {{ $value | humanizeDuration }}
           description: Its results will be refused as skewed. Look at its NTP.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/clock.wrong.md
 
       - alert: TrustMonitorSpoolGrows
         expr: max by (agent, region) (trustmonitor_agent_spooled_batches) > 1000
@@ -112,6 +124,7 @@ groups:
         annotations:
           summary: '{{ $labels.agent }} keeps {{ $value }} batches that have no receipt'
           description: Its connection to the broker, or the database, is too slow. The spool is bounded.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/broker.away.md
 
       - alert: TrustMonitorSetAside
         expr: sum(increase(trustmonitor_set_aside_total[1h])) > 0
@@ -119,6 +132,7 @@ groups:
         annotations:
           summary: The database rejected a write
           description: This is a bug in TrustMonitor. Please report it with the coordinator's log.
+          runbook_url: https://github.com/trustmonitor/trustmonitor/blob/main/docs/runbooks/write.rejected.md
 
   # About your services. Adjust the thresholds to your targets.
   - name: trustmonitor-dora

@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from '../steps.mjs';
 import { commandLists } from './commands.mjs';
+import { failureTables } from './failures.mjs';
 import { fieldTables, judgementTables } from './fields.mjs';
 import { withParts } from './markdown.mjs';
 import { settingTables } from './settings.mjs';
@@ -11,6 +12,7 @@ import { settingTables } from './settings.mjs';
 const PARTS = {
   'docs/cli.md': commandLists,
   'docs/configuration.md': settingTables,
+  'docs/failures.md': failureTables,
   'docs/monitors.md': fieldTables,
   'docs/upgrades.md': judgementTables,
 };

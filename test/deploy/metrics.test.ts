@@ -1,8 +1,9 @@
 /** The coordinator, rules and dashboards use only metrics that docs/metrics.md lists. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { NOTICE_TOPICS } from '@trustmonitor/protocol';
 import { describe, expect, test, type TestContext } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { DEPLOY } from './support/compose.ts';
@@ -11,7 +12,12 @@ const read = (...names: readonly string[]) => readFileSync(join(DEPLOY, ...names
 
 interface Rules {
   readonly groups: readonly {
-    readonly rules: readonly { readonly record?: string; readonly expr: string }[];
+    readonly rules: readonly {
+      readonly record?: string;
+      readonly alert?: string;
+      readonly expr: string;
+      readonly annotations?: { readonly runbook_url?: string };
+    }[];
   }[];
 }
 interface Dashboard {
@@ -66,6 +72,16 @@ describe('rules', () => {
     expect(unknownIn('sum(trustmonitor_no_such_metric)')).toEqual(['trustmonitor_no_such_metric']);
     const recorded = rules.flatMap(({ record }) => record ?? []);
     expect(recorded.filter((name) => !name.includes(':'))).toEqual([]);
+  });
+
+  test('each link to a runbook that exists', () => {
+    const alerts = rules.filter(({ alert }) => alert !== undefined);
+    const broken = alerts.filter(({ annotations }) => {
+      const page = /\/(docs\/runbooks\/.+)/.exec(annotations?.runbook_url ?? '')?.[1] ?? 'none';
+      const pages = NOTICE_TOPICS.map((topic) => page.replace('{{ $labels.topic }}', topic));
+      return !pages.every((one) => existsSync(join(DEPLOY, '..', one)));
+    });
+    expect([alerts.length > 10, broken]).toEqual([true, []]);
   });
 
   test('are valid, and fire when and only when they should', { tags: 'scenario' }, (context) => {

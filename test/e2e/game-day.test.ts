@@ -2,7 +2,8 @@
 // @module-tag scenario
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
@@ -13,8 +14,25 @@ const EXERCISES = resolve(import.meta.dirname, '../../deploy/game-day');
 let stack: Stack;
 const data = () => stack.at('stack');
 
-beforeAll(async () => (stack = await startStack('game-day')));
-afterAll(() => stack.end());
+const plugins = await mkdtemp(join(tmpdir(), 'tm-game-day-plugins-'));
+const manual = await readFile(resolve(EXERCISES, '../../docs/plugins.md'), 'utf8');
+/** The entry, the script and the monitor of the recipe for node_exporter. */
+const [entry = '', script = '', hostMonitor = ''] = Array.from(
+  manual.slice(manual.indexOf('### Hosts with')).matchAll(/^```\w+\n([^]*?)^```$/gm),
+  ([, text]) => text,
+);
+
+beforeAll(async () => {
+  const TM_PLUGINS_FILE = join(plugins, 'plugins.yaml');
+  const node = entry.replace('/usr/local/lib/trustmonitor', plugins).replaceAll(/^/gm, '  ');
+  await writeFile(TM_PLUGINS_FILE, `plugins:\n${node}`);
+  await writeFile(join(plugins, 'check_node'), script, { mode: 0o755 });
+  stack = await startStack('game-day', undefined, { TM_PLUGINS_FILE });
+});
+afterAll(async () => {
+  await stack.end();
+  await rm(plugins, { recursive: true });
+});
 
 function start(exercise: string, ...args: readonly string[]) {
   const script = join(EXERCISES, `${exercise}.mjs`);
@@ -59,6 +77,13 @@ test('the gate reports a failed deployment', async () => {
   expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/holds .* counts as a failed deployment/);
   expect(said).not.toContain('NOT RESTORED');
+}, 400_000);
+
+test('a saturated host raises the warnings of the manual’s example', async () => {
+  const { code, said } = await run('host-saturation');
+  expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
+  const lines = hostMonitor.match(/json\(.*?\) < \d+/g) ?? [];
+  expect(lines.map((line) => said.includes(line))).toEqual([true, true, true]);
 }, 400_000);
 
 test('a target is slow for one region, then for all', async () => {

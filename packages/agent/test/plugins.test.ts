@@ -218,6 +218,35 @@ describe('the recipe for', () => {
     expect(await summaryOf('docker', { container: 'none' })).toMatch(/^down: .*No such container/);
   });
 
+  needs('curl')('node_exporter measures CPU, memory and the fullest disk', async () => {
+    let seconds = 1_000;
+    const exporter = createServer((_request, response) => {
+      seconds += 100;
+      response.end(`# HELP node_cpu_seconds_total Seconds
+node_cpu_seconds_total{cpu="0",mode="idle"} ${0.75 * seconds + 5e6}
+node_cpu_seconds_total{cpu="0",mode="user"} ${0.25 * seconds}
+node_filesystem_avail_bytes{fstype="ext4",mountpoint="/"} 9e+09
+node_filesystem_avail_bytes{fstype="ext4",mountpoint="/my data"} 1e+09
+node_filesystem_avail_bytes{fstype="squashfs",mountpoint="/snap"} 0
+node_filesystem_size_bytes{fstype="ext4",mountpoint="/"} 1e+10
+node_filesystem_size_bytes{fstype="ext4",mountpoint="/my data"} 1e+10
+node_filesystem_size_bytes{fstype="squashfs",mountpoint="/snap"} 1e+06
+node_memory_MemAvailable_bytes 2e+09
+node_memory_MemTotal_bytes 4e+09
+`);
+    });
+    const port = await freePort();
+    await new Promise<void>((resolve) => exporter.listen(port, '127.0.0.1', resolve));
+    onTestFinished(() => void exporter.close());
+    const figures = ['json($.cpu) == 25', 'json($.memory) == 50', 'json($.disk) == 90'];
+    expect(
+      await summaryOf('node', { ...LOOPBACK, port }, [...figures, 'body contains "/my data"']),
+    ).toBe('up');
+    expect(await summaryOf('node', { ...LOOPBACK, port: await closedPort() })).toMatch(
+      /^down: NODE CRITICAL/,
+    );
+  });
+
   needs('python3')('MongoDB reports a missing driver or a refused connection', async () => {
     const summary = await summaryOf('mongodb', { ...LOOPBACK, port: await closedPort() });
     expect(summary).toMatch(
@@ -242,7 +271,7 @@ test('the recipes’ monitors are valid, and use only allowed arguments', () => 
       const read = parse(text) as MonitorInput[] | { monitors: MonitorInput[] };
       return Array.isArray(read) ? read : read.monitors;
     });
-  expect(monitors.length).toBe(8);
+  expect(monitors.length).toBe(9);
   for (const input of monitors) {
     completeMonitorWithSecrets(input);
     const rules = pluginHost.plugins.get(input.plugin ?? '')?.rules ?? new Map<string, unknown>();

@@ -48,6 +48,7 @@ const OTHERS = [
   'server.lost',
   'dora.change_failure_rate',
   'dora.time_to_restore',
+  'write.rejected',
 ] as const;
 
 type OfType = Exclude<(typeof RUNBOOK_BY_TYPE)[keyof typeof RUNBOOK_BY_TYPE], null>;

@@ -18,6 +18,7 @@ import { probeFamilies, type ShownProbe } from './probe-metrics.ts';
 import { exposeProcess } from './process-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-metrics.ts';
 import { storedFamilies } from './stored-metrics.ts';
+import { trafficFamilies, trafficGauges } from './traffic-metrics.ts';
 import type { GaugesDeps } from './cached-gauges.ts';
 import { Reach, listOwn } from '../../platform/teams/index.ts';
 
@@ -49,12 +50,14 @@ export class Metrics {
   readonly #deps: MetricsDeps;
   readonly #slos: ReturnType<typeof sloGauges>;
   readonly #dora: ReturnType<typeof doraGauges>;
+  readonly #traffic: ReturnType<typeof trafficGauges>;
   readonly #exposeAll = coalesce(() => this.#expose());
 
   constructor(deps: MetricsDeps) {
     this.#deps = deps;
     this.#slos = sloGauges(deps);
     this.#dora = doraGauges(deps);
+    this.#traffic = trafficGauges(deps);
   }
 
   /** Renders the metrics. Concurrent scrapes share one response. */
@@ -88,7 +91,11 @@ export class Metrics {
   async #expose(): Promise<Buffer> {
     const stored = await this.#stored();
     // A slower refresh serves the next scrape.
-    const refreshed = Promise.all([this.#slos.refresh(), this.#dora.refresh()]);
+    const refreshed = Promise.all([
+      this.#slos.refresh(),
+      this.#dora.refresh(),
+      this.#traffic.refresh(),
+    ]);
     await within(DATABASE_LIMIT_MS, refreshed, () => undefined);
     return Buffer.concat([
       await expose(this.#families(stored)),
@@ -140,6 +147,7 @@ export class Metrics {
     if (stored !== null) yield* storedFamilies(stored, isLogged);
     yield* sloFamilies(this.#slos.known);
     yield* doraFamilies(this.#dora.known);
+    yield* trafficFamilies(this.#traffic.known);
     yield* agentFamilies(this.#deps);
     yield gauge(
       'trustmonitor_expiry_timestamp_seconds',

@@ -131,6 +131,10 @@ test('the gate compares the requests of the canary with all others', async () =>
   expect([silent.outcome, ...found(silent)]).toEqual(['indeterminate', 'unknown', 'unknown']);
   expect(found(await ask())).toEqual([]);
   expect(found(await ask({ windowMs: 60_000 }))).toEqual(['unknown', 'unknown']);
+  expect(silent.notes).toBeUndefined();
+  expect((await ask({ windowMs: 30_000 })).notes).toEqual([
+    expect.stringContaining('none has the stage production; those of shop have canary, stable'),
+  ]);
 
   const report = (stage: string, what: Parameters<typeof sumOf>[2]): Promise<unknown> => {
     // Also minutes ahead, so that the window is full whenever the gate is asked.
@@ -150,6 +154,32 @@ test('the gate compares the requests of the canary with all others', async () =>
   expect(bad.reasons[0]).toContain(
     'traffic.errors: 90 of 150 (60 %) failed, of the others 0 of 900',
   );
+});
+
+test('the golden signals of the last minute are in /metrics', async () => {
+  const now = Date.now();
+  const steps = Array.from({ length: 60 }, (_, i) => ({
+    ...sumOf('stable', now + (i - 9) * STEP, { requests: 50, errors: 5 }),
+    service: 'golden',
+    saturationPpm: 250_000,
+  }));
+  await send(reportOf(steps));
+  const signals = async () => {
+    const { text } = await network.api.call('GET', '/metrics');
+    const found = text.matchAll(
+      /^trustmonitor_traffic_(\w+)\{service="golden",stage="stable"(.*)\} (.+)$/gm,
+    );
+    return Object.fromEntries(
+      Array.from(found, ([, name = '', more = '', value]) => [name + more, Number(value)]),
+    );
+  };
+  await expect.poll(signals).toMatchObject({
+    requests_per_second: 5,
+    error_ratio: 0.1,
+    'latency_seconds,percentile="99"': expect.closeTo(0.08, 2),
+    saturation_ratio: 0.25,
+    unread_lines: 0,
+  });
 });
 
 test('hourly rollups equal the sum of their steps', async () => {
