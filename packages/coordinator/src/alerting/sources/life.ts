@@ -12,6 +12,7 @@ import { isWorse, type AlertFacts } from '@trustmonitor/alerting';
 import { formatTimestamp, type Source } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { rewordAlerts } from '../messages/alerts-table.ts';
 import { loadAckEnds } from '../on-call/ack-end.ts';
@@ -61,7 +62,8 @@ export async function applySignals(
       tx,
       part.map(([subject]) => subject),
     );
-    const changes = part.flatMap(([subject, one]) => decide(one, open.get(subject), scene) ?? []);
+    const decided = await mapInSlices(part, ([key, one]) => decide(one, open.get(key), scene));
+    const changes = decided.filter((one) => one !== null);
     const list = (step: Change['step']) =>
       changes.filter((one) => one.step === step).map(({ warning }) => warning);
     const reworded = list('repeated').filter(({ subject, summary, reason }) => {

@@ -2,6 +2,7 @@
 import { isWorse, type AlertChange, type AlertFacts } from '@trustmonitor/alerting';
 import { selectableOfSource, type InboundDetails } from '@trustmonitor/protocol';
 import { partsOf } from '../../platform/runtime/parts.ts';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertAlertEvents, type NewAlertEvent } from '../messages/alerts-table.ts';
 import type { InboundMessage } from '../messages/kinds/inbound.ts';
@@ -26,7 +27,7 @@ export async function storeSteps(
 ): Promise<void> {
   for (const part of partsOf(steps)) {
     const warnings = part.map(({ warning }) => warning);
-    const events = part.map((one) => buildEvent(one, context));
+    const events = await mapInSlices(part, (one) => buildEvent(one, context));
     await upsertWarnings(tx, warnings);
     await insertAlertEvents(tx, events);
   }
