@@ -42,6 +42,8 @@ export class HandAgent {
   readonly jobs: Job[] = [];
   readonly shortJobs: ShortJob[] = [];
   readonly receipts: Receipt[] = [];
+  /** The digests of the batches that `send` and `answer` have sent. */
+  readonly sent: string[] = [];
   /** When a coordinator received the last keepalive that it keeps; null before the first. */
   lastSeenAt: string | null = null;
   readonly #behaviours = new Map<string, Behaviour>();
@@ -198,6 +200,7 @@ export class HandAgent {
   #send(results: readonly Result[], shard: number): SealedBatch {
     const sealed = this.seal(results);
     const publish = (): void => this.publish(sealed.message, shard);
+    this.sent.push(sealed.digest);
     this.#unreceipted.set(sealed.digest, publish);
     publish();
     return sealed;

@@ -159,6 +159,8 @@ test('a database outage is reported, and pauses decisions and receipts until it 
   // A token that it has not seen cannot be checked.
   const unseen = await scrapeToken();
   proxy.cut();
+  // The receipts of these may still be on their way.
+  const earlier = new Set(network.agents.flatMap(({ sent }) => sent));
   network.voteAll('away', 'down');
   const health = () =>
     api.call<{ checks: { name: string; ok: boolean; detail: string }[] }>('GET', '/readyz');
@@ -167,12 +169,12 @@ test('a database outage is reported, and pauses decisions and receipts until it 
     const database = body.checks.find(({ name }) => name === 'database');
     return status === 503 && database?.ok === false && database.detail.length > 0;
   });
-  const receipted = network.agents.map(({ receipts }) => receipts.length);
   const problem = await api.call('GET', '/v1/monitors');
   expect(problem.status).toBe(503);
   expect(problem.body.code).toBe('postgres.unavailable');
   expect(await sql.count('incident', "monitor = 'away'")).toBe(0);
-  expect(network.agents.map(({ receipts }) => receipts.length)).toEqual(receipted);
+  const receipts = network.agents.flatMap((agent) => agent.receipts);
+  expect(receipts.filter(({ batch }) => !earlier.has(batch))).toEqual([]);
   expect((await api.call('GET', '/healthz')).status).toBe(200);
   const scraped = await scrape(scraper.token);
   expect([scraped.status, scraped.text]).toEqual([

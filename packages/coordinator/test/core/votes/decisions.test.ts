@@ -177,9 +177,14 @@ describe.concurrent('a job', () => {
   test('has the whole check, its time, and goes to one region at a time while all is well', async () => {
     network.voteAll('rotating', 'up');
     await api.create('rotating', { ...THREE, mode: 'rotate' });
-    const rotating = await until('three rotating rounds', async () => {
-      const found = (await roundsOf('rotating')).filter(({ votes }) => votes.length === 1);
-      return found.length >= 3 ? found : null;
+    // A round whose first vote is late asks the others too, and uses up that region's turn.
+    const rotating = await until('three rotating rounds in a row', async () => {
+      const rounds = await roundsOf('rotating');
+      const isPlain = ({ verdict, votes }: (typeof rounds)[0]) =>
+        verdict === 'up' && votes.length === 1;
+      return rounds
+        .map((_, i) => rounds.slice(i, i + 3))
+        .find((three) => three.length === 3 && three.every(isPlain));
     });
     expect(new Set(rotating.map(({ votes }) => votes[0]?.region)).size).toBe(3);
   });
