@@ -22,6 +22,7 @@ import { promisify } from 'node:util';
 import { buildProgram, PROGRAM } from './build-program.mjs';
 import { writeChecksums } from './checksums.mjs';
 import { fetchSignedNode } from './node-release.mjs';
+import { toDebianVersion } from './release/names.mjs';
 import { packProvider, writeProviderIndex } from './terraform-archives.mjs';
 import { ROOT, runMain, StepFailed } from './steps.mjs';
 
@@ -182,7 +183,7 @@ async function packDebian(name, { version, platform, scratch, epoch }) {
     );
   };
   await place('debian/control', 'DEBIAN/control', (text) =>
-    text.replace('@VERSION@', version).replace('@ARCHITECTURE@', architecture),
+    text.replace('@VERSION@', toDebianVersion(version)).replace('@ARCHITECTURE@', architecture),
   );
   for (const script of ['postinst', 'prerm'])
     await place(`debian/${script}`, `DEBIAN/${script}`, undefined, 0o755);
@@ -207,6 +208,7 @@ async function packDebian(name, { version, platform, scratch, epoch }) {
   // Normalise permissions and times for reproducibility.
   await run('chmod', ['-R', 'u+w,go=u-w', root]);
   await run('find', [root, '-exec', 'touch', '--no-dereference', `--date=@${epoch}`, '{}', '+']);
+  // With the dash of a preview: GitHub would rename a file with a tilde, which SHA256SUMS names.
   const file = join(OUTPUT, `trustmonitor_${version}_${architecture}.deb`);
   await run('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', root, file], {
     env: { ...process.env, SOURCE_DATE_EPOCH: epoch },

@@ -17,6 +17,8 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
+  # npm trusts this file by its name, so no token is stored. The other parts wait for this one: a
+  # mistake in that setup then publishes nothing.
   npm:
     needs: test
     runs-on: ubuntu-latest
@@ -31,14 +33,11 @@ jobs:
           node-version: 26
           package-manager-cache: false
           registry-url: ${{ steps.npm.outputs.registry }}
-      # Apart, so that install scripts never see a token.
       - run: npm ci
       - run: node scripts/release.mjs npm --publish
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   archives:
-    needs: test
+    needs: npm
     runs-on: ubuntu-latest
     permissions: { contents: write }
     steps:
@@ -54,7 +53,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
 
   images:
-    needs: test
+    needs: npm
     runs-on: ubuntu-latest
     permissions: { contents: read, packages: write }
     steps:
@@ -64,10 +63,10 @@ jobs:
         with:
           node-version: 26
           package-manager-cache: false
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
       # Helm falls back to Docker's credentials.
-      - uses: docker/login-action@v3
+      - uses: docker/login-action@v4
         with:
           registry: ${{ vars.IMAGE_REGISTRY }}
           username: ${{ github.actor }}
@@ -76,7 +75,7 @@ jobs:
       - run: node scripts/release.mjs chart --publish
 
   docs:
-    needs: test
+    needs: npm
     # A preview, such as v1.0.0-rc.1, leaves the site as it is.
     if: ${{ !contains(github.ref_name, '-') }}
     runs-on: ubuntu-latest
@@ -92,11 +91,11 @@ jobs:
           node-version: 26
           package-manager-cache: false
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: node scripts/release.mjs docs --publish
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}/
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with: { path: site/dist }
       - id: site
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -39,3 +39,9 @@ export async function readRelease(
     image: `${registry}/${name}`,
   };
 }
+
+/**
+ * Only a tilde sorts before the release. A dash would begin Debian's revision (Debian Policy 5.6.12).
+ * @param {string} version
+ */
+export const toDebianVersion = (version) => version.replaceAll('-', '~');

@@ -35,6 +35,18 @@ test('actionlint accepts the workflows', async ({ skip }) => {
   expect([ran.status, ran.stdout]).toEqual([0, '']);
 });
 
+test('the .deb of a preview sorts between the releases around it', async ({ skip }) => {
+  if (spawnSync('dpkg', ['--version']).error !== undefined) skip('dpkg is not installed');
+  const { toDebianVersion } = (await import(join(ROOT, 'scripts/release/names.mjs'))) as {
+    toDebianVersion: (version: string) => string;
+  };
+  const versions = ['0.9.0', '1.0.0-beta-2', '1.0.0-rc.2', '1.0.0-rc.10', '1.0.0', '1.0.1-rc.1'];
+  const written = versions.map(toDebianVersion);
+  for (const [i, later] of written.slice(1).entries()) {
+    await run('dpkg', '--compare-versions', written[i]!, 'lt', later);
+  }
+});
+
 test('the tag of another version is refused', async () => {
   await expect(release('docs', '--publish')).rejects.toThrow(`only the tag v${version} publishes`);
 });
