@@ -1,7 +1,7 @@
 /** A vendor's status page with real processes. An edit checks at once, so nothing here waits for a minute. */
 // @module-tag scenario
 import type { ReportLinkResource, ReportList, SignInCode } from '@trustmonitor/protocol';
-import { startStatusPage, STATUS_FEEDS } from '@trustmonitor/testkit/targets';
+import { startStatusPage, STATUS_FEEDS, vendorFeeds } from '@trustmonitor/testkit/targets';
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -148,4 +148,17 @@ test('the console shows both timelines, and creates a vendor monitor', async ({ 
     type: 'vendor',
     components: ['Europe / Dashboard'],
   });
+
+  const cloud = await startStatusPage(vendorFeeds.awsFiles());
+  onTestFinished(() => cloud.close());
+  await page.goto('/monitors/new');
+  await page.getByLabel('URL or host').fill(`${cloud.url}/health/status`);
+  await page.getByRole('radio', { name: 'Vendor' }).check({ force: true });
+  await page.getByLabel("Vendor's regions").click();
+  await page.getByRole('option', { name: 'eu-west-1' }).click();
+  await page.getByLabel('Name', { exact: true }).fill('Cloud');
+  await review(page, 'vendor-regions');
+  await page.getByRole('button', { name: 'Create monitor' }).click();
+  await page.getByText('AWS reports no problem').waitFor();
+  expect((await api.monitor('cloud')).spec).toMatchObject({ vendorRegions: ['eu-west-1'] });
 });

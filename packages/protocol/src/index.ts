@@ -129,11 +129,13 @@ export {
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
 export { VENDOR_PLUGIN } from './check-definitions/plugin.ts';
-export { readVendorPage } from './check-definitions/vendor.ts';
+export { findKnownVendor, type KnownVendor } from './check-definitions/known-vendors.ts';
+export { readVendorPage, type VendorChoice } from './check-definitions/vendor.ts';
 export {
   COMPONENTS_FINDING,
   describeVendor,
   LIST_COMPONENTS,
+  REGIONS_FINDING,
   VENDOR_FINDING,
 } from './messages/vendor-reading.ts';
 export { CHECK_KINDS } from './check-definitions/index.ts';

@@ -1,6 +1,6 @@
 /** Picks a vendor's components, and the Vendor monitor whose status is shown beside a monitor. */
 import { route } from '@trustmonitor/client';
-import { COMPONENTS_FINDING, LIST_COMPONENTS } from '@trustmonitor/protocol';
+import { COMPONENTS_FINDING, LIST_COMPONENTS, REGIONS_FINDING } from '@trustmonitor/protocol';
 import { useAll } from '../api/resource.ts';
 import { asList, fieldText, unlessEmpty } from '../model/fields.ts';
 import { Picker } from '../parts/picker.tsx';
@@ -14,25 +14,35 @@ export function VendorComponents({ written, onWrite, errorAt }: WrittenProps) {
     url: written['url'],
     components: [LIST_COMPONENTS],
   });
-  const lists = checking?.run.regions
+  const findings = checking?.run.regions
     .flatMap(({ attempts }) => attempts)
-    .flatMap(({ result }) => (result.v === 1 ? [] : (result.findings ?? [])))
-    .find(({ code }) => code === COMPONENTS_FINDING)?.values;
-  const names = Object.values(lists ?? {}).flat();
-  const found =
-    names.length > 0
-      ? `Pick from ${names.length} on its page.`
+    .flatMap(({ result }) => (result.v === 1 ? [] : (result.findings ?? [])));
+  const find = (finding: string) => findings?.find(({ code }) => code === finding);
+  const pick = (field: string, finding: string) => {
+    const names = Object.values(find(finding)?.values ?? {}).flat();
+    const unlisted = checking?.isRunning
+      ? 'Reading its page…'
       : 'Type them as its page names them.';
+    return {
+      options: names.map((name) => [name, name] as const),
+      value: asList(written[field]).map(fieldText),
+      onValue: (list: string[]) => onWrite({ [field]: unlessEmpty(list) }),
+      hint: names.length > 0 ? `Pick from ${names.length} on its page.` : unlisted,
+      fault: errorAt(`/${field}`),
+    };
+  };
+  const regions = pick('vendorRegions', REGIONS_FINDING);
   return (
-    <Picker
-      label="Components"
-      options={names.map((name) => [name, name])}
-      value={asList(written['components']).map(fieldText)}
-      onValue={(list) => onWrite({ components: unlessEmpty(list) })}
-      placeholder="the whole page"
-      hint={checking?.isRunning === true && names.length === 0 ? 'Reading its page…' : found}
-      fault={errorAt('/components')}
-    />
+    <>
+      <Picker
+        label="Components"
+        placeholder="the whole page"
+        {...pick('components', COMPONENTS_FINDING)}
+      />
+      {(find(REGIONS_FINDING) !== undefined || regions.value.length > 0) && (
+        <Picker label="Vendor's regions" placeholder="all regions" {...regions} />
+      )}
+    </>
   );
 }
 

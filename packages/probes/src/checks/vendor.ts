@@ -3,6 +3,7 @@ import {
   COMPONENTS_FINDING,
   LIST_COMPONENTS,
   readVendorPage,
+  REGIONS_FINDING,
   VENDOR_FINDING,
   type Finding,
   type PluginCheck,
@@ -10,8 +11,11 @@ import {
 import { attempt } from '../attempt.ts';
 import { excerpt, ProbeFailure, toFailure, toProbeFailure } from '../failure.ts';
 import type { Attempt, Probe } from '../probe.ts';
+import type { Bulletin, Catalogue } from '../vendors/bulletin.ts';
 import { nameInGroup, type Feed } from '../vendors/feed.ts';
-import { judgeFeed, type Reading } from '../vendors/judge.ts';
+import { judgeBulletin } from '../vendors/judge-bulletin.ts';
+import { judgeFeed } from '../vendors/judge.ts';
+import type { Reading } from '../vendors/reading.ts';
 import { Visit } from './vendor/visit.ts';
 
 /** The limits of a signed finding. */
@@ -20,15 +24,16 @@ const MAX_VALUES = 32;
 const MAX_CHARS = 300;
 
 export const probeVendor: Probe<PluginCheck> = async (check, context) => {
-  const { url, components } = readVendorPage(check);
+  const { url, components, regions } = readVendorPage(check);
   const startedAtMs = Date.now();
   const visit = new Visit(url, check.timeoutMs, context);
   const isListing = components.length === 1 && components[0] === LIST_COMPONENTS;
+  const choice = { components: isListing ? [] : components, regions };
   const reading = await visit
-    .readFeed(components)
+    .readFeed({ components, regions })
     .then((feed) => ({
-      ...judgeFeed(feed, isListing ? [] : components),
-      more: isListing ? [listComponents(feed)] : [],
+      ...('impacts' in feed ? judgeBulletin(feed, choice) : judgeFeed(feed, choice)),
+      more: isListing ? listChoices(feed) : [],
     }))
     .catch(toProbeFailure);
   const last = visit.last ?? (await attempt(check, context, () => Promise.resolve()));
@@ -61,18 +66,32 @@ function castVote(
   };
 }
 
-/** The groups, then the components, in as many lists as they need. */
-function listComponents({ components }: Feed): Finding {
-  const groups = components.flatMap(({ group }) => group || []);
-  const names = [...new Set([...groups, ...components.map(nameInGroup)])];
+/** What a monitor can choose: the groups, then the components, and the regions if the feed has any. */
+function listChoices(feed: Feed | Bulletin): Finding[] {
+  if (!('impacts' in feed)) {
+    const groups = feed.components.flatMap(({ group }) => group || []);
+    return [listNames(COMPONENTS_FINDING, [...groups, ...feed.components.map(nameInGroup)])];
+  }
+  const namesIn = ({ known }: Catalogue) => known.map(({ name }) => name).sort();
+  const { services, regions } = feed;
+  return [
+    listNames(COMPONENTS_FINDING, services === 'words' ? [] : namesIn(services)),
+    ...(regions === null ? [] : [listNames(REGIONS_FINDING, namesIn(regions))]),
+  ];
+}
+
+/** In as many lists as they need. */
+function listNames(code: string, all: readonly string[]): Finding {
+  const names = [...new Set(all)];
   const length = Math.min(MAX_LISTS, Math.ceil(names.length / MAX_VALUES));
   const lists = Array.from(
     { length },
     (_, i) => [`names${i + 1}`, bound(names.slice(i * MAX_VALUES))] as const,
   );
+  const what = code === REGIONS_FINDING ? 'regions' : 'components';
   return {
-    code: COMPONENTS_FINDING,
-    detail: `The page lists ${components.length} components`,
+    code,
+    detail: `The page lists ${names.length} ${what}`,
     values: Object.fromEntries(lists),
   };
 }

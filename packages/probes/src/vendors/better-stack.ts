@@ -1,5 +1,6 @@
 /** Better Stack: `/index.json`, a JSON:API document that also lists past and future reports. */
-import { listAt, readStatus, textAt, valueAt, type Format } from './feed.ts';
+import { listAt, readStatus, textAt, valueAt } from './feed.ts';
+import type { Format } from './format.ts';
 
 export const readBetterStack: Format = async (get) => {
   const page = await get('index.json', parsePage);

@@ -8,6 +8,8 @@ export type State = (typeof STATES)[number];
 export const findWorst = (states: readonly State[]): State =>
   STATES.findLast((state) => states.includes(state)) ?? 'operational';
 
+export const isProblem = (state: State): boolean => state === 'degraded' || state === 'outage';
+
 export interface Status {
   readonly state: State;
   /** For readers: `partial outage`. */
@@ -31,18 +33,15 @@ export interface Notice {
   readonly components: readonly string[];
 }
 
+/** A feed with a status for each component. */
 export interface Feed {
   readonly name: string;
   readonly overall: Status;
   readonly components: readonly Component[];
   readonly notices: readonly Notice[];
+  /** The format leaves out the groups that the page may show. */
+  readonly lacksGroups?: boolean;
 }
-
-/** Gets a file below the page's address. Null if there is none, or `parse` does not recognise it. */
-export type GetFile = <T>(path: string, parse: (json: unknown) => T | null) => Promise<T | null>;
-
-/** Null if the page has another format. `chosen`: the names of the monitor's components. */
-export type Format = (get: GetFile, chosen: readonly string[]) => Promise<Feed | null>;
 
 export const valueAt = (json: unknown, ...path: string[]): unknown =>
   path.reduce((value, key) => (isObject(value) ? value[key] : undefined), json);
@@ -58,11 +57,13 @@ export function listAt(json: unknown, ...path: string[]): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
+export const NOT_MONITORED = 'not monitored';
+
 /** The formats share most words, and differ in case and underscores. */
 const VOCABULARY: Readonly<Record<State, readonly string[]>> = {
   operational: ['operational', 'none', 'up'],
   maintenance: ['maintenance', 'under maintenance'],
-  unknown: ['not monitored'],
+  unknown: [NOT_MONITORED],
   degraded: ['degraded', 'degraded performance', 'minor', 'has issues'],
   outage: [
     'minor outage',
@@ -88,7 +89,8 @@ export function readStatus(word: string): Status {
 export const nameInGroup = ({ group, name }: Component): string =>
   group === '' ? name : `${group} / ${name}`;
 
-const foldName = (name: string): string => name.normalize('NFKC').toLowerCase().replace(/\s/g, '');
+export const foldName = (name: string): string =>
+  name.normalize('NFKC').toLowerCase().replace(/\s/g, '');
 
 /** All components of that name, or in the group of that name. */
 export function findComponents(all: readonly Component[], name: string): Component[] {

@@ -1,15 +1,8 @@
 /** Instatus: `/summary.json`, which has no components, and `/v2/components.json`. */
-import {
-  findWorst,
-  listAt,
-  readStatus,
-  textAt,
-  type Feed,
-  type Format,
-  type Notice,
-} from './feed.ts';
+import { findWorst, listAt, readStatus, textAt, type Feed, type Notice } from './feed.ts';
+import type { Format } from './format.ts';
 
-export const readInstatus: Format = async (get, chosen) => {
+export const readInstatus: Format = async (get, { components: chosen }) => {
   const summary = await get('summary.json', parseSummary);
   if (summary === null || chosen.length === 0) return summary;
   const components = (await get('v2/components.json', parseComponents)) ?? [];

@@ -6,20 +6,24 @@ import {
   textAt,
   valueAt,
   type Component,
-  type Format,
   type Notice,
   type Status,
 } from './feed.ts';
+import type { Format } from './format.ts';
 
+const MAX_SUMMARISED = 25;
 const OPEN = ['investigating', 'identified', 'monitoring'];
 const IN_PROGRESS = ['in_progress', 'verifying', 'maintenance_in_progress'];
 
-/** Other implementations may leave the incidents, and some components, out of the summary. */
-export const readStatuspage: Format = async (get, chosen) => {
+/** incident.io's summary has no groups, at most 25 components, and `incidents` only while one is open. */
+export const readStatuspage: Format = async (get, { components: chosen }) => {
   const summary = await get('api/v2/summary.json', parseSummary);
   if (summary === null) return null;
   const isComplete = chosen.every(
-    (name) => summary.hasIncidents && findComponents(summary.components, name).length > 0,
+    (name) =>
+      !summary.lacksGroups &&
+      !summary.mayBeCut &&
+      findComponents(summary.components, name).length > 0,
   );
   const all = isComplete ? null : await get('api/v2/components.json', parseComponents);
   const lacksTitles = !summary.hasIncidents && summary.overall.state !== 'operational';
@@ -38,11 +42,14 @@ function parseSummary(json: unknown) {
   const status = valueAt(json, 'status');
   if (textAt(status, 'indicator') === '') return null;
   const { state, words } = parseStatus(status, 'indicator');
+  const components = listAt(json, 'components');
   return {
     name: textAt(json, 'page', 'name'),
     overall: { state, words: textAt(status, 'description') || words },
     components: parseComponents(json),
     notices: parseNotices(json),
+    lacksGroups: components.some((one) => valueAt(one, 'group') === undefined),
+    mayBeCut: components.length === MAX_SUMMARISED,
     hasIncidents: Array.isArray(valueAt(json, 'incidents')),
   };
 }

@@ -1,27 +1,17 @@
-import { closedPort, listen, startStatusPage, STATUS_FEEDS } from '@trustmonitor/testkit/targets';
-import { randomUUID } from 'node:crypto';
+import { closedPort, listen, STATUS_FEEDS } from '@trustmonitor/testkit/targets';
 import { createServer } from 'node:http';
 import { describe, expect, test } from 'vitest';
-import { createGuard, type Attempt } from '../../src/index.ts';
+import { createGuard } from '../../src/index.ts';
 import { listFeedPlaces } from '../../src/vendors/locate.ts';
-import { probeAt, using, type Options } from '../support/probing.ts';
+import { using } from '../support/probing.ts';
+import { read, sentenceOf, serve, verdictOf } from '../support/vendor-page.ts';
 
 const SUMMARY = '/api/v2/summary.json';
 const REPORTS = 'Payments reports: Elevated API errors, since 2026-01-30 03:20 UTC';
 
-const read = (url: string, components: string[] = [], options?: Options) =>
-  probeAt({ type: 'vendor', url, components, retries: undefined as never }, options);
+describe.each(Object.entries(STATUS_FEEDS))('%s', (host, feed) => {
+  const grouped = host === 'incidentIo' ? [] : ['Europe', 'Europe / API'];
 
-/** Each has an address of its own, because ports are used again and pages are remembered. */
-async function serve(files: Record<string, unknown>) {
-  const page = await using(startStatusPage(files));
-  return Object.assign(page, { url: `${page.url}/incidents/${randomUUID()}?utm_source=mail#top` });
-}
-
-const verdictOf = ({ outcome, warnings }: Attempt) => (warnings.length > 0 ? 'degraded' : outcome);
-const sentenceOf = ({ findings }: Attempt) => findings?.[0]?.detail;
-
-describe.each(Object.entries(STATUS_FEEDS))('%s', (_host, feed) => {
   test.each([
     ['operational', 'up', 'Payments reports no problem'],
     [
@@ -33,7 +23,7 @@ describe.each(Object.entries(STATUS_FEEDS))('%s', (_host, feed) => {
     ['outage', 'down', REPORTS],
   ] as const)('%s is %s', async (state, verdict, sentence) => {
     const { url } = await serve(feed(state));
-    for (const components of [[], ['API'], ['europe/api'], ['Europe'], ['Dashboard', 'API']]) {
+    for (const components of [[], ['api'], ['Dashboard', 'API'], ...grouped.map((one) => [one])]) {
       const seen = await read(url, components);
       expect([verdictOf(seen), sentenceOf(seen)], components.join()).toEqual([verdict, sentence]);
     }
@@ -43,8 +33,9 @@ describe.each(Object.entries(STATUS_FEEDS))('%s', (_host, feed) => {
   test('lists its components on request, by names that a monitor can use', async () => {
     const { url } = await serve(feed('operational'));
     const names = (await read(url, ['*'])).findings?.[1]?.values['names1'] ?? [];
-    expect(names.toSorted()).toEqual(expect.arrayContaining(['Europe', 'Europe / API']));
-    expect(verdictOf(await read(url, [...names]))).toBe('up');
+    expect(names).toEqual(expect.arrayContaining(grouped.length > 0 ? grouped : ['API']));
+    const monitored = names.filter((name) => !name.endsWith('Backlog'));
+    expect(verdictOf(await read(url, monitored))).toBe('up');
   });
 
   test('is asked conditionally, only where its feed was found, and a change shows', async () => {
@@ -62,11 +53,41 @@ describe.each(Object.entries(STATUS_FEEDS))('%s', (_host, feed) => {
     const seen = await read(page.url, ['API', 'Apis']);
     expect(seen.outcome).toBe('abstain');
     expect(seen.failure?.detail).toMatch(
-      /no component "Apis". Write one of these: .*Dashboard, API/,
+      /no component "Apis". .*Write one of these: .*Dashboard, .*API/,
     );
     page.files = feed('outage');
     expect((await read(page.url, ['API', 'Apis'])).outcome).toBe('down');
   });
+});
+
+describe('incident.io', () => {
+  const COMPONENTS = '/api/v2/components.json';
+
+  test('a second component of one name counts, although the summary has the first', async () => {
+    const files = STATUS_FEEDS.incidentIo('degraded');
+    const { components } = files[COMPONENTS] as { components: object[] };
+    components.push({ id: 'second', name: 'Dashboard', status: 'full_outage' });
+    expect(verdictOf(await read((await serve(files)).url, ['Dashboard']))).toBe('down');
+  });
+
+  test('messages say that its feed has no groups, and ties no incident to a component', async () => {
+    const { url } = await serve(STATUS_FEEDS.incidentIo('outage'));
+    expect((await read(url, ['Europe'])).failure?.detail).toContain('Its feed has no groups');
+    expect(sentenceOf(await read(url, ['Dashboard']))).toMatch(
+      /^Payments reports, without saying for which components: Elevated/,
+    );
+  });
+});
+
+test('a member that is not monitored is unknown only if it is chosen by itself', async () => {
+  const { url } = await serve(STATUS_FEEDS.betterStack('operational'));
+  expect(verdictOf(await read(url, ['Europe']))).toBe('up');
+  expect((await read(url, ['Europe', 'Backlog'])).failure?.detail).toContain('not monitored');
+});
+
+test('regions are refused where the feed has none', async () => {
+  const { url } = await serve(STATUS_FEEDS.statuspage('operational'));
+  expect((await read(url, [], { vendorRegions: ['eu'] })).failure?.detail).toContain('no regions');
 });
 
 describe('a feed that cannot be read is no outage', () => {

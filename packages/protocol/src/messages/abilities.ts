@@ -9,6 +9,7 @@ import { BROWSER_RULES_ABILITY, EXACT_PAGE_ABILITY } from '../check-definitions/
 import { bypassesCache } from '../check-definitions/cache.ts';
 import type { CheckRequest } from '../check-definitions/kind.ts';
 import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
+import { VENDOR_FEEDS_ABILITY } from '../check-definitions/vendor.ts';
 import { isStrictAbout, type Judged } from '../monitors/judgements.ts';
 
 export { bypassesCache };
@@ -45,6 +46,7 @@ export const AGENT_ABILITIES: readonly string[] = [
   TCP_BYTES_ABILITY,
   BROWSER_RULES_ABILITY,
   EXACT_PAGE_ABILITY,
+  VENDOR_FEEDS_ABILITY,
   ...REQUEST_ABILITIES.map(([ability]) => ability),
   WARN_ABILITY,
   TAIL_ABILITY,

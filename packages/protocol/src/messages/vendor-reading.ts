@@ -8,6 +8,8 @@ export const VENDOR_FINDING = 'vendor_status';
 /** A check of this one component judges the whole page, and lists its components in a finding. */
 export const LIST_COMPONENTS = '*';
 export const COMPONENTS_FINDING = 'vendor_components';
+/** Beside it, if the feed has regions. */
+export const REGIONS_FINDING = 'vendor_regions';
 
 /** An older reading says nothing about the present. */
 const FRESH_INTERVALS = 3;

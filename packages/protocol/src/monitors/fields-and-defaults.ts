@@ -292,7 +292,7 @@ export const MONITOR_FIELDS = {
     }),
     role: 'describe',
     written: ({ vendor }: Monitor): unknown => vendor,
-    meaning: "the monitor of its [vendor's status page](#vendors)",
+    meaning: "the monitor of its [vendor's status page](vendors.md)",
   },
   runbook: {
     schema: writtenText(Type.String({ maxLength: 2_048 }), 'lines'),

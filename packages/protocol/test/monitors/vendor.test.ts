@@ -21,6 +21,24 @@ test('is signed as a plugin, needs agents that know it, and is written as it was
   expect(writtenMonitor(completeMonitor(PAGE))).toEqual(PAGE);
 });
 
+test('regions, and the vendors with formats of their own, need agents that read them', () => {
+  const input = { ...PAGE, vendorRegions: ['us-east-1', 'West Europe'] };
+  expect(writtenMonitor(completeMonitor(input))).toEqual(input);
+  for (const one of [input, { ...PAGE, url: 'https://Slack-Status.com' }]) {
+    expect(abilitiesFor(completeMonitor(one).check)).toEqual(['vendor', 'vendor-feeds']);
+  }
+});
+
+test.each([
+  ['/health/status?eventID=7#top', '/health/status'],
+  ['/?utm_source=rss', '/'],
+  ['/?format=atom', '/?format=atom'],
+  ['/feed.rss?product=7&token=abc123&utm_source=mail', '/feed.rss?product=7'],
+])('of the address %s, evidence gets %s', (path, kept) => {
+  const monitor = completeMonitor({ ...PAGE, url: PAGE.url + path });
+  expect(writtenMonitor(monitor).url).toBe(PAGE.url + kept);
+});
+
 test('defaults that were written for other types do not make it ask more', () => {
   const defaults = {
     interval: '10s',

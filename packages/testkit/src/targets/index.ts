@@ -18,3 +18,4 @@ export { hostileResponses, type HostileResponse } from './hostile-responses.ts';
 export { startOtlpCollector, type CollectedSpan, type OtlpCollector } from './otlp-collector.ts';
 export { freePort, isFree } from './free-port.ts';
 export { startStatusPage, STATUS_FEEDS } from './status-page.ts';
+export * as vendorFeeds from './vendor-feeds.ts';

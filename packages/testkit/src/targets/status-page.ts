@@ -1,11 +1,17 @@
-/** A vendor's status page, in the formats that its hosts document. It has API and Dashboard, in the group Europe. */
+/**
+ * A vendor's status page. It has API and Dashboard, in the group Europe where the format has groups.
+ *
+ * The texts are ours. The shapes follow captures on GitHub: Statuspage and Better Stack in TeamStarWolf/intelligence-hub
+ * (`tests/fixtures/status/documents/`), and incident.io in junxit/ai-status-archive (`raw/openai.json`). No capture has
+ * an open incident of Instatus or Better Stack, so those follow their documentation.
+ */
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { listen } from './target.ts';
 
 const STATES = ['operational', 'maintenance', 'degraded', 'outage'] as const;
 type State = (typeof STATES)[number];
-/** JSON by path. A string is sent as it is, and a number is an HTTP status. */
+/** JSON by path. A string or a buffer is sent as it is, and a number is an HTTP status. */
 type Files = Record<string, unknown>;
 
 const TITLE = 'Elevated API errors';
@@ -34,15 +40,28 @@ function summarise(state: State, outage: string) {
   };
 }
 
+/** Its summary has only 25 components, and `incidents` only while one is open. Nothing has a group, and no incident a component. */
 function incidentIo(state: State): Files {
-  const { incidents, components, ...summary } = summarise(state, 'full_outage');
+  const { page, status, ...summary } = summarise(state, 'full_outage');
+  const others = Array.from({ length: 24 }, (_, i) => ({ id: `o${i}`, name: `Other ${i}` }));
+  const components = [
+    ...summary.components.slice(1, 2),
+    ...others.map((one) => ({ ...one, status: 'operational' })),
+    ...summary.components.slice(2),
+  ].map((one, position) => ({ id: one.id, name: one.name, status: one.status, position }));
+  const incidents = summary.incidents.map(({ components: _named, ...one }) => one);
+  const work = summary.scheduled_maintenances.map(({ components: _named, ...one }) => one);
   const past = { name: 'Earlier', status: 'resolved', impact: 'critical', created_at: SINCE };
   return {
-    '/api/v2/summary.json': { ...summary, components: components.slice(0, 2) },
-    '/api/v2/components.json': { components },
-    '/api/v2/incidents.json': {
-      incidents: [past, ...incidents.map((one) => ({ ...one, components: [] }))],
+    '/api/v2/summary.json': {
+      page,
+      status,
+      components: components.slice(0, 25),
+      ...(incidents.length > 0 && { incidents }),
+      ...(state === 'maintenance' && { scheduled_maintenances: work }),
     },
+    '/api/v2/components.json': { components },
+    '/api/v2/incidents.json': { incidents: [past, ...incidents] },
   };
 }
 
@@ -83,6 +102,11 @@ function betterStack(state: State): Files {
         resource('10', 'status_page_section', { name: 'Europe' }),
         resource('3', 'status_page_resource', { ...inSection, public_name: 'Dashboard' }),
         resource('2', 'status_page_resource', { ...inSection, public_name: 'API', status }),
+        resource('4', 'status_page_resource', {
+          ...inSection,
+          public_name: 'Backlog',
+          status: 'not_monitored',
+        }),
         resource('7', 'status_report', {
           title: state === 'maintenance' ? WORK : TITLE,
           report_type: state === 'maintenance' ? 'maintenance' : 'manual',
@@ -109,7 +133,7 @@ export async function startStatusPage(files: Files) {
   const page = { files, requests: [] as string[] };
   const server = createServer(({ url = '', headers }, response) => {
     const file = page.files[url] ?? page.files['*'] ?? 404;
-    const body = typeof file === 'string' ? file : JSON.stringify(file);
+    const body = typeof file === 'string' || Buffer.isBuffer(file) ? file : JSON.stringify(file);
     const etag = `W/"${createHash('sha256').update(body).digest('hex')}"`;
     const status = typeof file === 'number' ? file : headers['if-none-match'] === etag ? 304 : 200;
     page.requests.push(`${status} ${url}`);

@@ -5,6 +5,7 @@ import {
   checkKindOf,
   formatTimestamp,
   isTrustMonitorError,
+  matchRegions,
   parseTimestamp,
   abilitiesFor,
   MOVE_ABILITY,
@@ -239,7 +240,15 @@ export class AgentRoster {
    * broker may give it any of the region's jobs.
    */
   unaware(monitor: Monitor): ReadonlySet<string> {
-    return this.#lacking(abilitiesFor(monitor.check, monitor));
+    const required = abilitiesFor(monitor.check, monitor);
+    const { preferredAbility } = checkKindOf(monitor.check);
+    if (preferredAbility === undefined) return this.#lacking(required);
+    const older = this.#lacking([...required, preferredAbility]);
+    if (older.size === 0) return NONE;
+    const hasNewer = matchRegions(monitor.regions, [...this.#beats.values()]).some(
+      ({ agent, region }) => !older.has(region) && this.isAlive(agent) && !this.isIdle(agent),
+    );
+    return hasNewer ? older : this.#lacking(required);
   }
 
   /** Whether all of a region's agents take `Job.warn`. */

@@ -14,7 +14,7 @@ const [current, released] = [network.agent('eu-1'), network.agent('us-1')];
 const beat = () =>
   Promise.all([
     current.beat({ laterChecks: [...AGENT_ABILITIES], addresses: ['192.0.2.7'] }),
-    released.beat({ laterChecks: ['journey', 'plugin'] }),
+    released.beat({ laterChecks: ['journey', 'plugin', 'vendor'] }),
   ]);
 beforeAll(beat);
 const beating = setInterval(() => void beat().catch(() => undefined), 1_000);
@@ -34,6 +34,24 @@ test.each([
   await api.create(id, settings);
   await api.verdict(id, 'up');
   expect(released.lastJob(id)).toBeNull();
+});
+
+test('a released agent reads a status page only if no other can, and never one that it does not know', async () => {
+  const put = async (id: string, more: object) => {
+    const vendor = { name: id, type: 'vendor', url: 'https://status.example', ...more };
+    return (await api.call('PUT', `/v1/monitors/${id}`, { body: vendor })).body;
+  };
+  // Several, because the id decides which region is asked first.
+  for (const id of ['page-a', 'page-b', 'page-c', 'page-d']) {
+    await put(id, {});
+    await current.nextJob(id);
+    expect(released.lastJob(id)).toBeNull();
+  }
+  await put('page-there', { regions: ['us'] });
+  await released.nextJob('page-there');
+  expect(await put('cloud', { regions: ['us'], vendorRegions: ['us-east-1'] })).toMatchObject({
+    unable: expect.stringContaining('update them'),
+  });
 });
 
 test("the API lists an agent's addresses", async () => {
