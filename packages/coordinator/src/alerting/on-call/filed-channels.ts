@@ -18,7 +18,7 @@ import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import type { Queryable } from '../../platform/store/database.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   deleteFiledChannel,
   insertPersonalChannel,
@@ -80,6 +80,19 @@ function audit(
   });
 }
 
+async function dropFiled(tx: Queryable, stored: Filed, actor: Actor): Promise<void> {
+  await deleteFiledChannel(tx, stored.definition.id);
+  await audit(tx, actor, stored.definition.id, stored, null);
+}
+
+export function removeFiled(database: Database, id: string, actor: Actor): Promise<void> {
+  return database.transaction(async (tx) => {
+    await lock(tx, 'telling');
+    const stored = (await selectFiled(tx)).find(({ definition }) => definition.id === id);
+    await dropFiled(tx, found(stored, `personal channel ${id}`), actor);
+  });
+}
+
 export const PERSONAL_CHANNELS: Resource<FiledPersonalChannel, FiledPersonalChannel, Filed> = {
   kind: PERSONAL_CHANNEL_KIND,
   prepare: (input) => ({ ...input, person: input.person.toLowerCase() }),
@@ -136,10 +149,7 @@ export const PERSONAL_CHANNELS: Resource<FiledPersonalChannel, FiledPersonalChan
     }
   },
   async remove(tx, pruned, _run, { actor }) {
-    for (const stored of pruned) {
-      await deleteFiledChannel(tx, stored.definition.id);
-      await audit(tx, actor, stored.definition.id, stored, null);
-    }
+    for (const stored of pruned) await dropFiled(tx, stored, actor);
   },
   updateOwners: updateFiledOwners,
 };

@@ -27,7 +27,7 @@ import {
   saveRotation,
 } from '../../../alerting/on-call/rotations.ts';
 import { BY_SLUG, paginate } from '../../http/pagination.ts';
-import { selectFiled } from '../../../alerting/on-call/filed-channels.ts';
+import { removeFiled, selectFiled } from '../../../alerting/on-call/filed-channels.ts';
 
 const Path = Strict({ id: Slug });
 
@@ -102,7 +102,8 @@ export function rotationRoutes(app: Router, context: ApiContext): void {
 }
 
 export function filedChannelRoutes(app: Router, { database }: ApiContext): void {
-  endpoints(app, 'on-call').get('/v1/personal-channels', {
+  const api = endpoints(app, 'on-call');
+  api.get('/v1/personal-channels', {
     scope: 'channels:read',
     summary: 'List the personal channels that come from monitors files, by id',
     querystring: PageQuery,
@@ -121,6 +122,13 @@ export function filedChannelRoutes(app: Router, { database }: ApiContext): void 
         });
         return all.filter(({ id }) => id > (after ?? '')).slice(0, limit);
       }),
+  });
+
+  api.delete('/v1/personal-channels/:id', {
+    scope: 'admin',
+    summary: 'Delete a personal channel that comes from a monitors file',
+    params: Path,
+    handler: ({ params, actor }) => removeFiled(database, params.id, actor),
   });
 }
 
