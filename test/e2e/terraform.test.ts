@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
-import { hasTofu, openWorkspace } from '../support/tofu.ts';
+import { hasTofu, openWorkspace, startWorkspace } from '../support/tofu.ts';
 
 const ROOT = new URL('../../', import.meta.url);
 const EXAMPLE = await readFile(new URL('deploy/terraform/main.tf', ROOT), 'utf8');
-const REQUIREMENT = /^terraform \{.*?^\}/ms.exec(EXAMPLE)![0];
 const SECRET = 'a-secret-of-the-shop';
 
 describe('tofu', async () => {
@@ -27,27 +26,19 @@ describe('tofu', async () => {
     return answer.body;
   }
 
-  async function initialise(main: string) {
-    const workspace = await openWorkspace(api);
-    if (!main.includes(REQUIREMENT)) await workspace.write('versions.tf', REQUIREMENT);
-    await workspace.write('main.tf', main);
-    await workspace.install();
-    await workspace.tofu('init');
-    return workspace;
-  }
+  const initialise = (main: string) => startWorkspace(api, main);
 
   const monitor = (id: string, more = '') =>
     `resource "trustmonitor_monitor" "${id}" {\n id = "${id}"\n url = "${target.url}"\n${more}\n}\n`;
 
   test('creates, repairs, changes, imports and destroys one of each resource', async () => {
     const email = 'on-call@example.com';
-    await call('POST', 'users', { email, name: 'On call', roles: [{ role: 'editor' }] });
     const { folder, write, tofu, apply, expectEmptyPlan } = await initialise(EXAMPLE);
     const variables = {
       shop_url: target.url,
       webhook_url: `${target.url}?${SECRET}`,
       shop_token: SECRET,
-      on_call: [email],
+      on_call: email,
     };
     await write('terraform.tfvars.json', JSON.stringify(variables));
     const resources = [...EXAMPLE.matchAll(/^resource "(\w+)" "(\w+)"/gm)];
@@ -77,7 +68,7 @@ describe('tofu', async () => {
       title: 'Other',
     });
     expect((await api.call('DELETE', '/v1/slos/checkout?owner=other')).status).toBe(412);
-    await call('DELETE', 'slos/checkout?owner=terraform');
+    await call('DELETE', 'slos/checkout?owner=acme/web');
     const repaired = await apply();
     expect(repaired).toContain('~ interval = "5m" -> "120s"');
     expect(repaired).toContain('~ title = "Other" -> "Shop status"');
@@ -96,14 +87,18 @@ describe('tofu', async () => {
     expect(await api.monitor('shop')).toMatchObject({
       name: 'Store',
       intervalMs: 120_000,
-      owner: 'terraform',
+      owner: 'acme/web',
     });
 
     const { revision } = await api.monitor('shop');
+    const IDS: Record<string, string> = { on_call: email };
     await rm(join(folder, 'terraform.tfstate'));
     await write(
       'import.tf',
-      resources.map(([, type, id]) => `import {\n to = ${type}.${id}\n id = "${id}"\n}\n`).join(''),
+      resources
+        .map(([, type, name]) => ({ to: `${type}.${name}`, id: IDS[name!] ?? name }))
+        .map(({ to, id }) => `import {\n to = ${to}\n id = "${id}"\n}\n`)
+        .join(''),
     );
     expect(await apply()).toContain(`${resources.length} imported, 0 added`);
     expect(await api.monitor('shop')).toMatchObject({ revision });
@@ -117,6 +112,8 @@ describe('tofu', async () => {
       'maintenance',
       'status-pages',
       'rotations',
+      'teams',
+      'personal-channels',
     ]) {
       expect(await call('GET', path)).toMatchObject({ data: [] });
     }
@@ -135,7 +132,9 @@ describe('tofu', async () => {
     await write('main.tf', monitor('a'));
     await apply();
     await write('main.tf', monitor('a', 'alerts = [{ notify = "nowhere" }]'));
-    expect(await apply(1)).toMatch(/Invalid alerts\[0\].notify .* 4: alerts = .*nowhere/);
+    expect(await run(1, 'tofu', 'plan')).toMatch(
+      /Invalid alerts\[0\].notify .* 4: alerts = .*There is no channel nowhere/,
+    );
     await write('main.tf', monitor('a', 'labels = { escalation = "nosuch" }'));
     expect(await tofu('plan')).toMatch(
       /Warning: This change would open a gap .* escalation=nosuch, which chooses nothing \(a\)/,
@@ -152,7 +151,7 @@ describe('tofu', async () => {
     await tofu('import', 'trustmonitor_monitor.filed', 'filed');
     expect(await apply(1)).toContain('belongs to the owner "acme/shop"');
     await write('provider.tf', 'provider "trustmonitor" { take_over = true }');
-    expect(await apply()).toContain('owner = "acme/shop" -> "terraform"');
+    expect(await apply()).toContain('owner = "acme/shop" -> (known after apply)');
     expect((await api.call('POST', '/v1/apply', file)).body.code).toBe('monitor.owned');
     await call('POST', 'apply', { ...file, takeOver: true });
     expect(await tofu('destroy', '-auto-approve')).toContain('monitor filed was not deleted');

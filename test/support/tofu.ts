@@ -28,7 +28,7 @@ export async function openWorkspace({ url, token }: ApiClient) {
   /** Returns the output, without the line breaks that wrap messages. */
   const run = async (code: number, program: string, ...args: string[]) => {
     const ran = await new Promise<{ code: unknown; text: string }>((resolve) => {
-      execFile(program, args, { cwd: folder, env }, (error, stdout, stderr) =>
+      execFile(program, args, { cwd: folder, env, maxBuffer: Infinity }, (error, stdout, stderr) =>
         resolve({ code: error === null ? 0 : error.code, text: stdout + stderr }),
       );
     });
@@ -45,4 +45,20 @@ export async function openWorkspace({ url, token }: ApiClient) {
     apply: (code = 0) => run(code, 'tofu', 'apply', '-auto-approve'),
     expectEmptyPlan: () => run(0, 'tofu', 'plan', '-detailed-exitcode'),
   };
+}
+
+const REQUIREMENT = `terraform {
+  required_providers {
+    trustmonitor = { source = "terraform.local/trustmonitor/trustmonitor" }
+  }
+}`;
+
+/** One with the provider installed, and `main` as its `main.tf`. */
+export async function startWorkspace(api: ApiClient, main: string) {
+  const workspace = await openWorkspace(api);
+  if (!main.includes(REQUIREMENT)) await workspace.write('versions.tf', REQUIREMENT);
+  await workspace.write('main.tf', main);
+  await workspace.install();
+  await workspace.tofu('init');
+  return workspace;
 }

@@ -55,7 +55,12 @@ export * from './monitors/shards.ts';
 export * from './parsing/settings.ts';
 export * from './resources/slo.ts';
 export * from './values/slug.ts';
-export { looksSecret, secretFieldsIn, secretPartsOf } from './check-definitions/looks-secret.ts';
+export {
+  isListed,
+  looksSecret,
+  secretFieldsIn,
+  secretPartsOf,
+} from './check-definitions/looks-secret.ts';
 export * from './resources/status-page.ts';
 export * from './resources/status-update.ts';
 export * from './api/weekly-digest.ts';

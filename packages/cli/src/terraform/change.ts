@@ -1,149 +1,80 @@
-/** Plans, writes and destroys one resource. */
-import {
-  describeGap,
-  isTrustMonitorError,
-  monitorIdOf,
-  TrustMonitorError,
-  type GapResource,
-  type ResourceKind,
-} from '@trustmonitor/protocol';
-import { isDeepStrictEqual } from 'node:util';
-import { hasUnknown, isUnknown, UNKNOWN, type Wire } from './cty.ts';
+/** Writes and destroys one resource. If one run does both to an id, it changes its address and is never deleted. */
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { isUnknown, type Wire } from './cty.ts';
 import { describeError, warn } from './diagnostics.ts';
-import type { Diagnostic } from './messages.ts';
+import { nameOne } from './kinds/kind.ts';
+import { isOthers, requireOwn, type Memo } from './memo.ts';
+import { SEVERITY, type Diagnostic } from './messages.ts';
+import { refuseId, refuseTaken } from './plan.ts';
 import { readIssued, refresh } from './read.ts';
-import type { ResourceType } from './schema.ts';
+import type { ResourceType } from './resource-types.ts';
 import { isObjection, type Session } from './session.ts';
-import { keepEqual, toInput, type Input } from './values.ts';
-
-const GAP = 'Gap in who is notified';
-
-const explainGap = (gap: GapResource): string => `${describeGap(gap)}.\n\n${gap.remedy}`;
+import { toInput } from './values.ts';
 
 interface Outcome {
   readonly state: Wire | null;
+  readonly memo?: Memo;
   readonly diagnostics?: readonly Diagnostic[];
 }
 
-/**
- * Does not ask the server, which would refuse references to what the same run creates.
- * `session` is null while the provider's own settings are unknown.
- */
-export function planChange(
-  session: Session | null,
-  type: ResourceType,
-  prior: Wire | null,
-  config: Wire,
-): Wire {
-  const { kind, fields } = type;
-  if (session !== null && prior !== null)
-    requireOwn(session, kind, prior['id'] as string, prior['owner']);
-  // A renamed resource keeps its id, and so its history.
-  const id = config['id'] ?? prior?.['id'] ?? deriveId(toInput(fields, config));
-  // An address stays known while it cannot change, so that what uses it is left alone.
-  const keepsIssued = prior !== null && id === prior['id'] && config['type'] === prior['type'];
-  const issued = Object.keys(readIssued(type, null)).map(
-    (name) => [name, keepsIssued ? prior[name] : UNKNOWN] as const,
-  );
-  return {
-    ...(prior === null ? config : keepEqual(fields, prior, config)),
-    ...Object.fromEntries(issued),
-    id,
-    owner: session?.owner ?? UNKNOWN,
-  };
-}
-
-/** A warning for each gap that a planned write would open. */
-export async function reviewPlanned(
-  session: Session | null,
-  { kind, fields }: ResourceType,
-  prior: Wire | null,
-  planned: Wire,
-): Promise<Diagnostic[]> {
-  const input = toInput(fields, planned);
-  const isSame = prior !== null && isDeepStrictEqual(input, toInput(fields, prior));
-  if (session === null || isSame || hasUnknown(input)) return [];
+export async function createResource(session: Session, type: ResourceType, planned: Wire) {
+  const entry = session.run.entry(type.kind.name, planned['id'] as string);
   try {
-    return (await session.foreseeGaps(kind, input)).map((gap) =>
-      warn(
-        'This change would open a gap in who is notified',
-        `${explainGap(gap)}\n\nThe plan's other changes were not considered.`,
-      ),
-    );
+    const outcome = await writeResource(session, type, planned, null);
+    entry.creation = 'done';
+    return outcome;
   } catch (error) {
-    // The same run may create what it names, or even the server. The apply reports any real fault.
-    if (isTrustMonitorError(error)) return [];
+    entry.creation = 'failed';
     throw error;
   }
 }
 
-function deriveId(input: Input): unknown {
-  const { name } = input;
-  if (typeof name === 'string') return monitorIdOf({ name });
-  return hasUnknown(input) ? UNKNOWN : monitorIdOf(input);
-}
-
-const isOthers = (session: Session, owner: unknown): owner is string =>
-  typeof owner === 'string' && owner !== session.owner;
-
-function requireOwn(session: Session, kind: ResourceKind, id: string, owner: unknown): void {
-  if (session.takesOver || !isOthers(session, owner)) return;
-  throw new TrustMonitorError(
-    'monitor.owned',
-    `${kind.singular} ${id} belongs to the owner "${owner}"`,
-    {
-      hint: `To move it to "${session.owner}", apply once with take_over = true in the provider block. To leave it there, remove the resource from this configuration.`,
-    },
-  );
-}
-
+/** `memo` is null for a new one. */
 export async function writeResource(
   session: Session,
   type: ResourceType,
   planned: Wire,
-  isNew: boolean,
+  memo: Memo | null,
 ): Promise<Outcome> {
   const { kind, fields } = type;
   const [id, input] = [planned['id'] as string, toInput(fields, planned)];
-  const refuseId = (detail: string) =>
-    new TrustMonitorError('conflict', detail, {
-      fields: [{ pointer: `/${kind.planKey}/0/id`, detail }],
-    });
-  if (isNew) {
-    const path = `${kind.path}/${id}`;
-    if (session.created.has(path))
-      throw refuseId(`two ${kind.plural} have the id ${id}. Give one another id.`);
-    session.created.add(path);
-  }
-  const change = await session.preview(kind, input);
+  const owner = typeof planned['owner'] === 'string' ? planned['owner'] : session.owner;
+  const change = await kind.compare(session, input, id);
+  const written = {
+    state: { ...planned, ...(kind.hasOwner && { owner }) },
+    memo: { ...memo, owner },
+  };
   if (change === null) {
-    return {
-      state: planned,
-      diagnostics: [warn(`${kind.singular} ${id} is in the past`, 'It has no effect.')],
-    };
+    const past = warn(`${kind.singular} ${id} is in the past`, 'It has no effect.');
+    return { ...written, diagnostics: [past] };
   }
   if (change.id !== id)
     throw refuseId(`the server takes ${id} for ${change.id}. Choose an id without a number.`);
-  if (change.action !== 'create') {
-    if (isNew)
-      throw refuseId(
-        `${kind.singular} ${id} already exists. Choose another id, or import it: tofu import ${type.name}.NAME ${id}`,
-      );
-    requireOwn(session, kind, id, change.previousOwner);
+  if (memo !== null) requireOwn(session, kind, id, memo, change.owner);
+  else if (change.action !== 'create' && change.isVacant !== true) {
+    const entry = session.run.entry(kind.name, id);
+    if (!(await session.run.waitFor(() => entry.removal !== null))) throw refuseTaken(type, id);
   }
-  const diagnostics = (await session.write(kind, input)).map((gap) => warn(GAP, explainGap(gap)));
-  if (!Object.values(planned).some(isUnknown)) return { state: planned, diagnostics };
+  const isDone = change.action === 'unchanged' && !kind.hasOwner && memo !== null;
+  const { warnings, issued } = isDone
+    ? { warnings: [], issued: undefined }
+    : await kind.write(session, { id, input, owner, previousOwner: change.owner });
+  const outcome = { ...written, diagnostics: warnings };
+  if (!Object.values(written.state).some(isUnknown)) return outcome;
+  const withIssued = (shown: object | null | undefined) => ({
+    ...written.state,
+    ...readIssued(type, shown),
+  });
   try {
-    return {
-      state: { ...planned, ...readIssued(type, await session.show(kind, id)) },
-      diagnostics,
-    };
+    const shown = kind.showsIssued?.(input) ? (await kind.show(session, id))?.shown : issued;
+    return { ...outcome, state: withIssued(shown) };
   } catch (error) {
-    // It exists now, so the state must have it.
-    return {
-      state: { ...planned, ...readIssued(type, null) },
-      diagnostics: [...diagnostics, ...describeError(type, error)],
-    };
+    // It exists now, so the state must have it. An error would make the next run replace it.
+    const unread = describeError(fields, error).map((one) => ({
+      ...one,
+      severity: SEVERITY.warning,
+    }));
+    return { ...outcome, state: withIssued(null), diagnostics: [...warnings, ...unread] };
   }
 }
 
@@ -151,25 +82,40 @@ export async function destroyResource(
   session: Session,
   type: ResourceType,
   prior: Wire,
+  memo: Memo,
 ): Promise<Outcome> {
-  const id = prior['id'] as string;
+  const [{ kind }, { run }, id] = [type, session, prior['id'] as string];
+  const entry = run.entry(kind.name, id);
+  const isWanted = () => entry.creation !== null;
   // A saved plan may be older than a change of owner.
-  const owner = (await refresh(session, type, prior))?.['owner'];
-  if (isOthers(session, owner)) {
+  const owner = kind.hasOwner ? (await refresh(session, type, prior))?.['owner'] : null;
+  if (entry.creation !== 'done' && isOthers(session, memo, owner)) {
     const detail = `It belongs to the owner "${owner}", so it was only removed from the state.`;
-    return {
-      state: null,
-      diagnostics: [warn(`${type.kind.singular} ${id} was not deleted`, detail)],
-    };
+    return { state: null, diagnostics: [warn(`${kind.singular} ${id} was not deleted`, detail)] };
   }
-  try {
-    const gaps = await session.delete(type.kind, id);
-    return { state: null, diagnostics: gaps.map((text) => warn(GAP, text)) };
-  } catch (cause) {
-    if (!isObjection(cause)) throw cause;
-    throw new TrustMonitorError(cause.code, cause.message, {
-      hint: 'Terraform deletes before it updates. Remove the references and apply, then remove this resource.',
-      cause,
-    });
+  await run.waitBriefly(isWanted);
+  if (!isWanted()) {
+    try {
+      const diagnostics = await kind.remove(session, id, typeof owner === 'string' ? owner : null);
+      entry.removal = 'done';
+      return { state: null, diagnostics };
+    } catch (cause) {
+      if (!isObjection(cause)) throw cause;
+      const hint =
+        'Terraform deletes before it updates. Remove the references and apply, then remove this resource.';
+      if (!(await run.waitFor(isWanted)))
+        throw new TrustMonitorError(cause.code, cause.message, { hint, cause });
+    }
   }
+  entry.removal = 'offered';
+  await run.waitFor(() => entry.creation !== 'planned');
+  if (entry.creation === 'done') return { state: null };
+  entry.removal = null;
+  throw new TrustMonitorError(
+    'conflict',
+    `${nameOne(kind, id)} was not deleted, because its successor could not be created`,
+    {
+      hint: 'It goes on as it was. Add a moved block from this address to the new one, and apply again.',
+    },
+  );
 }

@@ -3,6 +3,7 @@
  * is unknown until the apply is an extension.
  */
 import { decode, encode, ExtData } from '@msgpack/msgpack';
+import type { Path } from '@trustmonitor/import/monitors-file';
 import { isObject, mapValues } from '@trustmonitor/protocol';
 import type { Value } from './messages.ts';
 import type { CtyType } from './schema.ts';
@@ -12,14 +13,37 @@ export type Wire = Readonly<Record<string, unknown>>;
 
 export const UNKNOWN = new ExtData(0, Uint8Array.of(0));
 
-export const unpack = ({ msgpack }: Value) => decode(msgpack) as Wire | null;
-export const pack = (wire: Wire | null): Value => ({ msgpack: encode(wire) });
+const EXACT = { useBigInt64: true };
+
+export const unpack = ({ msgpack }: Value) => decode(msgpack, EXACT) as Wire | null;
+export const pack = (wire: Wire | null): Value => ({ msgpack: encode(wire, EXACT) });
 
 export const isUnknown = (value: unknown): boolean => value instanceof ExtData;
 
 export function hasUnknown(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false;
   return isUnknown(value) || Object.values(value).some(hasUnknown);
+}
+
+/** Every value that is neither a list nor a mapping. */
+export function listLeaves(value: unknown, path: Path = []): { path: Path; value: unknown }[] {
+  if (typeof value !== 'object' || value === null || isUnknown(value)) return [{ path, value }];
+  return Object.entries(value).flatMap(([key, member]) => listLeaves(member, [...path, key]));
+}
+
+/** The JSON of a state file. A number that a double would change stays text, as which it can travel. */
+export const parseSaved = (json: string): unknown =>
+  JSON.parse(
+    json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
+      token.startsWith('"') || String(Number(token)) === token ? token : `"${token}"`,
+    ),
+  );
+
+/** A whole number that JSON would change is a `bigint`. */
+function decodeNumber(wire: number | bigint | string): number | bigint {
+  const number = Number(wire);
+  const digits = Number.isInteger(wire) ? BigInt(wire).toString() : String(wire);
+  return /^-?\d+$/.test(digits) && String(number) !== digits ? BigInt(digits) : number;
 }
 
 /** Maps the members of a list or mapping. Anything else is returned as it is. */
@@ -35,7 +59,7 @@ export function decodeValue(wire: unknown, type: CtyType = 'dynamic'): unknown {
     const [actual, value] = wire as [Uint8Array, unknown];
     return decodeValue(value, JSON.parse(Buffer.from(actual).toString()) as CtyType);
   }
-  if (typeof type === 'string') return type === 'number' ? Number(wire) : wire;
+  if (typeof type === 'string') return type === 'number' ? decodeNumber(wire as number) : wire;
   return mapMembers(wire, (member, key) => {
     if (type[0] === 'tuple') return decodeValue(member, type[1][Number(key)]);
     return decodeValue(member, type[0] === 'object' ? type[1][key] : type[1]);

@@ -1,8 +1,8 @@
 /** Words errors for Terraform, which shows the line of the attribute that they point at. */
 import { fieldName, parsePointer, type Path } from '@trustmonitor/import/monitors-file';
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { describeGap, isTrustMonitorError, type GapResource } from '@trustmonitor/protocol';
 import { SEVERITY, type Diagnostic, type Step } from './messages.ts';
-import { listKeys, snakeCase, type Field, type ResourceType } from './schema.ts';
+import { listKeys, snakeCase, type Field } from './schema.ts';
 
 export const warn = (summary: string, detail: string): Diagnostic => ({
   severity: SEVERITY.warning,
@@ -10,12 +10,26 @@ export const warn = (summary: string, detail: string): Diagnostic => ({
   detail,
 });
 
+const GAP = 'Gap in who is notified';
+
+export const explainGap = (gap: GapResource): string => `${describeGap(gap)}.\n\n${gap.remedy}`;
+export const warnOfGap = (gap: GapResource): Diagnostic => warn(GAP, explainGap(gap));
+
+/** The gaps that the server names beside its answer to a write. */
+export async function collectGaps(
+  write: (onGaps: (sentences: string) => void) => Promise<unknown>,
+): Promise<Diagnostic[]> {
+  const warnings: Diagnostic[] = [];
+  await write((sentences) => warnings.push(warn(GAP, sentences)));
+  return warnings;
+}
+
 export function describeFault(fields: readonly Field[], path: Path, what: string): Diagnostic {
   const names = new Map([
     ...fields
       .flatMap(({ schema }) => listKeys(schema))
       .map((key) => [key, snakeCase(key)] as const),
-    ...fields.map(({ key, name }) => [key, name] as const),
+    ...fields.filter(({ isPlain }) => !isPlain).map(({ key, name }) => [key, name] as const),
   ]);
   const spell = (word: string) => names.get(word) ?? word;
   const detail = what.replaceAll(/\b[a-z\d]+[A-Z]\w*/g, spell);
@@ -35,15 +49,12 @@ function findSteps(fields: readonly Field[], [first, ...rest]: Path): Step[] {
   return field === undefined ? [] : [{ name: field.name }, ...findSteps(field.block ?? [], rest)];
 }
 
-export function describeError({ kind, fields }: ResourceType, error: unknown): Diagnostic[] {
+export function describeError(fields: readonly Field[], error: unknown): Diagnostic[] {
   if (!isTrustMonitorError(error)) throw error;
   const { message, hint = '' } = error;
-  const faults = error.fields.flatMap(({ pointer, detail }) => {
-    const [section, , ...path] = parsePointer(pointer);
-    return section === kind.planKey
-      ? describeFault(fields, path, `${detail}\n\n${hint}`.trim())
-      : [];
-  });
+  const faults = error.fields.map(({ pointer, detail }) =>
+    describeFault(fields, parsePointer(pointer), `${detail}\n\n${hint}`.trim()),
+  );
   return faults.length > 0
     ? faults
     : [{ severity: SEVERITY.error, summary: message, detail: hint }];

@@ -16,17 +16,20 @@ message Nested { string name = 1; Block block = 2; int32 nesting = 3; }
 message Block { repeated Attribute attributes = 2; repeated Nested blocks = 3; string description = 4; }
 message Schema { Block block = 2; }
 message Capabilities { bool isSchemaOptional = 2; }
-message Schemas { Schema provider = 1; map<string, Schema> resources = 2; Capabilities capabilities = 6; }
+message Schemas {
+  Schema provider = 1; map<string, Schema> resources = 2; map<string, Schema> dataSources = 3;
+  Capabilities capabilities = 6;
+}
 
 message Configure { Value config = 2; }
-message Subject { string type = 1; Value value = 2; }
+message Subject { string type = 1; Value value = 2; bytes memo = 3; }
 message Checked { repeated Diagnostic diagnostics = 1; }
 message Saved { bytes json = 1; }
 message Upgrade { string type = 1; Saved saved = 3; }
-message State { Value state = 1; repeated Diagnostic diagnostics = 2; }
-message Change { string type = 1; Value prior = 2; Value planned = 3; Value config = 4; }
-message Planned { Value state = 1; repeated Path replacedBy = 2; repeated Diagnostic diagnostics = 4; }
-message Applied { Value state = 1; repeated Diagnostic diagnostics = 3; }
+message State { Value state = 1; repeated Diagnostic diagnostics = 2; bytes memo = 3; }
+message Change { string type = 1; Value prior = 2; Value planned = 3; Value config = 4; bytes memo = 5; }
+message Planned { Value state = 1; repeated Path replacedBy = 2; bytes memo = 3; repeated Diagnostic diagnostics = 4; }
+message Applied { Value state = 1; bytes memo = 2; repeated Diagnostic diagnostics = 3; }
 message Import { string type = 1; string id = 2; }
 message Imported { repeated Subject resources = 1; repeated Diagnostic diagnostics = 2; }
 
@@ -40,6 +43,8 @@ service Provider {
   rpc PlanResourceChange(Change) returns (Planned);
   rpc ApplyResourceChange(Change) returns (Applied);
   rpc ImportResourceState(Import) returns (Imported);
+  rpc ValidateDataResourceConfig(Empty) returns (Empty);
+  rpc ReadDataSource(Subject) returns (State);
   rpc StopProvider(Empty) returns (Empty);
 }
 service GRPCController { rpc Shutdown(Empty) returns (Empty); }

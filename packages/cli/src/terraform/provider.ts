@@ -1,40 +1,48 @@
 /** Answers Terraform's calls. */
-import { checkItem, parsePointer } from '@trustmonitor/import/monitors-file';
+import { parsePointer } from '@trustmonitor/import/monitors-file';
 import { isTrustMonitorError, parserOf, TrustMonitorError } from '@trustmonitor/protocol';
-import { CHECKS } from '../platform/monitors-file/checks.ts';
 import type { Settings } from '../platform/settings.ts';
-import { destroyResource, planChange, reviewPlanned, writeResource } from './change.ts';
-import { hasUnknown, pack, unpack } from './cty.ts';
+import { createResource, destroyResource, writeResource } from './change.ts';
+import { hasUnknown, pack, parseSaved, unpack } from './cty.ts';
 import { describeError, describeFault } from './diagnostics.ts';
+import { packMemo, readMemo } from './memo.ts';
 import type { Handlers, Value } from './messages.ts';
-import { importResource, refresh } from './read.ts';
-import { describeBlock, listFields, listResourceTypes, type ResourceType } from './schema.ts';
+import { planChange, reviewChange, validate } from './plan.ts';
+import { importResource, readDataSource, refresh } from './read.ts';
+import { listResourceTypes, type ResourceType } from './resource-types.ts';
+import { Run } from './run.ts';
+import { describeBlock, listFields, type Field } from './schema.ts';
 import { ProviderConfig, Session } from './session.ts';
 import { fromSaved, toInput } from './values.ts';
 
 interface Subject {
   readonly value: Value;
+  readonly memo: Uint8Array;
 }
 
 interface Change {
   readonly prior: Value;
   readonly planned: Value;
   readonly config: Value;
+  readonly memo: Uint8Array;
 }
 
 const TYPES = listResourceTypes();
 const PROVIDER_FIELDS = listFields(ProviderConfig, ['token']);
 
+const describeAll = (pick: (type: ResourceType) => readonly Field[]) =>
+  Object.fromEntries(TYPES.map((type) => [type.name, { block: describeBlock(pick(type)) }]));
+
 export function createProvider(settings: Settings): Handlers {
+  const run = new Run();
   let session: Session | null = null;
   return {
     GetProviderSchema: () => ({
       // Lets Terraform ask once, instead of at each of the provider's starts.
       capabilities: { isSchemaOptional: true },
       provider: { block: describeBlock(PROVIDER_FIELDS) },
-      resources: Object.fromEntries(
-        TYPES.map(({ name, fields }) => [name, { block: describeBlock(fields) }]),
-      ),
+      resources: describeAll(({ fields }) => fields),
+      dataSources: describeAll(({ dataFields }) => dataFields),
     }),
     ValidateProviderConfig: () => ({}),
     ConfigureProvider({ config }: Pick<Change, 'config'>) {
@@ -42,7 +50,7 @@ export function createProvider(settings: Settings): Handlers {
       try {
         session = hasUnknown(input)
           ? null
-          : new Session(parserOf(ProviderConfig).parse(input), settings);
+          : new Session(parserOf(ProviderConfig).parse(input), settings, run);
         return {};
       } catch (error) {
         if (!isTrustMonitorError(error)) throw error;
@@ -55,58 +63,78 @@ export function createProvider(settings: Settings): Handlers {
     },
     // Requests are short, and one that is cut off would leave its result out of the state.
     StopProvider: () => ({}),
+    ValidateDataResourceConfig: () => ({}),
+    ...listResourceHandlers(run, () => session),
+  };
+}
 
-    ValidateResourceConfig: forResource(validate),
-    UpgradeResourceState: forResource(({ fields }, { saved }: { saved: { json: Buffer } }) => ({
-      state: pack(fromSaved(fields, JSON.parse(saved.json.toString()))),
+function listResourceHandlers(run: Run, findSession: () => Session | null): Handlers {
+  const known = () => requireKnown(findSession());
+  return {
+    ValidateResourceConfig: forResource(run, (type, { value }: Subject) => ({
+      diagnostics: validate(type, unpack(value) ?? {}),
     })),
-    ReadResource: forResource(async (type, { value }: Subject) => {
-      const state = unpack(value);
-      return { state: pack(state && (await refresh(requireKnown(session), type, state))) };
+    // Terraform calls this first for every address in its state.
+    UpgradeResourceState: forResource(run, (type, { saved }: { saved: { json: Buffer } }) => {
+      const state = fromSaved(type.fields, parseSaved(saved.json.toString()));
+      run.entry(type.kind.name, state['id'] as string).isInState = true;
+      return { state: pack(state) };
     }),
-    ImportResourceState: forResource(async (type, { id }: { id: string }) => ({
-      resources: [
-        { type: type.name, value: pack(await importResource(requireKnown(session), type, id)) },
-      ],
+    ReadResource: forResource(run, async (type, { value, memo }: Subject) => {
+      const state = unpack(value);
+      return { state: pack(state && (await refresh(known(), type, state))), memo };
+    }),
+    ReadDataSource: forResource(run, async (type, { value }: Subject) => ({
+      state: pack(await readDataSource(known(), type, unpack(value) ?? {})),
     })),
-    PlanResourceChange: forResource(async (type, request: Change) => {
+    ImportResourceState: forResource(run, async (type, { id }: { id: string }) => {
+      const { state, memo, diagnostics } = await importResource(known(), type, id);
+      const imported = { type: type.name, value: pack(state), memo: packMemo(memo) };
+      return { resources: [imported], diagnostics };
+    }),
+    PlanResourceChange: forResource(run, async (type, request: Change) => {
       const [prior, config] = [unpack(request.prior), unpack(request.config)];
-      const planned = config && planChange(session, type, prior, config);
-      const isReplaced = prior !== null && planned?.['id'] !== prior['id'];
+      if (config === null) return { state: pack(null), memo: request.memo };
+      const planning = { session: findSession(), type, prior, memo: readMemo(request.memo) };
+      const { state, memo } = planChange(planning, config);
+      // A replacement is planned twice: the second time without a state, and with the first one's memo.
+      const isRepeated = prior === null && request.memo.length > 0;
+      const isReplaced = prior !== null && state['id'] !== prior['id'];
       return {
-        state: pack(planned),
+        state: pack(state),
+        memo: packMemo(memo),
         replacedBy: isReplaced ? [{ steps: [{ name: 'id' }] }] : [],
-        diagnostics: planned === null ? [] : await reviewPlanned(session, type, prior, planned),
+        diagnostics: isRepeated ? [] : await reviewChange(planning, state),
       };
     }),
-    ApplyResourceChange: forResource(async (type, request: Change) => {
+    ApplyResourceChange: forResource(run, async (type, request: Change) => {
       const [prior, planned] = [unpack(request.prior), unpack(request.planned)];
-      const { state, diagnostics } = await (planned === null
-        ? destroyResource(requireKnown(session), type, prior ?? {})
-        : writeResource(requireKnown(session), type, planned, prior === null));
-      return { state: pack(state), diagnostics };
+      const before = readMemo(request.memo);
+      const write = (state: NonNullable<typeof planned>) =>
+        prior === null
+          ? createResource(known(), type, state)
+          : writeResource(known(), type, state, before);
+      const { state, memo, diagnostics } = await (planned === null
+        ? destroyResource(known(), type, prior ?? {}, before)
+        : write(planned));
+      return { state: pack(state), memo: memo && packMemo(memo), diagnostics };
     }),
   };
 }
 
-/** Terraform asks again when the values are known. */
-function validate({ kind, fields }: ResourceType, { value }: Subject): object {
-  const input = toInput(fields, unpack(value) ?? {});
-  const faults = hasUnknown(input) ? [] : checkItem(kind, input, CHECKS);
-  return { diagnostics: faults.map(({ path, what }) => describeFault(fields, path, what)) };
-}
-
 /** After an error, the state stays as it was. */
 function forResource<Request>(
+  run: Run,
   handle: (type: ResourceType, request: Request) => object | Promise<object>,
 ) {
-  return async (request: Request & { readonly type: string; readonly prior?: Value }) => {
+  return async (request: Request & { readonly type: string } & Partial<Change>) => {
     const type = TYPES.find(({ name }) => name === request.type);
     if (type === undefined) throw new Error(`this release has no resource ${request.type}`);
     try {
-      return await handle(type, request);
+      return await run.during(() => handle(type, request));
     } catch (error) {
-      return { state: request.prior, diagnostics: describeError(type, error) };
+      const diagnostics = describeError(type.fields, error);
+      return { state: request.prior, memo: request.memo, diagnostics };
     }
   };
 }

@@ -9,15 +9,8 @@ import {
   knownKeys,
   mayBeSecret,
   memberOf,
-  schemaAt,
   type SchemaNode,
 } from '@trustmonitor/import/monitors-file';
-import {
-  PERSONAL_CHANNEL_KIND,
-  PlanInput,
-  RESOURCE_KINDS,
-  type ResourceKind,
-} from '@trustmonitor/protocol';
 import { SINGLE_BLOCK } from './messages.ts';
 
 /** A type in the notation of Terraform's type system, cty. */
@@ -42,61 +35,23 @@ export interface Field {
   /** `derived`: optional, and chosen by the provider otherwise. */
   readonly use: 'required' | 'optional' | 'derived' | 'output';
   readonly isSensitive: boolean;
+  /** The visible twin of a sensitive attribute with the same key: see `secrets.ts`. */
+  readonly isPlain?: true;
 }
 
-export interface ResourceType {
-  readonly name: string;
-  readonly kind: ResourceKind;
-  readonly fields: readonly Field[];
-}
-
-/** Terraform's own arguments of every resource. */
-const RESERVED = [
-  'connection',
-  'count',
-  'depends_on',
-  'for_each',
-  'lifecycle',
-  'locals',
-  'provider',
-  'provisioner',
-];
 const SCALARS: Readonly<Record<string, CtyType>> = {
   string: 'string',
   number: 'number',
   integer: 'number',
   boolean: 'bool',
 };
-const OWNER: SchemaNode = { type: 'string', description: 'The owner that applied it.' };
+/** They may be a secret as a whole, and mostly are none. */
+const TEXTS = ['body', 'send'];
 
 export const snakeCase = (key: string): string =>
   key.replaceAll(/(?<=[a-z\d])[A-Z]/g, '_$&').toLowerCase();
 
-/** The kinds whose entries the API shows and deletes by id. */
-export function listResourceTypes(): ResourceType[] {
-  return RESOURCE_KINDS.filter((kind) => !kind.isSingle && kind !== PERSONAL_CHANNEL_KIND).map(
-    describeKind,
-  );
-}
-
-function describeKind(kind: ResourceKind): ResourceType {
-  // Not `kind.input`, in which a monitor holds windows. Here they are separate resources.
-  const input = schemaAt(PlanInput, [kind.planKey, '0']) ?? {};
-  const inputs = listFields(input, kind.sensitive).map((field): Field => {
-    if (field.key === 'id' && kind.isNamed) return { ...field, use: 'derived' };
-    return RESERVED.includes(field.name) ? { ...field, name: `${kind.name}_${field.name}` } : field;
-  });
-  const issued = (kind.issued ?? []).map((key) =>
-    describeOutput(key, memberOf(kind.shown, key) ?? {}, true),
-  );
-  return {
-    name: `trustmonitor_${kind.name}`,
-    kind,
-    fields: [...inputs, describeOutput('owner', OWNER, false), ...issued],
-  };
-}
-
-function describeOutput(key: string, schema: SchemaNode, isSensitive: boolean): Field {
+export function describeOutput(key: string, schema: SchemaNode): Field {
   return {
     key,
     name: snakeCase(key),
@@ -104,30 +59,40 @@ function describeOutput(key: string, schema: SchemaNode, isSensitive: boolean): 
     type: deriveType(schema),
     block: null,
     use: 'output',
-    isSensitive,
+    isSensitive: false,
   };
 }
 
 /** Of a union, the fields of all its members. */
 export function listFields(parent: SchemaNode, sensitive: readonly string[] = []): Field[] {
-  return (knownKeys(parent) ?? []).map((key) => {
+  return (knownKeys(parent) ?? []).flatMap((key) => {
     const schema = memberOf(parent, key) ?? {};
     const isBlock =
       !sensitive.includes(key) &&
       listForms(schema).every(({ properties }) => properties !== undefined);
-    return {
+    const isRequired = listForms(parent).every(({ required }) => required?.includes(key));
+    const isSensitive = !isBlock && (sensitive.includes(key) || holdsSecret(schema));
+    const field: Field = {
       key,
       name: snakeCase(key),
       schema,
       type: deriveType(schema),
       block: isBlock ? listFields(schema) : null,
-      use: listForms(parent).every(({ required }) => required?.includes(key))
-        ? 'required'
-        : 'optional',
-      isSensitive: sensitive.includes(key) || holdsSecret(schema),
+      use: isSensitive ? 'derived' : isRequired ? 'required' : 'optional',
+      isSensitive,
     };
+    if (!isSensitive || sensitive.includes(key) || isOnlySecret(key, schema)) return field;
+    return [field, { ...field, name: `plain_${field.name}`, isSensitive: false, isPlain: true }];
   });
 }
+
+/** One secret or a list of them, in contrast to headers or steps. */
+const isOnlySecret = (key: string, schema: SchemaNode): boolean =>
+  !TEXTS.includes(key) &&
+  (mayBeSecret(schema) || branchesOf(schema).some(({ items }) => mayBeSecret(items)));
+
+export const findTwin = (fields: readonly Field[], field: Field): Field | undefined =>
+  fields.find((other) => other.key === field.key && other !== field);
 
 /** In Terraform, null is the same as leaving it out. */
 const listForms = (schema: SchemaNode) => branchesOf(schema).filter(({ type }) => type !== 'null');

@@ -3,20 +3,15 @@ import {
   ERROR_CATALOGUE,
   isTrustMonitorError,
   OwnerName,
-  SLO_KIND,
   Strict,
   TrustMonitorError,
   type ErrorCode,
-  type GapResource,
-  type MonitorChange,
-  type PlanInput,
-  type ResourceKind,
-  type SloChange,
 } from '@trustmonitor/protocol';
+import { randomBytes } from 'node:crypto';
 import Type, { type Static } from 'typebox';
 import { connectApi, type ApiClient } from '../platform/api/client.ts';
 import type { Settings } from '../platform/settings.ts';
-import type { Input } from './values.ts';
+import type { Run } from './run.ts';
 
 const text = (description: string) => Type.Optional(Type.String({ minLength: 1, description }));
 
@@ -45,66 +40,30 @@ export const isObjection = (error: unknown): error is TrustMonitorError =>
   isTrustMonitorError(error) && [409, 422].includes(ERROR_CATALOGUE[error.code].http);
 
 export class Session {
+  /** The one in the provider block. */
+  readonly namedOwner: string | undefined;
+  /** The owner of what this run creates. Terraform does not name the workspace, so the default is random. */
   readonly owner: string;
   readonly takesOver: boolean;
-  /** The API paths of what this run creates. */
-  readonly created = new Set<string>();
+  readonly run: Run;
   readonly #connect: () => Promise<ApiClient>;
   #api: Promise<ApiClient> | undefined;
+  #turn: Promise<unknown> = Promise.resolve();
 
   constructor(
-    { url, token, owner = 'terraform', takeOver = false }: ProviderConfig,
+    { url, token, owner, takeOver = false }: ProviderConfig,
     settings: Settings,
+    run: Run,
   ) {
-    this.owner = owner;
+    this.namedOwner = owner;
+    this.owner = owner ?? `terraform/${randomBytes(4).toString('hex')}`;
     this.takesOver = takeOver;
+    this.run = run;
     this.#connect = () =>
       connectApi({ url }, { ...settings, apiToken: token?.trim() ?? settings.apiToken });
   }
 
-  /** What applying it would do, for any owner. Null if the server ignores it, like a window in the past. */
-  async preview(kind: ResourceKind, input: Input): Promise<MonitorChange | null> {
-    const body = { ...this.#asFile(kind, input), keepOwners: true };
-    const { changes, slos = [], resources = [] } = await this.#call((api) => api.plan(body));
-    const [change]: SloChange[] = [...changes, ...slos, ...resources];
-    // The change of an SLO names its owner only if that is another.
-    return change === undefined ? null : { previousOwner: this.owner, ...change };
-  }
-
-  /** The gaps in who is notified that writing it, and nothing else, would open. */
-  async foreseeGaps(kind: ResourceKind, input: Input): Promise<GapResource[]> {
-    const body = { ...this.#asFile(kind, input), keepOwners: true };
-    return (await this.#call((api) => api.plan(body))).gaps ?? [];
-  }
-
-  /** Returns the gaps in who is notified that it has opened. */
-  async write(kind: ResourceKind, input: Input): Promise<GapResource[]> {
-    const { gaps = [] } = await this.#call((api) =>
-      api.apply({ ...this.#asFile(kind, input), takeOver: this.takesOver }),
-    );
-    return gaps;
-  }
-
-  show(kind: ResourceKind, id: string): Promise<object | null> {
-    return this.#call((api) => api.entry(kind, id)).catch(nullIfMissing);
-  }
-
-  /** Returns the gaps that it has opened, in words. */
-  async delete(kind: ResourceKind, id: string): Promise<string[]> {
-    const gaps: string[] = [];
-    // Only an SLO is protected from everybody but its owner.
-    const query = kind === SLO_KIND ? { owner: this.owner } : {};
-    await this.#call((api) => api.deleteEntry(kind, id, query, (text) => gaps.push(text))).catch(
-      nullIfMissing,
-    );
-    return gaps;
-  }
-
-  #asFile({ planKey }: ResourceKind, input: Input): PlanInput {
-    return { owner: this.owner, monitors: [], [planKey]: [input] };
-  }
-
-  async #call<T>(request: (api: ApiClient) => Promise<T>): Promise<T> {
+  async call<T>(request: (api: ApiClient) => Promise<T>): Promise<T> {
     try {
       return await request(await (this.#api ??= this.#connect()));
     } catch (cause) {
@@ -112,9 +71,16 @@ export class Session {
       throw new TrustMonitorError(cause.code, cause.message, { hint: HINTS[cause.code], cause });
     }
   }
+
+  /** For writes that would conflict with each other. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work);
+    this.#turn = done.catch(() => undefined);
+    return done;
+  }
 }
 
-function nullIfMissing(error: unknown): null {
+export function nullIfMissing(error: unknown): null {
   if (isTrustMonitorError(error, 'not_found')) return null;
   throw error;
 }

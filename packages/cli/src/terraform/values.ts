@@ -8,17 +8,16 @@ import {
   type SchemaNode,
 } from '@trustmonitor/import/monitors-file';
 import { isObject } from '@trustmonitor/protocol';
-import { isDeepStrictEqual } from 'node:util';
 import { decodeValue, encodeValue, isUnknown, type Wire } from './cty.ts';
-import { snakeCase, type CtyType, type Field } from './schema.ts';
+import { findTwin, snakeCase, type CtyType, type Field } from './schema.ts';
 
 /** A resource as a monitors file writes it. */
 export type Input = Readonly<Record<string, unknown>>;
 
-const mapFields = (fields: readonly Field[], map: (field: Field) => unknown): Wire =>
+export const mapFields = (fields: readonly Field[], map: (field: Field) => unknown): Wire =>
   Object.fromEntries(fields.map((field) => [field.name, map(field)]));
 
-const isBlock = (value: unknown): value is Wire => isObject(value) && !isUnknown(value);
+export const isBlock = (value: unknown): value is Wire => isObject(value) && !isUnknown(value);
 
 export function toInput(fields: readonly Field[], wire: Wire): Input {
   const entries = fields
@@ -27,7 +26,7 @@ export function toInput(fields: readonly Field[], wire: Wire): Input {
   return Object.fromEntries(entries.filter(([, value]) => value !== null));
 }
 
-function readField({ name, block, type, schema }: Field, wire: Wire): unknown {
+export function readField({ name, block, type, schema }: Field, wire: Wire): unknown {
   const value = wire[name] ?? null;
   if (block !== null) return isBlock(value) ? toInput(block, value) : value;
   return renameKeys(decodeValue(value, type), schema, (key) => key);
@@ -79,17 +78,6 @@ export function fromSaved(fields: readonly Field[], saved: unknown): Wire {
   });
 }
 
-/** Keeps each prior value that differs only in its type, as a list does from a tuple. */
-export function keepEqual(fields: readonly Field[], prior: Wire, config: Wire): Wire {
-  return mapFields(fields, (field) => {
-    const [before, after] = [prior[field.name], config[field.name]];
-    if (field.block !== null)
-      return isBlock(before) && isBlock(after) ? keepEqual(field.block, before, after) : after;
-    const wanted = readField(field, config);
-    return wanted !== null && isDeepStrictEqual(wanted, readField(field, prior)) ? before : after;
-  });
-}
-
 /** Takes the attributes at `paths` from `stored`. The others keep their author's spelling, and their secrets. */
 export function takeChanged(
   fields: readonly Field[],
@@ -97,10 +85,13 @@ export function takeChanged(
   stored: Wire,
   paths: readonly Path[],
 ): Wire {
-  return mapFields(fields, ({ key, name, block }) => {
+  return mapFields(fields, (field) => {
+    const { key, name, block } = field;
     const inside = paths.filter(([first]) => first === key).map((path) => path.slice(1));
     const [before, after] = [state[name], stored[name]];
-    if (inside.length === 0) return before;
+    const twin = findTwin(fields, field);
+    const isUnused = before === null && twin !== undefined && state[twin.name] !== null;
+    if (inside.length === 0 || isUnused) return before;
     const isPartly =
       block !== null &&
       isBlock(before) &&

@@ -138,9 +138,11 @@ function schemaFor(item: unknown, schema: SchemaNode): SchemaNode {
   );
 }
 
+type Checked = Pick<ResourceKind, 'input' | 'validate'>;
+
 /** Monitors and schedules are validated by packages that the descriptions cannot import. */
 function checkOf(
-  kind: ResourceKind,
+  kind: Checked,
   defaults: MonitorDefaults,
   checks: Checks,
 ): (item: unknown) => unknown {
@@ -179,7 +181,7 @@ export function checkValue(
 
 /** The errors of one resource that stands in no file. */
 export function checkItem(
-  kind: ResourceKind,
+  kind: Checked,
   item: unknown,
   checks: Checks,
 ): Pick<Violation, 'path' | 'what'>[] {

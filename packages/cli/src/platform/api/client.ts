@@ -46,6 +46,8 @@ const PAGE_SIZE = 200;
 type Schema = Parameters<typeof answerParser>[0];
 type Parsed<S extends Schema> = ReturnType<ReturnType<typeof answerParser<S>>['parse']>;
 
+type Extras = Pick<ApiRequest, 'ifMatch' | 'onEtag' | 'onGaps'>;
+
 type ListQuery = Query & { readonly limit?: number };
 
 /** The schema that parses an answer. It must accept what the API's document says of that answer. */
@@ -77,8 +79,9 @@ export class ApiClient {
     path: Address<P>,
     schema: S & SchemaOf<Answer<P>, S>,
     query?: QueryOf<P> & Query,
+    extras?: Extras,
   ): Promise<Parsed<S>> {
-    return this.#request<S>({ method: 'GET', path, query }, schema);
+    return this.#request<S>({ method: 'GET', path, query, ...extras }, schema);
   }
 
   post<P extends PathWith<'post'>, S extends Schema>(
@@ -93,8 +96,9 @@ export class ApiClient {
     path: Address<P>,
     schema: S & SchemaOf<Answer<P, 'put'>, S>,
     body: RequestBody<P, 'put'>,
+    extras?: Extras,
   ): Promise<Parsed<S>> {
-    return this.#request<S>({ method: 'PUT', path, body }, schema);
+    return this.#request<S>({ method: 'PUT', path, body, ...extras }, schema);
   }
 
   patch<P extends PathWith<'patch'>, S extends Schema>(
@@ -105,8 +109,8 @@ export class ApiClient {
     return this.#request<S>({ method: 'PATCH', path, body }, schema);
   }
 
-  async delete<P extends PathWith<'delete'>>(path: Address<P>): Promise<void> {
-    await this.#send({ method: 'DELETE', path });
+  async delete<P extends PathWith<'delete'>>(path: Address<P>, extras?: Extras): Promise<void> {
+    await this.#send({ method: 'DELETE', path, ...extras });
   }
 
   /** Follows the cursor until the last page, or until it has `limit` entries. */

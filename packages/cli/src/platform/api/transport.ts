@@ -39,7 +39,10 @@ export interface ApiRequest {
   readonly onWarning?: ((warning: string) => void) | undefined;
   /** Takes the gaps in who is notified that a write has opened. */
   readonly onGaps?: ((sentences: string) => void) | undefined;
-  /** Makes a write that would open one fail with `gap.opened` instead. */
+  /** Makes a write fail with `conflict` unless the resource still has this ETag. */
+  readonly ifMatch?: string;
+  readonly onEtag?: (etag: string) => void;
+  /** Makes a write that would open a gap fail with `gap.opened` instead. */
   readonly refusesGaps?: boolean;
 }
 
@@ -91,6 +94,7 @@ export async function open(
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(what.refusesGaps === true && { prefer: REFUSE_GAPS }),
+      ...(what.ifMatch !== undefined && { 'if-match': what.ifMatch }),
       ...(what.lastEventId === undefined ? {} : { 'last-event-id': what.lastEventId }),
     },
     body: body === undefined ? null : JSON.stringify(body),
@@ -106,6 +110,7 @@ export async function open(
   if (typeof warning === 'string') what.onWarning?.(warning);
   const gaps = headers[GAPS_HEADER];
   if (typeof gaps === 'string') what.onGaps?.(unescape(gaps));
+  if (typeof headers['etag'] === 'string') what.onEtag?.(headers['etag']);
   if (status < 300 || expect.includes(status)) return response.body;
   throw errorOfResponse(status, await response.body.text(), target.origin + target.pathname);
 }
