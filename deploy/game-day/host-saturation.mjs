@@ -86,6 +86,7 @@ function scrape(host) {
   return `node_cpu_seconds_total{cpu="0",mode="idle"} ${host.idleS}
 node_cpu_seconds_total{cpu="0",mode="user"} ${host.busyS}
 node_filesystem_avail_bytes${disk} ${free}
+node_filesystem_free_bytes${disk} ${free}
 node_filesystem_size_bytes${disk} ${size}
 node_memory_MemAvailable_bytes ${free}
 node_memory_MemTotal_bytes ${size}

@@ -228,8 +228,10 @@ node_cpu_seconds_total{cpu="0",mode="user"} ${0.25 * seconds}
 node_filesystem_avail_bytes{fstype="ext4",mountpoint="/"} 9e+09
 node_filesystem_avail_bytes{fstype="ext4",mountpoint="/my data"} 1e+09
 node_filesystem_avail_bytes{fstype="squashfs",mountpoint="/snap"} 0
+node_filesystem_free_bytes{fstype="ext4",mountpoint="/"} 9e+09
+node_filesystem_free_bytes{fstype="ext4",mountpoint="/my data"} 2e+09
 node_filesystem_size_bytes{fstype="ext4",mountpoint="/"} 1e+10
-node_filesystem_size_bytes{fstype="ext4",mountpoint="/my data"} 1e+10
+node_filesystem_size_bytes{fstype="ext4",mountpoint="/my data"} 1.1e+10
 node_filesystem_size_bytes{fstype="squashfs",mountpoint="/snap"} 1e+06
 node_memory_MemAvailable_bytes 2e+09
 node_memory_MemTotal_bytes 4e+09
