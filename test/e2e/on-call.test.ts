@@ -157,7 +157,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
       'from an alert on a phone to acknowledged, after the link',
       async () => {
         await ada.goto(link);
-        await shows(ada, 'Acknowledged by ada@example.com');
+        await shows(ada, 'Acknowledged by Ada');
       },
     );
     expect(taps).toBe(0);
@@ -166,7 +166,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     await scanner.goto(pathOf((await alertOf('Search')).url));
     await scanner.getByRole('textbox').fill(await scanner.locator('label b').innerText());
     await press(scanner, 'Acknowledge');
-    await shows(scanner, 'Acknowledged by ada@example.com');
+    await shows(scanner, 'Acknowledged by Ada');
     expect(faults).toEqual([]);
   });
 

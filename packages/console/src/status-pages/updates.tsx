@@ -8,6 +8,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Choice, Section } from '../parts/basics.tsx';
 import { Checkbox } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { Person } from '../parts/person.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { useMay } from '../session.tsx';
@@ -106,13 +107,13 @@ function UpdateRow({ update, mayWrite, reload }: RowProps & { readonly mayWrite:
         <p>
           {phase !== null && <b>{PHASES[phase]} </b>}
           <span className="muted">
-            <Moment at={at} /> by <bdi>{by}</bdi>
+            <Moment at={at} /> by <Person actor={by} />
           </span>
         </p>
         <Markdown text={text} />
         {edits.map((edit) => (
           <p key={edit.at} className="muted text">
-            Edited <Moment at={edit.at} /> by <bdi>{edit.by}</bdi>{' '}
+            Edited <Moment at={edit.at} /> by <Person actor={edit.by} />{' '}
             {edit.before && <del dir="auto">{edit.before}</del>}
           </p>
         ))}

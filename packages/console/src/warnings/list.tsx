@@ -8,6 +8,7 @@ import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { OpenLine, WhoHasIt } from '../parts/open-line.tsx';
+import { Person } from '../parts/person.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -89,7 +90,7 @@ export function WarningList({ warnings, onChange }: ListProps) {
               {warning.acknowledged !== null && (
                 <>
                   {' '}
-                  · Acknowledged by <bdi>{warning.acknowledged.by}</bdi>
+                  · Acknowledged by <Person actor={warning.acknowledged.by} />
                 </>
               )}
             </p>

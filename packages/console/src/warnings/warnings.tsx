@@ -5,6 +5,7 @@ import { reloadAll, useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Choice, Empty, Facts, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { Person } from '../parts/person.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -119,11 +120,6 @@ function Details({ warning }: { readonly warning: WarningResource }) {
     </span>
   ));
   const more = monitorCount > monitors.length && ` and ${monitorCount - monitors.length} more`;
-  const withWords = (at: string, words: string) => (
-    <>
-      <Moment at={at} /> · <bdi>{words}</bdi>
-    </>
-  );
   return (
     <Facts
       facts={[
@@ -137,14 +133,19 @@ function Details({ warning }: { readonly warning: WarningResource }) {
           name: 'Acknowledged',
           value: (
             <>
-              {withWords(acknowledged.at, `${acknowledged.by} ${acknowledged.note ?? ''}`.trim())}
+              <Moment at={acknowledged.at} /> by <Person actor={acknowledged.by} />
               <AckUntil alert={warning} />
+              {acknowledged.note !== null && <bdi> · {acknowledged.note}</bdi>}
             </>
           ),
         },
         resolvedAt !== null && {
           name: 'Resolved',
-          value: withWords(resolvedAt, warning.resolution ?? ''),
+          value: (
+            <>
+              <Moment at={resolvedAt} /> · <bdi>{warning.resolution}</bdi>
+            </>
+          ),
         },
       ]}
     />

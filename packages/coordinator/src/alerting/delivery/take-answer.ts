@@ -52,7 +52,7 @@ export async function takeAnswer(deps: AnswerDeps, answer: GivenAnswer): Promise
   const waiting = open.filter(isWaiting);
   const other = open.find(({ acknowledgedBy: by }) => by !== null && by !== actor.name);
   if (waiting.length === 0 && other !== undefined) {
-    return { words: `It is already acknowledged by ${other.acknowledgedBy}.` };
+    return { words: `It is already acknowledged by ${other.acknowledgerName}.` };
   }
   if (act === 'acknowledge') {
     await acknowledgeAll(database, waiting, { actor, atMs: clock() }, apiUrl);

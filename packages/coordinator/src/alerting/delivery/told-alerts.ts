@@ -1,5 +1,6 @@
 /** The alerts that one message told of, as they are now, and how one act acknowledges them all. */
 import type { Uuid7 } from '@trustmonitor/protocol';
+import { selectActorNames } from '../../platform/accounts/accounts-table.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectAcks } from '../../platform/store/incident-notes-table.ts';
@@ -27,8 +28,13 @@ export interface ToldAlert {
   readonly message: AlertMessage;
   readonly url: string;
   readonly isResolved: boolean;
+  /** As in the audit log. */
   readonly acknowledgedBy: string | null;
+  /** The same for people to read. */
+  readonly acknowledgerName: string | null;
 }
+
+type Unnamed = Omit<ToldAlert, 'acknowledgerName'>;
 
 export const isWaiting = (alert: ToldAlert): boolean =>
   !alert.isResolved && alert.acknowledgedBy === null;
@@ -50,10 +56,16 @@ export async function loadToldAlerts(
     ...(await loadIncidents(db, own)),
     ...(await loadWarnings(db, own.filter(isWarning))),
   ];
-  return [...new Map(all.map((one) => [one.id, one])).values()];
+  const names = await selectActorNames(db, [
+    ...new Set(all.flatMap((one) => one.acknowledgedBy ?? [])),
+  ]);
+  return [...new Map(all.map((one) => [one.id, one])).values()].map((one) => ({
+    ...one,
+    acknowledgerName: one.acknowledgedBy && (names.get(one.acknowledgedBy) ?? one.acknowledgedBy),
+  }));
 }
 
-async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<ToldAlert[]> {
+async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<Unnamed[]> {
   const id = messages.map(({ warning }) => warning);
   const stored = new Map(
     (await selectWarningPage(db, { id }, id.length)).map((one) => [one.id, one]),
@@ -72,8 +84,8 @@ async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<
   });
 }
 
-async function loadIncidents(db: Queryable, messages: AlertMessage[]): Promise<ToldAlert[]> {
-  const found: Omit<ToldAlert, 'acknowledgedBy'>[] = [];
+async function loadIncidents(db: Queryable, messages: AlertMessage[]): Promise<Unnamed[]> {
+  const found: Omit<Unnamed, 'acknowledgedBy'>[] = [];
   for (const message of messages) {
     if (!isIncident(message) && !isFlapping(message)) continue;
     const id = isIncident(message) ? message.incident : message.openIncident;

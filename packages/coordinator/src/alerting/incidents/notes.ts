@@ -11,6 +11,7 @@ import {
   selectIncidentsAckedBy,
   type IncidentNote,
 } from '../../platform/store/incident-notes-table.ts';
+import { selectActorNames } from '../../platform/accounts/accounts-table.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -46,7 +47,8 @@ export function acknowledge(
     await retireAck(tx, id);
     const ack = await add(tx, stored, { kind: 'ack', note, isPublic: false, actor, until });
     if (!isOpen) return ack;
-    const message = acknowledgedMessageOf(stored, ack, {
+    const name = (await selectActorNames(tx, [actor.name])).get(actor.name);
+    const message = acknowledgedMessageOf(stored, ack, name, {
       apiUrl,
       runbook: definition?.runbook ?? null,
     });

@@ -151,15 +151,21 @@ function closingSentence(name: string, why: CloseReason): string {
 export function acknowledgedMessageOf(
   incident: StoredIncident,
   { actor, at, note, until }: Pick<IncidentNote, 'actor' | 'at' | 'note' | 'until'>,
+  name: string | undefined,
   settings: MessageSettings,
 ): IncidentMessage {
   const words = note === null ? '' : `: ${note}`;
   return {
     ...storedMessageOf(incident, settings),
     type: 'incident.acknowledged',
-    acknowledged: { by: actor, note, ...(until && { until: until.toISOString() }) },
+    acknowledged: {
+      by: actor,
+      ...(name && { name }),
+      note,
+      ...(until && { until: until.toISOString() }),
+    },
     at: formatTimestamp(at.getTime()),
-    summary: `${actor} acknowledged the incident of ${incident.summary.monitorName}${words}`,
+    summary: `${name ?? actor} acknowledged the incident of ${incident.summary.monitorName}${words}`,
   };
 }
 

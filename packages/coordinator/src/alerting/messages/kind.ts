@@ -24,7 +24,10 @@ export interface NamedMonitor {
 
 /** In an acknowledgement, and in the reminder for the person who takes an acknowledged alert over. */
 export interface Acknowledgement {
+  /** As in the audit log: an email address, or a token's name. */
   readonly by: string;
+  /** The name of the person; absent for a token. */
+  readonly name?: string;
   readonly note: string | null;
   readonly until?: string;
 }

@@ -89,13 +89,15 @@ export const RUNBOOK = 'Runbook';
 export const isKeyFact = ({ label }: Fact): boolean =>
   [HANDED_OVER, ACKNOWLEDGED_UNTIL, VENDOR, RUNBOOK].includes(label);
 
+export const nameAcknowledger = ({ by, name }: Acknowledgement): string => name ?? by;
+
 /** What the title does not say of an acknowledgement. */
 export function ackFacts(
   { type, acknowledged }: { readonly type: string; readonly acknowledged?: Acknowledgement },
   time: LocalTime,
 ): Fact[] {
   if (acknowledged === undefined) return [];
-  const { by, until } = acknowledged;
+  const [by, { until }] = [nameAcknowledger(acknowledged), acknowledged];
   return [
     ...(type.endsWith('.reminder') ? [fact(HANDED_OVER, `acknowledged by ${by}`)] : []),
     ...factIf(ACKNOWLEDGED_UNTIL, until && time.show(until)),

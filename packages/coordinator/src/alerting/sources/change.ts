@@ -7,6 +7,7 @@ import {
   type Source,
   type Uuid7,
 } from '@trustmonitor/protocol';
+import { selectActorNames } from '../../platform/accounts/accounts-table.ts';
 import { auditedFields } from '../../platform/resources/index.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
@@ -133,7 +134,8 @@ export function resolveManually(
       throw invalidInput('/id', 'only the alert of a source can be resolved manually', hint);
     }
     if (known.resolvedAt !== null) return known;
-    const step = resolve(known, `manually, by ${actor.name}`, atMs);
+    const name = (await selectActorNames(tx, [actor.name])).get(actor.name) ?? actor.name;
+    const step = resolve(known, `manually, by ${name}`, atMs);
     await storeSteps(tx, [step], acting);
     await insertAudit(tx, { actor, action: 'warning.resolved', subject: id });
     return { ...known, ...step.warning };

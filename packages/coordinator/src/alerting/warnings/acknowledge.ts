@@ -1,6 +1,7 @@
 /** Acknowledges a warning, which stops its reminders and escalation until it reaches a higher stage. */
 import type { AlertFacts } from '@trustmonitor/alerting';
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
+import { selectActorNames } from '../../platform/accounts/accounts-table.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudits, type Actor } from '../../platform/store/audit.ts';
@@ -39,6 +40,8 @@ export function acknowledgeWarnings(
   apiUrl: string,
 ): Promise<ListedWarning[]> {
   return database.transaction(async (tx) => {
+    const actorName = (await selectActorNames(tx, [actor.name])).get(actor.name);
+    const context = { atMs, apiUrl, actorName };
     await lockSourcesOf(tx, ids);
     await lock(tx, 'warnings');
     const findEnd = await loadAckEnds(tx, { atMs, forMs });
@@ -63,11 +66,11 @@ export function acknowledgeWarnings(
         // Its monitor was just deleted, which resolves it.
         if (monitor === undefined) continue;
         const acknowledged = write(warningFacts(monitor, known));
-        await step(tx, 'acknowledged', { ...known, acknowledged }, { monitor, atMs, apiUrl });
+        await step(tx, 'acknowledged', { ...known, acknowledged }, { ...context, monitor });
       }
       done.push(known.id);
     }
-    await storeSteps(tx, inbound, { atMs, apiUrl });
+    await storeSteps(tx, inbound, context);
     const entry = { actor, action: 'warning.acknowledged', after: digestOfState({ note }) };
     await insertAudits(
       tx,

@@ -126,7 +126,9 @@ export async function step(
   tx: Queryable,
   name: AlertChange['step'],
   warning: StoredWarning,
-  context: Pick<Writing, 'monitor' | 'atMs' | 'apiUrl' | 'alert'>,
+  context: Pick<Writing, 'monitor' | 'atMs' | 'apiUrl' | 'alert'> & {
+    actorName?: string | undefined;
+  },
 ): Promise<StoredWarning> {
   await upsertWarnings(tx, [warning]);
   const message = context.alert?.message ?? warningMessage(name, warning, context);

@@ -4,6 +4,12 @@ import type { FastifyReply } from 'fastify';
 /** Needs no token, and is left out of the OpenAPI document. */
 export const PUBLIC_PAGE = { config: { scope: 'public' as const }, schema: { hide: true } };
 
+/** The stable name of the console's typeface among its assets. */
+export const TYPEFACE_FILE = 'typeface.woff2';
+
+/** Defines the family `Inter` for a page that is one folder below the console. Text does not wait for it. */
+export const TYPEFACE_RULE = `@font-face { font-family: Inter; font-weight: 100 900; font-display: swap; src: url(../assets/${TYPEFACE_FILE}) }`;
+
 /** Sets the security headers. `policy` is the content security policy. */
 export function secured(reply: FastifyReply, policy: string | null): FastifyReply {
   reply.header('x-content-type-options', 'nosniff').header('referrer-policy', 'no-referrer');

@@ -47,6 +47,21 @@ export async function findAccount(db: Queryable, idOrEmail: string): Promise<Acc
   return rows[0] ?? null;
 }
 
+/** The names of the people among `actors`, who are named as in the audit log. An API token has none. */
+export async function selectActorNames(
+  db: Queryable,
+  actors: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  if (actors.length === 0) return new Map();
+  const { rows } = await db.query<Pick<Account, 'actorName' | 'name'>>(
+    `select token.name as "actorName", account.name
+       from account join token on token.id = account.token_id
+      where token.name = any($1::text[]) order by account.id`,
+    [actors],
+  );
+  return new Map(rows.map(({ actorName, name }) => [actorName, name]));
+}
+
 export interface NewAccount {
   readonly email: string;
   readonly name: string;

@@ -318,7 +318,7 @@ test('a mailed link acknowledges in a browser that is known, also signed out, an
 
   const number = /Type <b>(\d+)/.exec(await (await fetch(api.url + cart)).text())![1]!;
   const typed = await submit(`${cart}?from=page`, { number });
-  expect(await typed.text()).toContain('Acknowledged by cy@example.com');
+  expect(await typed.text()).toContain('Acknowledged by cy.');
   const cookie = typed.headers.getSetCookie()[0]!.split(';')[0]!;
   expect(await (await fetch(api.url + help, { headers: { cookie } })).text()).not.toContain(
     '<input',

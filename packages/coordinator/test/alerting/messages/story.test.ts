@@ -149,6 +149,8 @@ test('a group says one thing of a monitor: its last state', () => {
 });
 
 test('a flapping monitor says who has it, and how long its last outage was', () => {
+  const byAda = { by: 'ada@example.com', name: 'Ada', note: null };
+  expect(buildStory(flapping({ acknowledged: byAda })).title).toContain('acknowledged by Ada:');
   expect(buildStory(flapping({ acknowledged: { by: 'ops', note: null } }))).toMatchObject({
     title: `Checkout is down, and flapping, acknowledged by ops: ${reason}`,
     alert: 'acknowledge',

@@ -112,13 +112,14 @@ test('notifies who is on call in their order, escalates to the next, and takes o
   const acks = () => sql.rows('select actor from incident_note where incident = $1', [incident]);
   expect(await acks()).toEqual([]);
   const page = await fetch(link, { method: 'POST', body: new URLSearchParams() });
-  expect(await page.text()).toContain('Acknowledged by ada@example.com');
+  expect(await page.text()).toContain('Acknowledged by ada.');
   expect(await acks()).toEqual([{ actor: 'ada@example.com' }]);
   const told = await until('the acknowledgement', () => got('ben', 'wiki')[1]);
   expect([told.body['type'], told.body['acknowledgeUrl']]).toEqual([
     'incident.acknowledged',
     undefined,
   ]);
+  expect(told.body['summary']).toMatch(/^ada acknowledged /);
   expect((await api.incident(incident)).alerts).toHaveLength(3);
 
   for (const [days, expected] of [
@@ -185,7 +186,7 @@ test('an acknowledgement is taken back, expires, and is named at the handover', 
   const { id } = await ok<{ id: string }>(ben, 'POST', '/v1/rotations/primary/overrides', override);
   expect((await first('ben', 'cart')).body).toMatchObject({
     type: 'incident.reminder',
-    acknowledged: { by: 'ada@example.com' },
+    acknowledged: { by: 'ada@example.com', name: 'ada' },
   });
   expect((await onCall())[0]?.next).toBeNull();
 
@@ -194,7 +195,7 @@ test('an acknowledgement is taken back, expires, and is named at the handover', 
   ]);
   const again = await until('the expiry', () => got('ben', 'cart')[1]);
   const page = await fetch(local(again.body['acknowledgeUrl']), { method: 'POST' });
-  expect(await page.text()).toContain('Acknowledged by ben@example.com');
+  expect(await page.text()).toContain('Acknowledged by ben.');
   const { timeline } = await api.incident(incident);
   expect(
     timeline.flatMap((one) => ('actor' in one ? `${one.actor.slice(0, 3)} ${one.type}` : [])),

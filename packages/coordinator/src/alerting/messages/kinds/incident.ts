@@ -16,6 +16,7 @@ import {
   linksTo,
   listFact,
   monitorFacts,
+  nameAcknowledger,
   runbookFacts,
   runbookOf,
   timeFacts,
@@ -174,7 +175,7 @@ function describeState(message: IncidentMessage): string {
 }
 
 export const describeAck = (acknowledged: IncidentMessage['acknowledged']): string =>
-  `acknowledged${acknowledged ? ` by ${cut(acknowledged.by, MAX_ACTOR)}` : ''}`;
+  `acknowledged${acknowledged ? ` by ${cut(nameAcknowledger(acknowledged), MAX_ACTOR)}` : ''}`;
 
 /** Empty for a single region, and so for a heartbeat. */
 function describeWitnesses({

@@ -17,6 +17,7 @@ import {
   factIf,
   linksTo,
   monitorFacts,
+  nameAcknowledger,
   regionFacts,
   runbookFacts,
   runbookOf,
@@ -64,7 +65,7 @@ interface WarningNews extends Pick<
 export function warningMessage(
   step: Item['step'],
   warning: WarningNews,
-  context: { monitor: Monitor; atMs: number; apiUrl: string },
+  context: Pick<Context, 'atMs' | 'apiUrl' | 'actorName'> & { monitor: Monitor },
 ): WarningMessage {
   const { id, name, check, runbook } = context.monitor;
   const monitor = { id, name, target: targetOf(check) };
@@ -75,14 +76,17 @@ interface Context extends Pick<WarningMessage, 'monitor' | 'runbook'> {
   readonly atMs: number;
   readonly apiUrl: string;
   readonly about?: RunbookSubject;
+  /** The name of the person who took this step. */
+  readonly actorName?: string | undefined;
 }
 
 export function writeWarning(
   step: Item['step'],
   warning: WarningNews,
-  { monitor, runbook, atMs, apiUrl, about }: Context,
+  { monitor, runbook, atMs, apiUrl, about, actorName: name }: Context,
 ): WarningMessage {
   const { id, alertKey, kind, severity, reason, advice, regions } = warning;
+  const acknowledged = warning.acknowledged && { ...warning.acknowledged, ...(name && { name }) };
   return {
     type: `warning.${step}`,
     at: formatTimestamp(atMs),
@@ -92,11 +96,11 @@ export function writeWarning(
     kind,
     severity,
     monitor,
-    summary: summarise(step, warning),
+    summary: summarise(step, { ...warning, acknowledged }),
     reason,
     advice,
     regions,
-    ...(step === 'acknowledged' && warning.acknowledged && { acknowledged: warning.acknowledged }),
+    ...(step === 'acknowledged' && acknowledged && { acknowledged }),
     runbook,
     links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning', about) },
   };
@@ -106,7 +110,7 @@ function summarise(step: Item['step'], warning: WarningNews): string {
   const { summary, resolution, acknowledged } = warning;
   if (step === 'resolved') return `Resolved: ${summary} (${resolution ?? ''})`;
   if (step !== 'acknowledged' || acknowledged === null) return summary;
-  const { by, note } = acknowledged;
+  const [by, { note }] = [nameAcknowledger(acknowledged), acknowledged];
   return `${by} acknowledged: ${summary}${note === null ? '' : ` (${note})`}`;
 }
 

@@ -2,13 +2,15 @@
 import { createHash } from 'node:crypto';
 import markdownIt, { type Token } from 'markdown-it';
 import { Markup, markup } from '../../../platform/runtime/markup.ts';
+import { TYPEFACE_RULE } from '../../http/browser.ts';
 import { findButton, type Reading } from './runbook-buttons.ts';
 
 const STYLE = `
+${TYPEFACE_RULE}
 :root { color-scheme: light dark; --ground: #f4f6fb; --surface: #fff; --line: #e2e7f1; --text: #0f172a; --soft: #525e77; --accent: #2950e3; --on-accent: #fff }
 @media (prefers-color-scheme: dark) { :root { --ground: #0b0f1a; --surface: #131927; --line: #232c40; --text: #e9edf6; --soft: #9ba7c0; --accent: #8aa9ff; --on-accent: #0a1230 } }
 * { box-sizing: border-box }
-body { margin: 0; background: var(--ground); color: var(--text); font: 16px/1.5 system-ui, sans-serif }
+body { margin: 0; background: var(--ground); color: var(--text); font: 16px/1.5 Inter, system-ui, sans-serif }
 main { max-width: 42rem; margin: 0 auto; padding: 20px 16px 48px; overflow-wrap: anywhere }
 h1 { margin: 4px 0 0; font-size: 1.6rem; line-height: 1.2; letter-spacing: -0.015em }
 h2 { margin: 28px 0 8px; font-size: 1.1rem }
@@ -29,7 +31,7 @@ summary { margin-top: 6px; padding: 3px 0; cursor: pointer }`;
 
 export const runbookPolicy = (): string =>
   `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'; ` +
-  "img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+  "font-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 const STEPS = '## First three steps\n';
 

@@ -3,7 +3,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { ConsoleSite, type SiteFile } from './site.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
-import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
+import { PUBLIC_PAGE, TYPEFACE_FILE, secured } from '../../http/browser.ts';
 import type { Router } from '../../http/context.ts';
 
 /** The build output of `packages/console`. It is served if present, and never imported. */
@@ -78,8 +78,10 @@ export function consoleRoutes(app: Router): void {
 
   app.get<{ Params: { name: string } }>('/assets/:name', PUBLIC_PAGE, async ({ params }, reply) => {
     const hint = 'The console may have been upgraded: reload the page.';
-    const asset = found(await site.asset(params.name), 'such part of the console', hint);
-    return send(reply, asset, 'public, max-age=31536000, immutable');
+    const isTypeface = params.name === TYPEFACE_FILE;
+    const asset = await (isTypeface ? site.typeface() : site.asset(params.name));
+    const lifetime = isTypeface ? 'max-age=86400' : 'max-age=31536000, immutable';
+    return send(reply, found(asset, 'such part of the console', hint), `public, ${lifetime}`);
   });
 }
 

@@ -1,6 +1,6 @@
 /** The built console: uncached pages, and assets with content-hashed names. */
 import { createHash } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
+import { readFile, readdir, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { mediaTypeOf } from '../../../platform/runtime/media-types.ts';
@@ -53,6 +53,12 @@ export class ConsoleSite {
     // Do not cache misses: the next build may add the file, and anyone can request any name.
     if ((await file) !== null) this.#assets.set(name, file);
     return file;
+  }
+
+  /** The Latin letters of the console's typeface. */
+  async typeface(): Promise<SiteFile | null> {
+    const names = await readdir(new URL('assets/', this.#folder)).catch(() => []);
+    return this.asset(names.find((name) => name.startsWith('inter-latin-wght-')) ?? '');
   }
 }
 

@@ -6,9 +6,11 @@ import { isWaiting, type ToldAlert } from '../../../alerting/delivery/told-alert
 import { isFlapping } from '../../../alerting/messages/kinds/flapping.ts';
 import { withoutEscalation } from '../../../alerting/messages/message.ts';
 import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
+import { TYPEFACE_RULE } from '../../http/browser.ts';
 
 const STYLE = `
-:root { color-scheme: light dark; font: 17px/1.45 system-ui, sans-serif }
+${TYPEFACE_RULE}
+:root { color-scheme: light dark; font: 17px/1.45 Inter, system-ui, sans-serif }
 body { margin: 0; background: Canvas; color: CanvasText }
 main { max-width: 30rem; margin: 0 auto; padding: 10vh 20px 32px; overflow-wrap: anywhere }
 h1 { margin: 4px 0 16px; font-size: 1.75rem; line-height: 1.2 }
@@ -57,7 +59,7 @@ const hashOf = (text: string): string =>
 
 export const ACK_POLICY =
   `default-src 'none'; style-src ${hashOf(STYLE)}; script-src ${hashOf(SCRIPT)} ${hashOf(SHARED_SCRIPT)}; ` +
-  "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+  "connect-src 'self'; font-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /** What the form asks for. */
 export type Asking = 'nothing' | 'number' | 'number again';
@@ -108,7 +110,7 @@ function field({ number }: AckLink, asking: Asking): string {
 }
 
 function item(alert: ToldAlert): string {
-  const { message, url, isResolved, acknowledgedBy: by } = alert;
+  const { message, url, isResolved, acknowledgerName: by } = alert;
   const state = isResolved ? 'Resolved. ' : by === null ? '' : `Acknowledged by ${by}. `;
   const tone = isResolved ? 'resolved' : by === null ? 'waiting' : 'acknowledged';
   const isOutage = isIncident(message) || isFlapping(message);
