@@ -3,7 +3,7 @@
 //     node scripts/pictures.mjs [--new] [--all] [--out FOLDER]
 //
 // The month is kept in .cache/pictures, so that later runs only take the pictures. `--new` runs it again.
-// `--all` adds other pages, each on a desktop and a phone, light and dark. Needs Linux, gcc, Chromium and a build.
+// `--all` adds other pages, each on a desktop and a phone, light and dark. Needs Linux, gcc, Chromium, pngquant and a build.
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

@@ -1,4 +1,5 @@
 // The pages, as the first person of the team sees them.
+import { execFileSync } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
@@ -77,8 +78,10 @@ export async function photograph(world, folder, isAll) {
       const page = tabs.get(device);
       await page.emulateMedia({ colorScheme });
       await open(page, path);
-      await page.screenshot({ path: join(folder, `${name}.png`) });
-      process.stdout.write(`${join(folder, name)}.png\n`);
+      const file = join(folder, `${name}.png`);
+      const input = await page.screenshot();
+      execFileSync('pngquant', ['--nofs', '--force', '--output', file, '-'], { input });
+      process.stdout.write(`${file}\n`);
     }
   } finally {
     await browser.close();

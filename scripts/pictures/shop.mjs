@@ -26,9 +26,10 @@ export const SERVICES = [
   ms,
 }));
 
-export const PEOPLE = ['Ada Okafor', 'Ben Fischer', 'Carla Reyes'].map((name) => ({
+/** The people of the manual's examples. */
+export const PEOPLE = ['Ada', 'Ben', 'Cy'].map((name) => ({
   name,
-  email: `${name.split(' ')[0].toLowerCase()}@acme.example`,
+  email: `${name.toLowerCase()}@acme.example`,
   password: 'only for these pictures',
 }));
 

@@ -15,7 +15,7 @@ import { fillPages, pagesOf } from '../support/console-pages.ts';
 import { isLongRun } from '../support/long-run.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { DESKTOP, PHONE, review } from '../support/review-page.ts';
+import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { inventPast, writeKumaDatabase } from '../support/showcase.ts';
 import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
@@ -130,11 +130,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     );
     await page.setViewportSize(PHONE);
     await page.goto(link);
-    const box = (await button('Acknowledge').boundingBox())!;
-    expect([box.x + box.width < PHONE.width, box.y + box.height < PHONE.height]).toEqual([
-      true,
-      true,
-    ]);
+    await expectInFirstScreen(page, [button('Acknowledge')]);
     await page.locator('.picture .votes :is(.tone-down, .tone-partial)').nth(2).waitFor();
     await page.setViewportSize(DESKTOP);
     await meter.measure('why is it down?', () => page.goto('/').then(() => shows('HTTP 503')));

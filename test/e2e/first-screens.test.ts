@@ -8,7 +8,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { DESKTOP, review } from '../support/review-page.ts';
+import { DESKTOP, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { until } from '../support/until.ts';
 
@@ -37,14 +37,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     const { y, height } = await until('its place', () => part.boundingBox());
     return y + height;
   };
-  /** A starved server says so in a banner, which is no part of these pages. */
-  const BANNER_PX = `(document.querySelector('.own-problems')?.offsetHeight ?? -16) + 16`;
-  const isInSight = (part: Locator): Promise<void> =>
-    expect
-      .poll(async () => (await bottomOf(part)) - (await page.evaluate<number>(BANNER_PX)), {
-        message: part.toString(),
-      })
-      .toBeLessThanOrEqual(DESKTOP.height);
+  const isInSight = (part: Locator) => expectInFirstScreen(page, [part]);
 
   test('the overview has a line and a button for each outage, and twelve monitors below', async () => {
     await create('channels', { id: 'ops', type: 'webhook', url: receiver.url });
@@ -76,7 +69,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
       await line.getByText('HTTP 503 Service Unavailable').waitFor();
       await line.getByText('Notified ops').waitFor();
       expect(await line.getByRole('button').allInnerTexts()).toEqual(['Acknowledge']);
-      expect((await line.boundingBox())!.height).toBeLessThan(50);
+      await expect.poll(async () => (await line.boundingBox())?.height).toBeLessThan(50);
     }
     await isInSight(page.getByText('Nobody has an account yet'));
     await isInSight(page.locator('.monitor-row').nth(11));

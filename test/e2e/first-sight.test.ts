@@ -9,7 +9,7 @@ import { fillPages, pagesOf } from '../support/console-pages.ts';
 import { fieldsIn, jargonIn, unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { DESKTOP, PHONE, review } from '../support/review-page.ts';
+import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { until } from '../support/until.ts';
 
@@ -127,8 +127,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       [DOWN, 'HTTP 503 Service Unavailable'],
     ] as const) {
       await page.goto(paths.monitor(id));
-      const box = (await page.getByText(text).first().boundingBox())!;
-      expect(box.y + box.height).toBeLessThan(PHONE.height);
+      await expectInFirstScreen(page, [page.getByText(text).first()]);
     }
     await page.goto(paths.overview);
     await expect

@@ -13,7 +13,7 @@ import type { Locator } from 'playwright-core';
 import { afterAll, describe, expect, test } from 'vitest';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
-import { DESKTOP, PHONE, review } from '../support/review-page.ts';
+import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { until } from '../support/until.ts';
@@ -202,13 +202,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     await page.setViewportSize(PHONE);
     if (SCREENSHOTS !== '')
       await page.screenshot({ path: join(SCREENSHOTS, 'paging-first-screen.png') });
-    for (const part of [
+    await expectInFirstScreen(page, [
       page.locator('.cause'),
       page.locator('.incident-head p', { hasText: 'since' }),
       page.locator('.incident-head').getByText('Could not notify chat'),
       ...['Acknowledge', 'Post update', 'Add note', 'Resolve'].map(button),
-    ])
-      await expect.poll(() => isOnScreen(part), { message: part.toString() }).toBe(true);
+    ]);
     for (const name of ['Add note', 'Resolve', 'Post update']) {
       await page.locator('.proof').scrollIntoViewIfNeeded();
       await button(name).click();

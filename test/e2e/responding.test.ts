@@ -3,7 +3,12 @@
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
-import { DAY_MS, type OnCallResource, type UserLink } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  type OnCallResource,
+  type SourceResource,
+  type UserLink,
+} from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import type { Locator } from 'playwright-core';
@@ -11,7 +16,7 @@ import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vit
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { DESKTOP, PHONE, review } from '../support/review-page.ts';
+import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startStack } from '../support/stack.ts';
 import { until } from '../support/until.ts';
 
@@ -39,7 +44,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   afterEach(() => expect(errors.splice(0)).toEqual([]));
 
   const people = ['ada@example.com', 'ben@example.com'];
-  for (const [i, name] of ['Ada Okafor', 'Ben Fischer'].entries()) {
+  for (const [i, name] of ['Ada', 'Ben'].entries()) {
     const invitation = { email: people[i], name, roles: [{ role: 'admin' }] };
     const { url } = (await api.call<UserLink>('POST', '/v1/users', invitation)).body;
     const data = { link: url.split('#join=')[1], password: 'a long enough password' };
@@ -75,35 +80,28 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     return page.getByRole('button', { name: new RegExp(` ${date}: `) });
   }
 
-  async function expectInFirstScreen(...parts: Locator[]): Promise<void> {
-    const { width, height } = page.viewportSize()!;
-    for (const part of parts) {
-      await part.waitFor();
-      // The layout follows a new viewport a frame or more later.
-      const overflow = async () => {
-        await page.evaluate('scrollTo(0, 0)');
-        const box = (await part.boundingBox())!;
-        return Math.max(box.x + box.width - width, box.y + box.height - height);
-      };
-      await expect
-        .poll(overflow, { message: `${part.toString()}, ${width} wide` })
-        .toBeLessThanOrEqual(0);
-    }
-  }
-
   test('On call shows who it is now and next, and the coming weeks', async () => {
+    const quiet = { name: 'Wiki', url: receiver.url, interval: '1h', alerts: [] };
+    await api.call('POST', '/v1/monitors', quiet);
     await page.goto('/on-call');
     const duty = page.getByRole('list', { name: 'Now and next' });
     for (const viewport of [PHONE, DESKTOP]) {
       await page.setViewportSize(viewport);
       await expectInFirstScreen(
-        duty.getByText('Ben Fischer'),
-        duty.getByText('Ada Okafor'),
-        day(21),
+        page,
+        [
+          duty.getByText('Ben', { exact: true }),
+          duty.getByText('Ada', { exact: true }),
+          page.getByRole('link', { name: /^\d gaps?$/ }),
+          // In the fourth week, on any weekday.
+          day(21),
+        ],
+        100,
       );
     }
-    expect(await duty.innerText()).toMatch(/On call now[^]*Ben Fischer[^]*Next[^]*Ada Okafor/);
-    expect(await day(6).getAttribute('aria-label')).toMatch(/Ben Fischer; Ada Okafor from 09:00$/);
+    expect(await duty.innerText()).toMatch(/On call now[^]*Ben[^]*Next[^]*Ada/);
+    expect(await day(6).getAttribute('aria-label')).toMatch(/Ben; Ada from 09:00$/);
+    await page.getByRole('region', { name: 'Gaps' }).getByRole('link', { name: 'Wiki' }).waitFor();
     await review(page, 'responding-on-call');
   });
 
@@ -131,12 +129,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await choose();
     await page.getByLabel('Who takes over').and(page.locator(':focus')).waitFor();
     await button('Save override').click();
-    await page.getByText('Override by Ben Fischer').waitFor();
+    await page.getByText('Override by Ben').waitFor();
     const { body } = await api.call<{ data: OnCallResource[] }>('GET', '/v1/on-call');
     expect(body.data[0]?.overrides).toMatchObject([
       { from: `${dateIn(7)}T09:00:00.000Z`, until: `${dateIn(10)}T09:00:00.000Z` },
     ]);
-    expect(await day(8).getAttribute('aria-label')).toMatch(/: Ben Fischer \(override\)$/);
+    expect(await day(8).getAttribute('aria-label')).toMatch(/: Ben \(override\)$/);
     await button('Remove override').click();
     await button('Remove override').waitFor({ state: 'detached' });
   });
@@ -147,11 +145,36 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await review(page, 'responding-override');
   });
 
+  async function command(text: string, option: string): Promise<void> {
+    await page.getByRole('button', { name: /^Search/ }).click();
+    await page.getByRole('combobox', { name: 'Command' }).fill(text);
+    await page.getByRole('option', { name: option }).click();
+  }
+
+  test('the palette opens the form of an override, and acknowledges another tool’s alert', async () => {
+    const source = await api.call<SourceResource>('PUT', '/v1/sources/hosts', {
+      id: 'hosts',
+      type: 'alertmanager',
+    });
+    const alerts = [
+      { status: 'firing', labels: { job: 'db' }, annotations: { summary: 'Disk is full' } },
+    ];
+    await api.call('POST', new URL(source.body.address!.url).pathname, { alerts });
+    await page.goto('/warnings');
+    await link('Disk is full').waitFor();
+    await command('ack', 'Acknowledge Disk is full');
+    await page.getByText('Acknowledged by Ben').waitFor();
+    await link('Disk is full').click();
+    await page.getByRole('region', { name: 'Details' }).getByText('Ben', { exact: true }).waitFor();
+    await command('override', 'Add override');
+    await page.getByLabel('Who takes over').and(page.locator(':focus')).waitFor();
+  });
+
   let incident = '';
 
   test('one button breaks the shop, and its incident says once what happened', async () => {
     await page.goto('/');
-    await expectInFirstScreen(button('Break the shop'));
+    await expectInFirstScreen(page, [button('Break the shop')]);
     await button('Break the shop').click();
     await page.waitForURL(/\/incidents\/[\w-]+$/);
     incident = page.url();
@@ -162,11 +185,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await page.getByText('Not needed: acknowledged').waitFor();
     for (const viewport of [PHONE, DESKTOP]) {
       await page.setViewportSize(viewport);
-      await expectInFirstScreen(
-        page.locator('.incident-head').getByText('Ben Fischer'),
+      await expectInFirstScreen(page, [
+        page.locator('.incident-head').getByText('Ben', { exact: true }),
         page.getByRole('region', { name: 'Cause' }).getByText('broken on purpose').first(),
         steps.filter({ hasText: /^Acknowledged\+/ }),
-      );
+      ]);
     }
     const text = await page.getByRole('main').innerText();
     expect(text.match(/broken on purpose|Service Unavailable|`|@example/g)).toEqual([
@@ -191,7 +214,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     const runbook = `/runbooks/incident.down.md?incident=${id}&monitor=demo-shop`;
     await page.setViewportSize(PHONE);
     await page.goto(runbook);
-    await expectInFirstScreen(...['Open incident', 'Run check', 'Acknowledge…'].map(link));
+    await expectInFirstScreen(page, ['Open incident', 'Run check', 'Acknowledge…'].map(link));
+    expect(
+      await page.evaluate(`document.fonts.load('1em Inter').then(({ length }) => length)`),
+    ).toBe(1);
     await review(page, 'responding-runbook');
     await link('Run check').click();
     await page.locator('.check-result .outcome.tone-down').waitFor();

@@ -11,7 +11,7 @@ import {
   type Path,
 } from '@trustmonitor/client';
 import { REFUSE_GAPS, type Problem } from '@trustmonitor/protocol';
-import { forPeople } from '../model/field-words.ts';
+import { refusalWords } from '../model/field-words.ts';
 import { readUpTo, type Page } from '../model/paged.ts';
 import { askAboutGaps } from './gap-question.ts';
 import { served } from '../base.ts';
@@ -23,12 +23,13 @@ export class ApiProblem extends Error {
   readonly hint: string | null;
   readonly fields: Problem['errors'];
 
-  constructor(status: number, problem: Partial<Problem>) {
-    super(forPeople(problem.detail ?? '') || `the server answered ${status}`);
+  constructor(status: number, problem: Partial<Problem>, sent?: unknown) {
+    const { message, hint, faults } = refusalWords(problem, sent);
+    super(message || `the server answered ${status}`);
     this.status = status;
     this.code = problem.code ?? 'unknown';
-    this.hint = forPeople(problem.hint ?? '') || null;
-    this.fields = (problem.errors ?? []).map((one) => ({ ...one, detail: forPeople(one.detail) }));
+    this.hint = hint || null;
+    this.fields = faults;
   }
 }
 
@@ -97,7 +98,7 @@ async function sendOnce(
   if (response.status === 401 && !/^\/v1\/session(?:\/|$)/.test(path)) {
     window.dispatchEvent(new Event(SIGNED_OUT));
   }
-  throw new ApiProblem(response.status, await problemOf(response));
+  throw new ApiProblem(response.status, await problemOf(response), body);
 }
 
 async function problemOf(response: Response): Promise<Partial<Problem>> {

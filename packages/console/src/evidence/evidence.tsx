@@ -41,7 +41,7 @@ export function EvidencePage({ id }: { readonly id: string }) {
         over={
           <>
             <Link to={paths.incidents}>Incidents</Link> /{' '}
-            <Link to={paths.incident(id)}>{id.slice(0, 13)}…</Link>
+            <Link to={paths.incident(id)}>Incident</Link>
           </>
         }
         title="Evidence"

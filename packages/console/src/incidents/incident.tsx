@@ -13,7 +13,7 @@ import { milestonesOf, timelineOf, type TimelineEvent } from '../model/timeline.
 import { whatChanged } from './what-changed.ts';
 import { EXACT_TIME, SHORT_DATE, duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Empty, ErrorMessage, Facts, LoadState, Section } from '../parts/basics.tsx';
+import { Empty, ErrorMessage, Facts, PageState, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { Mark } from '../parts/mark.tsx';
@@ -42,7 +42,7 @@ export function IncidentPage({ id }: { readonly id: string }) {
   const records = useMemo(() => (data === null ? null : attempt(() => readRecords(data))), [data]);
   return (
     <>
-      <LoadState of={incident} />
+      <PageState of={incident} />
       {records instanceof Error && <ErrorMessage error={records} retry={reload} />}
       {data !== null && <IncidentHead incident={data} onDone={reload} />}
       {data !== null && records !== null && !(records instanceof Error) && (

@@ -1,4 +1,6 @@
 /** Fields and values of a monitors file, as the forms name them. */
+import type { Problem } from '@trustmonitor/protocol';
+import { asFields, namesIn } from './fields.ts';
 
 /** Only those whose form says something else than their key. */
 const LABELS: Readonly<Record<string, string>> = {
@@ -29,20 +31,40 @@ export function fieldWords(field: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-/** A refusal with its fields by name, and the faults that its message does not include. */
+const pointerWords = (pointer: string): string =>
+  pointer.startsWith('/') ? fieldWords(pointer.slice(1).replaceAll('/', '.')) : pointer;
+
+const POINTER = /(?<![^\s(])\/[A-Za-z][^\s:,;)]*(?<!\.)/g;
+
+/**
+ * A refusal with its fields by name. A path that the refusal does not list is a field if it begins with a key of
+ * what was `sent`, unless the user wrote it.
+ */
 export function refusalWords(
-  message: string,
-  faults: readonly { readonly pointer: string; readonly detail: string }[],
-): { headline: string; others: string[] } {
-  const nameOf = (pointer: string): string =>
-    pointer.startsWith('/') ? fieldWords(pointer.slice(1).replaceAll('/', '.')) : pointer;
-  const headline = message
-    .replace(/^body is not valid: /, '')
-    .replace(/(?<!\S)\/[^\s:,;]+/g, (text) =>
-      faults.some(({ pointer }) => pointer === text) ? nameOf(text) : text,
+  { detail = '', hint = '', errors = [] }: Partial<Problem>,
+  sent?: unknown,
+) {
+  const isField = (path: string): boolean =>
+    errors.some(({ pointer }) => pointer === path) ||
+    (Object.hasOwn(asFields(sent), namesIn(path)[0] ?? '') && !JSON.stringify(sent).includes(path));
+  const reword = (text: string): string =>
+    forPeople(text.replace(/^(?:body|params|querystring) is not valid: (?:\/ )?/, '')).replace(
+      POINTER,
+      (path) => (isField(path) ? pointerWords(path) : path),
     );
-  const others = faults.map(({ pointer, detail }) => `${nameOf(pointer)} ${detail}`.trim());
-  return { headline, others: [...new Set(others)].filter((line) => !headline.includes(line)) };
+  const faults = errors.map(({ pointer, detail: text }) => ({
+    pointer,
+    detail: reword(text.startsWith(`${pointer} `) ? text.slice(pointer.length + 1) : text),
+  }));
+  return { message: reword(detail), hint: reword(hint), faults };
+}
+
+/** The faults that a refusal's message does not include, each once. */
+export function listOtherFaults(message: string, faults: Problem['errors']): string[] {
+  const lines = faults
+    .filter(({ detail }) => detail !== message)
+    .map(({ pointer, detail }) => `${pointerWords(pointer)} ${detail}`.trim());
+  return [...new Set(lines)].filter((line) => !message.includes(line));
 }
 
 const MAX_CHARACTERS = 400;
@@ -73,7 +95,7 @@ const NO_ASSERTION = new RegExp(
 );
 
 /** The server writes for programs too. This leaves out their routes, and the words that a parser knows. */
-export function forPeople(text: string): string {
+function forPeople(text: string): string {
   const plain = text
     .replace(NO_ASSERTION, '$1 is not an assertion. To look for this text, write: body contains $1')
     .replace(/ \([^()]*\)/g, (aside) => (ROUTE.test(aside) ? '' : aside));

@@ -15,7 +15,7 @@ import { SharedMachines } from '../parts/shared-machines.tsx';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters } from '../model/monitor-filter-and-sort.ts';
 import { Link, useQuery } from '../navigation.tsx';
-import { ErrorMessage, LoadState, Section } from '../parts/basics.tsx';
+import { ErrorMessage, PageState, Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { MonitorAssertions } from './assertions.tsx';
@@ -55,7 +55,7 @@ export function MonitorPage({ id }: { readonly id: string }) {
   const newest = rounds.data?.[0] ?? null;
   // Keep the previous round until the next has loaded.
   const detail = useLastSeen(useResource(newest && route('/v1/rounds/{id}', { id: newest.id })));
-  if (monitor.data === null) return <LoadState of={monitor} />;
+  if (monitor.data === null) return <PageState of={monitor} />;
   const { data, error, reload } = monitor;
   return (
     <>

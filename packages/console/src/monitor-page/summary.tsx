@@ -1,4 +1,4 @@
-/** The top of the monitor page: its figures, and one bar of its states. */
+/** The top of the monitor page: one bar of its states, and its figures. */
 import {
   DAY_MS,
   isProbed,
@@ -46,19 +46,10 @@ export function MonitorSummary(props: PastProps & { readonly round: RoundDetail 
   const lastUs = results.find(({ outcome }) => outcome === 'up')?.phases.totalUs ?? null;
   return (
     <section className="section summary" aria-label="Summary">
-      <dl className="figures">
-        {windows.slice(0, whole < 0 ? undefined : whole + 1).map((uptime) => (
-          <UptimeFigure key={uptime.window} uptime={uptime} createdAt={monitor.createdAt} />
-        ))}
-        {isProbed(monitor.check) && (
-          <Figure name="Response time" value={latency(medianUs ?? lastUs)}>
-            {medianUs === undefined ? 'latest check' : 'median of 24 h'}
-          </Figure>
-        )}
-        {incidents !== null && <LastOutage incidents={incidents} />}
-        {expiry !== undefined && <Certificate expiry={expiry} />}
-      </dl>
-      {checks === null && <RangeChoice label="Time shown" range={range} />}
+      <div className="section-head">
+        <h2>Availability</h2>
+        {checks === null && <RangeChoice label="Time shown" range={range} />}
+      </div>
       <TimeBars
         label="State"
         cells={checks === null ? shown.bars.quorum : cellsOf(checks, props)}
@@ -72,6 +63,20 @@ export function MonitorSummary(props: PastProps & { readonly round: RoundDetail 
             : `${plural(checks.length, 'check')} since ${SHORT_TIME.format(new Date(checks[0].openedAt))}`}
         </p>
       )}
+      <dl className="figures">
+        {windows.slice(0, whole < 0 ? undefined : whole + 1).map((uptime) => (
+          <UptimeFigure key={uptime.window} uptime={uptime} createdAt={monitor.createdAt} />
+        ))}
+        {isProbed(monitor.check) && (
+          <Figure name="Response time" value={latency(medianUs ?? lastUs)}>
+            {medianUs === undefined
+              ? 'latest check'
+              : `median ${whole === 0 ? 'so far' : 'of 24 h'}`}
+          </Figure>
+        )}
+        {incidents !== null && <LastOutage incidents={incidents} />}
+        {expiry !== undefined && <Certificate expiry={expiry} />}
+      </dl>
     </section>
   );
 }

@@ -9,7 +9,8 @@ import { SHORT_DATE, SHORT_TIME } from '../model/words.ts';
 import { useWidth } from '../parts/width.ts';
 
 const HEIGHT = 24;
-const MAX_GAP_PX = 3;
+const MAX_GAP_PX = 4;
+const MAX_RADIUS_PX = 4;
 
 interface TimeBarsProps {
   readonly label: string;
@@ -28,7 +29,7 @@ function DrawnBars({ label, cells, chosen = null, onPick }: TimeBarsProps) {
   // Drawn at its real width, so that gaps and corners are the same for few cells as for many.
   const width = useWidth(frame) || cells.length;
   const step = width / cells.length;
-  const gap = cells.length === 1 ? 0 : Math.min(MAX_GAP_PX, step / 4);
+  const gap = cells.length === 1 ? 0 : Math.min(MAX_GAP_PX, step * 0.3);
   const pick = (event: MouseEvent<SVGSVGElement>): void => {
     const { left, width: wide } = event.currentTarget.getBoundingClientRect();
     const cell = cells[Math.floor(((event.clientX - left) / wide) * cells.length)];
@@ -50,7 +51,7 @@ function DrawnBars({ label, cells, chosen = null, onPick }: TimeBarsProps) {
           return (
             <g key={atMs} className={state === null ? 'no-data' : `tone-${state}`}>
               <title>{`${label}, ${new Date(atMs).toLocaleString('en-GB')}: ${words}`}</title>
-              <rect {...at} rx={2} className="cell" />
+              <rect {...at} rx={Math.min(MAX_RADIUS_PX, at.width / 2)} ry={2.5} className="cell" />
               {state === 'down' && <rect {...at} y={4} height={1.5} className="notch" />}
             </g>
           );

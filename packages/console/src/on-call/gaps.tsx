@@ -1,52 +1,67 @@
 /** The ways in which an outage would not reach a person, each with its remedy. */
+import { route } from '@trustmonitor/client';
 import { SILENT_LABEL, type GapResource } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
-import { reloadAll, useResource } from '../api/resource.ts';
+import { reloadAll, useResource, type Resource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
+import { Link } from '../navigation.tsx';
 import { IMPORT_OWNER } from '../overview/managed.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
+import { gapWords } from '../recipients/gap-words.ts';
+import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 
 const MAX_NAMED = 8;
 /** The kinds that are no gap for a monitor that is meant to be silent. */
 const MAY_BE_MEANT: ReadonlySet<string> = new Set(['nobody', 'not_on_call', 'late']);
 
-export function Gaps() {
-  const { data, error, reload } = useResource('/v1/gaps', { everyMs: 30_000 });
+type Props = { readonly gaps: Resource<{ readonly data: readonly GapResource[] }> };
+
+/** In the page's lead, so that gaps are seen at once, and move nothing when they arrive. */
+export function GapCount({ gaps: { data } }: Props) {
+  if (data === null || data.data.length === 0) return null;
+  return (
+    <a href="#gaps" className="tag alarming">
+      {plural(data.data.length, 'gap')}
+    </a>
+  );
+}
+
+function showIfLinked(section: HTMLElement | null): void {
+  if (window.location.hash === '#gaps') section?.scrollIntoView();
+}
+
+export function Gaps({ gaps: { data, error, reload } }: Props) {
   if (data === null) return <ErrorMessage error={error} retry={reload} />;
   if (data.data.length === 0) return null;
   return (
-    <Section title="Gaps" aside="Now and in the next two weeks">
-      <ul className="rows gaps">
-        {data.data.map((gap) => (
-          <Gap key={gap.id} gap={gap} />
-        ))}
-      </ul>
-    </Section>
+    <div id="gaps" ref={showIfLinked}>
+      <Section title="Gaps" aside="Now and in the next two weeks">
+        <ul className="rows gaps">
+          {data.data.map((gap) => (
+            <Gap key={gap.id} gap={gap} />
+          ))}
+        </ul>
+      </Section>
+    </div>
   );
 }
 
 function Gap({ gap }: { readonly gap: GapResource }) {
-  const { summary, remedy, monitors, slos, sources, unreachedAlerts } = gap;
+  const { monitors, unreachedAlerts } = gap;
   const mayFix = useMay('monitors:write') && monitors.length > 0;
   // The button does what the remedy says to write in a file.
   const hasButton = mayFix && gap.fix !== undefined;
-  const more = monitors.length - MAX_NAMED;
-  const names = [
-    ...monitors.slice(0, MAX_NAMED).map((id) => <MonitorLink key={id} id={id} />),
-    ...(more > 0 ? [`${more} more`] : []),
-    ...slos.map((id) => `SLO ${id}`),
-    ...sources.map((id) => `source ${id}`),
-  ];
+  const { summary, remedy } = gapWords(gap);
   return (
     <li>
       <div className="grow">
         <b>
           <bdi>{summary}.</bdi>
         </b>
-        {names.length > 0 && <p>{names.flatMap((name, i) => (i === 0 ? [name] : [', ', name]))}</p>}
+        <Subjects gap={gap} />
         {unreachedAlerts !== undefined && (
           <p>{plural(unreachedAlerts, 'alert')} reached nobody so far.</p>
         )}
@@ -58,6 +73,35 @@ function Gap({ gap }: { readonly gap: GapResource }) {
       </div>
       {mayFix && <Remedies gap={gap} />}
     </li>
+  );
+}
+
+function Subjects({ gap: { monitors, slos, sources } }: { readonly gap: GapResource }) {
+  const all = [
+    ...monitors.map((id) => <MonitorLink key={id} id={id} />),
+    ...slos.map((id) => <SloLink key={`slo ${id}`} id={id} />),
+    ...sources.map((id) => (
+      <Link key={`source ${id}`} to={paths.sources}>
+        source {id}
+      </Link>
+    )),
+  ];
+  if (all.length === 0) return null;
+  return (
+    <p>
+      {all.slice(0, MAX_NAMED).flatMap((link, i) => (i === 0 ? [link] : [', ', link]))}
+      {all.length > MAX_NAMED && ` and ${all.length - MAX_NAMED} more`}
+    </p>
+  );
+}
+
+function SloLink({ id }: { readonly id: string }) {
+  const { data, error } = useResource(route('/v1/slos/{id}', { id }));
+  if (data === null && error === null) return '…';
+  return (
+    <Link to={paths.slo(id)}>
+      SLO <bdi>{data?.name ?? id}</bdi>
+    </Link>
   );
 }
 

@@ -14,7 +14,7 @@ import { Calendar } from './calendar.tsx';
 import { Conversion } from './conversion.tsx';
 import { Duty, listNames } from './duty.tsx';
 import { Escalations } from './escalations.tsx';
-import { Gaps } from './gaps.tsx';
+import { GapCount, Gaps } from './gaps.tsx';
 import { OwnOnCallSections } from './own.tsx';
 import { EditRotation, RotationForm } from './rotation-form.tsx';
 import { OWN_ZONE, inputTime } from '../recipients/times.ts';
@@ -34,11 +34,13 @@ export function OnCallPage() {
     </button>
   );
   const mayReadRouting = useMay('channels:read');
+  const gaps = useResource(mayReadRouting ? '/v1/gaps' : null, { everyMs: 30_000 });
   // Rotations and personal channels change the routing, and whom it reaches.
   const [changes, setChanges] = useState(0);
   const reload = (): void => {
     setChanges((count) => count + 1);
     rotations.reload();
+    gaps.reload();
   };
   const close = (): void => {
     setAdding(false);
@@ -48,7 +50,11 @@ export function OnCallPage() {
     <>
       <PageHead
         title="On call"
-        lead={<p>Times are in {OWN_ZONE}.</p>}
+        lead={
+          <p>
+            Times are in {OWN_ZONE}. <GapCount gaps={gaps} />
+          </p>
+        }
         actions={mayWrite && !isAdding && add}
       />
       {isAdding && (
@@ -57,7 +63,6 @@ export function OnCallPage() {
         </Section>
       )}
       {all !== undefined && all.length > 0 && <Duty rotations={all} />}
-      {mayReadRouting && <Gaps key={`gaps ${changes}`} />}
       <LoadState of={rotations} />
       {all?.length === 0 && !isAdding && (
         <Empty>No rotations yet. In a rotation, people take turns to get the alerts.</Empty>
@@ -71,6 +76,7 @@ export function OnCallPage() {
           reload={reload}
         />
       ))}
+      {(all !== undefined || rotations.error !== null) && <Gaps gaps={gaps} />}
       {mayReadRouting && <Escalations key={changes} onChanged={reloadAll} />}
       {user !== undefined && <OwnOnCallSections onChanged={reload} />}
     </>

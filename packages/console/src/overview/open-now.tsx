@@ -9,6 +9,7 @@ import { MAX_COUNTED, regionShare } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { OpenLine, WhoHasIt } from '../parts/open-line.tsx';
+import { gapWords } from '../recipients/gap-words.ts';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { IMPACTS, PHASES } from '../status-pages/labels.ts';
@@ -122,10 +123,10 @@ function GapLine() {
     <OpenLine
       tone="degraded"
       name="Gap in paging"
-      to={paths.onCall}
-      what={first.summary}
+      to={`${paths.onCall}#gaps`}
+      what={gapWords(first).summary}
       action={
-        <Link to={paths.onCall} className="button">
+        <Link to={`${paths.onCall}#gaps`} className="button">
           {others.length === 0 ? 'Show the gap' : `Show all ${others.length + 1} gaps`}
         </Link>
       }

@@ -13,6 +13,7 @@ const READ_EVERY_MS = 30_000;
 const SETTLE_MS = 120;
 
 export interface RowHistory {
+  readonly isLoading: boolean;
   readonly cells: readonly Cell[];
   /** Median latency by cell, µs. */
   readonly latencies: readonly (number | null)[];
@@ -21,10 +22,10 @@ export interface RowHistory {
 export function useRowHistory(monitor: string, grid: Grid): RowHistory {
   const isSettled = useSettled();
   const path = isSettled ? historyPath(monitor, grid) : null;
-  const last = useLastSeen(
-    useResource(path, { everyMs: READ_EVERY_MS, on: changesVerdict(monitor) }),
-  );
+  const resource = useResource(path, { everyMs: READ_EVERY_MS, on: changesVerdict(monitor) });
+  const last = useLastSeen(resource);
   const history = last?.step === grid.step ? last : null;
+  const isLoading = history === null && resource.error === null;
   useRegionsOf(monitor, history);
   return useMemo(() => {
     const { quorum } = barsOf(history, grid);
@@ -32,10 +33,11 @@ export function useRowHistory(monitor: string, grid: Grid): RowHistory {
       history?.buckets.map(({ at, quorum: all }) => [Date.parse(at), all?.latency?.p50Us ?? null]),
     );
     return {
+      isLoading,
       cells: quorum,
       latencies: quorum.map(({ atMs }) => known.get(atMs) ?? null),
     };
-  }, [history, grid]);
+  }, [history, grid, isLoading]);
 }
 
 /** Until a monitor that is up has a rollup, its latest check gives the response time. */

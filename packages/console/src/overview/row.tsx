@@ -77,7 +77,7 @@ export function MonitorRow(props: RowProps) {
   const silence = silenceOf(monitor, silences);
   const coverage =
     uptime === null ? null : describeCoverage(measuredMs, expectedMs, grid.toMs - grid.fromMs);
-  const { cells, latencies } = useRowHistory(id, grid);
+  const { isLoading, cells, latencies } = useRowHistory(id, grid);
   return (
     <div
       role="row"
@@ -104,7 +104,7 @@ export function MonitorRow(props: RowProps) {
         <AlertTags isFlapping={monitor.flapping !== null} silence={silence} />
         <Reason monitor={monitor} incident={incident} />
       </div>
-      <div role="cell" className="history">
+      <div role="cell" className="history" aria-busy={isLoading}>
         <HistoryStrip label={`${name}, history`} cells={cells} />
       </div>
       <div role="cell" className="uptime">

@@ -49,12 +49,12 @@ export const HistoryStrip = memo(function HistoryStrip({ label, cells }: History
   const draw = useCallback<Draw>(
     (pen, width, height) => {
       const step = width / cells.length;
-      const gap = step > 3 ? Math.min(2, step * 0.3) : 0;
+      const gap = step > 3 ? Math.min(4, step * 0.3) : 0;
       for (const [i, { state }] of cells.entries()) {
         const high = Math.round(BAR_HEIGHTS[state ?? 'none'] * height);
         pen.fillStyle = colourOf(`--${state === 'maintenance' ? 'planned' : (state ?? 'no-data')}`);
         pen.beginPath();
-        pen.roundRect(i * step, height - high, step - gap, high, Math.min(2, step / 4));
+        pen.roundRect(i * step, height - high, step - gap, high, Math.min(4, step / 2));
         pen.fill();
       }
     },

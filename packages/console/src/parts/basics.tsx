@@ -1,8 +1,11 @@
 /** Basic components shared by all pages. */
 import { useState, type HTMLAttributes, type ReactNode } from 'react';
-import { ApiProblem } from '../api/client.ts';
+import { ApiProblem, hasStatus } from '../api/client.ts';
 import type { Resource } from '../api/resource.ts';
-import { refusalWords } from '../model/field-words.ts';
+import { listOtherFaults } from '../model/field-words.ts';
+import { capitalised } from '../model/words.ts';
+import { Link } from '../navigation.tsx';
+import { paths } from '../routes.ts';
 
 interface HeadProps {
   readonly title: ReactNode;
@@ -60,7 +63,8 @@ export function ErrorMessage({ error, retry, words = 'Try again' }: ErrorProps) 
   if (error === null) return null;
   const known = error instanceof ApiProblem ? error : null;
   const hint = known?.hint ?? null;
-  const { headline, others } = refusalWords(error.message, known?.fields ?? []);
+  const headline = error.message;
+  const others = listOtherFaults(headline, known?.fields ?? []);
   return (
     <div className="fault" role="alert">
       <p>
@@ -103,6 +107,24 @@ export function LoadState({ of: { data, error, reload } }: { readonly of: Resour
     <Loading />
   ) : (
     <ErrorMessage error={error} retry={reload} />
+  );
+}
+
+/** In place of a page whose subject has not loaded. An old or mistyped link is no error to try again. */
+export function PageState({ of }: { readonly of: Resource<unknown> }) {
+  const { error } = of;
+  if (of.data !== null || error === null || !(hasStatus(error, 404) || hasStatus(error, 422)))
+    return <LoadState of={of} />;
+  const why = hasStatus(error, 404) ? capitalised(error.message) : 'This address is incomplete';
+  return (
+    <PageHead
+      title="Not found"
+      lead={
+        <p>
+          {why}. <Link to={paths.overview}>Go to the overview</Link>
+        </p>
+      }
+    />
   );
 }
 

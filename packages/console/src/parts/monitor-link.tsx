@@ -6,9 +6,10 @@ import { paths } from '../routes.ts';
 /** A link that reads as the monitor's name. A deleted monitor has only its id. */
 export function MonitorLink({ id }: { readonly id: string }) {
   const { data, error } = useResource(route('/v1/monitors/{id}', { id }));
+  if (data === null && error === null) return '…';
   return (
     <Link to={paths.monitor(id)}>
-      <bdi>{data?.name ?? (error === null ? 'Monitor' : id)}</bdi>
+      <bdi>{data?.name ?? id}</bdi>
     </Link>
   );
 }

@@ -39,7 +39,11 @@ export function plot(
       },
       axes: [
         { ...axis, size: 26, space: 80, grid: { show: false }, values: clocks },
-        { ...axis, size: 60, values: (_chart, values) => values.map(words) },
+        {
+          ...axis,
+          size: 60,
+          values: (_chart, values) => values.map((one) => (top > 0 && one > top ? '' : words(one))),
+        },
       ],
       series: [
         {

@@ -1,9 +1,10 @@
 /** Uptime reports of any monitor or group and any month: preview, PDF, email, link and SLA. */
 import { route } from '@trustmonitor/client';
-import type { MonitorResource, ReportList } from '@trustmonitor/protocol';
+import type { MonitorUptime, ReportList } from '@trustmonitor/protocol';
 import { useRef, useState } from 'react';
-import { get, write } from '../api/client.ts';
-import { useAll, useResource, useRead } from '../api/resource.ts';
+import { get, getAll, write } from '../api/client.ts';
+import { useMonitorList } from '../api/overview.ts';
+import { useResource, useRead } from '../api/resource.ts';
 import { RevealedByReports } from '../evidence/revealed.tsx';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -28,7 +29,7 @@ const MAX_MONITORS = 5_000;
 const DEFAULT_SENDER = '-';
 
 export function ReportsPage() {
-  const monitors = useAll('/v1/monitors', MAX_MONITORS);
+  const monitors = useMonitorList('1h');
   const [first] = monitors.data ?? [];
   return (
     <>
@@ -39,13 +40,13 @@ export function ReportsPage() {
           Nothing to report yet. <Link to={paths.newMonitor}>Add monitor</Link>
         </Empty>
       )}
-      {first !== undefined && <Reports monitors={monitors.data ?? []} first={first.id} />}
+      {first !== undefined && <Reports monitors={monitors.data ?? []} first={first.monitor} />}
     </>
   );
 }
 
 interface Props {
-  readonly monitors: readonly MonitorResource[];
+  readonly monitors: readonly MonitorUptime[];
   readonly first: string;
 }
 
@@ -56,12 +57,28 @@ function useMonthly(monitor: string | null) {
   return useRead(monitor && `sla ${id}`, read, { isCached: false });
 }
 
+/** Only these are read whole, which takes seconds for thousands. A deleted monitor is not listed, and may be as old as any. */
+function useChosen(monitors: Props['monitors'], group: string | null, id: string) {
+  const isListed = monitors.some((one) =>
+    group === null ? one.monitor === id : one.group === group,
+  );
+  return useRead(JSON.stringify(['chosen', group, id]), async (signal) =>
+    isListed && group === null
+      ? [await get(route('/v1/monitors/{id}', { id }), signal)]
+      : getAll(
+          route('/v1/monitors', isListed && group !== null ? { group } : {}),
+          MAX_MONITORS,
+          signal,
+        ),
+  );
+}
+
 /** The choice is in the address, so it can be bookmarked. What it leaves open is as in the monitor's SLA. */
 function useChoice({ monitors, first }: Props) {
   const query = useQuery();
   const [group, id] = [query.get('group'), query.get('monitor') ?? first];
-  const chosen = monitors.filter((one) => (group === null ? one.id === id : one.group === group));
-  const monitor = group === null ? chosen[0] : undefined;
+  const chosen = useChosen(monitors, group, id);
+  const monitor = group === null ? chosen.data?.find((one) => one.id === id) : undefined;
   const monthly = useMonthly(monitor?.id ?? null);
   const spec = monthly.data?.monitor === monitor?.id ? monthly.data?.sla?.spec : undefined;
   const zone = query.get('timezone') ?? spec?.timezone ?? 'UTC';
@@ -70,16 +87,20 @@ function useChoice({ monitors, first }: Props) {
     ...(group === null ? { monitor: id } : { group }),
     ...presentationOf(zone, sender === DEFAULT_SENDER ? '' : sender),
   };
-  // A deleted monitor is not listed, and may be as old as any.
-  const created = (chosen.length === 0 ? monitors : chosen).map((one) => Date.parse(one.createdAt));
+  const created = (chosen.data ?? []).map((one) => Date.parse(one.createdAt));
   const nowMs = wallTimeOf(Date.now(), zone);
   const months = monthsSince(wallTimeOf(Math.min(Date.now(), ...created), zone), nowMs);
   const wanted = months.find(([one]) => one === query.get('month')) ?? months[1];
-  return { subject, zone, months, month: wanted?.[0] ?? monthOf(nowMs), monitor, monthly };
+  return { subject, zone, months, month: wanted?.[0] ?? monthOf(nowMs), chosen, monitor, monthly };
 }
 
 /** Everything that the page shows of a subject's month. */
-function useReports(subject: Subject, month: string, monthly: { readonly reload: () => void }) {
+function useReports(
+  subject: Subject,
+  month: string,
+  monthly: { readonly reload: () => void },
+  isReady: boolean,
+) {
   const path = route('/v1/reports', { ...subject, month });
   // The running month grows. Once it is signed, the page stays with the period that was.
   const signed = useRef(new Map<string, Period>());
@@ -88,7 +109,7 @@ function useReports(subject: Subject, month: string, monthly: { readonly reload:
     const address = period === undefined ? path : route('/v1/reports', { ...subject, ...period });
     return whenWitnessed(() => get(address, signal));
   };
-  const reports = useRead(path, read, { isCached: false });
+  const reports = useRead(isReady ? path : null, read, { isCached: false });
   const links = useResource('/v1/report-links');
   const reload = (): void => {
     for (const one of [reports, links, monthly]) one.reload();
@@ -103,8 +124,13 @@ function useReports(subject: Subject, month: string, monthly: { readonly reload:
 type Panel = 'email' | 'link';
 
 function Reports(props: Props) {
-  const { subject, zone, months, month, monitor, monthly } = useChoice(props);
-  const { path, reports, links, reload, onSigned } = useReports(subject, month, monthly);
+  const { subject, zone, months, month, chosen, monitor, monthly } = useChoice(props);
+  const { path, reports, links, reload, onSigned } = useReports(
+    subject,
+    month,
+    monthly,
+    chosen.data !== null,
+  );
   const { data } = reports;
   const senders = data?.senders ?? [];
   const [opened, setOpened] = useState<{ path: string; panel: Panel } | null>(null);
@@ -139,7 +165,7 @@ function Reports(props: Props) {
         <EmailNow {...sharing} list={data} monthly={monthly.data} />
       )}
       {panel === 'link' && data !== null && <ShareReports {...sharing} list={data} />}
-      <LoadState of={reports} />
+      <LoadState of={chosen.data === null ? chosen : reports} />
       {data !== null &&
         ('group' in subject ? (
           <GroupPreview group={subject.group} month={month} list={data} zone={zone} />
@@ -171,7 +197,8 @@ function SubjectSelect({
   const options = new Map<string, string>([
     ...groups.map((group) => [`group:${group}`, `Group: ${group}`] as const),
     ...monitors.map(
-      ({ id, name }) => [`monitor:${id}`, uses.get(name) === 1 ? name : `${name} (${id})`] as const,
+      ({ monitor: id, name }) =>
+        [`monitor:${id}`, uses.get(name) === 1 ? name : `${name} (${id})`] as const,
     ),
   ]);
   const [kind, name] = 'group' in subject ? ['group', subject.group] : ['monitor', subject.monitor];

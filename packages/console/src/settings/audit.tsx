@@ -1,13 +1,13 @@
 /** The audit log. Its filters are kept in the URL. */
 import { route } from '@trustmonitor/client';
 import { useId, type SubmitEvent } from 'react';
-import { Link, setQuery, useQuery } from '../navigation.tsx';
+import { setQuery, useQuery } from '../navigation.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { useFields } from '../parts/form.tsx';
 import { Moment } from '../parts/time.tsx';
 import { More, useList } from '../parts/more.tsx';
-import { UUID, paths } from '../routes.ts';
+import { UUID } from '../routes.ts';
 import { eventWords } from '../model/words.ts';
 import { useMonitorNames } from '../api/overview.ts';
 import { useFirstPage } from '../api/resource.ts';
@@ -27,11 +27,7 @@ export function AuditPage() {
   const key = JSON.stringify(filter);
   return (
     <>
-      <PageHead
-        over={<Link to={paths.settings}>Settings</Link>}
-        title="Audit log"
-        lead="Who changed what. Entries are never changed or deleted."
-      />
+      <PageHead title="Audit log" lead="Who changed what. Entries are never changed or deleted." />
       <Section title="Entries">
         <Filter key={`of ${key}`} filter={filter} />
         <Entries key={key} filter={filter} />

@@ -9,6 +9,7 @@ import {
   Empty,
   ErrorMessage,
   LoadState,
+  PageState,
   PageHead,
   Section,
   Table,
@@ -61,7 +62,7 @@ export function SloPage({ id }: { readonly id: string }) {
   const mayWrite = useMay('monitors:write');
   const slo = useResource(route('/v1/slos/{id}', { id }), { everyMs: 30_000 });
   const past = useResource(route('/v1/slos/{id}/budget', { id }), { everyMs: 30_000 });
-  if (slo.data === null) return <LoadState of={slo} />;
+  if (slo.data === null) return <PageState of={slo} />;
   const { name, monitor, indicators, spending, level } = slo.data;
   return (
     <>

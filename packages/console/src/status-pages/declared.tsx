@@ -8,7 +8,7 @@ import { PostUpdate } from './post-update.tsx';
 import { plural } from '../model/words.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
-import { LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { PageState, PageHead, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Moment } from '../parts/time.tsx';
@@ -23,7 +23,7 @@ export function DeclaredPage({ id }: { readonly id: string }) {
   const declared = useResource(route('/v1/declared-incidents/{id}', { id }), { everyMs: 15_000 });
   return (
     <>
-      <LoadState of={declared} />
+      <PageState of={declared} />
       {declared.data !== null && <Shown incident={declared.data} reload={declared.reload} />}
     </>
   );

@@ -121,7 +121,7 @@ interface ButtonsProps {
 
 function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
   return (
-    <>
+    <div className="actions">
       <Link to={paths.statusPage(id)} className="button" aria-label={`Edit ${id}`}>
         Edit
       </Link>
@@ -136,7 +136,7 @@ function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
       >
         Delete
       </ActionButton>
-    </>
+    </div>
   );
 }
 

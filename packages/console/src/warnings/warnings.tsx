@@ -4,7 +4,7 @@ import type { WarningResource } from '@trustmonitor/protocol';
 import { reloadAll, useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
-import { Choice, Empty, Facts, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { Choice, Empty, Facts, LoadState, PageState, PageHead, Section } from '../parts/basics.tsx';
 import { Person } from '../parts/person.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 import { Moment } from '../parts/time.tsx';
@@ -71,7 +71,7 @@ export function WarningPage({ id }: { readonly id: string }) {
   const resource = useResource(path, WARNINGS_REFRESH);
   const mayWrite = useMay('incidents:write');
   const { data: warning } = resource;
-  if (warning === null) return <LoadState of={resource} />;
+  if (warning === null) return <PageState of={resource} />;
   const { monitors } = warning;
   const subject = { monitors, words: plural(monitors.length, 'monitor') };
   return (

@@ -1,7 +1,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { fittedGrid } from '../../src/model/bars.ts';
-import { forPeople } from '../../src/model/field-words.ts';
+import { refusalWords } from '../../src/model/field-words.ts';
 import { countStates } from '../../src/model/monitor-filter-and-sort.ts';
 import { nameFor } from '../../src/model/new-id.ts';
 import { requiredText, withRequiredText } from '../../src/model/offers.ts';
@@ -39,7 +39,7 @@ test.each([
   ],
   ['The target (a shop) answered: 503.', 'The target (a shop) answered: 503.'],
 ])('people do not read the routes in "%s"', (text, shown) => {
-  expect(forPeople(text)).toBe(shown);
+  expect(refusalWords({ hint: text }).hint).toBe(shown);
 });
 
 test('the required text is one assertion among others', () => {

@@ -22,7 +22,7 @@ import { writtenSloOf } from '../../src/model/written.ts';
 import { noWindow, recurrenceOf, windowOf } from '../../src/maintenance/quiet-time.ts';
 import { namesOf } from '../../src/model/selector.ts';
 import { templateFields, templateOf } from '../../src/channels/template-body.ts';
-import { refusalWords } from '../../src/model/field-words.ts';
+import { listOtherFaults, refusalWords } from '../../src/model/field-words.ts';
 
 describe('a channel', () => {
   const key = 'a'.repeat(32);
@@ -139,10 +139,29 @@ test('a refusal names its fields in words, and each fault once', () => {
     { pointer: '/slo/target', detail: 'is too high' },
     { pointer: '/url', detail: 'is required' },
   ];
-  expect(refusalWords('body is not valid: /slo/target is too high', faults)).toEqual({
-    headline: 'SLO › target is too high',
-    others: ['URL is required'],
+  const { message } = refusalWords({
+    detail: 'body is not valid: /slo/target is too high',
+    errors: faults,
   });
+  expect(message).toBe('SLO › target is too high');
+  expect(listOtherFaults(message, faults)).toEqual(['URL is required']);
+});
+
+test.each([
+  ['/expiresAt is not a time in the future', 'Expires at is not a time in the future'],
+  ['the time has passed', 'the time has passed'],
+])('the refusal "%s" of one field is said once', (detail, shown) => {
+  const { message, faults } = refusalWords({ detail, errors: [{ pointer: '/expiresAt', detail }] });
+  expect([message, ...listOtherFaults(message, faults)]).toEqual([shown]);
+  expect(faults[0]?.detail).not.toContain('/');
+});
+
+test('a setting that is not listed as a field is named too, and the user’s own path stays', () => {
+  const sent = { url: 'https://shop.example/url', timeout: '9s', http: {} };
+  const hint = 'Lower /timeout, or set /http/maxRedirects. Nothing answers at /url or /health.';
+  expect(refusalWords({ hint }, sent).hint).toBe(
+    'Lower Timeout, or set HTTP › max redirects. Nothing answers at /url or /health.',
+  );
 });
 
 test('a selector in words', () => {
