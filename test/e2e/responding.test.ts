@@ -157,14 +157,14 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
       type: 'alertmanager',
     });
     const alerts = [
-      { status: 'firing', labels: { job: 'db' }, annotations: { summary: 'Disk is full' } },
+      { status: 'firing', labels: { job: 'db' }, annotations: { summary: 'Disk of db is full' } },
     ];
     await api.call('POST', new URL(source.body.address!.url).pathname, { alerts });
     await page.goto('/warnings');
-    await link('Disk is full').waitFor();
-    await command('ack', 'Acknowledge Disk is full');
+    await link('Disk of db is full').waitFor();
+    await command('ack', 'Acknowledge Disk of db is full');
     await page.getByText('Acknowledged by Ben').waitFor();
-    await link('Disk is full').click();
+    await link('Disk of db is full').click();
     await page.getByRole('region', { name: 'Details' }).getByText('Ben', { exact: true }).waitFor();
     await command('override', 'Add override');
     await page.getByLabel('Who takes over').and(page.locator(':focus')).waitFor();
