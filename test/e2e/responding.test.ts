@@ -81,7 +81,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   }
 
   test('On call shows who it is now and next, and the coming weeks', async () => {
-    const quiet = { name: 'Wiki', url: receiver.url, interval: '1h', alerts: [] };
+    const quiet = { name: 'Wiki', url: `${stack.url}/healthz`, interval: '1h', alerts: [] };
     await api.call('POST', '/v1/monitors', quiet);
     await page.goto('/on-call');
     const duty = page.getByRole('list', { name: 'Now and next' });
