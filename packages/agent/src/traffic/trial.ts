@@ -129,6 +129,9 @@ async function* linesIn(path: string): AsyncGenerator<string[]> {
       if (rest === '' && /^(?:fffe|feff)/.test(chunk.toString('hex', 0, 2)) && chunk.includes(0)) {
         throw new Error('it is UTF-16, and servers write logs in UTF-8');
       }
+      if (!chunk.includes('\n') && chunk.subarray(0, -1).includes('\r')) {
+        throw new Error('its lines end in a carriage return, and servers write a line feed');
+      }
       const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
       rest = (lines.pop() ?? '').slice(0, MAX_LINE_CHARS);
       yield lines.map(withoutReturn);

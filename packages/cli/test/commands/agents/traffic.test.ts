@@ -74,6 +74,7 @@ test('says what is wrong with a file or a format', async () => {
   for (const [message, ...args] of [
     ['there is no such file', `${wide}.missing`],
     ['it is UTF-16', wide],
+    ['carriage return', await saved('access.log', LOG.replaceAll('\n', '\r'))],
     ['cannot be read', await saved('a.gz', LOG)],
     ['the format cannot be used: it has no status', wide, '--format', 'timed'],
   ]) {
