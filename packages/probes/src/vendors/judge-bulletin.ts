@@ -60,7 +60,10 @@ function applyChoice(
 function placeTitle({ title, regions }: Impact): string {
   const names = regions.slice(0, MAX_REGIONS).map(({ name }) => name);
   const more = regions.length > MAX_REGIONS ? ` and ${regions.length - MAX_REGIONS} more` : '';
-  return excerpt(title || 'an incident', MAX_TITLE) + (names.length === 0 ? '' : ` (${names.join(', ')}${more})`);
+  return (
+    excerpt(title || 'an incident', MAX_TITLE) +
+    (names.length === 0 ? '' : ` (${names.join(', ')}${more})`)
+  );
 }
 
 function requireNames({ services, regions, impacts }: Bulletin, choice: VendorChoice): void {
@@ -76,7 +79,10 @@ function requireNames({ services, regions, impacts }: Bulletin, choice: VendorCh
     const known = [...services.known, ...impacts.flatMap((one) => one.services)];
     requireListed('service', { ...services, known }, choice.components);
   }
-  if (regions === null) return refuseRegions(choice);
+  if (regions === null) {
+    refuseRegions(choice);
+    return;
+  }
   const known = [...regions.known, ...impacts.flatMap((one) => one.regions)];
   requireListed('region', { ...regions, known }, choice.regions);
 }
