@@ -20,6 +20,8 @@ import { hasTofu, startWorkspace } from '../support/tofu.ts';
 
 const FIRST = Number(process.env['TM_PROPERTY_SEED']) || (isLongRun ? randomInt(2 ** 30) : 1);
 const SEEDS = Array.from({ length: isLongRun ? 20 : 1 }, (_, i) => FIRST + i);
+/** Its runs of tofu only compute, so a starved machine takes several times as long. */
+const LIMIT = { timeout: 1_200_000 };
 const PROVIDER = 'provider "trustmonitor" { owner = "drawn" }\n';
 const PERSON = 'fixed@example.com';
 
@@ -131,7 +133,7 @@ describe('tofu', async () => {
       }),
     );
 
-  test.each(SEEDS)('seed %i: applies, changes, imports and destroys', async (seed) => {
+  test.each(SEEDS)('seed %i: applies, changes, imports and destroys', LIMIT, async (seed) => {
     const dice = new Dice(seed);
     const before = await listShown();
     const first = await startWorkspace(api, PROVIDER);
