@@ -3,6 +3,7 @@ import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { readJournal } from '../../packages/coordinator/src/platform/store/journal/journal-table.ts';
 import {
@@ -14,7 +15,6 @@ import { metricsOf } from '../../test/faults/support/metrics.ts';
 import { fragileBroker, fragilePostgres } from '../../test/faults/support/servers.ts';
 import { DOWN, UP } from '../../test/faults/support/truth.ts';
 import { startWorld } from '../../test/faults/support/world.ts';
-import { until } from '../../test/support/until.ts';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
 import { Past } from './past.ts';
 import { bytesRead, cpuSeconds, peakMb } from './usage.ts';

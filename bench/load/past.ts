@@ -2,6 +2,7 @@
  * A generated past, so that a run of minutes has the costs of a network that is hours old: full anomaly
  * baselines, and as many rounds to roll up by hour and pack as the run itself makes.
  */
+import { until } from '@trustmonitor/testkit/until';
 import { newRoundId } from '../../packages/coordinator/src/core/rounds/round-id.ts';
 import { storeMinutes } from '../../packages/coordinator/src/history/rollups/store-minutes.ts';
 import {
@@ -16,7 +17,6 @@ import type {
 } from '../../packages/coordinator/src/platform/store/stored-round.ts';
 import { RESULT_COLUMNS } from '../../packages/coordinator/src/platform/store/whole-rounds.ts';
 import type { Sql } from '../../packages/coordinator/test/support/database.ts';
-import { until } from '../../test/support/until.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;

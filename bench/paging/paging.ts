@@ -6,9 +6,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { loadavg } from 'node:os';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { startNetwork } from '../../test/support/network.ts';
-import { until } from '../../test/support/until.ts';
 
 const INTERVAL_MS = 30_000;
 const GUARANTEE_MS = INTERVAL_MS + 10_000 + 5_000 + 3_000;

@@ -2,10 +2,10 @@
 // @module-tag scenario
 import { readFile, stat } from 'node:fs/promises';
 import type { IncidentStatement } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 import { startOneMachine } from './support/one-machine.ts';
 import { startLambda, startWorker } from './support/platforms.ts';
 

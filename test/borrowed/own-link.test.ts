@@ -1,12 +1,12 @@
 /** One machine in a network namespace, behind a router that drops its packets. Globalping and the target are outside. */
 // @module-tag scenario
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
 import { GlobalpingServer } from '../../packages/coordinator/test/support/globalping.ts';
 import { startInternet, whyNoInternet } from '../faults/support/internet.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 import { startOneMachine } from './support/one-machine.ts';
 
 const there = whyNoInternet() === null ? await start() : null;

@@ -3,9 +3,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
-import { until } from '../support/until.ts';
 import { canRunContainers, openEngine, ROOT, type Engine } from './engine.ts';
 
 const IMAGE = 'trustmonitor:standalone';

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import type { JoinTokenResource } from '@trustmonitor/protocol';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { succeed } from '../support/installed.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 async function stageWith(volume: string, port: number) {
   const file = await readFile(new URL('../../deploy/Dockerfile', import.meta.url), 'utf8');

@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { until } from '../support/until.ts';
+import { until } from '@trustmonitor/testkit/until';
 
 export interface Command {
   readonly line: string;

@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { DATABASE } from '../../packages/cli/test/support/kuma-samples.ts';
 import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
 import { startStack, type Stack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 import { filesIn, follow, pageOf, shell, type Reader } from './tutorial.ts';
 
 /** Stands for ntfy, for Slack, and for a healthy site. */

@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { describe, expect, test } from 'vitest';
 import { DAY_MS, MACHINES, YEAR_MS, startClockWorld } from '../faults/support/clock-world.ts';
 import { limitFor, scaled } from '../faults/support/scale.ts';
@@ -12,7 +13,6 @@ import { showLogsOnFailure } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
 import { canShiftClocks } from '../support/shifted-clock.ts';
-import { until } from '../support/until.ts';
 
 const ERAS = { full: 12, fast: 2, unit: 'eras of three months' };
 const ERA_MS = 92 * DAY_MS;

@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { AwsClient } from 'aws4fetch';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { migrate } from '../../packages/coordinator/src/platform/store/migrate.ts';
 import { succeed, trustmonitor } from '../support/installed.ts';
 import { reapAtExit } from '../support/reaper.ts';
-import { until } from '../support/until.ts';
 
 const [accessKey, secretKey] = ['backups', 'a/secret+key'];
 

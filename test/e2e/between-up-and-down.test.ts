@@ -3,11 +3,11 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { sharedNetwork } from '../support/shared.ts';
-import { until } from '../support/until.ts';
 
 const network = await sharedNetwork();
 const { api } = network;

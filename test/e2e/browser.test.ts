@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import type { CaptureResource, SignInCode } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { listen } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { WELL } from '../../packages/cli/src/supervisor/demo-target/modes.ts';
 import { DEMO_LOGIN } from '../../packages/cli/src/supervisor/demo-target/orders.ts';
@@ -18,7 +19,6 @@ import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts
 import { showLogsOnFailure, startNetwork, tellSoon } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 

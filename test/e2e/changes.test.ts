@@ -6,11 +6,11 @@
 import { CHANGE_NAMES, effectOf, type ChangeName } from '@trustmonitor/alerting';
 import { parseUptimeStatement, payloadOf } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, type ReportFile, type UptimePredicate } from '@trustmonitor/protocol';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
-import { IN_VAIN_MS, until } from '../support/until.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 const network = await startNetwork({

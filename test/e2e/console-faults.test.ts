@@ -4,10 +4,10 @@
 // @module-tag scenario
 import { completeMonitor } from '@trustmonitor/protocol';
 import type { Browser, Page } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, describe, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startConsoleServer, type Answer } from '../support/console-server.ts';
-import { until } from '../support/until.ts';
 
 const executablePath = findChromium();
 const PATIENCE_MS = 60_000;

@@ -5,13 +5,13 @@ import { rootFingerprint, verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile, SignInCode, SlaResource } from '@trustmonitor/protocol';
 import type { Page } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { refuse, startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { review } from '../support/review-page.ts';
-import { until } from '../support/until.ts';
 
 const executablePath = findChromium();
 // Not the shared network: every monitor there would notify the email channel.

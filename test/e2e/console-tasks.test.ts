@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import type { SignInCode } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
 import type { Page } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { ApiClient } from '../support/api-client.ts';
@@ -20,7 +21,6 @@ import { inventPast, writeKumaDatabase } from '../support/showcase.ts';
 import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
-import { until } from '../support/until.ts';
 import { unfold } from '../support/first-sight.ts';
 
 const executablePath = isLongRun ? findChromium({ fullBrowser: true }) : null;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { SignInCode } from '@trustmonitor/protocol';
 import { CLIENT, startIdentityProvider } from '@trustmonitor/testkit/identity';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { violationsIn } from '../support/axe.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
@@ -11,7 +12,6 @@ import { fillPages, pagesOf } from '../support/console-pages.ts';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const executablePath = findChromium();
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];

@@ -1,13 +1,13 @@
 /** The parts of `up` are killed, as the kernel does when memory is short. */
 // @module-tag scenario
 import { readFile, rename } from 'node:fs/promises';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const [target, receiver] = [await startTarget(), await startReceiver()];
 const stack = await startStack('crashes', CLI);

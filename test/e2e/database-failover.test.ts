@@ -14,11 +14,11 @@ import {
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
-import { until } from '../support/until.ts';
 
 const run = promisify(execFile);
 

@@ -6,13 +6,13 @@ import { text } from 'node:stream/consumers';
 import type { UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const chromium = findChromium({ fullBrowser: true });
 const PEOPLE = ['ada@example.com', 'ben@example.com'];

@@ -3,6 +3,7 @@
 import type { SignInCode } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import type { Locator } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { unfold } from '../support/first-sight.ts';
@@ -10,7 +11,6 @@ import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const chromium = findChromium();
 const BROKEN = ['cart', 'checkout', 'search'];

@@ -2,6 +2,7 @@
 // @module-tag scenario
 import { readFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { paths } from '../../packages/console/src/routes.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
@@ -11,7 +12,6 @@ import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const MAX_FIELDS = 7;
 const [UP, DOWN] = ['raw-id-1', 'raw-id-2'];

@@ -6,9 +6,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
 import { startStack, type Stack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 
 const EXERCISES = resolve(import.meta.dirname, '../../deploy/game-day');
 let stack: Stack;

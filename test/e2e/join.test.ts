@@ -6,6 +6,7 @@
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
 import type { SignInCode } from '@trustmonitor/protocol';
 import { ApiClient } from '../support/api-client.ts';
@@ -13,7 +14,6 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { startStack, type Stack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 
 let stack: Stack;
 let api: ApiClient;

@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
 import {
@@ -14,7 +15,6 @@ import { openDatabase } from '../../packages/coordinator/src/platform/store/data
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { StatusPageFiles } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 const run = promisify(execFile);

@@ -1,11 +1,11 @@
 /** "If witnesses are lost permanently" in docs/log.md: a server and its only other agent are both lost. */
 // @module-tag scenario
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
 import { Outages } from '../support/outages.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 test('a pinned key ring brings evidence back', { tags: 'long' }, async () => {
   const canary = await startTarget();

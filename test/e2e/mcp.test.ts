@@ -4,10 +4,10 @@ import { randomUUID } from 'node:crypto';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { CLI } from '../support/program.ts';
 import { sharedNetwork } from '../support/shared.ts';
-import { until } from '../support/until.ts';
 
 const { api } = await sharedNetwork();
 const ALL = ['--allow', 'check,acknowledge', '--allow', 'silence,apply'];

@@ -5,9 +5,9 @@ import { readFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startStack, type Stack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 
 interface Round {
   readonly votes: readonly { readonly region: string; readonly vote: string }[];

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { WarningResource } from '@trustmonitor/protocol';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
-import { until } from '../support/until.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const folder = await mkdtemp(join(tmpdir(), 'tm-npm-start-'));

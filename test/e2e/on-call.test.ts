@@ -11,6 +11,7 @@ import type { UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import type { Page } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
@@ -18,7 +19,6 @@ import { CLI } from '../support/program.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
-import { until } from '../support/until.ts';
 
 const chromium = findChromium({ fullBrowser: true });
 

@@ -23,13 +23,13 @@ import {
   type UptimeOverview,
 } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
-import { IN_VAIN_MS, until } from '../support/until.ts';
 
 const network = await startNetwork({
   members: ['ap', 'eu', 'us'].map((region) => ({ region, group: region })),

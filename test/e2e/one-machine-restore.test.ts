@@ -3,12 +3,12 @@
 import { copyFile, readdir, rm, writeFile } from 'node:fs/promises';
 import type { Envelope } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
 import { Outages } from '../support/outages.ts';
 import { startTarget, type Target } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const canary = await startTarget();
 const { url: databaseUrl } = await createTestDatabase();

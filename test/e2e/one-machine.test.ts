@@ -11,6 +11,7 @@ import type { JoinTokenResource, RootFile } from '@trustmonitor/protocol';
 import { makeAuthority, makeCertificate } from '@trustmonitor/servers';
 import { because, testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { verifyAny } from '../../packages/evidence/test/fixture/failed.ts';
 import { ApiClient } from '../support/api-client.ts';
@@ -26,7 +27,6 @@ import {
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
 import { startTarget, type Target } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const chromium = findChromium();
 const isMissing =

@@ -1,6 +1,7 @@
 /** The main flow with real processes: a target fails, regions agree, and the evidence verifies. */
 import { readFile, stat } from 'node:fs/promises';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { WELL } from '../../packages/cli/src/supervisor/demo-target/modes.ts';
 import { DEMO_LOGIN } from '../../packages/cli/src/supervisor/demo-target/orders.ts';
@@ -9,7 +10,6 @@ import { demoMonitors } from '../../packages/cli/src/supervisor/stack/demo.ts';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { sharedNetwork } from '../support/shared.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 

@@ -12,6 +12,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import {
@@ -23,7 +24,6 @@ import { hasLitewitness, startLitewitness } from '../support/litewitness.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 const authority = hasOpenssl ? new Authority() : null;
 const target = await startTarget();

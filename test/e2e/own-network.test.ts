@@ -3,6 +3,7 @@
  * retention of raw rows.
  */
 // @module-tag scenario
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { applyRetention } from '../../packages/coordinator/src/history/retention/drop-expired.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
@@ -10,7 +11,6 @@ import { DAY_MS } from '../../packages/coordinator/src/platform/store/partitions
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { saidPlugin } from '../support/plugins.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 

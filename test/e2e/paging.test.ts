@@ -10,13 +10,13 @@ import type { MonitorResource, UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import type { Locator } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
-import { until } from '../support/until.ts';
 
 const chromium = findChromium({ fullBrowser: true });
 const PASSWORD = 'a long enough password';

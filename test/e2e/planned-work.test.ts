@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { formatTimestamp, type History, type UptimeOverview } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { openSecretBox } from '../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
@@ -14,7 +15,6 @@ import { startReceiver } from '../../packages/coordinator/test/support/receiver.
 import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { CLI } from '../support/program.ts';
-import { until } from '../support/until.ts';
 
 const executablePath = findChromium();
 

@@ -12,13 +12,13 @@ import {
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import type { Locator } from 'playwright-core';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startStack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 
 const chromium = findChromium();
 

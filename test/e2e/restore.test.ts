@@ -9,13 +9,13 @@ import { existsSync } from 'node:fs';
 import { appendFile, copyFile, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import type { Envelope, NoticeResource, SystemResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget, type Target } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 /** The first machine takes the distribution's PostgreSQL if there is one: another major version. */
 const BUNDLED = { TM_POSTGRES_SERVER: 'bundled' };

@@ -11,11 +11,11 @@ import { createServer as createTcpServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { CreatedToken } from '@trustmonitor/protocol';
 import { listen, startOtlpCollector } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { leakSearch } from '../support/leak-search.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
 

@@ -8,12 +8,12 @@ import { promisify } from 'node:util';
 import type { RootFile } from '@trustmonitor/protocol';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { verifyAny } from '../../packages/evidence/test/fixture/failed.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
-import { until } from '../support/until.ts';
 
 test('one command installs a server whose own agent proves an outage', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-server-'));

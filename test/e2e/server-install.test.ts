@@ -26,12 +26,12 @@ import type { RootFile } from '@trustmonitor/protocol';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { verifyAny } from '../../packages/evidence/test/fixture/failed.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
-import { until } from '../support/until.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const REGIONS = ['eu-west', 'us-east', 'ap-south'];

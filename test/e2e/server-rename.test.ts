@@ -7,10 +7,10 @@ import { dirname, join } from 'node:path';
 import type { KeyRing } from '@trustmonitor/protocol';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
-import { until } from '../support/until.ts';
 
 const REGIONS = ['eu-west', 'us-east', 'ap-south'];
 

@@ -4,13 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { SHARD_COUNT, shardOf, type RootFile } from '@trustmonitor/protocol';
 import { verifyBundle } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { promisedMs } from '../faults/support/scale.ts';
 import { showLogsOnFailure, startNetwork, tellSoon, type Replica } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
-import { until } from '../support/until.ts';
 
 /** 10 s for the lease, and two steps. */
 const TAKEOVER_LIMIT_MS = promisedMs(15_000);

@@ -1,6 +1,7 @@
 /** Three coordinators as processes share rollups and packing, and one is killed in the middle of its part. */
 // @module-tag scenario
 import { HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import {
@@ -11,7 +12,6 @@ import {
 } from '../../packages/coordinator/test/support/past-hour.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
-import { until } from '../support/until.ts';
 
 /** Passes are 20 s apart, and a lease lasts 10 s. */
 const LIMIT_MS = 180_000;

@@ -6,6 +6,7 @@ import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
@@ -13,7 +14,6 @@ import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { review } from '../support/review-page.ts';
-import { until } from '../support/until.ts';
 
 const REPORTS = 'Payments reports: Elevated API errors, since 2026-01-30 03:20 UTC';
 const from = new Date().toISOString();

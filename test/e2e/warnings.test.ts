@@ -14,6 +14,7 @@ import {
 } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { makeAuthority, makeCertificate, startHttpTarget } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { startDnsServer } from '../../packages/probes/test/support/dns-server.ts';
 import { makeRevokingAuthority } from '../../packages/probes/test/support/revoking-authority.ts';
@@ -23,7 +24,6 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { showLogsOnFailure, startNetwork, tellSoon } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { until } from '../support/until.ts';
 
 const run = promisify(execFile);
 

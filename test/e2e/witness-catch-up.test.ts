@@ -14,6 +14,7 @@ import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 import { DAY_MS, type Envelope, type WitnessReply } from '@trustmonitor/protocol';
 import { testNats } from '@trustmonitor/testkit';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { Owed } from '../../packages/agent/src/witness/memory.ts';
 import { Witness } from '../../packages/agent/src/witness/witness.ts';
@@ -28,7 +29,6 @@ import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rou
 import { insertBatches } from '../../packages/coordinator/src/platform/store/results.ts';
 import { testStore } from '../../packages/coordinator/test/support/database.ts';
 import { batchOf, resultOf } from '../../packages/coordinator/test/support/rows.ts';
-import { until } from '../support/until.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 const ORIGIN = 'trustmonitor/test/log';

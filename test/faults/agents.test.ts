@@ -2,10 +2,10 @@
 // @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
-import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { startNames, whyNoOwnNames, type NameServers } from './support/names.ts';
 import { limitFor, say, scaled } from './support/scale.ts';

@@ -2,10 +2,10 @@
 // @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
 import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
-import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { limitFor, say, scaled, promisedMs } from './support/scale.ts';
 import { fragileBroker, type FragileServer } from './support/servers.ts';

@@ -2,9 +2,9 @@
 // @module-tag scenario
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { startFaultProxy, type FaultProxy, type Toxics } from '@trustmonitor/testkit/faults';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
-import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch, votesOf } from './support/world.ts';

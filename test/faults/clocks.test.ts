@@ -1,12 +1,12 @@
 /** Wall clocks step, on some machines or all, while processes run or between two runs. */
 // @module-tag scenario
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { canShiftClocks } from '../support/shifted-clock.ts';
-import { until } from '../support/until.ts';
 import { DAY_MS, HOUR_MS, MACHINES, YEAR_MS, startClockWorld } from './support/clock-world.ts';
 import { REGIONS, votesOf } from './support/world.ts';
 

@@ -1,8 +1,8 @@
 /** Two coordinators: killed at any statement, partitioned, or missing their signing key. */
 // @module-tag scenario
 import { dirname, join } from 'node:path';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
-import { until } from '../support/until.ts';
 import { expectInvariants, footprint } from './support/invariants.ts';
 import { KILLS_LIMIT_MS, SEED, killAtSeededPoints } from './support/kills.ts';
 import { startPair } from './support/pair.ts';

@@ -3,9 +3,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { because, testNats } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
-import { until } from '../support/until.ts';
 import { startInternet, whyNoInternet, type Internet } from './support/internet.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { limitFor, say, scaled } from './support/scale.ts';

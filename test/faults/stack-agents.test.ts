@@ -6,12 +6,12 @@ import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { issueCredential, readCredential } from '@trustmonitor/bus';
 import { HOUR_MS, agentPermissions } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { startStack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 
 const stack = await startStack('agents');
 const processes = [stack.process];

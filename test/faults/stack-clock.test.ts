@@ -2,12 +2,12 @@
 // @module-tag scenario
 import { join, resolve } from 'node:path';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { canShiftClocks, shiftedMachines } from '../support/shifted-clock.ts';
 import { startStack } from '../support/stack.ts';
-import { until } from '../support/until.ts';
 import { HOUR_MS, YEAR_MS } from './support/clock-world.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { readFile } from 'node:fs/promises';

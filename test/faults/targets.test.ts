@@ -1,10 +1,10 @@
 /** Real outages of every kind, and how soon and how accurately they are reported. */
 // @module-tag scenario
 import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
-import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { limitFor, say, scaled, promisedMs } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';

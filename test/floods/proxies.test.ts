@@ -2,13 +2,13 @@
 // @module-tag scenario
 import { pino } from 'pino';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { sendBlocks } from '../../packages/agent/src/ban-helper/client.ts';
 import { Defence } from '../../packages/agent/src/traffic/defence.ts';
 import { LogReader } from '../../packages/agent/src/traffic/log-source.ts';
 import { parseSources, type LogSource } from '../../packages/agent/src/traffic/settings.ts';
 import { Sums } from '../../packages/agent/src/traffic/sums.ts';
-import { until } from '../support/until.ts';
 import { whyNoFloods } from './support/needs.ts';
 import { IPV6_CLIENTS, OTHER_PORT, startSite, type Visit } from './support/site.ts';
 

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { TrafficBanResource } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { showLogsOnFailure, startNetwork, type Network } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { until } from '../support/until.ts';
 import { whyNoFloods } from './support/needs.ts';
 import { startSite } from './support/site.ts';
 

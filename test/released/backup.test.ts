@@ -8,6 +8,7 @@ import { gunzipSync } from 'node:zlib';
 import { createTestDatabase, testNatsBinary } from '@trustmonitor/testkit';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { succeed } from '../support/installed.ts';
@@ -15,7 +16,6 @@ import { Outages } from '../support/outages.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
-import { until } from '../support/until.ts';
 import { confirmedDate, sampleNewest, VERSIONS } from './program.ts';
 
 /** Returns the URL of the database. */

@@ -8,13 +8,13 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { closedPort, startHttpTarget } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import type { ApiClient } from '../support/api-client.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { AGENT, CLI, COORDINATOR } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { until } from '../support/until.ts';
 import { CHANNELS, PINGS, ROUTED, ROUTING, SETTINGS, listTargets, servePages } from './corpus.ts';
 import { NOT_IN_CLONE, releasedProgram, sampleEnds, VERSIONS, type Version } from './program.ts';
 

@@ -5,12 +5,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { NOTICE_TOPICS } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { TestProcess } from '../support/process.ts';
-import { until } from '../support/until.ts';
 import { NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'provider' }] });

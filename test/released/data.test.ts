@@ -12,11 +12,11 @@ import { gunzipSync } from 'node:zlib';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { closedPort, freePort, isFree } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
-import { IN_VAIN_MS, until } from '../support/until.ts';
 import { confirmedDate, NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const run = promisify(execFile);

@@ -2,13 +2,13 @@
 // @module-tag scenario
 import { dirname, join } from 'node:path';
 import { testPostgres } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { succeed } from '../support/installed.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { AGENT } from '../support/program.ts';
-import { until } from '../support/until.ts';
 import { NOT_IN_CLONE, releasedProgram } from './program.ts';
 
 const REGIONS = ['a', 'b', 'c', 'first', 'second'];

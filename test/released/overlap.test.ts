@@ -8,11 +8,11 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { until } from '../support/until.ts';
 import { NOT_IN_CLONE, releasedProgram } from './program.ts';
 
 const released = await releasedProgram('0.2.0');

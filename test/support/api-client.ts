@@ -9,7 +9,7 @@ import type {
   RoundResource,
 } from '@trustmonitor/protocol';
 
-import { IN_VAIN_MS, until } from './until.ts';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 
 interface List<T> {
   readonly data: T[];

@@ -1,11 +1,11 @@
 /** A running `trustmonitor discover`, with a token that has only the scope it needs. */
 import { randomUUID } from 'node:crypto';
 import type { MonitorResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { onTestFailed, onTestFinished } from 'vitest';
 import type { ApiClient } from './api-client.ts';
 import { TestProcess } from './process.ts';
 import { CLI } from './program.ts';
-import { until } from './until.ts';
 
 export async function startDiscoverer(
   api: ApiClient,

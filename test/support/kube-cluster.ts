@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { freePort, makeAuthority } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { onTestFinished } from 'vitest';
 import { reapAtExit } from './reaper.ts';
-import { until } from './until.ts';
 
 export interface Manifest {
   readonly apiVersion: string;

@@ -9,11 +9,11 @@ import { createNkeySeed, publicNkey } from '@trustmonitor/bus';
 import { agentPermissions, coordinatorPermissions, type Member } from '@trustmonitor/protocol';
 import type { NatsConfig } from '@trustmonitor/servers';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { ApiClient } from './api-client.ts';
 import { NETWORK, enrol, writeKeys, type Enrolled } from './network-keys.ts';
 import { TestProcess } from './process.ts';
 import { AGENT, COORDINATOR } from './program.ts';
-import { until } from './until.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

@@ -3,8 +3,8 @@ import { freePort } from '@trustmonitor/testkit/targets';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '@trustmonitor/testkit/until';
 import { onTestFinished } from 'vitest';
-import { until } from './until.ts';
 
 export const hasLitewitness = (): boolean =>
   ['litewitness', 'witnessctl', 'ssh-agent'].every(

@@ -4,11 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import type { Network } from './launch.ts';
 import { CLI } from './program.ts';
 import { startTarget, type Target } from './target.ts';
-import { until } from './until.ts';
 
 const run = promisify(execFile);
 

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { until } from './until.ts';
+import { until } from '@trustmonitor/testkit/until';
 
 const PROGRAMS = {
   nginx: '/usr/sbin/nginx',

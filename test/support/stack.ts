@@ -3,9 +3,9 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { TestProcess } from './process.ts';
 import { CLI } from './program.ts';
-import { until } from './until.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 

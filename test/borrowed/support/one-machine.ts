@@ -6,11 +6,11 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Grade } from '@trustmonitor/evidence';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect } from 'vitest';
 import { ApiClient } from '../../support/api-client.ts';
 import { TestProcess } from '../../support/process.ts';
 import { CLI } from '../../support/program.ts';
-import { until } from '../../support/until.ts';
 
 interface Options {
   /** Where the test reaches the machine. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { freePort, startHttpTarget } from '@trustmonitor/testkit/targets';
-import { until } from '../../support/until.ts';
+import { until } from '@trustmonitor/testkit/until';
 import { startTable } from './dynamo.ts';
 
 export interface Deployed {

@@ -1,7 +1,7 @@
 /** The setting for an outage: a healthy site and its monitors. */
+import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import type { ApiClient } from '../../support/api-client.ts';
-import { until } from '../../support/until.ts';
 import { openSiteDatabase, type SiteDatabase } from './database.ts';
 import type { Dns } from './dns.ts';
 import { REGIONS, type Lab } from './lab.ts';

@@ -1,7 +1,7 @@
 /** A network in which the coordinator, PostgreSQL and each agent have a clock that the test shifts. */
+import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import { shiftedMachines } from '../../support/shifted-clock.ts';
-import { until } from '../../support/until.ts';
 import { promisedMs } from './scale.ts';
 import { fragilePostgres } from './servers.ts';
 import { DOWN, UP } from './truth.ts';

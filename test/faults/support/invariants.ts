@@ -7,10 +7,10 @@ import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/alerting/channels/outbox-table.ts';
 import { CLI } from '../../support/program.ts';
-import { until } from '../../support/until.ts';
 import { say, promisedMs } from './scale.ts';
 import type { World } from './world.ts';
 

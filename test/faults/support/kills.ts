@@ -1,8 +1,8 @@
 /** Fault 16. Its 200 points take over an hour, so two test files share them and run beside each other. */
 import { writeFile } from 'node:fs/promises';
+import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import { Rng } from '../../sim/kernel/rng.ts';
-import { until } from '../../support/until.ts';
 import { expectInvariants, footprint } from './invariants.ts';
 import { TAKEOVER_MS, type Pair } from './pair.ts';
 import { limitFor, say, scaled } from './scale.ts';

@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { shardOf } from '@trustmonitor/protocol';
 import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
 import { createTestDatabase, testNats } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, onTestFailed } from 'vitest';
 import { showLogsOnFailure, type Replica } from '../../support/network.ts';
 import { COMPILED_COORDINATOR } from '../../support/program.ts';
-import { until } from '../../support/until.ts';
 import { promisedMs } from './scale.ts';
 import { REGIONS, startWorld, watch } from './world.ts';
 

@@ -3,6 +3,7 @@
  * webhook receiver and direct database access.
  */
 import type { Member, MonitorResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect } from 'vitest';
 import { Sql } from '../../../packages/coordinator/test/support/database.ts';
 import { isLongRun } from '../../support/long-run.ts';
@@ -13,7 +14,6 @@ import {
   type NetworkOptions,
 } from '../../support/network.ts';
 import { startReceiver, type Receiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 import { UP, Truth } from './truth.ts';
 
 export const REGIONS = ['ap-south', 'eu-west', 'us-east'];

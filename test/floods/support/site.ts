@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { until } from '@trustmonitor/testkit/until';
 import { onTestFinished } from 'vitest';
 import { TestProcess } from '../../support/process.ts';
 import { CLI } from '../../support/program.ts';
-import { until } from '../../support/until.ts';
 
 export type Proxy = 'nginx' | 'caddy';
 

@@ -9,7 +9,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { until } from '../../support/until.ts';
+import { until } from '@trustmonitor/testkit/until';
 
 const run = promisify(execFile);
 const NAMESPACES = ['--pid', '--mount', '--net', '--uts', '--ipc', '--cgroup'];

@@ -1,7 +1,7 @@
 /** Steps of the journey. `hub` has the shop, the receiver of webhooks and the ACME authority. */
 import type { IncidentResource } from '@trustmonitor/protocol';
 import { makeAuthority, makeCertificate } from '@trustmonitor/servers';
-import { until } from '../../support/until.ts';
+import { until } from '@trustmonitor/testkit/until';
 import { inNetworkOf, type Machine } from './machine.ts';
 
 /** Gives the machine the address 10.77.0.`number`, on the hub's bridge. */

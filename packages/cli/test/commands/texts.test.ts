@@ -1,6 +1,7 @@
 /** Awkward text goes into every user-editable field, and must stay text in every output. */
 import { cleanText, type StatusPageFiles } from '@trustmonitor/protocol';
 import { spawnSync } from 'node:child_process';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { seriesCsv } from '../../../console/src/model/csv.ts';
@@ -15,7 +16,6 @@ import { testNetwork } from '../../../coordinator/test/support/network.ts';
 import { PROVIDERS } from '../../../coordinator/test/support/providers.ts';
 import { startReceiver } from '../../../coordinator/test/support/receiver.ts';
 import { startSmtp } from '../../../coordinator/test/support/smtp.ts';
-import { until } from '../../../coordinator/test/support/until.ts';
 import {
   ALL,
   FIELDS,

@@ -2,6 +2,7 @@
 // @module-tag scenario
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasWaitingMessages } from '../../src/alerting/channels/outbox-table.ts';
 import { OutboxSender } from '../../src/alerting/delivery/outbox-sender.ts';
@@ -25,7 +26,6 @@ import { startReceiver } from '../support/receiver.ts';
 import { insertMonitor } from '../support/rows.ts';
 import { MEMBERS, scheduledMonitor, T0 } from '../support/scheduled.ts';
 import { API_URL, ScriptedFleet, type Answer } from '../support/scripted-fleet.ts';
-import { until } from '../support/until.ts';
 import { readHolds } from '../../src/alerting/slo/holds.ts';
 import { loadObjectives } from '../../src/alerting/slo/objectives.ts';
 import { statusesOf } from '../../src/alerting/slo/status.ts';

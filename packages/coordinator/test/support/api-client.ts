@@ -9,7 +9,7 @@ import type {
   RoundDetail,
   RoundResource,
 } from '@trustmonitor/protocol';
-import { until } from './until.ts';
+import { until } from '@trustmonitor/testkit/until';
 
 export interface List<T> {
   readonly data: T[];

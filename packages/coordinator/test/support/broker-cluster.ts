@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/bus';
 import { renderTrust } from '@trustmonitor/servers';
 import { testNatsBinary } from '@trustmonitor/testkit';
-import { until } from './until.ts';
+import { until } from '@trustmonitor/testkit/until';
 
 export async function startBrokerCluster(seeds: BrokerSeeds, leafUser: Omit<BrokerUser, 'nkey'>) {
   const folder = await mkdtemp(join(tmpdir(), 'tm-cluster-'));

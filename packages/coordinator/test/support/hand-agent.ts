@@ -25,8 +25,8 @@ import {
   type ShortJob,
   type Vote,
 } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { NETWORK, type AgentKeys } from './keys.ts';
-import { until } from './until.ts';
 
 /** A response to a job: a vote, custom results or silence. */
 export type Answer = Vote | readonly Result[] | null;

@@ -1,5 +1,5 @@
 /** Listens to a stream of server-sent events, as a browser would. */
-import { until } from './until.ts';
+import { until } from '@trustmonitor/testkit/until';
 
 export interface SentEvent {
   readonly id: string;

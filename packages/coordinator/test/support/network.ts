@@ -4,6 +4,7 @@ import { createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
 import { publicNkey } from '@trustmonitor/bus';
 import { pino, type Logger } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, onTestFailed } from 'vitest';
 import { writeFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,7 +21,6 @@ import './example-names.ts';
 import { HandAgent, type Behaviour } from './hand-agent.ts';
 import { NETWORK, makeKeys, type AgentSpec, type NetworkKeys } from './keys.ts';
 import { PUBLIC_URL } from './test-browser.ts';
-import { until } from './until.ts';
 
 /** Three regions in separate voting groups. */
 export const THREE: readonly AgentSpec[] = ['ap', 'eu', 'us'].map((region) => ({

@@ -1,10 +1,10 @@
 /** Browsers of invited people, and an authenticator that answers as Web Authentication describes. */
 import type { Problem, RoleGrant, UserLink } from '@trustmonitor/protocol';
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
+import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import { ApiClient, type Answer, type Request } from './api-client.ts';
 import type { startSmtp } from './smtp.ts';
-import { until } from './until.ts';
 
 export const PASSWORD = 'a long enough password';
 

@@ -2,6 +2,7 @@
 import { makeUuid7, type DeclaredIncident, type StatusUpdate } from '@trustmonitor/protocol';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { openSecretBox } from '../../../../coordinator/src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../../../../coordinator/src/publishing/status-pages/subscribers/page-updates.ts';
@@ -9,7 +10,6 @@ import { openDatabase } from '../../../../coordinator/src/platform/store/databas
 import { testNetwork } from '../../../../coordinator/test/support/network.ts';
 import { readMail } from '../../../../coordinator/test/support/read-mail.ts';
 import { startSmtp } from '../../../../coordinator/test/support/smtp.ts';
-import { until } from '../../../../coordinator/test/support/until.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const network = await testNetwork();

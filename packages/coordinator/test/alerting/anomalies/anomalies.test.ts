@@ -11,6 +11,7 @@ import {
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
 import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { AnomalyDetector } from '../../../src/alerting/anomalies/detector.ts';
 import { ending } from '../../../src/alerting/anomalies/changes.ts';
@@ -28,7 +29,6 @@ import {
   rolledUp,
 } from '../../support/latency-history.ts';
 import { testNetwork, THREE } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 import { resultOf } from '../../support/rows.ts';
 

@@ -1,5 +1,6 @@
 /** Answers to a page, over a running coordinator: keys, replies, buttons, and calls that nobody takes. */
 import { isSignedByTwilio } from '@trustmonitor/channels';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { NOT_REDIALLED } from '../../../src/alerting/channels/outbox-table.ts';
 import { whyNoCallback } from '../../../src/alerting/delivery/answer-ways.ts';
@@ -10,7 +11,6 @@ import { startService } from '../../support/services/service.ts';
 import { startTwilio, type Sent } from '../../support/services/twilio.ts';
 import { callOk } from '../../support/sources.ts';
 import { PUBLIC_URL } from '../../support/test-browser.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 const receiver = await startReceiver();

@@ -1,5 +1,6 @@
 /** Every alert reaches somebody who may see it, and only a person acknowledges it. */
 import type { MonitorResource, OnCallResource, IncidentDetail } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { enqueue, enqueueForAll } from '../../../src/alerting/delivery/enqueue.ts';
 import { type Message, buildStory } from '../../../src/alerting/messages/story.ts';
@@ -20,7 +21,6 @@ import { Browser, joined } from '../../support/people.ts';
 import { readMail } from '../../support/read-mail.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { startSmtp } from '../../support/smtp.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,9 +1,9 @@
 /** Messages against receivers that misbehave: at least once, under one id, in order, in time. */
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { hang, reset, startReceiver, status } from '../../support/receiver.ts';
 import { accept, refuse, startSmtp } from '../../support/smtp.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 const receiver = await startReceiver();

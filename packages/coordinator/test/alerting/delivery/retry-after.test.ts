@@ -1,12 +1,12 @@
 /** From a result's `Retry-After` to the rounds of a real coordinator. */
 import { MAX_RETRY_AFTER_MS, type Result } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { emptyObservation } from '../../../../probes/src/observation.ts';
 import { countOverdue } from '../../../src/alerting/self-monitoring/notices/notices-table.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 afterAll(() => network.close());

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { sealChannel } from '../../../src/alerting/channels/channels.ts';
 import { selectFailingChannels } from '../../../src/alerting/channels/deliveries-table.ts';
@@ -19,7 +20,6 @@ import { upsertChannel } from '../../../src/platform/store/channels.ts';
 import { testStore } from '../../support/database.ts';
 import { GROUP } from '../../support/messages.ts';
 import { hang, startReceiver, status, type Reaction } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const store = await testStore();
 const { database } = store;

@@ -1,10 +1,10 @@
 /** The life of a monitor and its incident: restarts, edits, takeovers, and gaps in the monitoring. */
 import { parseStatement, payloadOf } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const network = await testNetwork();

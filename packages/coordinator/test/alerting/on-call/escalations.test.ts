@@ -8,6 +8,7 @@ import type {
   RoutingPreview,
   RoutingResource,
 } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { quick, type ApiClient, type List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -15,7 +16,6 @@ import { joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { startSmtp } from '../../support/smtp.ts';
 import { addSource, callOk, firing } from '../../support/sources.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,10 +1,10 @@
 /** An alert does not wait for somebody who can no longer act on it. */
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { addSource, callOk, firing } from '../../support/sources.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

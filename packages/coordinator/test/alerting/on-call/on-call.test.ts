@@ -1,5 +1,6 @@
 /** On call, from the rotation to the message and back to the acknowledgement. */
 import type { OnCallResource, OwnOnCall, PlanResult } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readShifts } from '../../../src/alerting/on-call/ical/read.ts';
 import { writeCalendar } from '../../../src/alerting/on-call/ical/write.ts';
@@ -11,7 +12,6 @@ import { joined } from '../../support/people.ts';
 import { readMail } from '../../support/read-mail.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { startSmtp } from '../../support/smtp.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

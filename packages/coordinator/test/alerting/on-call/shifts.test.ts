@@ -2,6 +2,7 @@
 // @module-tag scenario
 import type { OnCallResource, RotationConversion } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { ShiftAnnouncer } from '../../../src/alerting/delivery/shift-announcer.ts';
 import { writeCalendar } from '../../../src/alerting/on-call/ical/write.ts';
@@ -10,7 +11,6 @@ import type { ApiClient, List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

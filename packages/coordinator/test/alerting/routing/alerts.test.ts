@@ -1,6 +1,7 @@
 /** Routing from alert events to the outbox on a real database: atomic, and exactly once. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readRoutingConfig } from '../../../src/alerting/routing/config.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
@@ -16,7 +17,6 @@ import { insertIncident } from '../../../src/platform/store/incidents.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
-import { until } from '../../support/until.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 import { incidentRow, insertMonitor, newId } from '../../support/rows.ts';
 

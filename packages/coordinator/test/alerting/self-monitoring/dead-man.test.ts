@@ -4,12 +4,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DeadMan } from '../../../src/alerting/self-monitoring/dead-man.ts';
 import { whyIdle, type DecidingDeps } from '../../../src/core/loop/liveness.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
-import { until } from '../../support/until.ts';
 
 let proxy!: PostgresProxy;
 const network = await testNetwork(undefined, {

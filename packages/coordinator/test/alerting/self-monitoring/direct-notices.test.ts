@@ -3,6 +3,7 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
@@ -15,7 +16,6 @@ import { testStore } from '../../support/database.ts';
 import { takeMessages } from '../../support/notices.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 import { T0 } from '../../support/scheduled.ts';
 
 const { database, url } = await testStore();

@@ -1,13 +1,13 @@
 /** Background jobs that keep failing, on this coordinator and on others. */
 import type { SystemResource } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { upsertCoordinatorState } from '../../../src/alerting/self-monitoring/coordinator-state-table.ts';
 import { PeriodicTask } from '../../../src/platform/leases/periodic-task.ts';
 import { listFailingJobs } from '../../../src/platform/runtime/failing-jobs.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 const database = await openDatabase({ url: network.config.databaseUrl });

@@ -2,11 +2,11 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { ONE_OFF, type HealthResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import type { SelfCheckTimes } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const HOUR_MS = 3_600_000;
 const selfCheckTimes: SelfCheckTimes = {

@@ -1,10 +1,10 @@
 /** A monitor whose target turns the checks away. */
 import type { GapResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,6 +1,7 @@
 /** Unrecorded outages while the database still answers reads. Agents and the loop are scripted. */
 import type { Job } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
@@ -15,7 +16,6 @@ import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { insertMonitor } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { saveTeam } from '../../../src/platform/teams/change.ts';

@@ -1,12 +1,12 @@
 // @module-tag scenario
 /** Whom the alerts of sources page: by urgency, by team, and when they reach nobody. */
 import type { PlanResult } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { addSource, callOk, firing, resolved, trigger } from '../../support/sources.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

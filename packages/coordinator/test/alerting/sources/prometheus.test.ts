@@ -8,12 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { because } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { addSource, callOk } from '../../support/sources.ts';
-import { until } from '../../support/until.ts';
 
 const isMissing = ['prometheus', 'prometheus-alertmanager'].some(
   (program) => spawnSync(program, ['--version']).status !== 0,

@@ -1,6 +1,7 @@
 // @module-tag scenario
 /** The alerts of other tools, from the request to the channel. */
 import type { PlanResult, SourceResource, WarningDetail } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { claimOutbox, insertOutbox } from '../../../src/alerting/channels/outbox-table.ts';
 import { buildStory, type Message } from '../../../src/alerting/messages/story.ts';
@@ -9,7 +10,6 @@ import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { addSource, callOk, firing, resolved } from '../../support/sources.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -5,11 +5,11 @@ import type {
   WarningDetail,
   WarningResource,
 } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { emptyObservation } from '../../../../probes/src/observation.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,5 +1,6 @@
 /** Pages arrive while ordinary work is stuck or plentiful, and that work waits or is told to retry. */
 import type { MonitorResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../client/src/index.ts';
 import { DEFAULT_LIMITS } from '../../../src/api/http/rate-and-size-limits.ts';
@@ -8,7 +9,6 @@ import { DAILY, pathOf } from '../../support/heartbeats.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { addSource, callOk, firing } from '../../support/sources.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -3,10 +3,10 @@ import type { CreatedToken, SessionResource } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { quick, type ApiClient } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 const { sql } = network;

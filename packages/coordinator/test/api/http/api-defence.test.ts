@@ -1,6 +1,7 @@
 /** Storing, sharing and lifting bans. Their rules are tested in pure/defence.test.ts. */
 import type { BanResource } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { BanList } from '../../../src/manage/bans/ban-list.ts';
 import { Guard } from '../../../src/api/http/defence/guard.ts';
@@ -10,7 +11,6 @@ import type { ApiClient, List } from '../../support/api-client.ts';
 import { testStore } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

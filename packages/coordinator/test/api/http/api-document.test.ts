@@ -5,6 +5,7 @@
 import type { CreatedToken, MonitorResource, SilenceResource } from '@trustmonitor/protocol';
 import { Compile } from 'typebox/compile';
 import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { quick, type List } from '../../support/api-client.ts';
 import { MAINTENANCE_SAMPLES } from '../../support/maintenance-samples.ts';
@@ -18,7 +19,6 @@ import { warningSamples } from '../../support/warning-samples.ts';
 import { testNetwork } from '../../support/network.ts';
 import { readDocument } from '../../support/openapi-document.ts';
 import { expectKept } from '../../support/replayed.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 import { sourceSamples } from '../../support/sources.ts';
 

@@ -3,6 +3,7 @@ import type { ApplyEvent, PlanResult } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import {
@@ -14,7 +15,6 @@ import {
 import { quick, type Answer, type ApiClient } from '../../support/api-client.ts';
 import { Listener } from '../../support/listener.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { addSource, firing } from '../../support/sources.ts';
 
 const CLOSED_PORT = await closedPort();

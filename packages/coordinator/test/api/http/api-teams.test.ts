@@ -1,5 +1,6 @@
 /** Walks the whole API as the admin of one team: nothing may say `zebra` or `okapi`, as the other team does. */
 import type { CreatedToken, MonitorResource, PlanResult } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { neighboursOf } from '../../../src/alerting/causes/around.ts';
 import { quick, type List } from '../../support/api-client.ts';
@@ -7,7 +8,6 @@ import { testNetwork } from '../../support/network.ts';
 import { each, fill, idsFor, routesOpenTo } from '../../support/api-walk.ts';
 import { joined } from '../../support/people.ts';
 import { FUTURE, PAY, twoTeams, writesBeyond } from '../../support/two-teams.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

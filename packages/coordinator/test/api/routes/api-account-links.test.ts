@@ -1,11 +1,11 @@
 /** Links into an account: who may have them mailed, and when they end. */
 import type { CreatedToken, RoleGrant, UserLink } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { type ApiClient } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { Browser, PASSWORD, invite, joined, mailedLink, secretOf } from '../../support/people.ts';
 import { startSmtp } from '../../support/smtp.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

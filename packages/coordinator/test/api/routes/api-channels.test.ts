@@ -6,12 +6,12 @@ import {
   type DeliveryResource,
 } from '@trustmonitor/protocol';
 import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { Browser } from '../../support/services/push-service.ts';
-import { until } from '../../support/until.ts';
 
 const CLOSED_PORT = await closedPort();
 

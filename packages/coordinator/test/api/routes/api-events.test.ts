@@ -2,6 +2,7 @@
 import Fastify from 'fastify';
 import { pino } from 'pino';
 import type { TSchema } from 'typebox';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { ApiContext } from '../../../src/api/http/context.ts';
 import { readLimits } from '../../../src/api/http/rate-and-size-limits.ts';
@@ -10,7 +11,6 @@ import { eventRoutes } from '../../../src/api/routes/events.ts';
 import { validatorOf } from '../../../src/api/http/validate.ts';
 import { selectNewestEvent } from '../../../src/platform/store/events.ts';
 import { testStore } from '../../support/database.ts';
-import { until } from '../../support/until.ts';
 
 const { database } = await testStore();
 const app = Fastify({ forceCloseConnections: true });

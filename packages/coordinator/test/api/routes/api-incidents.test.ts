@@ -11,11 +11,11 @@ import type {
   SilenceResource,
 } from '@trustmonitor/protocol';
 import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const CLOSED_PORT = await closedPort();

@@ -8,11 +8,11 @@ import type {
   Problem,
 } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { quick, type Answer } from '../../support/api-client.ts';
 import { Listener } from '../../support/listener.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

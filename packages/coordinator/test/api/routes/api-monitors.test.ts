@@ -1,9 +1,9 @@
 /** Monitors over the API: CRUD, preconditions, plan and apply, and write-only secrets. */
 import type { CreatedToken, MonitorResource, PlanResult, Problem } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { quick, type List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

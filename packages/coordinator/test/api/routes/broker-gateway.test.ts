@@ -13,10 +13,10 @@ import {
 } from '@trustmonitor/bus';
 import { encodeBase64, encodeUtf8 } from '@trustmonitor/evidence';
 import { credentialRequestText, gatewayUrlOf, leafPermissions } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startBrokerCluster } from '../../support/broker-cluster.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const seeds = createBrokerSeeds();
 const leaf = { name: 'leaf-eu', ...leafPermissions('eu', []), expiresAtMs: null };

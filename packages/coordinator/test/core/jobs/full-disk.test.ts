@@ -1,7 +1,7 @@
 /** An agent with a full disk drops its jobs, so the others of its region get them. */
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork([
   { agent: 'eu-1', region: 'eu', group: 'a' },

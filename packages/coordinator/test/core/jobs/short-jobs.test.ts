@@ -1,8 +1,8 @@
 /** Jobs that name their check by digest, and what happens when an agent lacks the definition. */
 import { formatTimestamp, type Beat } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork([
   { agent: 'eu-1', region: 'eu', group: 'a' },

@@ -9,9 +9,9 @@ import {
   type SystemResource,
 } from '@trustmonitor/protocol';
 import { createHash } from 'node:crypto';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const network = await testNetwork();

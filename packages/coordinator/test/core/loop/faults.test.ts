@@ -1,5 +1,6 @@
 /** Database faults at every step: nothing is lost or duplicated. */
 import type { CreatedToken } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { findLastingOutages } from '../../../src/alerting/self-monitoring/notices/unrecorded-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
@@ -7,7 +8,6 @@ import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { newId } from '../../support/rows.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 let proxy!: PostgresProxy;

@@ -1,9 +1,9 @@
 /** Two coordinators on one database and broker: sharing shards, takeovers and notifications. */
 import { DUTY_SHARD, PUSH, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import { freezeLeasesOf } from '../../support/freeze-lease.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const network = await testNetwork();

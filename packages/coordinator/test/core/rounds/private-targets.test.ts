@@ -1,9 +1,9 @@
 /** Regions that are added to a server with its own agent, and targets that only that agent reaches. */
 import { ONE_OFF, type Failure, type Vote } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { emptyObservation } from '../../../../probes/src/observation.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork(
   ['eu', 'local', 'us'].map((region) => ({ agent: `${region}-1`, region, group: region })),

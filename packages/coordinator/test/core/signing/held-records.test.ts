@@ -8,12 +8,12 @@ import type {
   RootFile,
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { ReportCache } from '../../../src/publishing/documents/report/cache.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { IN_VAIN_MS, until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const network = await testNetwork();

@@ -1,9 +1,9 @@
 /** From votes to verdicts: who counts, how often, and for what. */
 import { formatTimestamp, makeUuid7, type Job } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 /** Four regions; `eu` and `eu-b` are of one provider. */

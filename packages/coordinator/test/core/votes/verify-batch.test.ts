@@ -1,10 +1,10 @@
 /** Batch intake: receipts follow COMMIT, and unauthorised batches are rejected. */
 import { shardOf, type Receipt } from '@trustmonitor/protocol';
 import fc from 'fast-check';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork([
   ...THREE,

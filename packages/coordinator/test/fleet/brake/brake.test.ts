@@ -1,9 +1,9 @@
 /** The fleet brake holds incidents until the agents' canaries pass again. */
 import type { Job, NoticeResource, Result } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import type { HandAgent } from '../../support/hand-agent.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const network = await testNetwork();

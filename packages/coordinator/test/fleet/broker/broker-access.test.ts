@@ -14,12 +14,12 @@ import {
   type JoinTokenResource,
   type SystemResource,
 } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { BrokerConnections } from '../../../src/fleet/broker/connections.ts';
 import { joinTokenHash } from '../../../src/fleet/enrolment/token.ts';
 import { startBrokerCluster } from '../../support/broker-cluster.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const DAY_MS = 86_400_000;
 const seeds = createBrokerSeeds();

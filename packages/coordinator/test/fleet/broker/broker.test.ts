@@ -1,7 +1,7 @@
 /** The broker stops responding: no wrong verdicts, the outage is reported, and everything recovers. */
+import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,8 +1,8 @@
 /** Regions and agents that operators take out for planned work, on two real coordinators. */
 import { ONE_OFF, type AgentResource, type RegionResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import { THREE, testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const network = await testNetwork([...THREE, { agent: 'eu-2', region: 'eu', group: 'group-eu' }]);

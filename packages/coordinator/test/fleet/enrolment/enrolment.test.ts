@@ -21,11 +21,11 @@ import {
   type KeyRing,
   type Problem,
 } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { joinTokenHash } from '../../../src/fleet/enrolment/token.ts';
 import type { AgentKeys } from '../../support/keys.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const newcomer = { agent: 'eu-2', region: 'eu', group: 'group-eu', enrolled: false };

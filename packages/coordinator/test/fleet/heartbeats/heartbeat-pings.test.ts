@@ -1,9 +1,9 @@
 /** What counts as a ping, and as which. */
 import type { GateDecision, PingResource, StatusResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DAILY, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork(THREE);
 afterAll(() => network.close());

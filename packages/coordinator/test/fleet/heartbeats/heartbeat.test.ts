@@ -1,11 +1,11 @@
 /** Heartbeat monitors: a job that reports in over HTTP, from its ping to the evidence. */
 import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { hashToken, newToken } from '../../../src/platform/runtime/token.ts';
 import { DAILY, PATIENT, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 let proxy!: PostgresProxy;

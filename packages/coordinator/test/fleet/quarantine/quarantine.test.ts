@@ -1,9 +1,9 @@
 /** Quarantine, probation and release on a real coordinator. */
 import type { Job, RegionResource, Result } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import type { HandAgent } from '../../support/hand-agent.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

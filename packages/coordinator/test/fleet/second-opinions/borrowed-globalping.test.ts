@@ -10,6 +10,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { closedPort, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { readFile } from 'node:fs/promises';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
 import { emptyObservation } from '../../../../probes/src/observation.ts';
 import type { List } from '../../support/api-client.ts';
@@ -17,7 +18,6 @@ import { failed, runTest } from '../../support/globalping-probe.ts';
 import { GlobalpingServer } from '../../support/globalping.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const broken = new Set<string>();
 const target = await startHttpTarget(({ url = '' }, response) => {

@@ -1,9 +1,9 @@
 /** A lying agent on a real coordinator is flagged, reported once, and remembered. */
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { unknownScore } from '../../../src/fleet/trust/score.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 const receiver = await startReceiver();

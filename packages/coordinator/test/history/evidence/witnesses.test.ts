@@ -31,6 +31,7 @@ import {
 } from '@trustmonitor/protocol';
 import { testNats } from '@trustmonitor/testkit';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { appendToLog } from '../../../src/core/signing/log.ts';
 import { Checkpointer } from '../../../src/history/evidence/log/checkpointer.ts';
@@ -41,7 +42,6 @@ import {
 } from '../../../src/platform/store/checkpoints.ts';
 import { selectLogTree } from '../../../src/platform/store/log.ts';
 import { testStore } from '../../support/database.ts';
-import { until } from '../../support/until.ts';
 
 const { database } = await testStore();
 const [seed, agentSeed] = [createNkeySeed(), createNkeySeed()];

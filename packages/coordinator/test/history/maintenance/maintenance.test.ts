@@ -16,6 +16,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import pino from 'pino';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { MaintenancePlanner } from '../../../src/history/maintenance/planner.ts';
 import {
@@ -43,7 +44,6 @@ import type { List } from '../../support/api-client.ts';
 import { applyWindows } from '../../support/apply-windows.ts';
 import { testStore } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
-import { IN_VAIN_MS, until } from '../../support/until.ts';
 
 const store = await testStore();
 const { database } = store;

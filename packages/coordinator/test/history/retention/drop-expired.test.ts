@@ -1,5 +1,6 @@
 /** Retention drops expired data while evidence remains verifiable. */
 import { createTestDatabase } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
@@ -25,7 +26,6 @@ import { RESULT, ROUND, sweepCheckpoints } from '../../../src/history/retention/
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { Sql } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 import { batchAfter, batchOf, newId, resultOf, roundRow } from '../../support/rows.ts';
 

@@ -6,6 +6,7 @@ import { verifyBundle, verifyKeyRings } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope, Result, RootFile, Verdict } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   selectFirstFailed,
@@ -42,7 +43,6 @@ import {
 } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { REGION_MINUTES, VERDICT_MINUTES } from '../../support/minutes.ts';
-import { until } from '../../support/until.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const MINUTE = 60_000;

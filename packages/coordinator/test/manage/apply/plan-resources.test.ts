@@ -2,11 +2,11 @@
 import type { AuditResource, CreatedToken, PlanResult } from '@trustmonitor/protocol';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { lockById } from '../../../src/platform/store/advisory-locks.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,8 +1,8 @@
 /** A running network gets more shards. */
 import { DUTY_SHARD, shardOf } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
-import { until } from '../../support/until.ts';
 import { expectVerified } from '../../support/verify.ts';
 
 const SHARDS = 18;

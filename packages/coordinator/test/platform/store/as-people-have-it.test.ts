@@ -5,13 +5,13 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { asLibpqReads } from '../../../../cli/src/supervisor/server/database-url.ts';
 import { driverUrl } from '../../../src/platform/store/connection.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { until } from '../../support/until.ts';
 
 const store = await testStore();
 const sql = new Sql(store.url);

@@ -1,12 +1,12 @@
 /** Connection failures at every possible point. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { noteTurn } from '../../../src/platform/leases/lease-table.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
-import { until } from '../../support/until.ts';
 
 const CLOSED_PORT = await closedPort();
 

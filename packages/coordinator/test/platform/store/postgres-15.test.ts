@@ -6,6 +6,7 @@ import { chown, mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { insertOutbox, claimOutbox } from '../../../src/alerting/channels/outbox-table.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
@@ -19,7 +20,6 @@ import {
   selectResults,
 } from '../../../src/platform/store/results.ts';
 import { insertRounds } from '../../../src/platform/store/rounds.ts';
-import { until } from '../../support/until.ts';
 import { batchOf, resultOf, roundRow } from '../../support/rows.ts';
 
 /** Where Debian and Ubuntu put it; set TM_TEST_POSTGRES_15 to its `bin` folder elsewhere. */

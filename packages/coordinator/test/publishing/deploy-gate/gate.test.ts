@@ -16,6 +16,7 @@ import {
   type RootFile,
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { askGate, type GateDeps } from '../../../src/publishing/deploy-gate/gate.ts';
 import { FLEET_KEPT_MS, objectivesOf } from '../../../src/publishing/deploy-gate/objectives.ts';
@@ -38,7 +39,6 @@ import type { List } from '../../support/api-client.ts';
 import { testStore } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { policyServer } from '../../support/policy-server.ts';
-import { until } from '../../support/until.ts';
 
 const { database } = await testStore();
 const network = await testNetwork();

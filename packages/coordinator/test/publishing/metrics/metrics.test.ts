@@ -1,9 +1,9 @@
 /** `/metrics` is accurate, bounded in cardinality and valid for Prometheus. */
 import { formatTimestamp, type CreatedToken, type Result } from '@trustmonitor/protocol';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { promtoolCheck } from '../../support/promtool.ts';
-import { until } from '../../support/until.ts';
 import { insertSpans } from '../../support/timeline.ts';
 
 const CPU_BEFORE = process.cpuUsage();

@@ -14,6 +14,7 @@ import type {
   Verdict,
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
+import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import {
@@ -28,7 +29,6 @@ import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
-import { IN_VAIN_MS, until } from '../../support/until.ts';
 
 const { database } = await testStore();
 const network = await testNetwork();

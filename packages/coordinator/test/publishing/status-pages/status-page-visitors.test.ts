@@ -1,6 +1,7 @@
 /** Private pages, custom domains, webhook subscribers and retired monitors, over a running coordinator. */
 import type { CreatedToken, PageSubscriber, StatusPageFiles } from '@trustmonitor/protocol';
 import { request } from 'undici';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { postToSubscriber } from '../../../src/platform/runtime/outside.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
@@ -9,7 +10,6 @@ import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
-import { until } from '../../support/until.ts';
 
 const network = await testNetwork();
 await network.start();

@@ -1,13 +1,13 @@
 /** Status pages on a running coordinator: viewing and editing. */
 import type { AuditResource, StatusPage, StatusPageFiles } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { until } from '@trustmonitor/testkit/until';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startSmtp } from '../../support/smtp.ts';
-import { until } from '../../support/until.ts';
 import { expectVerifies } from '../../support/verify.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 

@@ -1,1 +1,0 @@
-export { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
