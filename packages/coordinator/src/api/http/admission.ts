@@ -73,8 +73,9 @@ function queueLongRequests(app: FastifyInstance): () => number {
         waiting -= 1;
       }
       try {
+        if (!request.socket.destroyed) return await handler.call(this, request, reply);
         // Nobody reads the answer to a client that has left.
-        return request.socket.destroyed ? reply.hijack() : await handler.call(this, request, reply);
+        return void reply.hijack();
       } finally {
         const next = queue.shift();
         if (next === undefined) running -= 1;
