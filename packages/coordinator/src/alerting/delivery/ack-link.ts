@@ -6,6 +6,7 @@ import { createHmac } from 'node:crypto';
 import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
 import { ACK_PURPOSE } from './personal-message.ts';
 import { selectOutboxRow } from '../channels/outbox-table.ts';
+import { LocalTime } from '../messages/local-time.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Database } from '../../platform/store/database.ts';
@@ -35,6 +36,8 @@ export interface AckLink {
   readonly takesPost: boolean;
   /** Three digits that the page shows, and that a person types in a browser that is not known. */
   readonly number: string;
+  /** In the zone of the channel, as its message was. */
+  readonly time: LocalTime;
 }
 
 /** Changes nothing. Null if the link is not valid. The rights of `visitor` replace those of a shared channel. */
@@ -56,7 +59,8 @@ export async function openLink(
   const alerts = reach === null ? [] : await loadToldAlerts(database, row, reach);
   if (alerts.length === 0) return null;
   const takesPost = POSTING.includes(stored.definition.type);
-  return { person, alerts, takesPost, number: numberOf(secretBox, secret) };
+  const time = new LocalTime(clock(), stored.definition.timezone);
+  return { person, alerts, takesPost, number: numberOf(secretBox, secret), time };
 }
 
 /** From 200 to 899, so that it is none of the values that form fillers try first, such as 123. */

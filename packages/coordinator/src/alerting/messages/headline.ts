@@ -6,6 +6,8 @@ export const MAX_TITLE = 97;
 /** A long name gives way to the reason, down to this. */
 const MIN_NAME = 30;
 const MIN_CLAUSE = 20;
+/** The first words of a further sentence, such as `It was:`. They belong to what follows them. */
+const LEAD_IN = /\. [A-Z][^.:;]{0,19}:$/;
 
 /** `Checkout is down: HTTP 503`, with a fact for each part that had to be shortened. */
 export function writeHeadline(
@@ -30,7 +32,9 @@ export function writeHeadline(
 /** Ends a long sentence after the last clause that fits. */
 export function splitTitle(text: string): { title: string; rest: string } {
   if (text.length <= MAX_TITLE) return { title: text, rest: '' };
-  const end = Math.max(...['. ', '; ', ': '].map((mark) => text.lastIndexOf(mark, MAX_TITLE)));
+  const last = Math.max(...['. ', '; ', ': '].map((mark) => text.lastIndexOf(mark, MAX_TITLE)));
+  const leadIn = text.slice(0, last + 1).search(LEAD_IN);
+  const end = leadIn < MIN_CLAUSE ? last : leadIn;
   if (end < MIN_CLAUSE) return { title: cut(text, MAX_TITLE), rest: text };
   return { title: text.slice(0, end), rest: text.slice(end + 2) };
 }

@@ -11,7 +11,7 @@ import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { asBusy } from './admission.ts';
 import { limitExceeded, type ApiLimits } from './rate-and-size-limits.ts';
-import { isVisit, sendErrorPage } from './visitor-errors.ts';
+import { isLost, isVisit, sendErrorPage, sendNotFoundPage } from './visitor-errors.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 
@@ -125,6 +125,7 @@ export function handleClientError(error: NodeJS.ErrnoException, socket: Socket):
 function sendProblem(error: TrustMonitorError, reply: FastifyReply): FastifyReply {
   const problem = problemOf(error, reply.request.id);
   if (isVisit(reply.request)) return sendErrorPage(reply, problem);
+  if (isLost(reply.request, problem)) return sendNotFoundPage(reply);
   return reply.status(problem.status).type(MEDIA_TYPE).send(problem);
 }
 

@@ -1,8 +1,8 @@
-/** Errors below `/status`, as a short page. Visitors are customers, who know nothing of the API. */
+/** Errors as a short page: all below `/status`, whose visitors know nothing of the API, and wrong addresses elsewhere. */
 import type { Problem } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { createHash } from 'node:crypto';
-import { markup } from '../../platform/runtime/markup.ts';
+import { markup, type Markup } from '../../platform/runtime/markup.ts';
 import { secured } from './browser.ts';
 
 const STYLE = markup`body{max-width:32rem;margin:20vh auto 0;padding:0 1.25rem;font:16px/1.5 system-ui,sans-serif}h1{font-size:1.5rem}`;
@@ -13,6 +13,12 @@ export function isVisit({ url, headers: { accept = '' } }: FastifyRequest): bool
   const [path = ''] = url.split('?');
   if (!/^\/status(?:\/|$)/.test(path)) return false;
   return accept.includes('text/html') || !(accept.includes('json') || path.endsWith('.json'));
+}
+
+/** A browser at an address outside the API that has nothing. The overview is missing only if it was not built, which the problem says. */
+export function isLost({ method, url, headers }: FastifyRequest, { status }: Problem): boolean {
+  const isBrowser = method === 'GET' && headers.accept?.includes('text/html') === true;
+  return status === 404 && isBrowser && !/^\/(?:v1(?:[/?]|$)|\?|$)/.test(url);
 }
 
 function describe({ status }: Problem): readonly [heading: string, advice: string] {
@@ -26,6 +32,15 @@ function describe({ status }: Problem): readonly [heading: string, advice: strin
 /** The same for a draft as for a page that does not exist. */
 export function sendErrorPage(reply: FastifyReply, problem: Problem): FastifyReply {
   const [heading, advice] = describe(problem);
+  return sendPage(reply.status(problem.status), heading, advice);
+}
+
+export function sendNotFoundPage(reply: FastifyReply): FastifyReply {
+  const advice = markup`There is nothing at this address. Check it for typos, or <a href="${reply.request.basePath}/">open the overview</a>.`;
+  return sendPage(reply.status(404), 'Page not found', advice);
+}
+
+function sendPage(reply: FastifyReply, heading: string, advice: string | Markup): FastifyReply {
   const { text } = markup`<!doctype html>
 <html lang="en">
 <head>
@@ -38,5 +53,5 @@ export function sendErrorPage(reply: FastifyReply, problem: Problem): FastifyRep
 <body><main><h1>${heading}</h1><p>${advice}</p></main></body>
 </html>
 `;
-  return secured(reply, POLICY).status(problem.status).type('text/html; charset=utf-8').send(text);
+  return secured(reply, POLICY).type('text/html; charset=utf-8').send(text);
 }

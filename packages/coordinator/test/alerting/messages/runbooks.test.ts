@@ -104,6 +104,12 @@ describe('a browser', () => {
     }
   });
 
+  test('gets commands for the monitor of the alert', async () => {
+    const page = await open('incident.down.md?monitor=shop');
+    expect(page).toContain('trustmonitor incidents ack shop ');
+    expect(page).not.toContain('checkout');
+  });
+
   test('gets buttons for the alert that linked to it, and for nothing that is no id', async () => {
     expect(buttonsIn(await open('incident.down.md?incident=01ab-2&monitor=shop'))).toEqual([
       '/incidents/01ab-2',

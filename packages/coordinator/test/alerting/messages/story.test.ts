@@ -7,6 +7,7 @@ import { failingMessages, recoveredMessages } from '../../../src/alerting/messag
 import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
 import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
 import { buildStory } from '../../../src/alerting/messages/story.ts';
+import { ackPage } from '../../../src/api/routes/on-call/ack-page.ts';
 import { GROUP, incidentMessage, PAYLOADS } from '../../support/messages.ts';
 
 const reason = 'HTTP 503 Service Unavailable';
@@ -190,6 +191,23 @@ test('the recovery of a notice leaves out the thresholds that were passed', () =
   expect(recoveredMessages(ended, 1, '')[0]?.summary).toBe(
     'Certificates and keys were renewed: enrolment key, key ring',
   );
+});
+
+test('a long title does not end in the first words of its next sentence', () => {
+  const detail = `1 monitor notifies nobody, ${'and has not for long, '.repeat(4)}so far`;
+  const news = { topic: 'paging.gap', subject: 'a', detail, sinceMs: 0 } as const;
+  const { title, lead } = buildStory(recoveredMessages([news], 1, '')[0]!);
+  expect(title).toBe('A gap in who is notified is closed');
+  expect(lead).toContain(`It was: ${detail}`);
+});
+
+test('the page that acknowledges has the reason, and the start in the zone of its channel', () => {
+  const message = incidentMessage({ reason: 'it says <no>', beganAt: '2026-01-31T11:58:00.000Z' });
+  const state = { isResolved: false, acknowledgedBy: null, acknowledgerName: null };
+  const alerts = [{ kind: 'incident', id: message.incident, message, url: '', ...state }] as const;
+  const time = new LocalTime(Date.parse('2026-01-31T12:00:00Z'), 'Europe/Berlin');
+  const link = { person: null, alerts, takesPost: false, number: '200', time };
+  expect(ackPage(link, '', 'nothing')).toMatch(/it says &lt;no&gt;[^]*Since 12:58 CET\./);
 });
 
 test('a notice that visitors can cause is a quiet warning', () => {

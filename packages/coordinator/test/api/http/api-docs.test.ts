@@ -50,3 +50,17 @@ test('has a page that loads nothing from other servers', async () => {
     'http://here/sub/docs/api.js',
   ]);
 });
+
+test('a wrong address outside the API is a page for browsers, and a problem for programs', async () => {
+  const visit = async (path: string, accept: string) => {
+    const answer = await fetch(network.api.url + path, { headers: { accept } });
+    return [answer.status, await answer.text()];
+  };
+  const page = [404, expect.stringContaining('<a href="/">open the overview</a>')];
+  const problem = [404, expect.stringContaining('"code":"not_found"')];
+  for (const path of ['/dashboard', '/v1x', '/runbooks/incident.do']) {
+    expect(await visit(path, 'text/html,*/*')).toEqual(page);
+    expect(await visit(path, '*/*')).toEqual(problem);
+  }
+  expect(await visit('/v1/nothing', 'text/html')).toEqual(problem);
+});

@@ -2,13 +2,11 @@
 import { createHash } from 'node:crypto';
 import markdownIt, { type Token } from 'markdown-it';
 import { Markup, markup } from '../../../platform/runtime/markup.ts';
-import { TYPEFACE_RULE } from '../../http/browser.ts';
+import { PAGE_LOOK } from '../../http/browser.ts';
 import { findButton, type Reading } from './runbook-buttons.ts';
 
 const STYLE = `
-${TYPEFACE_RULE}
-:root { color-scheme: light dark; --ground: #f4f6fb; --surface: #fff; --line: #e2e7f1; --text: #0f172a; --soft: #525e77; --accent: #2950e3; --on-accent: #fff }
-@media (prefers-color-scheme: dark) { :root { --ground: #0b0f1a; --surface: #131927; --line: #232c40; --text: #e9edf6; --soft: #9ba7c0; --accent: #8aa9ff; --on-accent: #0a1230 } }
+${PAGE_LOOK}
 * { box-sizing: border-box }
 body { margin: 0; background: var(--ground); color: var(--text); font: 16px/1.5 Inter, system-ui, sans-serif }
 main { max-width: 42rem; margin: 0 auto; padding: 20px 16px 48px; overflow-wrap: anywhere }
@@ -38,7 +36,7 @@ const STEPS = '## First three steps\n';
 export function renderRunbook(text: string, reading: Reading): string {
   const [, heading = '', body = ''] = /^# (?:`[^`]+`: )?(.*)\n([^]*)$/.exec(text) ?? [];
   const title = heading.charAt(0).toUpperCase() + heading.slice(1).replaceAll('`', '');
-  const sections = body.split(/^(?=## )/m);
+  const sections = withMonitor(body, reading).split(/^(?=## )/m);
   // Somebody who was just woken needs the steps first, and the advice on terminals after them.
   const steps = sections
     .filter((section) => section.startsWith(STEPS))
@@ -53,6 +51,12 @@ export function renderRunbook(text: string, reading: Reading): string {
 <div class="steps">${render(steps.join(''), reading)}</div>${render(others.join(''), null)}</main></body></html>`
     .text;
 }
+
+/** Puts the alert's monitor in place of the example, so that a command can be copied as it is. */
+const withMonitor = (text: string, { monitor }: Reading): string =>
+  monitor === null
+    ? text
+    : text.replaceAll(/(?<=trustmonitor (?:rounds|incidents \w+) )checkout\b/g, monitor);
 
 /** With a `reading`, commands become buttons. Their links are relative, which holds under any sub-path. */
 function render(text: string, reading: Reading | null): Markup {

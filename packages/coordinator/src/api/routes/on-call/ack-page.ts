@@ -6,27 +6,29 @@ import { isWaiting, type ToldAlert } from '../../../alerting/delivery/told-alert
 import { isFlapping } from '../../../alerting/messages/kinds/flapping.ts';
 import { withoutEscalation } from '../../../alerting/messages/message.ts';
 import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
-import { TYPEFACE_RULE } from '../../http/browser.ts';
+import type { LocalTime } from '../../../alerting/messages/local-time.ts';
+import { findStart } from '../../../alerting/messages/story-facts.ts';
+import { PAGE_LOOK } from '../../http/browser.ts';
 
 const STYLE = `
-${TYPEFACE_RULE}
-:root { color-scheme: light dark; font: 17px/1.45 Inter, system-ui, sans-serif }
-body { margin: 0; background: Canvas; color: CanvasText }
+${PAGE_LOOK}
+:root { font: 17px/1.45 Inter, system-ui, sans-serif }
+body { margin: 0; background: var(--ground); color: var(--text) }
 main { max-width: 30rem; margin: 0 auto; padding: 10vh 20px 32px; overflow-wrap: anywhere }
 h1 { margin: 4px 0 16px; font-size: 1.75rem; line-height: 1.2 }
 p { margin: 0 }
 ul { margin: 0 0 20px; padding: 0; list-style: none }
-li { margin-top: 10px; padding: 14px 16px; border: 1px solid #8886; border-left: 5px solid #d92d20; border-radius: 10px }
-li.acknowledged { border-left-color: #d98a00 }
-li.resolved { border-left-color: #12925a }
+li { margin-top: 10px; padding: 14px 16px; border: 1px solid var(--line); border-left: 5px solid var(--down); border-radius: 10px; background: var(--surface) }
+li.acknowledged { border-left-color: var(--partial) }
+li.resolved { border-left-color: var(--up) }
 li p + p, form p, section p { margin-top: 10px }
 form + ul, section + ul { margin-top: 24px }
-a { color: LinkText }
-button { width: 100%; padding: 18px; border: 0; border-radius: 12px; background: #2451d6; color: #fff; font: inherit; font-weight: 600; cursor: pointer }
-a.next { display: block; margin-top: 12px; padding: 12px; border: 1px solid #888; border-radius: 12px; font-weight: 600; text-align: center; text-decoration: none }
+a { color: var(--accent) }
+button { width: 100%; padding: 18px; border: 0; border-radius: 12px; background: var(--accent); color: var(--on-accent); font: inherit; font-weight: 600; cursor: pointer }
+a.next { display: block; margin-top: 12px; padding: 12px; border: 1px solid var(--soft); border-radius: 12px; font-weight: 600; text-align: center; text-decoration: none }
 label { display: block }
-input { box-sizing: border-box; width: 100%; margin: 8px 0 12px; padding: 14px; border: 1px solid #888; border-radius: 12px; font: inherit; font-size: 1.5rem; letter-spacing: 0.2em; text-align: center }
-.soft { opacity: 0.8; font-size: 0.9rem }`;
+input { box-sizing: border-box; width: 100%; margin: 8px 0 12px; padding: 14px; border: 1px solid var(--soft); border-radius: 12px; background: var(--surface); color: inherit; font: inherit; font-size: 1.5rem; letter-spacing: 0.2em; text-align: center }
+.soft { color: var(--soft); font-size: 0.9rem }`;
 
 /**
  * Saves the second tap, but only in a browser that is known as the recipient's, and only once the page
@@ -72,9 +74,10 @@ export function ackPage(link: AckLink | null, consoleUrl: string, asking: Asking
       `<p>Nothing was acknowledged. ${open} instead.</p>`,
     );
   }
-  const { alerts, person } = link;
+  const { alerts, person, time } = link;
   const waiting = alerts.filter(isWaiting);
-  const list = listAlerts([...waiting, ...alerts.filter((one) => !isWaiting(one))], consoleUrl);
+  const others = alerts.filter((one) => !isWaiting(one));
+  const list = listAlerts([...waiting, ...others], consoleUrl, time);
   if (waiting.length === 0) {
     return page(alerts.every(({ isResolved }) => isResolved) ? 'Resolved' : 'Acknowledged', list);
   }
@@ -94,8 +97,9 @@ export function ackPage(link: AckLink | null, consoleUrl: string, asking: Asking
 
 const count = (alerts: number): string => alerts.toLocaleString('en');
 
-function listAlerts(alerts: readonly ToldAlert[], consoleUrl: string): string {
-  const list = `<ul>${alerts.slice(0, MAX_LISTED).map(item).join('')}</ul>`;
+function listAlerts(alerts: readonly ToldAlert[], consoleUrl: string, time: LocalTime): string {
+  const items = alerts.slice(0, MAX_LISTED).map((alert) => item(alert, time));
+  const list = `<ul>${items.join('')}</ul>`;
   const rest = alerts.slice(MAX_LISTED);
   if (rest[0] === undefined) return list;
   return `${list}<p><a href="${escapeHtml(consoleUrl)}/${rest[0].kind}s">Show the other ${count(rest.length)}</a></p>`;
@@ -109,7 +113,15 @@ function field({ number }: AckLink, asking: Asking): string {
 <input id="number" name="number" inputmode="numeric" autocomplete="off" maxlength="3" required autofocus>`;
 }
 
-function item(alert: ToldAlert): string {
+/** The reason and the start. The summary of a warning is its reason. */
+function describeOutage({ message, isResolved }: ToldAlert, time: LocalTime): string {
+  if (!isIncident(message) && !isFlapping(message)) return '';
+  const reason = escapeHtml(time.convert(message.reason ?? ''));
+  const start = `${isResolved ? 'Began at' : 'Since'} ${time.show(findStart(message))}.`;
+  return `<p>${reason && `<b dir="auto">${reason}</b><br>`}${start}</p>`;
+}
+
+function item(alert: ToldAlert, time: LocalTime): string {
   const { message, url, isResolved, acknowledgerName: by } = alert;
   const state = isResolved ? 'Resolved. ' : by === null ? '' : `Acknowledged by ${by}. `;
   const tone = isResolved ? 'resolved' : by === null ? 'waiting' : 'acknowledged';
@@ -118,7 +130,7 @@ function item(alert: ToldAlert): string {
     isOutage && !isWaiting(alert)
       ? `<a class="next" href="${escapeHtml(url)}?do=update">Post update</a>`
       : '';
-  return `<li class="${tone}"><p dir="auto">${escapeHtml(withoutEscalation(message.summary))}</p>
+  return `<li class="${tone}"><p dir="auto">${escapeHtml(time.convert(withoutEscalation(message.summary)))}</p>${describeOutage(alert, time)}
 <p class="soft">${escapeHtml(state)}<a href="${escapeHtml(url)}">Show details</a></p>${update}</li>`;
 }
 
