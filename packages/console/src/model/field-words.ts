@@ -31,8 +31,11 @@ export function fieldWords(field: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
+/** A personal channel is sent under `channel`, which its form does not show. */
 const pointerWords = (pointer: string): string =>
-  pointer.startsWith('/') ? fieldWords(pointer.slice(1).replaceAll('/', '.')) : pointer;
+  pointer.startsWith('/')
+    ? fieldWords(pointer.replace(/^\/(?:channel\/)?/, '').replaceAll('/', '.'))
+    : pointer;
 
 const POINTER = /(?<![^\s(])\/[A-Za-z][^\s:,;)]*(?<!\.)/g;
 

@@ -102,7 +102,9 @@ export function MonitorRow(props: RowProps) {
           <bdi>{name}</bdi>
         </Link>
         <AlertTags isFlapping={monitor.flapping !== null} silence={silence} />
-        <Reason monitor={monitor} incident={incident} />
+        <span className="reason-room">
+          <Reason monitor={monitor} incident={incident} />
+        </span>
       </div>
       <div role="cell" className="history" aria-busy={isLoading}>
         <HistoryStrip label={`${name}, history`} cells={cells} />

@@ -10,6 +10,7 @@ import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Person } from '../parts/person.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { caveatsOf } from './consequences.ts';
+import { proposeCover } from './cover.ts';
 import { shiftTime } from './times.ts';
 
 /** The user's email address; empty while it loads, and for a token. */
@@ -78,7 +79,8 @@ interface FormProps extends Props {
   readonly onDone: () => void;
 }
 
-export function OverrideForm({ rotation: { id }, times, onTimes, focusKey, onDone }: FormProps) {
+export function OverrideForm({ rotation, times, onTimes, focusKey, onDone }: FormProps) {
+  const { id, shifts } = rotation;
   const [chosen, setChosen] = useState('');
   const fields = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -90,7 +92,8 @@ export function OverrideForm({ rotation: { id }, times, onTimes, focusKey, onDon
     onValue: (value: string) => onTimes({ ...times, [name]: value }),
   });
   const [people, own] = [usePeople(), useOwnEmail()];
-  const person = chosen || own;
+  const known = people.map(([email]) => email);
+  const person = chosen || proposeCover(shifts, times, { own, known });
   const submit = async (): Promise<void> => {
     await write('POST', route('/v1/rotations/{id}/overrides', { id }), {
       person,

@@ -10,13 +10,16 @@ import { momentInWords, periodInWords, type Period } from './months.ts';
 /** Exact, as in the report: it is never rounded up. */
 const percentOf = (ppm: number): string => `${ppm / 10_000}%`;
 
+/** A line may end between two durations, but not within one. */
+const unbroken = (text: string): string => text.replaceAll(' ', '\u00a0');
+
 function figuresOf(report: ReportSummary, { from, to }: Period): (readonly [string, string])[] {
   const { availabilityPpm, coveragePpm, downMs, incidents, creditPpm } = report;
   const periodMs = Date.parse(to) - Date.parse(from);
   const measuredMs = report.measuredMs ?? (periodMs * coveragePpm) / 1e6;
   return [
     ['Uptime', availabilityPpm === null ? 'No data' : percentOf(availabilityPpm)],
-    ['Time measured', `${duration(measuredMs)} of ${duration(periodMs)}`],
+    ['Time measured', [duration(measuredMs), `of ${duration(periodMs)}`].map(unbroken).join(' ')],
     ['Downtime', downMs === 0 ? 'None' : duration(downMs)],
     ['Incidents', String(incidents)],
     ['Credit', creditPpm === null ? '–' : creditPpm === 0 ? 'None' : percentOf(creditPpm)],

@@ -138,13 +138,14 @@ test('a refusal names its fields in words, and each fault once', () => {
   const faults = [
     { pointer: '/slo/target', detail: 'is too high' },
     { pointer: '/url', detail: 'is required' },
+    { pointer: '/channel/topic', detail: 'is empty' },
   ];
   const { message } = refusalWords({
     detail: 'body is not valid: /slo/target is too high',
     errors: faults,
   });
   expect(message).toBe('SLO › target is too high');
-  expect(listOtherFaults(message, faults)).toEqual(['URL is required']);
+  expect(listOtherFaults(message, faults)).toEqual(['URL is required', 'Topic is empty']);
 });
 
 test.each([

@@ -2,6 +2,7 @@
 import type { ShiftResource } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { placeInWeek, stretchOfDays } from '../../src/on-call/weeks.ts';
+import { proposeCover } from '../../src/recipients/cover.ts';
 
 /** In January 2027, whose 4th is a Monday. */
 const at = (day: number, hour = 0): number => new Date(2027, 0, day, hour).getTime();
@@ -35,4 +36,16 @@ test('a stretch is split among the weeks that it touches', () => {
     null,
   ]);
   expect(placeInWeek({ fromMs: Number.NaN, untilMs: Number.NaN }, 0, NOW)).toBeNull();
+});
+
+test('an override proposes somebody who is not on call then anyway', () => {
+  const shifts = shiftsFrom(at(11), at(18)).map((shift, i) => ({
+    ...shift,
+    people: [{ name: '', email: i === 1 ? 'ben' : 'ada', problem: null }],
+  }));
+  const day = (date: number) => new Date(at(date)).toISOString();
+  const propose = (from: number, until: number, own = 'ada', known = ['ada', 'ben', 'cy']) =>
+    proposeCover(shifts, { from: day(from), until: day(until) }, { own, known });
+  expect([propose(7, 11), propose(11, 18), propose(7, 13)]).toEqual(['ben', 'ada', 'ben']);
+  expect([propose(7, 9, 'cy'), propose(7, 9, 'ada', ['ada'])]).toEqual(['cy', '']);
 });
