@@ -242,6 +242,16 @@ test('missing images are not held against a visitor who goes on browsing', async
   expect(await shop.denied()).toEqual([]);
 });
 
+test('404s for the same few paths are a broken page, and for many paths a scan', async () => {
+  const shop = await site();
+  for (const path of ['/img/thumb', '/img/preview'])
+    shop.request('203.0.113.1', 200, 404, 'Firefox', { path });
+  shop.request('203.0.113.2', 400, 403);
+  for (let i = 0; i < 40; i += 1) shop.request(BOT, 10, 404, 'curl/8', { path: `/${i}.php` });
+  await shop.pass();
+  expect((await shop.denied()).toSorted()).toEqual([BOT, '203.0.113.2']);
+});
+
 test('an address that forwards for several clients is called a proxy, and banned only if confirmed', async () => {
   const [edge, confirmed, forger] = ['198.19.100.7', '198.19.101.7', '198.19.102.7'];
   const shop = await site({ mode: 'enforce', confirmedProxies: [confirmed] });

@@ -33,7 +33,11 @@ export interface Client extends ClientLoad {
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-type Count = Mutable<Omit<Client, 'steps'>> & Activity & { probes: number };
+interface Count extends Mutable<Omit<Client, 'steps'>>, Activity {
+  probes: number;
+  /** Hashes of the first paths that it did not find. */
+  missing?: number[];
+}
 
 interface Step {
   readonly at: number;
@@ -51,6 +55,8 @@ const MAX_PATH_CHARS = 60;
 const FREE_PROBES = 1_000;
 /** A browser asks for these because a page names them, so a missing one is the site's fault. */
 const ASSET = /\.(?:a?png|avif|css|gif|ico|jpe?g|m?js|map|mp4|otf|svg|ttf|web[mp]|woff2?)$/i;
+/** Per client and step. A scanner tries many paths, and a broken gallery the same few: `/thumb?id=7`. */
+const MAX_MISSING_PATHS = 4;
 /** 499 is nginx's code for a client that gave up waiting. */
 const isRejected = ({ status, path }: CountedRequest): boolean =>
   status >= 400 && status < 499 && !(status === 404 && ASSET.test(path ?? ''));
@@ -72,7 +78,7 @@ export class RequestWindow {
       if (route?.speaksFor) this.forwarders.note(client, route.speaksFor, atMs);
     }
     if (isProbe(request) && (client === null || ++client.probes <= FREE_PROBES)) return;
-    const errors = Number(isRejected(request));
+    const errors = Number(isRejected(request) && !missesAgain(client, request));
     step.all.requests += 1;
     step.all.errors += errors;
     if (request.path !== null) countPath(step, request.path.slice(0, MAX_PATH_CHARS));
@@ -156,6 +162,17 @@ function countOf({ clients }: Step, address: string): Count | null {
   const count = { name, network, requests: 0, errors: 0, probes: 0, crawler: null, ...IDLE };
   clients.set(name, count);
   return count;
+}
+
+/** Whether this is another 404 for a path that the client has missed before. Remembers a new one. */
+function missesAgain(client: Count | null, { status, path }: CountedRequest): boolean {
+  if (status !== 404 || client === null || path === null) return false;
+  let hash = 0;
+  for (let i = 0; i < path.length; i += 1) hash = (Math.imul(hash, 31) + path.charCodeAt(i)) | 0;
+  const missing = (client.missing ??= []);
+  if (missing.includes(hash)) return true;
+  if (missing.length < MAX_MISSING_PATHS) missing.push(hash);
+  return false;
 }
 
 function noteActivity(
