@@ -1,10 +1,16 @@
 /** `trustmonitor deployments run -- COMMAND`: records a rollout before it starts, so that it gets the blame for its own outage. */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { isatty } from 'node:tty';
 import { route } from '@trustmonitor/client';
-import { DeploymentResource, ERROR_CATALOGUE, isTrustMonitorError } from '@trustmonitor/protocol';
+import {
+  DeploymentResource,
+  ERROR_CATALOGUE,
+  MonitorResource,
+  isTrustMonitorError,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
 import type { Context } from '../../platform/context.ts';
 import type { ExitCode } from '../../platform/exit.ts';
@@ -54,7 +60,7 @@ async function rollOut(
   const started = await api
     .post('/v1/deployments', DeploymentResource, { ...release, outcome: 'running' })
     .catch((error: unknown) => {
-      // The rollout may be the fix for an outage. A wrong token or name is better found before it.
+      // The rollout may be the fix for an outage. A wrong token or an invalid name is better found before it.
       if (!isTrustMonitorError(error) || !isTemporary(ERROR_CATALOGUE[error.code].http))
         throw error;
       terminal.say(`The start was not recorded, and the rollout goes on: ${error.message}`);
@@ -75,6 +81,11 @@ async function rollOut(
           outcome,
         }));
     terminal.say(`${service} ${version} ${outcome} after ${lasted(deployedAt, finishedAt, 0)}.`);
+    if (await lacksMonitors(api, service)) {
+      terminal.say(
+        `No monitor has the label service: ${service}, so no incident counts against this deployment. Check the name.`,
+      );
+    }
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
     const later =
@@ -89,6 +100,17 @@ async function rollOut(
   return code;
 }
 
+/** False if that is unknown: a job's token need not read monitors. */
+async function lacksMonitors(api: ApiClient, service: string): Promise<boolean> {
+  try {
+    const path = route('/v1/monitors', { label: [`service=${service}`] });
+    return (await api.list(path, MonitorResource, { limit: 1 })).length === 0;
+  } catch (error) {
+    if (!isTrustMonitorError(error)) throw error;
+    return false;
+  }
+}
+
 const isTemporary = (status: number): boolean => status === 429 || status >= 500;
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -97,12 +119,15 @@ const [CANNOT_RUN, NOT_FOUND, SIGNALLED] = [126, 127, 128];
 
 /** A cancelled job ends the rollout first, so that its outcome is still recorded. */
 async function exitCodeOf([program = '', ...args]: string[], terminal: Terminal): Promise<number> {
-  const child = spawn(program, args, { stdio: 'inherit' });
+  // Some tools abort unsafely on a second signal. In a process group of its own, the rollout gets only ours.
+  // That would cost it a terminal, though, and Windows has no such groups. There, Ctrl-C reaches it directly.
+  const detached = process.platform !== 'win32' && ![0, 1, 2].some((fd) => isatty(fd));
   const forward = (signal: NodeJS.Signals): void => {
-    // A terminal sends Ctrl-C to the command itself, and some tools abort unsafely on a second one.
-    if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
+    if (detached) signalGroup(child.pid, signal);
+    else if (signal !== 'SIGINT') child.kill(signal);
   };
   for (const signal of SIGNALS) process.on(signal, forward);
+  const child = spawn(program, args, { stdio: 'inherit', detached });
   const code = await new Promise<number>((resolve) => {
     child.on('exit', (status, signal) =>
       resolve(status ?? SIGNALLED + (signal === null ? 0 : constants.signals[signal])),
@@ -115,4 +140,12 @@ async function exitCodeOf([program = '', ...args]: string[], terminal: Terminal)
   });
   for (const signal of SIGNALS) process.off(signal, forward);
   return code;
+}
+
+function signalGroup(leader: number | undefined, signal: NodeJS.Signals): void {
+  try {
+    if (leader !== undefined) process.kill(-leader, signal);
+  } catch {
+    // It has just ended, or runs as another user. Its exit is awaited either way.
+  }
 }

@@ -1,9 +1,19 @@
 /** Deployments and their metrics from the command line. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { until } from '@trustmonitor/testkit/until';
+import { expect, onTestFinished, test } from 'vitest';
 import { EXIT } from '../../../src/platform/exit.ts';
-import { fakeApi, problem, tmWith, type FakeResponse } from '../../support/fake-api.ts';
+import {
+  fakeApi,
+  monitor,
+  page,
+  problem,
+  tmWith,
+  type FakeResponse,
+} from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const ID = '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17';
@@ -120,6 +130,7 @@ test.each([
       asked: [
         [false, '/v1/deployments', { service: 'checkout', version: 'v2', outcome: 'running' }],
         [true, `/v1/deployments/${ID}/finish`, { outcome }],
+        [true, '/v1/monitors?label=service%3Dcheckout&limit=1', null],
       ],
     });
   },
@@ -130,7 +141,11 @@ test('an unavailable server does not hold up a rollout, but a wrong token does',
   const times = { deployedAt: expect.any(String), finishedAt: expect.any(String) };
   expect(await rollOut(0, away)).toMatchObject({
     code: EXIT.ok,
-    asked: [expect.anything(), [true, '/v1/deployments', { outcome: 'succeeded', ...times }]],
+    asked: [
+      expect.anything(),
+      [true, '/v1/deployments', { outcome: 'succeeded', ...times }],
+      expect.anything(),
+    ],
   });
   expect(await rollOut(0, { body: DEPLOYMENT }, away)).toMatchObject({
     code: EXIT.ok,
@@ -140,4 +155,45 @@ test('an unavailable server does not hold up a rollout, but a wrong token does',
     code: EXIT.notAllowed,
     hasRun: false,
   });
+});
+
+test.each([
+  [page(), true],
+  [page(monitor('shop')), false],
+  [problem(403, 'auth.forbidden'), false],
+])('says so only if it knows that no monitor has the service: %#', async (monitors, isSaid) => {
+  const { code, stderr } = await rollOut(0, { body: DEPLOYMENT }, { body: DEPLOYMENT }, monitors);
+  expect([code, stderr.includes('No monitor has the label')]).toEqual([EXIT.ok, isSaid]);
+});
+
+test('without a terminal, a signal reaches the rollout once, sent to the group or to the command', async () => {
+  const { url } = await fakeApi(() => ({ body: DEPLOYMENT }));
+  const rollout = `for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => console.log(name));
+    process.on('SIGHUP', () => process.exit(7));
+    process.stdin.resume();
+    console.log('ready');`;
+  const program = join(import.meta.dirname, '../../../bin/trustmonitor.js');
+  const args = ['deployments', 'run', '-s', 'checkout', '-r', 'v2', '--'];
+  const job = spawn(process.execPath, [program, ...args, process.execPath, '-e', rollout], {
+    detached: true,
+    env: { TM_URL: url, TM_TOKEN: 't' },
+  });
+  onTestFinished(() => void job.stdin.destroy());
+  const closed = once(job, 'close');
+  const heard: string[] = [];
+  job.stdout.on('data', (chunk: Buffer) => heard.push(...chunk.toString().trim().split('\n')));
+  const pid = job.pid!;
+  const sent = [
+    [-pid, 'SIGINT'],
+    [-pid, 'SIGTERM'],
+    [pid, 'SIGINT'],
+    [pid, 'SIGTERM'],
+    [pid, 'SIGHUP'],
+  ] as const;
+  for (const [index, [target, signal]] of sent.entries()) {
+    await until('the rollout has answered', () => heard.length > index);
+    process.kill(target, signal);
+  }
+  expect(await closed).toEqual([7, null]);
+  expect(heard).toEqual(['ready', 'SIGINT', 'SIGTERM', 'SIGINT', 'SIGTERM']);
 });
