@@ -18,14 +18,15 @@ const FOUND = {
 export const NO_ADDRESS =
   'the lines have no client address: log $remote_addr, or name its field in `fields: { address: NAME }`';
 
-export const lacksField = (name: string): string =>
-  `the lines have no field ${name}: log it, as in ${name}=$${name} or as a key of the JSON`;
+export const lacksField = (name: string, read: LineReader): string =>
+  read.whyMissing?.(name) ??
+  `the lines have no field ${name} by name: give their \`format\`, or log ${name}="$${name}" or such a JSON key`;
 
 interface Need {
   readonly problem: string;
   readonly isMet: (request: LoggedRequest, source: LogSource | null, route: Route) => boolean;
   /** Whether enough was read to say so. */
-  readonly isDue?: () => boolean;
+  readonly isDue?: (enough: number) => boolean;
 }
 
 export class Coverage {
@@ -53,9 +54,11 @@ export class Coverage {
     this.#needs = this.#needs.filter(({ isMet }) => !isMet(request, source, route));
   }
 
-  problems(): string[] {
+  /** `isWhole`: no more lines will come, so even a few decide. */
+  problems(isWhole: boolean): string[] {
     if (this.#requests === 0) return [];
-    return this.#needs.filter(({ isDue }) => isDue?.() ?? true).map(({ problem }) => problem);
+    const enough = isWhole ? 1 : ENOUGH_REQUESTS;
+    return this.#needs.filter(({ isDue }) => isDue?.(enough) ?? true).map(({ problem }) => problem);
   }
 
   #matchNeeds(source: LogSource, earlier: readonly LogSource[], read: LineReader): Need[] {
@@ -66,15 +69,15 @@ export class Coverage {
     }
     if (source.match.length === 0) return [];
     const fields = source.match.map(([name]): Need => ({
-      problem: `${subject}, because ${read.whyMissing?.(name) ?? lacksField(name)}`,
+      problem: `${subject}, because ${lacksField(name, read)}`,
       isMet: (request) => request.field(name) !== null,
     }));
     const wanted = source.match.map(([name, texts]) => `${name} ${texts.join(' or ')}`);
     const values: Need = {
       problem: `${subject}, because no line so far has ${wanted.join(' and ')}`,
       isMet: (_request, matched) => matched === source,
-      isDue: () =>
-        this.#requests >= ENOUGH_REQUESTS && !fields.some((need) => this.#needs.includes(need)),
+      isDue: (enough) =>
+        this.#requests >= enough && !fields.some((need) => this.#needs.includes(need)),
     };
     return [...fields, values];
   }
@@ -85,12 +88,12 @@ export class Coverage {
         problem:
           'trustedProxies is set, but the log names no forwarded address, so all clients count as the proxy: add X-Forwarded-For to the log format',
         isMet: (_request, _source, { isForwarded }) => isForwarded,
-        isDue: () => this.#fromProxies >= ENOUGH_REQUESTS,
+        isDue: (enough) => this.#fromProxies >= enough,
       },
       {
         problem: 'trustedProxies is set, but no request so far came from one of its addresses',
         isMet: (_request, _source, { isFromProxy }) => isFromProxy,
-        isDue: () => this.#requests >= ENOUGH_REQUESTS,
+        isDue: (enough) => this.#requests >= enough,
       },
     ];
   }

@@ -1,5 +1,5 @@
 /** What the lines of one log mean to its sources: each counts for the first that matches. */
-import { Coverage } from './coverage.ts';
+import { Coverage, lacksField } from './coverage.ts';
 import { routeReader, type Route } from './floods/client.ts';
 import type { LineReader, LoggedRequest } from './lines/request.ts';
 import { readerOf, type LogGroup, type LogSource } from './settings.ts';
@@ -36,8 +36,18 @@ export class LogLines {
   }
 
   /** Settings that have had no effect on the lines so far. */
-  problems(): string[] {
-    return this.#coverage.problems();
+  problems({ isWhole = false } = {}): string[] {
+    return this.#coverage.problems(isWhole);
+  }
+
+  /** Why no line has this field, with the remedy. */
+  whyMissing(name: string): string {
+    return lacksField(name, this.#read);
+  }
+
+  /** Where an unread line departs from the sources' format; null if they give none. */
+  whyUnread(line: string): string | null {
+    return this.#read.whyUnread?.(line) ?? null;
   }
 
   /** What was guessed or left out. */

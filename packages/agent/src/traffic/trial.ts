@@ -1,12 +1,13 @@
 /** Reads whole logs, and scrapes metrics once, as an agent would: for `trustmonitor traffic test`. */
 import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { STABLE_STAGE, TrustMonitorError } from '@trustmonitor/protocol';
+import { STABLE_STAGE, TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { errnoOf, messageOf } from '../errors.ts';
-import { NO_ADDRESS, lacksField } from './coverage.ts';
+import { NO_ADDRESS } from './coverage.ts';
 import { isProbe } from './lines/request.ts';
 import { LogLines, type ReadLine } from './log-lines.ts';
 import { MetricsReader } from './metrics-source.ts';
@@ -41,11 +42,13 @@ export interface LogTrial {
   readonly stages: readonly { service: string; stage: string; requests: number }[];
   readonly samples: readonly TrialSample[];
   readonly unreadSamples: readonly { line: number; text: string }[];
+  /** The fields of the lines that can tell a canary's requests from the others. */
+  readonly canaryFields: readonly string[];
   /** What the lines lack for each feature; null if nothing. */
   readonly missing: Readonly<Record<'latency' | 'bans' | 'canaries', string | null>>;
   /** What was guessed or left out. */
   readonly notes: readonly string[];
-  /** Settings without effect. */
+  /** Settings without effect, and a log that is not read, or only in part. */
   readonly problems: readonly string[];
 }
 
@@ -60,6 +63,8 @@ export interface TrafficFileTrial {
 
 const SAMPLES = 5;
 const EXCERPT_CHARS = 200;
+/** A few lines of any log are cut off or foreign. More mean a wrong format. */
+const MAX_UNREAD_SHARE = 0.1;
 /** As the agent's buffer. */
 const MAX_LINE_CHARS = 256 * 1_024;
 /** What tells a canary's requests from the others in nginx, Envoy, Traefik and Apache. */
@@ -78,12 +83,38 @@ export async function tryLog(log: string, format: string | null): Promise<LogTri
   return { ...(await tryGroup([{ ...source, ...rest }])), stages: [] };
 }
 
-/** Also throws `config.invalid` for the file itself. */
+/** Throws `config.invalid` for the file itself. A log that cannot be read is a problem of its sources. */
 export async function tryTrafficFile(path: string): Promise<TrafficFileTrial> {
   const sources = await readSources(path, '');
   const logs: LogTrial[] = [];
-  for (const group of byLog(sources.logs)) logs.push(await tryGroup(group));
+  for (const group of byLog(sources.logs)) {
+    const trial = await tryGroup(group).catch((error: unknown): LogTrial => {
+      if (!isTrustMonitorError(error, 'input.malformed')) throw error;
+      const empty = new Tally(group, logLinesOf(group)).result();
+      return { log: group[0].log, ...empty, notes: [], problems: [error.message] };
+    });
+    const helpers = await Promise.all(group.map(helperProblems));
+    logs.push({ ...trial, problems: [...trial.problems, ...helpers.flat()] });
+  }
   return { logs, metrics: await Promise.all(sources.metrics.map(tryMetrics)) };
+}
+
+/** Only looks for the socket, because a message to the helper would replace its bans. */
+async function helperProblems({ service, ban }: LogGroup[number]): Promise<string[]> {
+  const socket = ban?.helper ?? null;
+  if (socket === null) return [];
+  try {
+    if ((await stat(socket)).isSocket()) return [];
+  } catch (error) {
+    if (errnoOf(error) === 'EACCES') {
+      return [
+        `this user may not reach the ban helper of ${service} at ${socket}: run this with the agent's user and groups`,
+      ];
+    }
+  }
+  return [
+    `ban of ${service} can block nobody, because ${socket} is not the socket of a ban helper: start one, or name its socket in \`ban.helper\``,
+  ];
 }
 
 async function tryMetrics(source: MetricsSource): Promise<TrafficFileTrial['metrics'][number]> {
@@ -95,7 +126,7 @@ async function tryMetrics(source: MetricsSource): Promise<TrafficFileTrial['metr
 async function tryGroup(sources: LogGroup): Promise<LogTrial> {
   const { log } = sources[0];
   const lines = logLinesOf(sources);
-  const tally = new Tally(sources);
+  const tally = new Tally(sources, lines);
   let number = 0;
   for await (const chunk of linesIn(log)) {
     for (const line of chunk) {
@@ -103,7 +134,8 @@ async function tryGroup(sources: LogGroup): Promise<LogTrial> {
       if (line !== '') tally.add(number, line, lines.read(line));
     }
   }
-  return { log, ...tally.result(), notes: lines.notes(), problems: lines.problems() };
+  const problems = [...tally.problems(), ...lines.problems({ isWhole: true })];
+  return { log, ...tally.result(), notes: lines.notes(), problems };
 }
 
 function logLinesOf(sources: LogGroup): LogLines {
@@ -161,19 +193,25 @@ class Tally {
   /** The last ones, which have the format that the server writes now. */
   readonly #samples: (readonly [line: number, read: ReadLine])[] = [];
   readonly #unreadSamples: { line: number; text: string }[] = [];
-  readonly #canaryFields: readonly string[];
-  readonly #has = { latency: false, address: false, canary: false };
+  /** Of the first such line. */
+  #whyUnread: string | null = null;
+  readonly #lines: LogLines;
+  /** The fields that the sources match by. Without any, one of the usual ones will do. */
+  readonly #matched: readonly string[];
+  readonly #canaryFields = new Set<string>();
+  readonly #has = { latency: false, address: false };
 
-  constructor(sources: LogGroup) {
+  constructor(sources: LogGroup, lines: LogLines) {
+    this.#lines = lines;
     this.#bySource = new Map(sources.map((source) => [source, 0]));
-    const matched = sources.flatMap(({ match }) => match.map(([name]) => name));
-    this.#canaryFields = [...matched, ...UPSTREAM_FIELDS];
+    this.#matched = sources.flatMap(({ match }) => match.map(([name]) => name));
   }
 
   add(line: number, text: string, read: ReadLine | null): void {
     const counts = this.#counts;
     if (read === null) {
       counts.unread += 1;
+      if (counts.unread === 1) this.#whyUnread = this.#lines.whyUnread(text);
       if (counts.unread <= SAMPLES)
         this.#unreadSamples.push({ line, text: text.slice(0, EXCERPT_CHARS) });
       return;
@@ -181,7 +219,9 @@ class Tally {
     const { request, source, route } = read;
     this.#has.latency ||= request.durationUs !== null;
     this.#has.address ||= isIP(route.client ?? '') !== 0;
-    this.#has.canary ||= this.#canaryFields.some((name) => request.field(name) !== null);
+    for (const name of this.#matched.length > 0 ? this.#matched : UPSTREAM_FIELDS) {
+      if (request.field(name) !== null) this.#canaryFields.add(name);
+    }
     this.#samples.push([line, read]);
     if (this.#samples.length > SAMPLES) this.#samples.shift();
     if (source === null) counts.unmatched += 1;
@@ -189,8 +229,24 @@ class Tally {
     else this.#count(source, request);
   }
 
+  problems(): string[] {
+    const { requests, probes, unmatched, unread } = this.#counts;
+    const all = requests + probes + unmatched + unread;
+    const isMany = unread === all || (unread > 1 && unread > MAX_UNREAD_SHARE * all);
+    const [first] = this.#unreadSamples;
+    if (first === undefined || !isMany) return [];
+    const remedy =
+      this.#whyUnread === null
+        ? "give the format that the server writes, with --format or as the source's `format`"
+        : `line ${first.line} ${this.#whyUnread}; paste the format that the server uses for this log`;
+    return [`${unread} of ${all} lines cannot be read: ${remedy}`];
+  }
+
   result(): Omit<LogTrial, 'log' | 'notes' | 'problems'> {
-    const { latency, address, canary } = this.#has;
+    const { latency, address } = this.#has;
+    const found = this.#canaryFields;
+    const lacking =
+      this.#matched.find((name) => !found.has(name)) ?? (found.size > 0 ? null : 'upstream_addr');
     return {
       ...this.#counts,
       p50Ms: this.#quantileMs(0.5),
@@ -203,12 +259,13 @@ class Tally {
       })),
       samples: this.#samples.map((sample) => sampleOf(...sample)),
       unreadSamples: this.#unreadSamples,
+      canaryFields: [...found],
       missing: {
         latency: latency
           ? null
           : 'the lines have no latency: log $request_time, or %D for Apache, and give the source its `format`',
         bans: address ? null : NO_ADDRESS,
-        canaries: canary ? null : lacksField('upstream_addr'),
+        canaries: lacking === null ? null : this.#lines.whyMissing(lacking),
       },
     };
   }

@@ -37,7 +37,7 @@ const OPTIONAL = {
 
 /** Throws if the format has no status, if a client could move an essential field, or if `names` has an unknown one. */
 export function exactReader(format: LogFormat, names: FieldNames): LineReader {
-  const { expression, groups, skipped } = format;
+  const { expression, groups, skipped, prefixes } = format;
   const { at, notes } = rolesOf(format, names);
   const unit = names.unit ?? [...DURATIONS].find(([name]) => groups.get(name) === at.duration)?.[1];
   const isBegin = at.time !== undefined && at.time === groups.get('begin_time');
@@ -67,7 +67,16 @@ export function exactReader(format: LogFormat, names: FieldNames): LineReader {
   };
   return Object.assign(read, {
     notes: () => notes,
-    whyMissing: (name: string) => skipped.get(name) ?? null,
+    whyMissing: (name: string) =>
+      skipped.get(name) ??
+      `the format has no field ${name}: add it in double quotes, in the server's format and here`,
+    whyUnread: (line: string) => {
+      if (expression.test(line)) return 'has no valid status';
+      const failed = prefixes.find(({ source }) => !new RegExp(source, 's').test(line));
+      return failed === undefined
+        ? 'goes on after the end of the format'
+        : `differs from the format at ${failed.written} or the text beside it`;
+    },
   });
 }
 

@@ -24,8 +24,10 @@ export interface LineReader {
   (line: string): LoggedRequest | null;
   /** What it has guessed or left out so far, each with its remedy. */
   readonly notes?: () => readonly string[];
-  /** Why a field of the format is not read; null if there is no such field. */
-  readonly whyMissing?: (name: string) => string | null;
+  /** With a given format: why it has no field of this name, with the remedy. */
+  readonly whyMissing?: (name: string) => string;
+  /** With a given format: where an unread line departs from it. */
+  readonly whyUnread?: (line: string) => string;
 }
 
 /** A source's `fields`, which override the usual names. */

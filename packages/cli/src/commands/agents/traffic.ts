@@ -23,7 +23,7 @@ export function command(context: Context): Command {
     .addHelpText(
       'after',
       `
-Exit codes: 0 read, 1 no line is a request or a setting matches nothing, 2 bad file or format.
+Exit codes: 0 read, 1 a problem, such as many unread lines or a setting that matches nothing, 2 bad file or format.
 
 Examples:
   $ trustmonitor traffic test /var/log/nginx/access.log
@@ -83,8 +83,7 @@ async function testSources(
   return logs.every(isSound) && metrics.every(({ problems }) => problems.length === 0);
 }
 
-const isSound = ({ samples, unread, problems }: LogTrial): boolean =>
-  problems.length === 0 && (samples.length > 0 || unread === 0);
+const isSound = ({ problems }: LogTrial): boolean => problems.length === 0;
 
 const inMs = (ms: number | null): string => (ms === null ? '-' : `${ms} ms`);
 const noteFact = (text: string): Fact => ({ name: 'Note', text, colour: 'yellow' });
@@ -114,11 +113,7 @@ function printLog(trial: LogTrial, terminal: Terminal): void {
     })),
     unread === 0
       ? { name: 'Unread', text: 'none' }
-      : {
-          name: 'Unread',
-          text: `${plural(unread, 'line')}: give the format that the server writes, with --format or as the source's \`format\``,
-          colour: 'red',
-        },
+      : { name: 'Unread', text: plural(unread, 'line'), colour: 'red' },
     ...unreadSamples.map(({ line, text }) => ({ name: `  line ${line}`, text })),
     ...(samples.length === 0 ? [] : featureFacts(trial)),
     ...notes.map(noteFact),
@@ -134,12 +129,12 @@ function requestWords({ requests, errors, clientErrors, probes, unmatched }: Log
   ].join('; ');
 }
 
-function featureFacts({ missing, p50Ms, p95Ms, p99Ms }: LogTrial): Fact[] {
+function featureFacts({ missing, canaryFields, p50Ms, p95Ms, p99Ms }: LogTrial): Fact[] {
   const fact = (name: string, lack: string | null, text: string): Fact =>
     lack === null ? { name, text } : { name, text: lack, colour: 'yellow' };
   return [
     fact('Latency', missing.latency, `p50 ${inMs(p50Ms)}, p95 ${inMs(p95Ms)}, p99 ${inMs(p99Ms)}`),
     fact('Bans', missing.bans, "the lines have the client's address"),
-    fact('Canaries', missing.canaries, 'the lines have a field to match'),
+    fact('Canaries', missing.canaries, `\`match\` can use ${canaryFields.join(', ')}`),
   ];
 }

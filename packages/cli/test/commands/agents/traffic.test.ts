@@ -69,6 +69,62 @@ test('fails for a traffic file with a setting that matches nothing', async () =>
   expect(stdout).toMatch(/^Problem +stage canary of shop gets no requests/m);
 });
 
+async function trySources(...sources: object[]) {
+  const text = JSON.stringify(sources.map((one) => ({ service: 'shop', ...one })));
+  return tm(['traffic', 'test', await saved('traffic.yaml', text)]);
+}
+
+const COMBINED =
+  '$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent"';
+
+test('gives one reason why a field of ingress-nginx cannot be matched, and its remedy works', async () => {
+  const match = { upstream_addr: '10.0.0.7:*' };
+  const ingress = async (q: string) => ({
+    log: await saved('a.log', line(200, ` 80 0.012 [${q}shop${q}] 10.0.0.7:80 200 ${q}ab${q}`)),
+    format: `${COMBINED} $request_length $request_time [${q}$proxy_upstream_name${q}] $upstream_addr $upstream_status ${q}$req_id${q}`,
+    match,
+  });
+  const bare = await ingress('');
+  for (const [source, reason] of [
+    [bare, 'put $proxy_upstream_name and $req_id in double quotes'],
+    [{ log: bare.log, match }, 'no field upstream_addr by name: give their `format`'],
+  ] as const) {
+    const { stdout } = await trySources(source);
+    const saying = expect.stringContaining(reason);
+    expect(stdout.match(/^(?:Canaries|Problem) .*/gm)).toEqual([saying, saying]);
+  }
+  expect(await trySources(await ingress('"'))).toMatchObject({
+    code: EXIT.ok,
+    stdout: expect.stringContaining('`match` can use upstream_addr'),
+  });
+});
+
+test('a missing log, a value that no line has and a missing ban helper are each a problem', async () => {
+  const log = await saved('access.log', line(200, ' up=a'));
+  const { code, stdout } = await trySources(
+    { log: `${log}.missing` },
+    { log, match: { up: 'b' }, ban: { mode: 'enforce', helper: `${log}.sock` } },
+  );
+  expect(code).toBe(EXIT.failed);
+  expect(stdout.match(/^Problem .*/gm)).toEqual([
+    expect.stringContaining('there is no such file'),
+    expect.stringContaining('no line so far has up b'),
+    expect.stringContaining('is not the socket of a ban helper'),
+  ]);
+});
+
+test.each([
+  [' soon 7', 'differs from the format at $request_time'],
+  [' 0.020 7 "more"', 'goes on after the end of the format'],
+])('fails if many lines end in%s, and says where the first differs', async (rest, where) => {
+  const log = await saved('access.log', line(200, ' 0.020 7') + line(200, rest).repeat(9));
+  const format = `${COMBINED} $request_time $pid`;
+  const { code, stdout } = await tm(['traffic', 'test', log, '--format', format]);
+  expect(code).toBe(EXIT.failed);
+  expect(stdout).toContain(`9 of 10 lines cannot be read: line 2 ${where}`);
+  expect(stdout).not.toContain('--format');
+});
+
 test('says what is wrong with a file or a format', async () => {
   const wide = await saved('access.log', Buffer.from(`\uFEFF${LOG}`, 'utf16le'));
   for (const [message, ...args] of [

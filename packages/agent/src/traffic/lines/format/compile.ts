@@ -23,6 +23,8 @@ export interface LogFormat {
   readonly groups: ReadonlyMap<string, number>;
   /** Why a field is skipped, and what to write instead, by each of its names. */
   readonly skipped: ReadonlyMap<string, string>;
+  /** The expression up to each field and the text after it, to find where a line differs. */
+  readonly prefixes: readonly { readonly written: string; readonly source: string }[];
 }
 
 /** Throws an error that says what to write instead. */
@@ -35,12 +37,16 @@ export function compileFormat(text: string): LogFormat {
   const skipped = new Map<string, string>();
   let source = `^${literally(literals[0] ?? '')}`;
   let group = 0;
+  const prefixes: LogFormat['prefixes'][number][] = [];
   for (const [index, to] of ends.slice(1).entries()) {
     const from = ends[index] ?? 0;
     const run = fields.slice(from, to);
     const clients = run.filter(({ shape }) => shape.writer === 'client');
     const isSkipped = run.length > 1 && clients.length > 0;
-    if (isSkipped) source += skipPattern(run) + literally(literals[to] ?? '');
+    if (isSkipped) {
+      source += skipPattern(run) + literally(literals[to] ?? '');
+      prefixes.push({ written: run.map(({ written }) => written).join(', '), source });
+    }
     for (const [offset, field] of run.entries()) {
       const [before = '', after = ''] = literals.slice(from + offset);
       const names = namesOf(field, before);
@@ -50,12 +56,13 @@ export function compileFormat(text: string): LogFormat {
       }
       const isAlone = withoutAssumption.has(from) && withoutAssumption.has(to);
       source += `(${patternOf(field, after, isAlone)})${literally(after)}`;
+      prefixes.push({ written: field.written, source });
       group += 1;
       for (const name of names) if (!groups.has(name)) groups.set(name, group);
     }
   }
   for (const name of groups.keys()) skipped.delete(name);
-  return { expression: new RegExp(`${source}$`, 's'), groups, skipped };
+  return { expression: new RegExp(`${source}$`, 's'), groups, skipped, prefixes };
 }
 
 function parseFormat(text: string): Template {
