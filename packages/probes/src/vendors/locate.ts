@@ -53,6 +53,12 @@ const HOSTED = [readStatuspage, readInstatus, readBetterStack];
 const SUBPAGE =
   /\/(?:(?:api\/v2|incidents?|maintenances?|history)\/.*|(?:v\d\/)?[^/]+\.(?:html|json|atom|rss))$/;
 
+const AWS_PATH = /^\/(?:health\/status|public\/currentevents)/;
+
+/** Whether the address alone says which feed it has. */
+export const hasKnownFeed = (url: string): boolean =>
+  findKnownVendor(url) !== null || AWS_PATH.test(new URL(url).pathname);
+
 /** Most likely first. What is left of the path may be the page's folder, or a language or an id below its root. */
 export function listFeedPlaces(url: string): readonly FeedPlace[] {
   const known = findKnownVendor(url);
@@ -75,8 +81,7 @@ export function listFeedPlaces(url: string): readonly FeedPlace[] {
 /** The known vendors' feeds on another host, such as a proxy, or one of Google's other dashboards. */
 function listCopies(root: string, path: string, bases: readonly string[]): FeedPlace[] {
   // A healthy AWS answers `[]`, as any server might, so only its own paths stand for it.
-  if (/^\/(?:health\/status|public\/currentevents)/.test(path))
-    return [{ base: root, format: readAws('services.json') }];
+  if (AWS_PATH.test(path)) return [{ base: root, format: readAws('services.json') }];
   if (path.startsWith('/appsstatus'))
     return [{ base: `${root}appsstatus/dashboard/`, format: readWorkspace }];
   if (/^\/products\/heroku/i.test(path)) return [{ ...TRUST, base: root }];

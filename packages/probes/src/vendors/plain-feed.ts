@@ -11,8 +11,8 @@ import { parseXmlFeed, toPlainText, type Entry } from './xml-feed.ts';
 /** How long an entry counts after its last update: longer if that update says that it is open. */
 const UNLABELLED_MS = DAY_MS;
 const OPEN_MS = 7 * DAY_MS;
-/** The publisher's clock may be ahead. */
-const SKEW_MS = 600_000;
+/** How far ahead an entry may be dated. Maintenance is announced so; an incident has a wrong time zone. */
+const skewOf = ({ state }: Impact): number => (state === 'maintenance' ? 600_000 : DAY_MS);
 
 /** `<strong>Resolved</strong>` or `Status: Resolved`. */
 const LABEL =
@@ -22,7 +22,12 @@ const OVER_TITLE =
   /(?<!\b(?:not|partially|partly|being|be) )\b(?:resolved|completed|post-?mortem|operating normally)\b/i;
 const OVER_TEXT =
   /(?<!\b(?:once|until|when|after|if|soon as)\b[^.]{0,80})\b(?:ha(?:s|ve)(?: now)? been|is now|was|we have|we've) (?:fully )?resolved\b/i;
+const OPEN = /^(?:investigating|identified)$/i;
 const MAINTENANCE = /\bmaintenance\b/i;
+const PLANNED =
+  /\b(?:(?:re)?scheduled|planned|upcoming|routine|maintenance window|will (?:be )?(?:perform|undergo|carry|conduct)\w*)\b/i;
+const UNPLANNED = /\b(?:un-?scheduled|un-?planned|unexpected|emergency|overr[au]n\w*)\b/i;
+const TROUBLE = /\b(?:outages?|down|errors?|fail\w*|degraded|issues?|after|following)\b/i;
 /** A company's home page links its blog, whose posts are no incidents. */
 const OF_INCIDENTS = /status|incident|outage|health|uptime/i;
 
@@ -34,7 +39,7 @@ export const readPlainFeed =
     if (feed === null) return null;
     const nowMs = Date.now();
     const impacts = feed.open.filter(
-      (one) => !(one.sinceMs > nowMs + SKEW_MS || one.untilMs < nowMs),
+      (one) => !(one.sinceMs > nowMs + skewOf(one) || one.untilMs < nowMs),
     );
     return { name: feed.name, impacts, services: 'words', regions: null };
   };
@@ -96,6 +101,14 @@ function listLatest(entries: readonly Entry[]): Entry[] {
     });
 }
 
+/** In doubt it is not: incidents mention maintenance too, as their cause or their remedy. */
+function isPlannedMaintenance(title: string, text: string, labels: readonly string[]): boolean {
+  if (UNPLANNED.test(title) || labels.some((label) => OPEN.test(label))) return false;
+  if (labels.some((label) => /^scheduled$/i.test(label))) return true;
+  if (!MAINTENANCE.test(title) || TROUBLE.test(title) || UNPLANNED.test(text)) return false;
+  return PLANNED.test(title) || (PLANNED.test(text) && !TROUBLE.test(text));
+}
+
 function parseEntry(entry: Entry): (Impact & { readonly untilMs: number })[] {
   const { title, body, categories, publishedMs, updatedMs } = entry;
   const text = toPlainText(body);
@@ -105,7 +118,7 @@ function parseEntry(entry: Entry): (Impact & { readonly untilMs: number })[] {
     OVER_TITLE.test(title) ||
     [labels[0], labels.at(-1), ...categories].some((label) => OVER.test(label ?? '')) ||
     (labels.length === 0 && OVER_TEXT.test(text));
-  const isPlanned = MAINTENANCE.test(title) || labels.some((label) => /^scheduled$/i.test(label));
+  const isPlanned = isPlannedMaintenance(title, text, labels);
   const impact = {
     title: title || text,
     state: isPlanned ? ('maintenance' as const) : ('degraded' as const),

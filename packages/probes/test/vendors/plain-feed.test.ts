@@ -30,8 +30,19 @@ test.each([
   ['a recent entry', 'degraded', [item('Total outage', 'Nothing works.')]],
   ['an old entry', 'up', [item('Errors', 'Nothing works.', 25)]],
   ['an old entry that is open', 'degraded', [item('Errors', labelled('Identified'), 72)]],
-  ['a future entry', 'up', [item('Errors', '', -5)]],
-  ['maintenance', 'up', [item('Database maintenance', '')]],
+  ['an entry of next week', 'up', [item('Errors', '', -170)]],
+  ['an entry in a wrong time zone', 'degraded', [item('API outage', '', -3)]],
+  ['planned maintenance', 'up', [item('Scheduled maintenance', 'The API will be down.')]],
+  ['maintenance planned in prose', 'up', [item('Database maintenance', 'It is planned.')]],
+  ['a scheduled entry', 'up', [item('Database upgrade', labelled('Scheduled'), -3)]],
+  ['unexplained maintenance', 'degraded', [item('Database maintenance', 'All requests fail.')]],
+  ['unscheduled maintenance', 'degraded', [item('Unscheduled maintenance: API outage', '')]],
+  ['trouble after maintenance', 'degraded', [item('API down after planned maintenance', '')]],
+  [
+    'maintenance that became an incident',
+    'degraded',
+    [item('Planned maintenance', labelled('Investigating', 'Scheduled'))],
+  ],
   ['a resolved title', 'up', [item('[RESOLVED] Errors', '')]],
   ['a title that only hopes', 'degraded', [item('Errors partially resolved', '')]],
   ['the newest update first', 'up', [item('Errors', labelled('Resolved', 'Identified'))]],
@@ -58,6 +69,19 @@ test.each([
   ['entries without dates', 'abstain', ['<item><title>Errors</title></item>']],
 ])('%s is %s', async (_what, verdict, items) => {
   expect(verdictOf(await read((await serveFeed(rss(...items))).url))).toBe(verdict);
+});
+
+test('a feed that is too large cannot be read, and says so', async () => {
+  const { url } = await serveFeed(rss(item('Errors', 'x'.repeat(9_000_000))));
+  expect((await read(url)).failure).toMatchObject({
+    class: 'feed_unreadable',
+    detail: expect.stringContaining('the limit is 8 MiB'),
+  });
+});
+
+test('a broken feed of AWS is not answered with advice about RSS', async () => {
+  const { url } = await serve({ '/public/currentevents': '[{"arn":' }, '/health/status');
+  expect((await read(url)).failure?.detail).toContain('missing, empty or cut off');
 });
 
 test('Atom is read too, with the query that chooses it, and components are words', async () => {
