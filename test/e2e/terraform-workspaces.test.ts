@@ -22,28 +22,33 @@ describe('tofu', async () => {
   const monitor = (id: string, more = '', name = id) =>
     `resource "trustmonitor_monitor" "${name}" {\n id = "${id}"\n url = "${url}"\n${more}\n}\n`;
 
-  test('a new for_each key keeps the monitor, and a channel that is in use', async () => {
-    const keyed = (key: string, more = '') => `
-      resource "trustmonitor_channel" "keyed" {
-        for_each = toset(["${key}"])
-        id       = "keyed"
-        type     = "webhook"
-        url      = "${url}"
+  test('a new for_each key needs a moved block, and a replacement does not', async () => {
+    const keyed = (key: string, command = 'true') => `
+      provider "trustmonitor" { owner = "keyed" }
+      resource "terraform_data" "deploy" {
+        triggers_replace = "${key}"
+        provisioner "local-exec" { command = "${command}" }
       }
-      ${monitor('keyed', `for_each = toset(["${key}"])\n name = "Key ${key}"\n${more}`)}`;
-    const { write, apply, expectEmptyPlan } = await startWorkspace(api, keyed('a'));
+      ${monitor('keyed', `for_each = toset(["${key}"])\n name = "Key ${key}"\n depends_on = [terraform_data.deploy]`)}`;
+    const at = (key: string) => `trustmonitor_monitor.keyed["${key}"]`;
+    const { write, tofu, apply } = await startWorkspace(api, keyed('a'));
     await apply();
-    await api.call('PUT', '/v1/monitors/user', { url, alerts: [{ notify: 'keyed' }] });
-    await write('main.tf', keyed('b'));
-    expect(await apply()).toContain('2 added, 0 changed, 2 destroyed');
-    expect(await api.monitor('keyed')).toMatchObject({ name: 'Key b' });
-    await expectEmptyPlan();
+    // The successor would never be created.
+    await write('main.tf', keyed('b', 'exit 1'));
+    expect(await apply(1)).toMatch(/would delete monitor keyed, .* moved \{ from = /);
+    expect(await api.monitor('keyed')).toMatchObject({ name: 'Key a' });
 
-    // A plan that cannot create the successor deletes nothing.
-    await write('main.tf', keyed('c', 'regions = ["nowhere"]'));
-    expect(await apply(1)).toContain('no enrolled region matches nowhere');
+    await write('main.tf', `${keyed('b')}moved {\n from = ${at('a')}\n to = ${at('b')}\n}\n`);
+    expect(await apply()).toContain('1 changed');
+    const replaced = '1 added, 0 changed, 1 destroyed';
+    expect(await tofu('apply', '-auto-approve', `-replace=${at('b')}`)).toContain(replaced);
+    await tofu('taint', at('b'));
+    expect(await apply()).toContain(replaced);
+
     await write('main.tf', keyed('b') + monitor('keyed', '', 'copy'));
     expect(await apply(1)).toContain('two resources are monitor keyed');
+    await write('main.tf', `${keyed('c')}import {\n to = ${at('c')}\n id = "keyed"\n}\n`);
+    expect(await apply(1)).toContain('tofu state rm');
     expect(await api.monitor('keyed')).toMatchObject({ name: 'Key b' });
   });
 

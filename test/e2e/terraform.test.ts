@@ -137,7 +137,7 @@ describe('tofu', async () => {
     );
     await write('main.tf', monitor('a', 'labels = { escalation = "nosuch" }'));
     expect(await tofu('plan')).toMatch(
-      /Warning: This change would open a gap .* escalation=nosuch, which chooses nothing \(a\)/,
+      /Warning: 1 monitor has the label escalation=nosuch, .* chooses nothing \(a\)/,
     );
     await write('main.tf', monitor('a'));
     await expectEmptyPlan();

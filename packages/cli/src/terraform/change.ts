@@ -1,8 +1,7 @@
-/** Writes and destroys one resource. If one run does both to an id, it changes its address and is never deleted. */
+/** Writes and destroys one resource. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { isUnknown, type Wire } from './cty.ts';
 import { describeError, warn } from './diagnostics.ts';
-import { nameOne } from './kinds/kind.ts';
 import { isOthers, requireOwn, type Memo } from './memo.ts';
 import { SEVERITY, type Diagnostic } from './messages.ts';
 import { refuseId, refuseTaken } from './plan.ts';
@@ -15,18 +14,6 @@ interface Outcome {
   readonly state: Wire | null;
   readonly memo?: Memo;
   readonly diagnostics?: readonly Diagnostic[];
-}
-
-export async function createResource(session: Session, type: ResourceType, planned: Wire) {
-  const entry = session.run.entry(type.kind.name, planned['id'] as string);
-  try {
-    const outcome = await writeResource(session, type, planned, null);
-    entry.creation = 'done';
-    return outcome;
-  } catch (error) {
-    entry.creation = 'failed';
-    throw error;
-  }
 }
 
 /** `memo` is null for a new one. */
@@ -52,8 +39,9 @@ export async function writeResource(
     throw refuseId(`the server takes ${id} for ${change.id}. Choose an id without a number.`);
   if (memo !== null) requireOwn(session, kind, id, memo, change.owner);
   else if (change.action !== 'create' && change.isVacant !== true) {
+    // An id that was unknown at the plan may be one that this run deletes.
     const entry = session.run.entry(kind.name, id);
-    if (!(await session.run.waitFor(() => entry.removal !== null))) throw refuseTaken(type, id);
+    if (!(await session.run.waitFor(() => entry.isRemoved))) throw refuseTaken(type, id);
   }
   const isDone = change.action === 'unchanged' && !kind.hasOwner && memo !== null;
   const { warnings, issued } = isDone
@@ -84,38 +72,21 @@ export async function destroyResource(
   prior: Wire,
   memo: Memo,
 ): Promise<Outcome> {
-  const [{ kind }, { run }, id] = [type, session, prior['id'] as string];
-  const entry = run.entry(kind.name, id);
-  const isWanted = () => entry.creation !== null;
+  const [{ kind }, id] = [type, prior['id'] as string];
   // A saved plan may be older than a change of owner.
   const owner = kind.hasOwner ? (await refresh(session, type, prior))?.['owner'] : null;
-  if (entry.creation !== 'done' && isOthers(session, memo, owner)) {
+  if (isOthers(session, memo, owner)) {
     const detail = `It belongs to the owner "${owner}", so it was only removed from the state.`;
     return { state: null, diagnostics: [warn(`${kind.singular} ${id} was not deleted`, detail)] };
   }
-  await run.waitBriefly(isWanted);
-  if (!isWanted()) {
-    try {
-      const diagnostics = await kind.remove(session, id, typeof owner === 'string' ? owner : null);
-      entry.removal = 'done';
-      return { state: null, diagnostics };
-    } catch (cause) {
-      if (!isObjection(cause)) throw cause;
-      const hint =
-        'Terraform deletes before it updates. Remove the references and apply, then remove this resource.';
-      if (!(await run.waitFor(isWanted)))
-        throw new TrustMonitorError(cause.code, cause.message, { hint, cause });
-    }
+  try {
+    const diagnostics = await kind.remove(session, id, typeof owner === 'string' ? owner : null);
+    session.run.entry(kind.name, id).isRemoved = true;
+    return { state: null, diagnostics };
+  } catch (cause) {
+    if (!isObjection(cause)) throw cause;
+    const hint =
+      'Terraform deletes before it updates. Remove the references and apply, then remove this resource.';
+    throw new TrustMonitorError(cause.code, cause.message, { hint, cause });
   }
-  entry.removal = 'offered';
-  await run.waitFor(() => entry.creation !== 'planned');
-  if (entry.creation === 'done') return { state: null };
-  entry.removal = null;
-  throw new TrustMonitorError(
-    'conflict',
-    `${nameOne(kind, id)} was not deleted, because its successor could not be created`,
-    {
-      hint: 'It goes on as it was. Add a moved block from this address to the new one, and apply again.',
-    },
-  );
 }

@@ -15,7 +15,7 @@ message Attribute {
 message Nested { string name = 1; Block block = 2; int32 nesting = 3; }
 message Block { repeated Attribute attributes = 2; repeated Nested blocks = 3; string description = 4; }
 message Schema { Block block = 2; }
-message Capabilities { bool isSchemaOptional = 2; }
+message Capabilities { bool plansDestroy = 1; bool isSchemaOptional = 2; }
 message Schemas {
   Schema provider = 1; map<string, Schema> resources = 2; map<string, Schema> dataSources = 3;
   Capabilities capabilities = 6;

@@ -10,6 +10,7 @@ import type { Diagnostic } from './messages.ts';
 import { findMissing } from './references.ts';
 import type { ResourceType } from './resource-types.ts';
 import { findPlainFaults, keepImported, listSecrets, warnOfPrinted } from './secrets.ts';
+import type { Run } from './run.ts';
 import type { Session } from './session.ts';
 import { toInput, type Input } from './values.ts';
 
@@ -82,7 +83,10 @@ export async function reviewChange({ session, type, prior }: Planning, planned: 
   const describe = (faults: readonly Fault[]): Diagnostic[] =>
     faults.map(({ path, what }) => describeFault(fields, path, what));
   const isNew = id !== prior?.['id'];
-  if (session !== null) register(session, kind, id, isNew);
+  if (session !== null) {
+    if (isNew && prior !== null) giveUp(session.run, type, prior);
+    register(session, type, id, isNew);
+  }
   if (!isNew && isDeepStrictEqual(input, before)) return [];
   const faults = findFaults(type, input);
   const printed = warnOfPrinted(fields, planned);
@@ -97,14 +101,37 @@ export async function reviewChange({ session, type, prior }: Planning, planned: 
 }
 
 /** Two addresses with one id would overwrite each other. */
-function register({ run }: Session, kind: Kind, id: unknown, isNew: boolean): void {
-  const { name } = kind;
-  if (typeof id !== 'string') return void run.unnamed.add(name);
-  const entry = run.entry(name, id);
-  if (entry.creation !== null || (isNew && entry.isKept))
+function register({ run }: Session, type: ResourceType, id: unknown, isNew: boolean): void {
+  const { kind } = type;
+  if (typeof id !== 'string') return void run.unnamed.add(kind.name);
+  const entry = run.entry(kind.name, id);
+  if (entry.isCreated || (isNew && entry.isKept))
     throw refuseId(`two resources are ${nameOne(kind, id)}. Give one another id, or remove it.`);
-  if (isNew) entry.creation = 'planned';
+  if (isNew) entry.isCreated = true;
   else entry.isKept = true;
+  refuseMove(run, type, id);
+}
+
+/** Notes that the plan deletes it. Throws if another address wants it. */
+export function giveUp(run: Run, type: ResourceType, prior: Wire): void {
+  const id = prior['id'] as string;
+  run.entry(type.kind.name, id).isGivenUp = true;
+  refuseMove(run, type, id);
+}
+
+/**
+ * Terraform would delete it at once, and create it later or never. Both addresses are planned before
+ * anything is applied, so whichever comes second stops the run.
+ */
+function refuseMove(run: Run, { name, kind }: ResourceType, id: string): void {
+  const { isGivenUp, isCreated, isKept } = run.entry(kind.name, id);
+  if (!isGivenUp || !(isCreated || isKept)) return;
+  const hint = isKept
+    ? 'Another address has it too. Forget the old one instead: tofu state rm OLD_ADDRESS'
+    : 'Its address or its for_each key has changed. To keep it, add this block with both addresses:\n\n' +
+      `  moved {\n    from = ${name}.NAME["OLD KEY"]\n    to   = ${name}.NAME["NEW KEY"]\n  }`;
+  const message = `this plan would delete ${nameOne(kind, id)}, which is still configured`;
+  throw new TrustMonitorError('conflict', message, { hint });
 }
 
 /** The same run may create what it names, or even the server, so only a missing region counts as a fault. */
@@ -119,7 +146,7 @@ async function ask(session: Session, kind: Kind, input: Input, id: unknown) {
   }
 }
 
-/** An id that exists is free only if this workspace's state has it under an address that gives it up. */
+/** An id that exists is free only if this workspace's state has it, which is how a tainted resource is planned. */
 async function requireFree(
   session: Session,
   type: ResourceType,
@@ -130,7 +157,6 @@ async function requireFree(
   const entry = session.run.entry(kind.name, id);
   if (!(await exists(session, kind, id, comparison))) return;
   if (!kind.isIrreplaceable && (await session.run.waitFor(() => entry.isInState))) return;
-  entry.creation = 'failed';
   throw refuseTaken(type, id);
 }
 
@@ -157,13 +183,14 @@ export const refuseTaken = ({ name, kind }: ResourceType, id: string): TrustMoni
 
 function isClosedByRun({ run }: Session, { kind }: GapResource, input: Input): boolean {
   const { escalation } = (input['labels'] ?? {}) as Readonly<Record<string, string>>;
-  return (
-    kind === 'unknown_escalation' && run.entry('escalation', escalation ?? '').creation !== null
-  );
+  return kind === 'unknown_escalation' && run.entry('escalation', escalation ?? '').isCreated;
 }
 
+/** Terraform shows only the first of the warnings that share a summary, so a misspelt name has its own. */
 const warnOfPlannedGap = (gap: GapResource): Diagnostic =>
   warn(
-    'This change would open a gap in who is notified',
+    gap.kind === 'unknown_escalation'
+      ? gap.summary
+      : 'This change would open a gap in who is notified',
     `${explainGap(gap)}\n\nThe plan's other changes were not considered.`,
   );

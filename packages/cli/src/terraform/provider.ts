@@ -2,12 +2,12 @@
 import { parsePointer } from '@trustmonitor/import/monitors-file';
 import { isTrustMonitorError, parserOf, TrustMonitorError } from '@trustmonitor/protocol';
 import type { Settings } from '../platform/settings.ts';
-import { createResource, destroyResource, writeResource } from './change.ts';
+import { destroyResource, writeResource } from './change.ts';
 import { hasUnknown, pack, parseSaved, unpack } from './cty.ts';
 import { describeError, describeFault } from './diagnostics.ts';
 import { packMemo, readMemo } from './memo.ts';
 import type { Handlers, Value } from './messages.ts';
-import { planChange, reviewChange, validate } from './plan.ts';
+import { giveUp, planChange, reviewChange, validate } from './plan.ts';
 import { importResource, readDataSource, refresh } from './read.ts';
 import { listResourceTypes, type ResourceType } from './resource-types.ts';
 import { Run } from './run.ts';
@@ -38,8 +38,12 @@ export function createProvider(settings: Settings): Handlers {
   let session: Session | null = null;
   return {
     GetProviderSchema: () => ({
-      // Lets Terraform ask once, instead of at each of the provider's starts.
-      capabilities: { isSchemaOptional: true },
+      capabilities: {
+        // Without it, a plan does not tell the provider what it deletes.
+        plansDestroy: true,
+        // Lets Terraform ask once, instead of at each of the provider's starts.
+        isSchemaOptional: true,
+      },
       provider: { block: describeBlock(PROVIDER_FIELDS) },
       resources: describeAll(({ fields }) => fields),
       dataSources: describeAll(({ dataFields }) => dataFields),
@@ -94,7 +98,10 @@ function listResourceHandlers(run: Run, findSession: () => Session | null): Hand
     }),
     PlanResourceChange: forResource(run, async (type, request: Change) => {
       const [prior, config] = [unpack(request.prior), unpack(request.config)];
-      if (config === null) return { state: pack(null), memo: request.memo };
+      if (config === null) {
+        if (prior !== null) giveUp(run, type, prior);
+        return { state: pack(null), memo: request.memo };
+      }
       const planning = { session: findSession(), type, prior, memo: readMemo(request.memo) };
       const { state, memo } = planChange(planning, config);
       // A replacement is planned twice: the second time without a state, and with the first one's memo.
@@ -110,13 +117,9 @@ function listResourceHandlers(run: Run, findSession: () => Session | null): Hand
     ApplyResourceChange: forResource(run, async (type, request: Change) => {
       const [prior, planned] = [unpack(request.prior), unpack(request.planned)];
       const before = readMemo(request.memo);
-      const write = (state: NonNullable<typeof planned>) =>
-        prior === null
-          ? createResource(known(), type, state)
-          : writeResource(known(), type, state, before);
       const { state, memo, diagnostics } = await (planned === null
         ? destroyResource(known(), type, prior ?? {}, before)
-        : write(planned));
+        : writeResource(known(), type, planned, prior === null ? null : before));
       return { state: pack(state), memo: memo && packMemo(memo), diagnostics };
     }),
   };

@@ -64,7 +64,7 @@ export async function findMissing(
   const faults: Fault[] = [];
   for (const { path, kind, id } of listReferences(owner, input)) {
     const entry = run.entry(kind.name, id);
-    const isPlanned = () => entry.creation !== null || entry.isKept || run.unnamed.has(kind.name);
+    const isPlanned = () => entry.isCreated || entry.isKept || run.unnamed.has(kind.name);
     if (isPlanned() || former.some((one) => one.kind === kind && one.id === id)) continue;
     if (!(await isAbsent(session, kind, id)) || (await run.waitFor(isPlanned))) continue;
     const remedy = `If this configuration creates it, refer to trustmonitor_${kind.name}.NAME.id, so that it is created first.`;

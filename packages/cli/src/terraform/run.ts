@@ -9,17 +9,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 20;
 const IDLE_MS = 5_000;
-/** How long the first deletions of a run wait for a creation that would make them needless. */
-const GRACE_MS = 1_500;
 
 export interface Entry {
   /** An address of the workspace's state has it. */
   isInState: boolean;
   /** An address keeps it. */
   isKept: boolean;
-  creation: 'planned' | 'done' | 'failed' | null;
-  /** `offered`: its former address leaves it to the one that creates it. */
-  removal: 'offered' | 'done' | null;
+  /** An address creates it. */
+  isCreated: boolean;
+  /** An address destroys it, or changes to another id. */
+  isGivenUp: boolean;
+  isRemoved: boolean;
 }
 
 export class Run {
@@ -29,7 +29,6 @@ export class Run {
   #calls = 0;
   #waits = 0;
   #activeAtMs = 0;
-  #graceEndMs: number | undefined;
   #hasGivenUp = false;
 
   entry(kind: string, id: string): Entry {
@@ -37,8 +36,9 @@ export class Run {
     const entry = this.#entries.get(key) ?? {
       isInState: false,
       isKept: false,
-      creation: null,
-      removal: null,
+      isCreated: false,
+      isGivenUp: false,
+      isRemoved: false,
     };
     this.#entries.set(key, entry);
     return entry;
@@ -66,10 +66,5 @@ export class Run {
     }
     this.#waits -= 1;
     return condition();
-  }
-
-  async waitBriefly(condition: () => boolean): Promise<void> {
-    const endMs = (this.#graceEndMs ??= performance.now() + GRACE_MS);
-    while (!condition() && performance.now() < endMs) await sleep(POLL_MS);
   }
 }
