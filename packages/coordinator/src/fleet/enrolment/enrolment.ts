@@ -36,6 +36,7 @@ import {
   type JoinGrant,
 } from '../../core/agents/enrolment-table.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
+import { awaitIssue } from './await-issue.ts';
 import { joinTokenHash } from './token.ts';
 import { appendToLog, loggableRing } from '../../core/signing/log.ts';
 import { insertKeyRings } from '../../platform/store/keyrings.ts';
@@ -144,7 +145,9 @@ export class Enrolment {
    * lacks this coordinator's report key.
    */
   async publish(envelopes: readonly Envelope[], actor: Actor): Promise<number> {
-    const { database, keyRings, reportKey } = this.#deps;
+    const { database, keyRings, reportKey, clock } = this.#deps;
+    const newest = envelopes.at(-1);
+    if (newest !== undefined) await awaitIssue(newest, clock);
     const version = await database.transaction(async (tx) => {
       let { ring } = await lockKeyRings(tx, keyRings);
       for (const envelope of envelopes) ring = await storeNextRing(tx, envelope, ring, keyRings);

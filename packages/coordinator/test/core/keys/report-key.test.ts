@@ -22,11 +22,11 @@ beforeEach(() => network.showLogsOnFailure());
 const reportKey = async () => (await api.get<SystemResource>('/v1/system')).keyring.reportKey;
 
 /** Publishes a version in which every report key ends, and `fresh` begins. */
-async function replaceReportKeys(fresh: Signer | null, overlapMs = 0): Promise<void> {
+async function replaceReportKeys(fresh: Signer | null, overlapMs = 0, aheadMs = 0): Promise<void> {
   const envelopes = await api.get<Envelope[]>('/.well-known/trustmonitor/keyring.json');
   const payload = payloadOf(envelopes.at(-1)!, PAYLOAD_TYPES.keyring);
   const ring = JSON.parse(Buffer.from(payload).toString()) as KeyRing;
-  const now = formatTimestamp(Date.now());
+  const now = formatTimestamp(Date.now() + aheadMs);
   const end = formatTimestamp(Date.parse(now) + overlapMs);
   const old = ring.keys.find(({ role }) => role === 'coordinator-report')!;
   const next: KeyRing = {
@@ -83,4 +83,11 @@ test('during an overlap, only a newer key is missed', async () => {
 
   saveSigner(network.keys.reportKeyFile, fresh);
   await expect.poll(reportKey).toEqual({ kid: fresh.kid, endsAt: null, missing: [] });
+});
+
+test('a version from a clock that is ahead takes effect at its date, so that the next record verifies', async () => {
+  const startMs = Date.now();
+  await replaceReportKeys(null, 3_600_000, 3_000);
+  expect(Date.now() - startMs).toBeGreaterThan(2_900);
+  await expectVerified(network, await incidentOf('early'));
 });
