@@ -83,7 +83,7 @@ export function ackPage(link: AckLink | null, consoleUrl: string, asking: Asking
   }
   const label = waiting.length === 1 ? 'Acknowledge' : `Acknowledge all ${count(waiting.length)}`;
   // A long list would push the button off a phone's screen.
-  const arrange = (action: string) => (alerts.length > 3 ? action + list : list + action);
+  const arrange = (action: string) => (alerts.length > 1 ? action + list : list + action);
   if (person === null) {
     const action = `<section><button>${label}</button>
 <p id="refused" role="alert" hidden>Nothing was acknowledged. <a href="${escapeHtml(consoleUrl)}/" target="_blank">Sign in</a> with a role that may acknowledge, and try again.</p>
