@@ -159,12 +159,8 @@ describe('the console', async () => {
     await page.getByLabel('URL').fill(target.url);
     const clickedMs = performance.now();
     await page.getByRole('button', { name: 'Create monitor' }).click();
-    for (const region of REGIONS) {
-      await page.locator(`[data-region="${region}"].tone-up`).waitFor();
-    }
-    figures['url-to-votes-of-three-regions'] = performance.now() - clickedMs;
-    const id = (await monitorId()) ?? '';
     await page.getByRole('heading', { name: /is up$/ }).waitFor();
+    const id = (await monitorId()) ?? '';
     await picture(page, 'first-run-1440-light');
     // Shorten the interval to keep the test fast.
     const { status } = await api.call('PUT', `/v1/monitors/${id}`, {
@@ -175,6 +171,11 @@ describe('the console', async () => {
       confirm: { rounds: 2, after: '1s' },
     });
     expect(status).toBe(200);
+    // A region that misses the first round would have its next turn after 90 s at the default interval.
+    for (const region of REGIONS) {
+      await page.locator(`[data-region="${region}"].tone-up`).waitFor();
+    }
+    figures['url-to-votes-of-three-regions'] = performance.now() - clickedMs;
     await page.getByRole('link', { name: 'Monitors', exact: true }).first().click();
     await page.getByRole('heading', { name: 'All monitors up' }).waitFor();
     figures['url-to-verdict'] = performance.now() - clickedMs;
