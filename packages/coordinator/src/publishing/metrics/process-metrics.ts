@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Counter, Registry } from 'prom-client';
+import { awaitSlice } from '../../platform/runtime/yield.ts';
 
 /** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
 const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
@@ -19,6 +20,8 @@ export async function exposeProcess(): Promise<string> {
 }
 
 async function startCollecting(): Promise<Registry> {
+  // Loading it is one long step.
+  await awaitSlice();
   const { default: client } = await import('prom-client');
   const register = new client.Registry();
   client.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: SAMPLE_EVERY_MS });
