@@ -13,7 +13,7 @@ export interface Impact extends Omit<Notice, 'components'> {
   readonly services: readonly Named[];
   /** Empty: everywhere. */
   readonly regions: readonly Named[];
-  /** Its services have no region, so whoever chose them is affected wherever the problem is. */
+  /** Its services have no region, so a problem in any region affects a monitor that selects them. */
   readonly isGlobal?: boolean;
 }
 
