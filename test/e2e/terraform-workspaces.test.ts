@@ -55,6 +55,8 @@ describe('tofu', async () => {
   test('two workspaces without an owner leave each other alone, and an earlier state works', async () => {
     const first = await startWorkspace(api, monitor('shared'));
     await first.apply();
+    await first.tofu('taint', 'trustmonitor_monitor.shared');
+    expect(await first.apply()).toContain('1 added, 0 changed, 1 destroyed');
     const second = await startWorkspace(api, monitor('shared', 'name = "Second"'));
     expect(await second.run(1, 'tofu', 'plan')).toContain('monitor shared already exists');
     await second.tofu('import', 'trustmonitor_monitor.shared', 'shared');
@@ -62,11 +64,11 @@ describe('tofu', async () => {
     await second.write('main.tf', '');
     expect(await second.apply()).toContain('monitor shared was not deleted');
 
-    // Up to 0.6.0, every workspace had one owner, and the state had no private part.
+    // Up to 0.6.0, every workspace had one owner, and the state had fewer attributes.
     const path = join(first.folder, 'terraform.tfstate');
     const { owner } = await api.monitor('shared');
     const state: unknown = JSON.parse(await readFile(path, 'utf8'), (key, value: unknown) => {
-      if (key === 'private' || key.startsWith('plain_')) return undefined;
+      if (['private', 'applied_as'].includes(key) || key.startsWith('plain_')) return undefined;
       return value === owner ? 'terraform' : value;
     });
     await first.write('terraform.tfstate', JSON.stringify(state));

@@ -2,8 +2,8 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { isUnknown, type Wire } from './cty.ts';
 import { describeError, warn } from './diagnostics.ts';
-import { isOthers, requireOwn, type Memo } from './memo.ts';
 import { SEVERITY, type Diagnostic } from './messages.ts';
+import { isOthers, requireOwn } from './owners.ts';
 import { refuseId, refuseTaken } from './plan.ts';
 import { readIssued, refresh } from './read.ts';
 import type { ResourceType } from './resource-types.ts';
@@ -12,45 +12,43 @@ import { toInput } from './values.ts';
 
 interface Outcome {
   readonly state: Wire | null;
-  readonly memo?: Memo;
   readonly diagnostics?: readonly Diagnostic[];
 }
 
-/** `memo` is null for a new one. */
+/** `prior` is null for a new one. */
 export async function writeResource(
   session: Session,
   type: ResourceType,
   planned: Wire,
-  memo: Memo | null,
+  prior: Wire | null,
 ): Promise<Outcome> {
   const { kind, fields } = type;
   const [id, input] = [planned['id'] as string, toInput(fields, planned)];
-  const owner = typeof planned['owner'] === 'string' ? planned['owner'] : session.owner;
+  const isOwnerKnown = typeof planned['owner'] === 'string';
+  const owner = isOwnerKnown ? (planned['owner'] as string) : session.owner;
   const change = await kind.compare(session, input, id);
-  const written = {
-    state: { ...planned, ...(kind.hasOwner && { owner }) },
-    memo: { ...memo, owner },
-  };
+  const state: Wire =
+    kind.hasOwner && !isOwnerKnown ? { ...planned, owner, applied_as: owner } : planned;
   if (change === null) {
     const past = warn(`${kind.singular} ${id} is in the past`, 'It has no effect.');
-    return { ...written, diagnostics: [past] };
+    return { state, diagnostics: [past] };
   }
   if (change.id !== id)
     throw refuseId(`the server takes ${id} for ${change.id}. Choose an id without a number.`);
-  if (memo !== null) requireOwn(session, kind, id, memo, change.owner);
+  if (prior !== null) requireOwn(session, kind, prior, change.owner);
   else if (change.action !== 'create' && change.isVacant !== true) {
     // An id that was unknown at the plan may be one that this run deletes.
     const entry = session.run.entry(kind.name, id);
     if (!(await session.run.waitFor(() => entry.isRemoved))) throw refuseTaken(type, id);
   }
-  const isDone = change.action === 'unchanged' && !kind.hasOwner && memo !== null;
+  const isDone = change.action === 'unchanged' && !kind.hasOwner && prior !== null;
   const { warnings, issued } = isDone
     ? { warnings: [], issued: undefined }
     : await kind.write(session, { id, input, owner, previousOwner: change.owner });
-  const outcome = { ...written, diagnostics: warnings };
-  if (!Object.values(written.state).some(isUnknown)) return outcome;
+  const outcome = { state, diagnostics: warnings };
+  if (!Object.values(state).some(isUnknown)) return outcome;
   const withIssued = (shown: object | null | undefined) => ({
-    ...written.state,
+    ...state,
     ...readIssued(type, shown),
   });
   try {
@@ -70,12 +68,11 @@ export async function destroyResource(
   session: Session,
   type: ResourceType,
   prior: Wire,
-  memo: Memo,
 ): Promise<Outcome> {
   const [{ kind }, id] = [type, prior['id'] as string];
   // A saved plan may be older than a change of owner.
   const owner = kind.hasOwner ? (await refresh(session, type, prior))?.['owner'] : null;
-  if (isOthers(session, memo, owner)) {
+  if (isOthers(session, prior, owner)) {
     const detail = `It belongs to the owner "${owner}", so it was only removed from the state.`;
     return { state: null, diagnostics: [warn(`${kind.singular} ${id} was not deleted`, detail)] };
   }

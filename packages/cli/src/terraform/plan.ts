@@ -5,8 +5,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { hasUnknown, listLeaves, UNKNOWN, type Wire } from './cty.ts';
 import { describeFault, explainGap, warn } from './diagnostics.ts';
 import { nameOne, type Comparison, type Fault, type Kind } from './kinds/kind.ts';
-import { isOthers, requireOwn, type Memo } from './memo.ts';
+import type { Memo } from './memo.ts';
 import type { Diagnostic } from './messages.ts';
+import { planOwner } from './owners.ts';
 import { findMissing } from './references.ts';
 import type { ResourceType } from './resource-types.ts';
 import { findPlainFaults, keepImported, listSecrets, warnOfPrinted } from './secrets.ts';
@@ -48,8 +49,7 @@ export function validate(type: ResourceType, config: Wire): Diagnostic[] {
 /** The state and the memo after the change. Each configured value keeps its type, as Terraform demands. */
 export function planChange({ session, type, prior, memo }: Planning, config: Wire) {
   const { kind, fields } = type;
-  const isOwned = session !== null && prior !== null && kind.hasOwner;
-  if (isOwned) requireOwn(session, kind, prior['id'] as string, memo, prior['owner']);
+  const owner = kind.hasOwner ? planOwner(session, kind, prior) : {};
   const kept = listKept(type, prior, config, memo);
   const inputs = prior === null ? config : keepImported(fields, prior, config, kept);
   // A renamed resource keeps its id, and so its history.
@@ -60,10 +60,8 @@ export function planChange({ session, type, prior, memo }: Planning, config: Wir
   const issued = fields
     .filter(({ key }) => kind.issued?.[key] !== undefined)
     .map(({ name }) => [name, keepsIssued ? prior[name] : UNKNOWN] as const);
-  const held = isOwned && !isOthers(session, memo, prior['owner']) ? prior['owner'] : null;
-  const owner = kind.hasOwner ? { owner: session?.namedOwner ?? held ?? UNKNOWN } : {};
   const state: Wire = { ...inputs, ...Object.fromEntries(issued), id, ...owner };
-  return { state, memo: { ...memo, kept } };
+  return { state, memo: { kept } };
 }
 
 /** None if the configuration is valid only without them, for example after a change to another kind of login. */

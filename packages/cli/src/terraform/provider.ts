@@ -116,11 +116,10 @@ function listResourceHandlers(run: Run, findSession: () => Session | null): Hand
     }),
     ApplyResourceChange: forResource(run, async (type, request: Change) => {
       const [prior, planned] = [unpack(request.prior), unpack(request.planned)];
-      const before = readMemo(request.memo);
-      const { state, memo, diagnostics } = await (planned === null
-        ? destroyResource(known(), type, prior ?? {}, before)
-        : writeResource(known(), type, planned, prior === null ? null : before));
-      return { state: pack(state), memo: memo && packMemo(memo), diagnostics };
+      const { state, diagnostics } = await (planned === null
+        ? destroyResource(known(), type, prior ?? {})
+        : writeResource(known(), type, planned, prior));
+      return { state: pack(state), memo: request.memo, diagnostics };
     }),
   };
 }

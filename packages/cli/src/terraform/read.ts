@@ -7,6 +7,7 @@ import { mapValues, TrustMonitorError } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { Wire } from './cty.ts';
 import { warn } from './diagnostics.ts';
+import { NEVER_APPLIED } from './owners.ts';
 import type { ResourceType } from './resource-types.ts';
 import { snakeCase } from './schema.ts';
 import { listSecrets } from './secrets.ts';
@@ -21,7 +22,8 @@ export async function refresh(
 ): Promise<Wire | null> {
   const { kind, fields } = type;
   const [id, input] = [state['id'] as string, toInput(fields, state)];
-  const ownedBy = (owner: unknown) => (kind.hasOwner ? { owner } : {});
+  const ownedBy = (owner: unknown) =>
+    kind.hasOwner ? { owner, applied_as: state['applied_as'] } : {};
   // First, so that a wrong URL's 404 is an error instead of a deletion.
   const change = await compare(session, type, input, id);
   if (change === null) return state;
@@ -60,12 +62,16 @@ export async function importResource(session: Session, { kind, fields }: Resourc
       hint: '`trustmonitor export --all`, `teams` and `users` list what can be imported, with the ids.',
     });
   }
-  const state = { ...toWire(fields, input), id: input['id'] ?? kind.deriveId?.(input) };
+  const state = {
+    ...toWire(fields, input),
+    id: input['id'] ?? kind.deriveId?.(input),
+    ...(kind.hasOwner && NEVER_APPLIED),
+  };
   const kept = listSecrets(fields, state, true);
   const detail = `A generated configuration cannot have ${kept.map(snakeCase).join(', ')}. The stored values stay until you set them.`;
   return {
     state,
-    memo: { owner: null, kept },
+    memo: { kept },
     diagnostics: kept.length === 0 ? [] : [warn(`${kind.singular} ${id} has secrets`, detail)],
   };
 }

@@ -26,10 +26,13 @@ const RESERVED = [
   'provisioner',
 ];
 const ID = describeOutput('id', { type: 'string', description: 'For import.' });
-const OWNER = describeOutput('owner', {
-  type: 'string',
-  description: 'The owner that applied it.',
-});
+const OWNERS = [
+  describeOutput('owner', { type: 'string', description: 'The owner that applied it last.' }),
+  describeOutput('appliedAs', {
+    type: 'string',
+    description: 'The owner under which this workspace applied it. Empty after an import.',
+  }),
+];
 
 export const KINDS: readonly Kind[] = [
   ...RESOURCE_KINDS.filter(({ isSingle }) => !isSingle).map(describeFiled),
@@ -63,7 +66,7 @@ function describeKind(kind: Kind): ResourceType {
   return {
     name: `trustmonitor_${kind.name}`,
     kind,
-    fields: [...id, ...inputs, ...(kind.hasOwner ? [OWNER] : []), ...issued],
+    fields: [...id, ...inputs, ...(kind.hasOwner ? OWNERS : []), ...issued],
     dataFields: [...id, ...shown, ...(kind.showsIssued ? issued : [])],
   };
 }
