@@ -4,7 +4,7 @@ import type { Run } from './fleet/clocks/index.ts';
 import type { Clocks } from './platform/runtime/clock.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { openFoundations, type Foundations } from './foundations.ts';
-import type { TaskDeps } from './platform/leases/periodic-task.ts';
+import type { TaskDeps } from './platform/leases/leader-tasks.ts';
 
 export interface Common extends Foundations, TaskDeps, Clocks {
   readonly network: string;

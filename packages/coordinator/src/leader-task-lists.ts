@@ -45,7 +45,7 @@ function logTasks(
   return [
     new Checkpointer({ ...common, transparency, witnessUrls, tail: new TailSender(common) }),
     new Registrar(common),
-    ...timestampUrls.map((url) => new Timestamper(url, common)),
+    ...timestampUrls.map((url, i) => new Timestamper(url, common, i + 1)),
   ];
 }
 

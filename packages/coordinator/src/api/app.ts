@@ -74,7 +74,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<A
   describeRoutes(app);
   supportReleasedCli(app);
   startHousekeeping(app, context);
-  await guard.refresh();
+  await guard.run();
   const review = new GapReview(context);
   review.install(app);
   await addRoutes(app, { ...context, database: review.database }, guard);

@@ -29,6 +29,7 @@ export type BackupStatus = Static<typeof BackupStatus>;
 /** A background job whose every run has failed for a minute or more. */
 const FailingJob = Strict({
   coordinator: Type.String(),
+  name: Type.String(),
   /** What it cannot do, in the words of the log. */
   failure: Type.String(),
   /** The latest error. */
@@ -36,6 +37,14 @@ const FailingJob = Strict({
   since: Timestamp,
 });
 export type FailingJob = Static<typeof FailingJob>;
+
+/** A background job of the coordinator that answers. Its outcomes are those since that started. */
+const JobStatus = Strict({
+  name: Type.String(),
+  lastSuccessAt: Nullable(Timestamp),
+  lastError: Nullable(Strict({ at: Timestamp, message: Type.String() })),
+});
+export type JobStatus = Static<typeof JobStatus>;
 
 /** System status as one coordinator sees it, for `doctor`. */
 export const SystemResource = Strict({
@@ -93,6 +102,8 @@ export const SystemResource = Strict({
   }),
   /** Expiring certificates and keys, soonest first. Older coordinators omit it. */
   endings: Type.Optional(Type.Array(Strict({ name: Type.String(), endsAt: Timestamp }))),
+  /** Older coordinators omit it. */
+  jobs: Type.Optional(Type.Array(JobStatus)),
   /** Null while the database is unreachable. */
   stored: Nullable(
     Strict({

@@ -13,9 +13,10 @@ import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trus
 import type { Observation } from '../../core/votes/agent-conduct.ts';
 import { writeFlags } from '../messages/kinds/agent-flags.ts';
 import { agreementOf, doubtfulMonitors, rescore, unknownScore } from '../../fleet/trust/score.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */
 const MAX_WAITING = 100_000;
@@ -36,9 +37,13 @@ interface Change {
   readonly wasFlagged: boolean;
 }
 
-export class TrustScorer extends PeriodicTask<TrustScorerDeps> {
-  protected readonly schedule = { everyMs: 5_000, firstInMs: 5_000 };
-  protected readonly failure = "cannot store the agents' trust scores";
+export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
+  protected readonly plan = {
+    name: 'score-agents',
+    failure: "cannot store the agents' trust scores",
+    everyMs: 5_000,
+    firstInMs: 5_000,
+  };
   #waiting: Observation[] = [];
   #flushedAtMs = -Infinity;
 
@@ -56,25 +61,25 @@ export class TrustScorer extends PeriodicTask<TrustScorerDeps> {
   }
 
   async run(): Promise<void> {
-    const isRecent = Math.abs(this.parts.clock() - this.#flushedAtMs) < AGREEING_WAIT_MS;
+    const isRecent = Math.abs(this.deps.clock() - this.#flushedAtMs) < AGREEING_WAIT_MS;
     const isRoutine = this.#waiting.every((one) => one.type === 'vote' && one.stance === 'agrees');
     if (!isRecent || !isRoutine) await this.#flush();
   }
 
   async #flush(): Promise<void> {
-    const { database, keyRings, onQueued, log } = this.parts;
+    const { database, keyRings, onQueued, log } = this.deps;
     const { ring } = keyRings;
     const seen = this.#waiting.filter(({ agent }) => agent !== PUSH.agent && ring.hasAgent(agent));
     this.#waiting = [];
     if (seen.length === 0) return;
-    this.#flushedAtMs = this.parts.clock();
+    this.#flushedAtMs = this.deps.clock();
     try {
       const flagged = await database.transaction((tx) => this.#add(tx, seen));
       if (flagged.length === 0) return;
       log.warn({ agents: flagged.map(({ agent }) => agent) }, 'agents vote against the quorum');
       onQueued();
     } catch (error) {
-      log.warn({ err: error }, this.failure);
+      this.fail(error);
       // Retry only temporary failures.
       if (isTrustMonitorError(error, 'postgres.unavailable')) {
         this.#waiting = [...seen, ...this.#waiting];
@@ -84,7 +89,7 @@ export class TrustScorer extends PeriodicTask<TrustScorerDeps> {
 
   /** Returns the agents named in the notification. */
   async #add(tx: Queryable, seen: readonly Observation[]): Promise<StoredTrust[]> {
-    const { clock, apiUrl } = this.parts;
+    const { clock, apiUrl } = this.deps;
     const nowMs = clock();
     const known = await lockTrust(tx);
     const changes = [...grouped(seen, ({ agent }) => agent)].map(([agent, of]): Change => {

@@ -30,15 +30,14 @@ import {
 import { selectCheckedSince } from './baselines-table.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import { loadHours, loadLatencies, type Learner } from './load.ts';
 import { ending, type AnomalyChange } from './changes.ts';
 import { AnomalyTracker, isLookedFor } from './tracker.ts';
 import { writeChanges } from './write.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
-const LOOK_EVERY_MS = 1_000;
 const LEARN_AT_ONCE = 500;
 const LONGEST_YIELD_MS = 3_000;
 /** A sweep scans all monitors and is not urgent, so it waits 1 ms for each, and at least this long. */
@@ -65,32 +64,24 @@ export interface AnomalyDetectorDeps {
   readonly log: Logger;
 }
 
-export class AnomalyDetector {
-  readonly #deps: AnomalyDetectorDeps;
+export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
+  protected readonly plan = {
+    name: 'detect-anomalies',
+    failure: 'cannot update anomalies; retrying',
+    everyMs: 1_000,
+    firstInMs: 1_000,
+  };
   readonly #tracker: AnomalyTracker;
-  readonly #repeater = new Repeater(async () => {
-    if (this.loading > 0) await yieldToChecks(this.#deps.lagMs, LONGEST_YIELD_MS);
-    await this.look();
-    return LOOK_EVERY_MS;
-  });
   #sweptAtMs = -Infinity;
 
   constructor(deps: AnomalyDetectorDeps, tracker = new AnomalyTracker(deps.scheduler)) {
-    this.#deps = deps;
+    super(deps);
     this.#tracker = tracker;
   }
 
   /** How many monitors are waiting for their baselines. */
   get loading(): number {
     return this.#tracker.loading;
-  }
-
-  start(): void {
-    this.#repeater.start(LOOK_EVERY_MS);
-  }
-
-  stop(): Promise<void> {
-    return this.#repeater.stop();
   }
 
   /** Called by the loop after each commit. Only updates memory. */
@@ -110,7 +101,7 @@ export class AnomalyDetector {
 
   /** The latency baseline from memory, or from the database if it is not tracked here. */
   async usualOf(definition: Monitor): Promise<LatencyState> {
-    const { database, clock } = this.#deps;
+    const { database, clock } = this.deps;
     if (!isLookedFor(definition, 'latency')) return UNKNOWN_LATENCY;
     const known = this.#tracker.latencyOf(definition.id);
     if (known !== null) return known;
@@ -128,14 +119,15 @@ export class AnomalyDetector {
     const { id } = stored.definition;
     const known = this.#tracker.shapeOf(id);
     if (known !== null) return known.facets;
-    return formsOf((await selectForms(this.#deps.database, [id])).get(id), stored);
+    return formsOf((await selectForms(this.deps.database, [id])).get(id), stored);
   }
 
-  /** Runs one pass. Failed steps are retried in the next. */
-  async look(): Promise<void> {
-    const nowMs = this.#deps.clock();
+  /** Failed steps are retried in the next run. */
+  async run(): Promise<void> {
+    if (this.loading > 0) await yieldToChecks(this.deps.lagMs, LONGEST_YIELD_MS);
+    const nowMs = this.deps.clock();
     const isSweeping =
-      nowMs - this.#sweptAtMs >= Math.max(SWEEP_EVERY_MS, this.#deps.scheduler.size);
+      nowMs - this.#sweptAtMs >= Math.max(SWEEP_EVERY_MS, this.deps.scheduler.size);
     if (isSweeping) {
       this.#tracker.sweep();
       await this.#attempt(() => this.#endOrphaned());
@@ -147,12 +139,12 @@ export class AnomalyDetector {
   }
 
   get #regions(): number {
-    return this.#deps.keyRings.members.filter((member) => !isPush(member)).length;
+    return this.deps.keyRings.members.filter((member) => !isPush(member)).length;
   }
 
   /** Reads the database, because a monitor may have been deleted or changed while untracked. */
   async #endOrphaned(): Promise<void> {
-    const { database, clock, ownership } = this.#deps;
+    const { database, clock, ownership } = this.deps;
     const nowMs = clock();
     for (const { kind, scheduled, isChanged } of await selectOrphanedAnomalies(database)) {
       if (!ownership.held.has(scheduled.shard)) continue;
@@ -164,7 +156,7 @@ export class AnomalyDetector {
   }
 
   async #learn(): Promise<void> {
-    const { database, clock } = this.#deps;
+    const { database, clock } = this.deps;
     const tracker = this.#tracker;
     const unlearnt = tracker.unlearnt(LEARN_AT_ONCE);
     if (unlearnt.length === 0) return;
@@ -188,7 +180,7 @@ export class AnomalyDetector {
   }
 
   async #learnHours(): Promise<void> {
-    const { database, clock } = this.#deps;
+    const { database, clock } = this.deps;
     const tracker = this.#tracker;
     const nowMs = clock();
     const first = Math.floor(nowMs / HOUR_MS);
@@ -201,7 +193,7 @@ export class AnomalyDetector {
   }
 
   async #write(): Promise<void> {
-    const { database, log } = this.#deps;
+    const { database, log } = this.deps;
     const tracker = this.#tracker;
     const changes = tracker.changes.take();
     if (changes.length === 0) return;
@@ -218,7 +210,7 @@ export class AnomalyDetector {
   }
 
   async #saveForms(): Promise<void> {
-    const { database, clock } = this.#deps;
+    const { database, clock } = this.deps;
     const nowMs = clock();
     const unsaved = this.#tracker.unsaved(nowMs - SAVE_EVERY_MS, SAVE_AT_ONCE);
     if (unsaved.length === 0) return;
@@ -238,7 +230,7 @@ export class AnomalyDetector {
     tx: Queryable,
     about: readonly { readonly scheduled: Pick<ScheduledMonitor, 'shard'> }[],
   ): Promise<Set<number>> {
-    const { me, ownership } = this.#deps;
+    const { me, ownership } = this.deps;
     const shards = new Set(about.map(({ scheduled }) => scheduled.shard));
     return lockOwnedShards(
       tx,
@@ -259,14 +251,14 @@ export class AnomalyDetector {
         return facets === null ? [] : [storedFormsOf(scheduled, facets)];
       }),
     );
-    await writeChanges(tx, held, this.#deps.links);
+    await writeChanges(tx, held, this.deps.links);
   }
 
   async #attempt(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
-      this.#repeater.fail(this.#deps.log, error, 'cannot update anomalies; retrying');
+      this.fail(error);
     }
   }
 }

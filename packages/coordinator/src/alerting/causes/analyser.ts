@@ -10,13 +10,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import { selectLastGood } from '../../platform/store/last-good.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { selectResults } from '../../platform/store/results.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;
@@ -32,26 +32,17 @@ interface Due {
   readonly times: readonly number[];
 }
 
-export class CauseAnalyser {
-  readonly #deps: TaskDeps;
-  readonly #repeater = new Repeater(() => this.#turn());
+export class CauseAnalyser extends BackgroundJob<TaskDeps> {
+  protected readonly plan = {
+    name: 'explain-incidents',
+    failure: 'cannot update the likely cause of an incident',
+    everyMs: LONGEST_WAIT_MS,
+  };
   /** When to explain each monitor's latest incident again. */
   readonly #due = new Map<string, Due>();
 
-  constructor(deps: TaskDeps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#repeater.stop();
-  }
-
   observe({ incidents, results }: Pick<Decisions, 'incidents' | 'results'>): void {
-    const nowMs = this.#deps.clock();
+    const nowMs = this.deps.clock();
     for (const { scheduled, effect } of incidents) {
       if (effect.step !== 'open' || this.#due.size >= MAX_INCIDENTS) continue;
       const times = NEIGHBOURS_MS.map((ms) => nowMs + ms);
@@ -61,7 +52,7 @@ export class CauseAnalyser {
       if (counted || result.v === 1 || result.findings === undefined) continue;
       this.#hasten(result.monitor, nowMs + GATHER_MS);
     }
-    this.#repeater.wake();
+    this.wake();
   }
 
   #hasten(monitor: string, atMs: number): void {
@@ -70,15 +61,15 @@ export class CauseAnalyser {
     this.#due.set(monitor, { ...due, times: [atMs, ...due.times] });
   }
 
-  async #turn(): Promise<number> {
-    const { clock, log } = this.#deps;
+  async run(): Promise<number> {
+    const { clock } = this.deps;
     for (const [monitor, { incident, times }] of this.#due) {
       const [next = 0, ...later] = times;
       if (next > clock()) continue;
       if (later.length === 0) this.#due.delete(monitor);
       else this.#due.set(monitor, { incident, times: later });
       await this.#explain(incident).catch((error: unknown) =>
-        log.warn({ err: error, incident }, 'cannot update the likely cause of an incident'),
+        this.fail(error, this.plan.failure, { err: error, incident }),
       );
     }
     const next = Math.min(...[...this.#due.values()].map(({ times: [atMs = 0] }) => atMs));
@@ -86,7 +77,7 @@ export class CauseAnalyser {
   }
 
   async #explain(id: Uuid7): Promise<void> {
-    const { database } = this.#deps;
+    const { database } = this.deps;
     const incident = await selectIncident(database, id);
     const monitor = await selectMonitor(database, incident?.monitor ?? '');
     if (incident === null || monitor === null) return;

@@ -2,7 +2,6 @@
 import { askAnswer, confirmAnswer } from '@trustmonitor/channels';
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { unsealChannel } from '../channels/channels.ts';
 import { selectOutboxRow } from '../channels/outbox-table.ts';
@@ -15,6 +14,7 @@ import {
 import { chooseClient } from '../channels/registry.ts';
 import { findAddressee } from './addressee.ts';
 import { takeAnswer, type AnswerDeps } from './take-answer.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const TIMEOUT_MS = 30_000;
 const BUSY_MS = 1_000;
@@ -27,54 +27,39 @@ interface Deps extends AnswerDeps {
   readonly log: Logger;
 }
 
-export class AnswerChecker {
-  readonly #deps: Deps;
-  readonly #stop = new AbortController();
-  readonly #repeater = new Repeater(() => this.#startDue());
+export class AnswerChecker extends BackgroundJob<Deps> {
+  protected readonly plan = {
+    name: 'read-answers',
+    failure: 'cannot check for answers',
+    everyMs: BUSY_MS,
+    retryMs: 5 * BUSY_MS,
+  };
   /** By message and recipient. A slow service delays only its own. */
   readonly #running = new Map<string, Promise<void>>();
 
-  constructor(deps: Deps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  wake(): void {
-    this.#repeater.wake();
-  }
-
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await this.#repeater.stop();
+  override async stop(): Promise<void> {
+    await super.stop();
     await Promise.all(this.#running.values());
   }
 
-  async #startDue(): Promise<number> {
-    const { database, log } = this.#deps;
-    try {
-      if (!(await hasQuestions(database))) return IDLE_MS;
-      for (const question of await claimQuestions(database, MAX_PER_POLL)) {
-        const { message, recipient, channel } = question;
-        const key = `${message} ${recipient}`;
-        if (this.#running.has(key)) continue;
-        const done = this.#check(question)
-          .catch((err: unknown) => log.warn({ err, channel, message }, 'cannot read an answer'))
-          .finally(() => this.#running.delete(key));
-        this.#running.set(key, done);
-      }
-      return BUSY_MS;
-    } catch (error) {
-      log.warn({ err: error }, 'cannot check for answers');
-      return 5 * BUSY_MS;
+  async run(): Promise<number> {
+    const { database, log } = this.deps;
+    if (!(await hasQuestions(database))) return IDLE_MS;
+    for (const question of await claimQuestions(database, MAX_PER_POLL)) {
+      const { message, recipient, channel } = question;
+      const key = `${message} ${recipient}`;
+      if (this.#running.has(key)) continue;
+      const done = this.#check(question)
+        .catch((err: unknown) => log.warn({ err, channel, message }, 'cannot read an answer'))
+        .finally(() => this.#running.delete(key));
+      this.#running.set(key, done);
     }
+    return BUSY_MS;
   }
 
   /** The question is closed last, so that no crash loses an answer. */
   async #check(question: OpenQuestion): Promise<void> {
-    const { database, secretBox, clock, log } = this.#deps;
+    const { database, secretBox, clock, log } = this.deps;
     const addressee = question.isOpen ? await findAddressee(database, question.channel) : null;
     if (addressee === null) {
       await closeQuestion(database, question);
@@ -82,7 +67,7 @@ export class AnswerChecker {
     }
     const channel = unsealChannel(addressee.stored, secretBox);
     const client = chooseClient(addressee.stored);
-    const { signal } = this.#stop;
+    const signal = this.stopSignal;
     const act = await askAnswer(channel, question, {
       client,
       signal: timeLimit(TIMEOUT_MS, signal),
@@ -95,7 +80,7 @@ export class AnswerChecker {
     }
     const { recipient } = question;
     const origin = { address: null, requestId: null };
-    const { words, isStillAsked } = await takeAnswer(this.#deps, {
+    const { words, isStillAsked } = await takeAnswer(this.deps, {
       act,
       row,
       addressee,

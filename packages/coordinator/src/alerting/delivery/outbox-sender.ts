@@ -35,7 +35,6 @@ import {
   type ClaimedRow,
   type OutboxRow,
 } from '../channels/outbox-table.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import {
   failedDelivery,
   SLOW_MS,
@@ -59,6 +58,7 @@ import { retryInSeconds } from '../channels/delivery-backoff.ts';
 import { markOvertaken } from './late-message.ts';
 import { CLAIM_SECONDS, ClaimKeeper } from './claim-keeper.ts';
 import { canHurry, dropSuperseded, yieldSeconds } from './turns.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Slow attempts of one channel. Retries and the alerts of sources leave room for a new outage. */
 const MAX_AT_ONCE = { all: 16, others: 8 };
@@ -88,30 +88,24 @@ interface Prepared {
   readonly message: Message;
 }
 
-export class OutboxSender {
-  readonly #database: Database;
-  readonly #secretBox: SecretBox;
-  readonly #log: Logger;
-  readonly #clock: () => number;
-  readonly #apiUrl: string;
-  readonly #repeater = new Repeater(() => this.#startWorkers());
+export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
+  protected readonly plan = {
+    name: 'send-messages',
+    failure: 'the outbox cannot be read',
+    level: 'error',
+    everyMs: POLL_EVERY_MS,
+  } as const;
   readonly #workers = new Map<string, Promise<void>>();
   /** The attempts that run, by message. */
   readonly #running = new Map<string, { channel: string; done: Promise<void> }>();
-  readonly #stop = new AbortController();
   readonly #vapid: VapidKeys;
   readonly #receipts: ReceiptChecker;
   readonly #answers: AnswerChecker;
   #givenUp = 0;
 
   constructor(deps: OutboxSenderDeps) {
-    const { database, secretBox, log, clock, apiUrl } = deps;
-    this.#apiUrl = apiUrl;
-    this.#clock = clock;
-    this.#database = database;
-    this.#secretBox = secretBox;
-    this.#vapid = vapidKeysOf(secretBox);
-    this.#log = log;
+    super(deps);
+    this.#vapid = vapidKeysOf(deps.secretBox);
     this.#receipts = new ReceiptChecker(deps);
     this.#answers = new AnswerChecker(deps);
   }
@@ -121,21 +115,15 @@ export class OutboxSender {
     return this.#givenUp;
   }
 
-  start(): void {
-    this.#repeater.start();
+  override start(): void {
+    super.start();
     this.#receipts.start();
     this.#answers.start();
   }
 
-  /** Something was written to the outbox. */
-  wake(): void {
-    this.#repeater.wake();
-  }
-
   /** Aborts running deliveries; they are retried after the next start. */
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await this.#repeater.stop();
+  override async stop(): Promise<void> {
+    await super.stop();
     await this.#receipts.stop();
     await this.#answers.stop();
     await Promise.all(this.#workers.values());
@@ -143,20 +131,15 @@ export class OutboxSender {
   }
 
   /** Starts a worker for each channel with due messages. Returns the delay until the next poll. */
-  async #startWorkers(): Promise<number> {
-    try {
-      if (!(await hasWaitingMessages(this.#database))) return POLL_EVERY_MS;
-      const due = await selectOutboxDue(this.#database);
-      for (const { channel, dueInMs } of due) {
-        if (dueInMs > 0 || this.#workers.has(channel) || this.#stop.signal.aborted) continue;
-        this.#workers.set(channel, this.#work(channel));
-      }
-      const idle = due.filter(({ channel }) => !this.#workers.has(channel));
-      return Math.min(POLL_EVERY_MS, ...idle.map(({ dueInMs }) => dueInMs + POLL_LATE_MS));
-    } catch (error) {
-      this.#repeater.fail(this.#log, error, 'the outbox cannot be read', 'error');
-      return POLL_EVERY_MS;
+  async run(): Promise<number> {
+    if (!(await hasWaitingMessages(this.deps.database))) return POLL_EVERY_MS;
+    const due = await selectOutboxDue(this.deps.database);
+    for (const { channel, dueInMs } of due) {
+      if (dueInMs > 0 || this.#workers.has(channel) || this.isStopping) continue;
+      this.#workers.set(channel, this.#work(channel));
     }
+    const idle = due.filter(({ channel }) => !this.#workers.has(channel));
+    return Math.min(POLL_EVERY_MS, ...idle.map(({ dueInMs }) => dueInMs + POLL_LATE_MS));
   }
 
   /** Starts a channel's due messages in order. */
@@ -165,21 +148,21 @@ export class OutboxSender {
       [...this.#running].flatMap(([id, one]) => (one.channel === channel ? id : []));
     try {
       let hasClaimed = false;
-      while (!this.#stop.signal.aborted) {
+      while (!this.isStopping) {
         const except = listRunning();
         const limits = { except, isUrgentOnly: except.length >= MAX_AT_ONCE.others };
         const row = await (except.length < MAX_AT_ONCE.all
-          ? claimOutbox(this.#database, channel, CLAIM_SECONDS, limits)
+          ? claimOutbox(this.deps.database, channel, CLAIM_SECONDS, limits)
           : Promise.resolve(null));
         if (row === null) break;
         hasClaimed = true;
         await this.#start(row);
       }
       // What is due but has no room waits for the end of an attempt, or for the next poll.
-      if (hasClaimed || listRunning().length === 0) this.#repeater.wake();
+      if (hasClaimed || listRunning().length === 0) this.wake();
     } catch (error) {
       // Retried at the next poll, to avoid a busy loop while the database is down.
-      this.#log.error({ err: error, channel }, 'cannot process the messages of a channel');
+      this.deps.log.error({ err: error, channel }, 'cannot process the messages of a channel');
     } finally {
       this.#workers.delete(channel);
     }
@@ -187,16 +170,16 @@ export class OutboxSender {
 
   /** Resolves when the attempt has ended, or has turned out to be slow. */
   async #start(row: ClaimedRow): Promise<void> {
-    if (row.channel === SELF_CHECK_CHANNEL) return markDelivered(this.#database, row.id);
+    if (row.channel === SELF_CHECK_CHANNEL) return markDelivered(this.deps.database, row.id);
     const prepared = await this.#prepare(row);
-    if (prepared === null) return releaseClaim(this.#database, row, PASSED_POLL_SECONDS);
+    if (prepared === null) return releaseClaim(this.deps.database, row, PASSED_POLL_SECONDS);
     if ('error' in prepared) return this.#recordFailure(row, prepared);
     const attempt = this.#attempt(row, prepared);
     if (await finishesWithin(SLOW_MS, attempt)) return;
     const done = attempt
-      .then(() => this.#repeater.wake())
+      .then(() => this.wake())
       .catch((err: unknown) =>
-        this.#log.error({ err, ...namesOf(row) }, 'cannot record a delivery'),
+        this.deps.log.error({ err, ...namesOf(row) }, 'cannot record a delivery'),
       )
       .finally(() => this.#running.delete(row.id));
     this.#running.set(row.id, { channel: row.channel, done });
@@ -204,71 +187,71 @@ export class OutboxSender {
 
   /** Null while a later message about the same is on its way. */
   async #prepare(row: ClaimedRow): Promise<Prepared | FailedDelivery | null> {
-    const passers = row.passedBy.length === 0 ? [] : await selectPassers(this.#database, row);
+    const { database, clock, apiUrl } = this.deps;
+    const passers = row.passedBy.length === 0 ? [] : await selectPassers(database, row);
     const superseded = passers.flatMap(({ keys, hasArrived }) => (hasArrived ? keys : []));
     const news = row.isRedial
       ? await this.#findStillWaiting(row)
       : dropSuperseded(row.payload as Payload, new Set(superseded));
     if (news === null) return failedDelivery('never', row.isRedial ? NOT_REDIALLED : SUPERSEDED);
     if (passers.some(({ isSending }) => isSending)) return null;
-    const addressee = await findAddressee(this.#database, row.channel);
+    const addressee = await findAddressee(database, row.channel);
     if (addressee === null) return failedDelivery('never', 'the channel is gone');
     const { stored, person } = addressee;
     const { id, createdAt, recipients } = row;
     const queued = {
       id,
-      payload: await markOvertaken(this.#database, { ...row, payload: news }, this.#clock()),
+      payload: await markOvertaken(database, { ...row, payload: news }, clock()),
     };
-    const parts = { database: this.#database, secretBox: this.#secretBox, apiUrl: this.#apiUrl };
     const payload = person
-      ? await personalMessage(parts, queued, person)
+      ? await personalMessage(this.deps, queued, person)
       : await teamMessage(
-          this.#database,
+          database,
           queued.payload,
-          await reachOfChannel(this.#database, row.channel),
-          this.#apiUrl,
+          await reachOfChannel(database, row.channel),
+          apiUrl,
         );
     if (payload === null) return failedDelivery('never', WITHHELD);
     const picture = await this.#pictureFor(payload, row.attempts);
     const rest = recipients !== null && { recipients };
-    const answers = await findAnswerWays(parts, row, addressee, payload);
+    const answers = await findAnswerWays(this.deps, row, addressee, payload);
     const ways = {
       ...(answers && { answers }),
-      ...(!person && { ackPageUrl: writeAckUrl(parts, id) }),
+      ...(!person && { ackPageUrl: writeAckUrl(this.deps, id) }),
     };
     return { stored, message: { id, createdAt, payload, picture, ...rest, ...ways } };
   }
 
   /** What a second call is still good for; null if nothing. A later message makes its own calls. */
   async #findStillWaiting(row: ClaimedRow): Promise<Payload | null> {
-    const later = new Set(await selectKeysToldLater(this.#database, row.id));
+    const later = new Set(await selectKeysToldLater(this.deps.database, row.id));
     const payload = dropSuperseded(row.payload as Payload, later);
     if (payload === null) return null;
-    const alerts = await loadToldAlerts(this.#database, { ...row, payload }, Reach.ALL);
+    const alerts = await loadToldAlerts(this.deps.database, { ...row, payload }, Reach.ALL);
     return alerts.length === 0 || alerts.some(isWaiting) ? payload : null;
   }
 
   async #attempt(row: ClaimedRow, prepared: Prepared): Promise<void> {
-    const deps = { database: this.#database, log: this.#log };
-    const claim = new ClaimKeeper(deps, row, this.#stop.signal);
+    const claim = new ClaimKeeper(this.deps, row, this.stopSignal);
     const delivery = await this.#send(row, prepared, claim);
     await claim.end();
     if (delivery.receipts !== undefined) {
-      await insertReceipts(this.#database, row.id, delivery.receipts);
+      await insertReceipts(this.deps.database, row.id, delivery.receipts);
       this.#receipts.wake();
     }
     if (delivery.questions !== undefined) {
-      await insertQuestions(this.#database, row.id, delivery.questions);
+      await insertQuestions(this.deps.database, row.id, delivery.questions);
       this.#answers.wake();
     }
     if (delivery.ok) {
-      await markDelivered(this.#database, row.id);
-      this.#log.info(namesOf(row), 'message delivered');
-    } else if (claim.signal.aborted && !claim.hasGivenWay) await releaseClaim(this.#database, row);
+      await markDelivered(this.deps.database, row.id);
+      this.deps.log.info(namesOf(row), 'message delivered');
+    } else if (claim.signal.aborted && !claim.hasGivenWay)
+      await releaseClaim(this.deps.database, row);
     else await this.#recordFailure(row, delivery);
     // They find themselves superseded, and stop holding back the next message.
     const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';
-    if (hasArrived && row.passes.length > 0) await hurryMessages(this.#database, row.passes);
+    if (hasArrived && row.passes.length > 0) await hurryMessages(this.deps.database, row.passes);
   }
 
   /** Never rejects. */
@@ -276,11 +259,11 @@ export class OutboxSender {
     const { stored, message } = prepared;
     const { signal, onWait } = claim;
     try {
-      const sending = { signal, onWait, vapid: this.#vapid, nowMs: this.#clock(), stored };
-      return await deliver(unsealChannel(stored, this.#secretBox), message, sending);
+      const sending = { signal, onWait, vapid: this.#vapid, nowMs: this.deps.clock(), stored };
+      return await deliver(unsealChannel(stored, this.deps.secretBox), message, sending);
     } catch (error) {
       // One message that cannot be sent must not keep the channel's others waiting.
-      this.#log.error({ err: error, ...namesOf(row) }, 'message not sent');
+      this.deps.log.error({ err: error, ...namesOf(row) }, 'message not sent');
       const isKey = isTrustMonitorError(error, 'key.invalid');
       return failedDelivery('slowly', isKey ? error.message : 'internal error, see the log');
     }
@@ -289,8 +272,8 @@ export class OutboxSender {
   async #recordFailure(row: ClaimedRow, delivery: FailedDelivery): Promise<void> {
     const { error, refusedFor = null } = delivery;
     const retryIn = nextTryOf(row, delivery);
-    const ageMs = this.#clock() - row.createdAt.getTime();
-    await markFailed(this.#database, row, {
+    const ageMs = this.deps.clock() - row.createdAt.getTime();
+    await markFailed(this.deps.database, row, {
       error,
       retryInSeconds: retryIn,
       refusedFor,
@@ -299,11 +282,11 @@ export class OutboxSender {
       isUnconfirmed: delivery.retry === 'unconfirmed',
     });
     if (NOT_MISSED.includes(error)) {
-      this.#log.info({ ...namesOf(row), error }, 'message dropped');
+      this.deps.log.info({ ...namesOf(row), error }, 'message dropped');
       return;
     }
     if (retryIn === null) this.#givenUp += 1;
-    this.#log.warn(
+    this.deps.log.warn(
       { ...namesOf(row), error, retryIn },
       retryIn === null ? 'message given up' : 'message not delivered',
     );
@@ -313,7 +296,7 @@ export class OutboxSender {
   async #pictureFor(payload: Payload, attempts: number): Promise<Buffer | undefined> {
     const isFirstNews = payload.type === 'incident.opened' || payload.type === 'incident.escalated';
     if (!isFirstNews || attempts > 1) return undefined;
-    return loadPicture(this.#database, payload.incident).catch(() => undefined);
+    return loadPicture(this.deps.database, payload.incident).catch(() => undefined);
   }
 }
 

@@ -5,7 +5,6 @@
 import { askArrival, type Arrival } from '@trustmonitor/channels';
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
@@ -21,6 +20,7 @@ import { NOT_REDIALLED } from '../channels/outbox-table.ts';
 import { chooseClient } from '../channels/registry.ts';
 import { findAddressee } from './addressee.ts';
 import { whyNoCallback } from './answer-ways.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const TIMEOUT_MS = 10_000;
 const BUSY_MS = 2_000;
@@ -40,49 +40,29 @@ interface Deps {
   readonly apiUrl: string;
 }
 
-export class ReceiptChecker {
-  readonly #deps: Deps;
-  readonly #stop = new AbortController();
-  readonly #repeater = new Repeater(() => this.#checkDue());
+export class ReceiptChecker extends BackgroundJob<Deps> {
+  protected readonly plan = {
+    name: 'check-receipts',
+    failure: 'cannot check whether messages have arrived',
+    everyMs: IDLE_MS,
+  };
 
-  constructor(deps: Deps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  wake(): void {
-    this.#repeater.wake();
-  }
-
-  stop(): Promise<void> {
-    this.#stop.abort();
-    return this.#repeater.stop();
-  }
-
-  async #checkDue(): Promise<number> {
-    const { database, log } = this.#deps;
-    try {
-      if (!(await hasReceipts(database))) return IDLE_MS;
-      await Promise.all((await claimReceipts(database, AT_ONCE)).map((one) => this.#check(one)));
-      return BUSY_MS;
-    } catch (error) {
-      this.#repeater.fail(log, error, 'cannot check whether messages have arrived');
-      return IDLE_MS;
-    }
+  async run(): Promise<number> {
+    const { database } = this.deps;
+    if (!(await hasReceipts(database))) return IDLE_MS;
+    await Promise.all((await claimReceipts(database, AT_ONCE)).map((one) => this.#check(one)));
+    return BUSY_MS;
   }
 
   async #check(receipt: OpenReceipt): Promise<void> {
-    const { database } = this.#deps;
+    const { database } = this.deps;
     const { recipient, redials } = receipt;
     if (receipt.error === NOT_REDIALLED)
       return closeReceipt(database, receipt, { isLost: false, note: null });
     const stored = (await findAddressee(database, receipt.channel))?.stored ?? null;
     const { state, detail } = await this.#ask(stored, receipt);
     const isFinal = state !== 'queued' && state !== 'unknown';
-    if (!isFinal && (receipt.ageSeconds < PATIENCE_SECONDS || this.#stop.signal.aborted)) return;
+    if (!isFinal && (receipt.ageSeconds < PATIENCE_SECONDS || this.isStopping)) return;
     if (state === 'unanswered' && redials < MAX_REDIALS && !receipt.isTest) {
       const note = `${recipient}: ${detail}; calling again`;
       return planRedial(database, receipt, { note, afterSeconds: REDIAL_AFTER_SECONDS });
@@ -97,15 +77,15 @@ export class ReceiptChecker {
   async #whyNoKeys(stored: StoredChannel | null): Promise<string | null> {
     const channel = stored?.definition;
     if (channel?.type !== 'twilio' || channel.by !== 'call') return null;
-    const why = await whyNoCallback(channel, this.#deps.apiUrl);
+    const why = await whyNoCallback(channel, this.deps.apiUrl);
     return why && `answered, but keys cannot acknowledge or escalate: ${why}`;
   }
 
   async #ask(stored: StoredChannel | null, receipt: OpenReceipt): Promise<Arrival> {
     if (stored === null) return { state: 'unknown', detail: 'the channel is gone' };
-    return askArrival(unsealChannel(stored, this.#deps.secretBox), receipt, {
+    return askArrival(unsealChannel(stored, this.deps.secretBox), receipt, {
       client: chooseClient(stored),
-      signal: timeLimit(TIMEOUT_MS, this.#stop.signal),
+      signal: timeLimit(TIMEOUT_MS, this.stopSignal),
     });
   }
 }

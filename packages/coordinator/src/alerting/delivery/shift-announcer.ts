@@ -1,5 +1,4 @@
 /** Notifies the people who ask for it when they go on call. */
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectFailingChannels } from '../channels/deliveries-table.ts';
 import { PAGING } from '../channels/paging.ts';
@@ -9,13 +8,18 @@ import { findPerson, loadPeople, type Person } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { AHEAD_MS, nameOf, shiftsOf, whoIsOn } from '../on-call/schedule.ts';
 import { enqueue } from './enqueue.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
-export class ShiftAnnouncer extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly schedule = { everyMs: 20_000 };
-  protected readonly failure = 'cannot notify people of their shifts';
+export class ShiftAnnouncer extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
+  protected readonly plan = {
+    name: 'announce-shifts',
+    failure: 'cannot notify people of their shifts',
+    everyMs: 20_000,
+  };
 
   async run(): Promise<void> {
-    const { database, clock, apiUrl } = this.parts;
+    const { database, clock, apiUrl } = this.deps;
     if (!(await hasShiftNotices(database))) return;
     const [people, rotations, atMs] = [
       await loadPeople(database),

@@ -1,6 +1,5 @@
 /** Looks up each monitored domain once a day, and reports those that end soon or are on hold. */
 import { cleanText, DAY_MS, HOUR_MS, warningLimitMs } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { reportProblems } from '../warnings/index.ts';
 import {
@@ -15,6 +14,8 @@ import {
 } from './domains-table.ts';
 import { findProblem, listDomains } from './problem.ts';
 import { RdapClient } from './rdap.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Registries limit their clients' rates. */
 const LOOKUPS_PER_RUN = 10;
@@ -32,30 +33,26 @@ interface Use {
   readonly limitMs: number;
 }
 
-export class DomainWatch extends PeriodicTask<DomainWatchDeps> {
-  protected readonly schedule = { everyMs: 30_000 };
-  protected readonly failure = 'cannot check the registration of domains';
+export class DomainWatch extends BackgroundJob<DomainWatchDeps> {
+  protected readonly plan = {
+    name: 'check-domains',
+    failure: 'cannot check the registration of domains',
+    everyMs: 30_000,
+  };
   readonly #rdap =
-    this.parts.rdapBootstrapUrl === null ? null : new RdapClient(this.parts.rdapBootstrapUrl);
-  #stopping = new AbortController();
+    this.deps.rdapBootstrapUrl === null ? null : new RdapClient(this.deps.rdapBootstrapUrl);
   #version = '';
   /** By monitor. */
   #uses = new Map<string, Use>();
   #idleUntilMs = 0;
 
   override start(): void {
-    this.#stopping = new AbortController();
     this.#version = '';
     super.start();
   }
 
-  override stop(): Promise<void> {
-    this.#stopping.abort();
-    return super.stop();
-  }
-
   async run(): Promise<void> {
-    const { database, clock } = this.parts;
+    const { database, clock } = this.deps;
     const rdap = this.#rdap;
     const version = await selectMonitorsVersion(database);
     const isIdle = clock() < this.#idleUntilMs && this.#idleUntilMs - clock() <= HOUR_MS;
@@ -72,7 +69,7 @@ export class DomainWatch extends PeriodicTask<DomainWatchDeps> {
   async #readUses(): Promise<Map<string, Use>> {
     const uses = new Map<string, Use>();
     for (let after: string | undefined = ''; after !== undefined;) {
-      const page = await selectRunningMonitors(this.parts.database, after, MONITORS_AT_ONCE);
+      const page = await selectRunningMonitors(this.deps.database, after, MONITORS_AT_ONCE);
       for (const monitor of page) {
         const limitMs = warningLimitMs(monitor, 'domain');
         const domains = listDomains(monitor.check);
@@ -85,13 +82,13 @@ export class DomainWatch extends PeriodicTask<DomainWatchDeps> {
 
   /** True if more are due. */
   async #lookUpDue(rdap: RdapClient): Promise<boolean> {
-    const { database, clock } = this.parts;
+    const { database, clock } = this.deps;
     const due = (await selectDomains(database))
       // A time more than two days ahead was written under a wrong clock.
       .filter(({ dueAt }) => dueAt === null || +dueAt <= clock() || +dueAt > clock() + 2 * DAY_MS)
       .map(({ domain }) => domain);
     if (due.length === 0) return false;
-    const { signal } = this.#stopping;
+    const signal = this.stopSignal;
     try {
       await rdap.prepare(clock(), signal);
     } catch (error) {
@@ -111,7 +108,7 @@ export class DomainWatch extends PeriodicTask<DomainWatchDeps> {
 
   /** What was known of the domains still counts. */
   async #fail(domains: readonly string[], error: unknown): Promise<undefined> {
-    const { database, clock, log } = this.parts;
+    const { database, clock, log } = this.deps;
     if (this.isStopping) return undefined;
     log.warn({ err: error, domains: domains.slice(0, 10) }, 'cannot look up domains by RDAP');
     const text = cleanText(error instanceof Error ? error.message : String(error)).slice(0, 300);
@@ -121,7 +118,7 @@ export class DomainWatch extends PeriodicTask<DomainWatchDeps> {
 
   /** Writes only for monitors whose problems differ from their open warnings. */
   async #report(): Promise<void> {
-    const { database, clock, apiUrl } = this.parts;
+    const { database, clock, apiUrl } = this.deps;
     const stored = new Map((await selectDomains(database)).map((one) => [one.domain, one]));
     const warned = new Map<string, WarnedDomain[]>();
     for (const one of await selectWarnedDomains(database)) {

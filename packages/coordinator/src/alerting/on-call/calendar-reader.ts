@@ -1,10 +1,11 @@
 /** Keeps the rotations that follow a calendar up to date. While one fails, its last events stay in force. */
 import { OutboundError, type OutboundClient } from '@trustmonitor/outbound';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { findPerson, loadPeople } from './people.ts';
 import { selectDueCalendars, updateCalendar, type CalendarSource } from './rotations-table.ts';
 import { outside } from '../../platform/runtime/outside.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const READ_EVERY_MS = 5 * MINUTE_MS;
 const TIMEOUT_MS = 10_000;
@@ -14,15 +15,18 @@ const USER_AGENT = 'Mozilla/5.0 (X11; Linux x86_64) Chrome/139.0.0.0 TrustMonito
 /** The period of a rotation's calendar that is kept, and of a person's that is served. */
 export const CALENDAR = { backMs: 30 * DAY_MS, aheadMs: 120 * DAY_MS };
 
-export class CalendarReader extends PeriodicTask {
-  /** An applied file's calendar is read before its gap would be notified. */
-  protected readonly schedule = { everyMs: 20_000 };
-  protected readonly failure = 'cannot update the calendars of rotations';
+export class CalendarReader extends BackgroundJob<TaskDeps> {
+  protected readonly plan = {
+    name: 'read-calendars',
+    failure: 'cannot update the calendars of rotations',
+    /** An applied file's calendar is read before its gap would be notified. */
+    everyMs: 20_000,
+  };
 
   async run(): Promise<void> {
-    const { database, clock } = this.parts;
+    const { database, clock } = this.deps;
     for (const due of await selectDueCalendars(database, new Date(clock() - READ_EVERY_MS))) {
-      if (!this.isStopping) await readCalendar(this.parts, due);
+      if (!this.isStopping) await readCalendar(this.deps, due);
     }
   }
 }

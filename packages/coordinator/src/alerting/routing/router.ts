@@ -15,7 +15,7 @@ import {
   type RoutingConfig,
 } from '@trustmonitor/alerting';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import type { LeaderTask } from '../../platform/leases/leader-tasks.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import {
   hasAlertEvents,
   lockAlertTurn,
@@ -30,11 +30,9 @@ import {
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { countUnreached } from './unreached.ts';
 import { readRoutingConfig } from './config.ts';
 import { listSubjectKeys } from './subjects-table.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { loadCompletions } from './complete-incidents.ts';
 import { insertOutboxInOrder } from '../channels/outbox-table.ts';
 import { prepareMessage } from '../delivery/enqueue.ts';
@@ -43,6 +41,7 @@ import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts'
 import { messageOf, groupMessages } from '../messages/message.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { readOpenBurns, withCurrentFigures, type OpenBurns } from '../slo/open-burns.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
@@ -65,45 +64,39 @@ interface Known {
 
 const UNREAD: Known = { version: null, state: NO_ALERTS, nextAtMs: 0 };
 
-export class AlertRouter implements LeaderTask {
-  readonly #deps: AlertRouterDeps;
-  readonly #repeater = new Repeater(() => this.#turns());
+export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
+  protected readonly plan = {
+    name: 'route-alerts',
+    failure: 'cannot route alerts',
+    everyMs: POLL_EVERY_MS,
+  };
   #known: Known = UNREAD;
   #sweptAtMs = 0;
 
-  constructor(deps: AlertRouterDeps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
+  override start(): void {
     this.#known = UNREAD;
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#repeater.stop();
+    super.start();
   }
 
   /** Call after a new alert event or silence. */
-  wake(): void {
+  override wake(): void {
     this.#sweptAtMs = 0;
-    this.#repeater.wake();
+    super.wake();
   }
 
-  async #turns(): Promise<number> {
+  async run(): Promise<number> {
     try {
       const isMore = await this.look();
       return isMore ? 0 : this.#waitMs();
     } catch (error) {
       this.#known = UNREAD;
-      this.#repeater.fail(this.#deps.log, error, 'cannot route alerts');
-      return POLL_EVERY_MS;
+      throw error;
     }
   }
 
   /** Runs one turn if there may be work, and returns whether more is waiting. */
   async look(): Promise<boolean> {
-    const { database, clock, onQueued } = this.#deps;
+    const { database, clock, onQueued } = this.deps;
     if (!this.#isDue(clock()) && !(await hasAlertEvents(database))) return false;
     this.#sweptAtMs = clock();
     const turn = await database.transaction((tx) => this.#turn(tx));
@@ -120,7 +113,7 @@ export class AlertRouter implements LeaderTask {
   }
 
   #waitMs(): number {
-    return Math.max(1, Math.min(POLL_EVERY_MS, this.#known.nextAtMs - this.#deps.clock()));
+    return Math.max(1, Math.min(POLL_EVERY_MS, this.#known.nextAtMs - this.deps.clock()));
   }
 
   async #turn(tx: Queryable): Promise<{ known: Known; messages: number; isMore: boolean }> {
@@ -131,7 +124,7 @@ export class AlertRouter implements LeaderTask {
     // An outage gets a short turn, without the events of a source's storm.
     const own = waiting.filter(({ facts }) => facts.source === undefined);
     const news = own.length > 0 ? own : waiting;
-    const atMs = this.#deps.clock();
+    const atMs = this.deps.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
     const alerts = [...before.alerts.values(), ...news].map(({ facts }) => facts);
     const suspects = alerts.flatMap(({ lookbackMs, monitor, about = [] }) =>
@@ -143,7 +136,7 @@ export class AlertRouter implements LeaderTask {
     const ackEndsMs = await selectAckEnds(tx, listAcknowledged(before, news));
     const routed = route(before, { atMs, news }, { ...config, ...burns, failing, ackEndsMs });
     const messages = await writeMessages(tx, routed, {
-      ...this.#deps,
+      ...this.deps,
       before,
       config,
       burns,

@@ -5,8 +5,8 @@
 import { OutboundError } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { outside } from '../../platform/runtime/outside.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** The timeout for the health check, and for the ping. */
 const LIMIT_MS = 10_000;
@@ -24,42 +24,30 @@ export interface DeadManDeps extends DeadManSettings {
   readonly log: Logger;
 }
 
-export class DeadMan {
-  readonly #deps: DeadManDeps;
-  readonly #stopped = new AbortController();
-  readonly #repeater = new Repeater(async () => {
-    const nextAtMs = performance.now() + this.#deps.intervalMs;
-    await this.#beat();
-    return nextAtMs - performance.now();
-  });
+export class DeadMan extends BackgroundJob<DeadManDeps> {
+  protected readonly plan = {
+    name: 'ping-dead-man-switch',
+    /** The text of 0.1.0, which its tests and operators' log alerts match. */
+    failure: 'the heartbeat outside was not taken; see TM_DEADMAN_URL',
+    everyMs: this.deps.intervalMs,
+  };
 
-  constructor(deps: DeadManDeps) {
-    this.#deps = deps;
-  }
-
-  /** Pings at once, so that a wrong URL shows at startup. */
-  start(): void {
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    this.#stopped.abort();
-    return this.#repeater.stop();
-  }
-
-  async #beat(): Promise<void> {
-    const { whyIdle, log } = this.#deps;
+  /** The first run is at once, so that a wrong URL shows at startup. */
+  async run(): Promise<number> {
+    const { whyIdle, intervalMs, log } = this.deps;
+    const nextAtMs = performance.now() + intervalMs;
     const idle = await whyIdle();
-    if (this.#stopped.signal.aborted) return;
+    if (this.isStopping) return 0;
     if (idle === null) await this.#send();
     else log.warn({ why: idle }, "dead man's switch not pinged: this coordinator is not deciding");
+    return nextAtMs - performance.now();
   }
 
   /** The URL may contain a secret, so it is not logged. */
   async #send(): Promise<void> {
-    const { url, authorization, log } = this.#deps;
+    const { url, authorization } = this.deps;
     try {
-      const signal = timeLimit(LIMIT_MS, this.#stopped.signal);
+      const signal = timeLimit(LIMIT_MS, this.stopSignal);
       const headers = { ...(authorization !== null && { authorization }) };
       const response = await outside.setting.request(url, {
         method: 'POST',
@@ -68,12 +56,12 @@ export class DeadMan {
         followRedirects: true,
       });
       response.discard();
-      if (!response.ok)
-        log.warn({ status: response.status }, "the dead man's switch refused the ping");
+      const { ok, status } = response;
+      if (!ok) this.fail(`HTTP ${status}`, "the dead man's switch refused the ping", { status });
     } catch (error) {
-      if (this.#stopped.signal.aborted) return;
-      // The text of 0.1.0, which its tests and operators' log alerts match.
-      log.warn(describeFailure(error), 'the heartbeat outside was not taken; see TM_DEADMAN_URL');
+      if (this.isStopping) return;
+      const fields = describeFailure(error);
+      this.fail(fields.error, this.plan.failure, fields);
     }
   }
 }

@@ -14,9 +14,10 @@ import type {
 } from '@trustmonitor/protocol';
 import { unsealChannel } from '../channels/channels.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { selectSealedChannels } from '../../platform/store/channels.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const TURNS = ['sender', 'standby'] as const;
 /**
@@ -31,16 +32,19 @@ interface Deps extends TaskDeps {
   readonly roster: { isAlive(agent: string): boolean };
 }
 
-export class LastResortAssigner extends PeriodicTask<Deps> {
-  protected readonly schedule = { everyMs: 10_000 };
-  protected readonly failure = 'cannot read the channels for the last-resort alert';
+export class LastResortAssigner extends BackgroundJob<Deps> {
+  protected readonly plan = {
+    name: 'assign-last-resort',
+    failure: 'cannot read the channels for the last-resort alert',
+    everyMs: 10_000,
+  };
   readonly #machine = machineId();
   readonly #reports = new Map<string, LastResortReport>();
   /** Null until they are read: agents then keep their orders. */
   #channels: readonly OpenedChannel[] | null = null;
 
   async run(): Promise<void> {
-    const { database, secretBox } = this.parts;
+    const { database, secretBox } = this.deps;
     this.#channels = (await selectSealedChannels(database))
       .filter(({ definition }) => definition.lastResort !== undefined)
       .map((stored) => unsealChannel(stored, secretBox));
@@ -72,7 +76,7 @@ export class LastResortAssigner extends PeriodicTask<Deps> {
   }
 
   #ordersFor(agent: string): LastResortOrders {
-    const { secretBox, apiUrl } = this.parts;
+    const { secretBox, apiUrl } = this.deps;
     const orders = (this.#channels ?? [])
       .filter(({ lastResort = [] }) => lastResort.includes(agent))
       .map((channel): LastResortOrder => {
@@ -98,7 +102,7 @@ export class LastResortAssigner extends PeriodicTask<Deps> {
   }
 
   #whyUnable(agent: string, { id }: OpenedChannel): string | null {
-    if (!this.parts.roster.isAlive(agent)) return 'no agent of that name is connected';
+    if (!this.deps.roster.isAlive(agent)) return 'no agent of that name is connected';
     const report = this.#reports.get(agent);
     if (report === undefined) return 'it needs release 0.3.0 or later';
     return report.unreachable.find(({ channel }) => channel === id)?.reason ?? null;

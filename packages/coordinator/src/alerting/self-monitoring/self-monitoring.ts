@@ -3,7 +3,6 @@ import { ShortageWatch } from '@trustmonitor/tracing';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Closing } from '../../platform/runtime/closing.ts';
-import { listFailingJobs } from '../../platform/runtime/failing-jobs.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';
 import type { Machine } from './notices/shortage-notices.ts';
@@ -11,6 +10,7 @@ import type { OwnState } from './notices/urgent-notices.ts';
 import { SelfCheck, type SelfCheckDeps, type SelfCheckTimes } from './self-check/self-check.ts';
 import { StateReporter } from './state-reporter.ts';
 import { UnrecordedOutages, type UnrecordedDeps } from './unrecorded/unrecorded-outages.ts';
+import { listFailingJobs } from '../../platform/runtime/background-job.ts';
 
 type Deps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
   Omit<UnrecordedDeps, 'whyUnrecorded' | 'onVotes'> & {

@@ -4,10 +4,11 @@
  * this coordinator notifies the channels directly, as the one with the duties does.
  */
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import { upsertCoordinatorState, type CoordinatorState } from './coordinator-state-table.ts';
 import { DatabaseAwayNotice, type DirectDeps } from './notices/database-away.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob, type JobPlan } from '../../platform/runtime/background-job.ts';
 
 /** A slower write counts as failed. */
 const WRITE_MS = 5_000;
@@ -21,9 +22,8 @@ export interface StateReporterDeps extends TaskDeps, DirectDeps {
   readonly channels: () => readonly StoredChannel[];
 }
 
-export class StateReporter extends PeriodicTask<StateReporterDeps> {
-  protected readonly schedule: { everyMs: number };
-  protected readonly failure = 'cannot report the state of this coordinator';
+export class StateReporter extends BackgroundJob<StateReporterDeps> {
+  protected readonly plan: JobPlan;
   readonly #direct: DatabaseAwayNotice;
   #stored = '';
   #writing: Promise<void> | null = null;
@@ -31,13 +31,18 @@ export class StateReporter extends PeriodicTask<StateReporterDeps> {
 
   constructor(deps: StateReporterDeps, everyMs: number) {
     super(deps);
-    this.schedule = { everyMs };
+    this.plan = {
+      name: 'report-state',
+      failure: 'cannot report the state of this coordinator',
+      level: 'debug',
+      everyMs,
+    };
     this.#direct = new DatabaseAwayNotice(deps);
   }
 
   async run(): Promise<void> {
-    const { isUnwritable, direct, channels, clock } = this.parts;
-    const state = this.parts.state();
+    const { isUnwritable, direct, channels, clock } = this.deps;
+    const state = this.deps.state();
     if (state === null) return;
     const text = JSON.stringify(state);
     if (text !== this.#stored) await finishesWithin(WRITE_MS, this.#write(state));
@@ -54,18 +59,18 @@ export class StateReporter extends PeriodicTask<StateReporterDeps> {
 
   /** The last write dates the state, so that its notices stay open during a restart. */
   override async stop(): Promise<void> {
-    const state = this.parts.state();
+    const state = this.deps.state();
     const stopped = super.stop().then(() => state && this.#write(state));
     await finishesWithin(STOP_MS, stopped);
   }
 
   /** Joins a write that still hangs. Never rejects. */
   #write(state: CoordinatorState): Promise<void> {
-    const { database, name, log } = this.parts;
+    const { database, name } = this.deps;
     return (this.#writing ??= upsertCoordinatorState(database, name, state)
       .then(
         () => void (this.#stored = JSON.stringify(state)),
-        (err: unknown) => log.debug({ err }, this.failure),
+        (err: unknown) => this.fail(err),
       )
       .finally(() => (this.#writing = null)));
   }

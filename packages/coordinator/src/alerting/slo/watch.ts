@@ -23,8 +23,9 @@ import {
 import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { recordBurns } from './notify.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { notifyOfExhaustion } from './exhausted.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
@@ -33,9 +34,12 @@ const LATE_MS = 10 * 60_000;
 /** Whole windows cost more to read than burn rates. */
 const BUDGETS_EVERY_MS = 5 * 60_000;
 
-export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly schedule = { everyMs: 60_000 };
-  protected readonly failure = 'cannot evaluate burn rates';
+export class SloWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
+  protected readonly plan = {
+    name: 'evaluate-slos',
+    failure: 'cannot evaluate burn rates',
+    everyMs: 60_000,
+  };
   /** The end of the last scan for slow responses. */
   #scannedUntilMs = -Infinity;
   #budgetsAtMs = -Infinity;
@@ -48,7 +52,7 @@ export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string 
   }
 
   async run(): Promise<void> {
-    const { database, clock, apiUrl, log } = this.parts;
+    const { database, clock, apiUrl, log } = this.deps;
     const nowMs = clock();
     const objectives = await loadObjectives(database, {});
     const stored = await selectBurns(database);
@@ -79,7 +83,7 @@ export class SloWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string 
     stored: readonly StoredBurn[],
     nowMs: number,
   ): Promise<Measurable[]> {
-    const { database } = this.parts;
+    const { database } = this.deps;
     const toMs = settledMs(nowMs);
     const since = Math.max(toMs - SUSPECT_MS, this.#scannedUntilMs - LATE_MS);
     const limits = objectives.flatMap(limitsOf);

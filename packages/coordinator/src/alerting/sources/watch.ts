@@ -1,7 +1,6 @@
 /** Alerts when a source falls silent or its alerts reach nobody, and resolves the alerts that are no longer repeated. */
 import { isWorse } from '@trustmonitor/alerting';
 import { HOUR_MS, formatSpan, formatTimestamp, parseDuration } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { storeSteps, type InboundStep } from '../warnings/inbound.ts';
 import { selectInboundOf, selectOpenInbound } from '../warnings/warnings-table.ts';
@@ -26,6 +25,8 @@ import {
   updateProblem,
   type StoredSource,
 } from './sources-table.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** A longer pause between runs means that we were away, which is not the sender's fault. */
 const GAP_MS = 30_000;
@@ -34,14 +35,17 @@ const GRACE_MS = 300_000;
 /** Longer than Alertmanager's default `repeat_interval`, so that one cause pages once. */
 const LOSING_MS = 5 * HOUR_MS;
 
-export class SourceWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly schedule = { everyMs: 5_000 };
-  protected readonly failure = 'cannot watch sources';
+export class SourceWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
+  protected readonly plan = {
+    name: 'watch-sources',
+    failure: 'cannot watch sources',
+    everyMs: 5_000,
+  };
   #ranAtMs = 0;
   #listeningSinceMs = 0;
 
   async run(): Promise<void> {
-    const { database, clock } = this.parts;
+    const { database, clock } = this.deps;
     const sources = (await hasSources(database)) ? await selectSources(database) : [];
     if (clock() - this.#ranAtMs > GAP_MS) this.#listeningSinceMs = clock();
     for (const source of sources) {
@@ -58,7 +62,7 @@ export class SourceWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: stri
     const source = await lockSource(tx, { id });
     if (source === null) return;
     const { signals, steps } = await this.#findDue(tx, source);
-    const context = { atMs: this.parts.clock(), apiUrl: this.parts.apiUrl };
+    const context = { atMs: this.deps.clock(), apiUrl: this.deps.apiUrl };
     await storeSteps(tx, steps, context);
     await applySignals(tx, source.definition, signals, context);
     const first = source.unreached.find(({ isReported }) => !isReported);
@@ -80,7 +84,7 @@ export class SourceWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: stri
 
   async #findDue(db: Queryable, source: StoredSource) {
     const { definition } = source;
-    const atMs = this.parts.clock();
+    const atMs = this.deps.clock();
     const own = [SILENT_KEY, TEST_KEY, UNREACHED_KEY, LOSING_KEY, UNREADABLE_KEY].map((key) =>
       nameSubject(definition, key),
     );

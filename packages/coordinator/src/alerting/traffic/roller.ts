@@ -1,18 +1,23 @@
 /** Rolls up finished hours of traffic. It runs on one coordinator at a time. */
 import type { Database } from '../../platform/store/database.ts';
 import { rollTrafficHours } from './traffic-table.ts';
-import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Agents report within seconds, and a late report makes its hour due again. */
 const SETTLES_MS = 65 * 60_000;
 const HOURS_AT_ONCE = 200;
 
-export class TrafficRoller extends PeriodicTask {
-  protected readonly schedule = { everyMs: 60_000, firstInMs: 60_000 };
-  protected readonly failure = 'cannot roll up traffic; retrying';
+export class TrafficRoller extends BackgroundJob<TaskDeps> {
+  protected readonly plan = {
+    name: 'roll-up-traffic',
+    failure: 'cannot roll up traffic; retrying',
+    everyMs: 60_000,
+    firstInMs: 60_000,
+  };
 
   run(): Promise<void> {
-    return rollUpTraffic(this.parts.database, this.parts.clock());
+    return rollUpTraffic(this.deps.database, this.deps.clock());
   }
 }
 

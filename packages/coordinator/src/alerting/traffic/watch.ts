@@ -10,8 +10,9 @@ import {
   selectFloods,
   selectTraffic,
 } from './traffic-table.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { sumTraffic, reportedUntilMs } from './figures.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const WINDOW_MS = 60_000;
 /** Two steps, plus the reporting delay. */
@@ -19,9 +20,13 @@ const FLOOD_MS = 35_000;
 /** An alert ends after this long healthy, so that an intermittent problem is one alert. */
 const HEALTHY_FOR_MS = 120_000;
 
-export class TrafficWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly schedule = { everyMs: TRAFFIC_STEP_MS, firstInMs: TRAFFIC_STEP_MS };
-  protected readonly failure = 'cannot evaluate traffic alerts';
+export class TrafficWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
+  protected readonly plan = {
+    name: 'evaluate-traffic',
+    failure: 'cannot evaluate traffic alerts',
+    everyMs: TRAFFIC_STEP_MS,
+    firstInMs: TRAFFIC_STEP_MS,
+  };
   /** When there was last a problem, by kind and monitor. */
   readonly #badAt = new Map<string, number>();
 
@@ -31,7 +36,7 @@ export class TrafficWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: str
   }
 
   async run(): Promise<void> {
-    const { database, clock } = this.parts;
+    const { database, clock } = this.deps;
     const nowMs = clock();
     for (const monitor of await selectTrafficMonitors(database)) {
       const problem = await problemOf(database, monitor, nowMs);
@@ -43,11 +48,11 @@ export class TrafficWatch extends PeriodicTask<TaskDeps & { readonly apiUrl: str
       const problem = floods.get(monitor.labels[SERVICE_LABEL] ?? '') ?? null;
       await this.#notify({ kind: 'flood', monitor, problem }, nowMs);
     }
-    await notifyOfBans({ ...this.parts, nowMs });
+    await notifyOfBans({ ...this.deps, nowMs });
   }
 
   async #notify(news: TrafficNews, nowMs: number): Promise<void> {
-    const { database, apiUrl, log } = this.parts;
+    const { database, apiUrl, log } = this.deps;
     const { kind, monitor, problem } = news;
     const key = `${kind}/${monitor.id}`;
     if (problem !== null) this.#badAt.set(key, nowMs);

@@ -10,7 +10,6 @@ import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import { lockOwnedShards, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { judgeRound, type Known, type Round } from './judge.ts';
@@ -19,10 +18,10 @@ import { WARNING_KINDS } from './kinds/index.ts';
 import { selectMemories, upsertMemories } from './memories-table.ts';
 import { reportProblems } from './report.ts';
 import { selectSeenWarnings, type StoredWarning } from './warnings-table.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const LOAD_AT_ONCE = 1_000;
 const WRITE_AT_ONCE = 200;
-const RETRY_MS = 1_000;
 /** Lets the first rounds of many monitors share one query. */
 const GATHER_MS = 200;
 const MAX_WAITING_ROUNDS = 8;
@@ -55,31 +54,23 @@ interface Change {
   readonly isReported: boolean;
 }
 
-export class WarningEvaluator {
-  readonly #deps: WarningEvaluatorDeps;
+export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
+  protected readonly plan = {
+    name: 'evaluate-warnings',
+    failure: 'cannot update warnings; retrying',
+    everyMs: HOUR_MS,
+    retryMs: 1_000,
+  };
   /** An edit or a takeover makes a new definition object, so the stored state is read again. */
   readonly #followed = new WeakMap<Monitor, Followed>();
   readonly #unloaded = new Set<Followed>();
   readonly #changes = new Map<string, Change>();
-  readonly #repeater = new Repeater(() => this.#work());
-  readonly #addresses = (): string[] => this.#deps.roster.addresses();
+  readonly #addresses = (): string[] => this.deps.roster.addresses();
   #isIdle = true;
-
-  constructor(deps: WarningEvaluatorDeps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#repeater.stop();
-  }
 
   /** Called by the loop after each commit. Only updates memory. */
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
-    const { scheduler } = this.#deps;
+    const { scheduler } = this.deps;
     for (const { result, counted } of results) {
       const scheduled = scheduler.get(result.monitor);
       if (scheduled?.checkDigest !== result.check || (result.final && !counted)) continue;
@@ -93,7 +84,7 @@ export class WarningEvaluator {
     }
     if (!this.#isIdle || this.#unloaded.size + this.#changes.size === 0) return;
     this.#isIdle = false;
-    this.#repeater.wake();
+    this.wake();
   }
 
   #follow({ definition, checkDigest, shard }: ScheduledMonitor): Followed {
@@ -140,29 +131,24 @@ export class WarningEvaluator {
       return judgeRound(kind, seen, known);
     } catch (error) {
       const about = { err: error, monitor: seen.monitor.id, kind: kind.name };
-      this.#deps.log.error(about, 'cannot judge a round for warnings');
+      this.deps.log.error(about, 'cannot judge a round for warnings');
       return known;
     }
   }
 
-  async #work(): Promise<number> {
+  async run(): Promise<number> {
     this.#isIdle = this.#unloaded.size + this.#changes.size === 0;
     if (this.#isIdle) return HOUR_MS;
-    try {
-      // Changes go first, so that an edited monitor loads what its last revision reported.
-      while (this.#changes.size > 0) await this.#write();
-      if (this.#unloaded.size > 0) await this.#load();
-      return this.#unloaded.size >= LOAD_AT_ONCE ? 0 : GATHER_MS;
-    } catch (error) {
-      this.#repeater.fail(this.#deps.log, error, 'cannot update warnings; retrying');
-      return RETRY_MS;
-    }
+    // Changes go first, so that an edited monitor loads what its last revision reported.
+    while (this.#changes.size > 0) await this.#write();
+    if (this.#unloaded.size > 0) await this.#load();
+    return this.#unloaded.size >= LOAD_AT_ONCE ? 0 : GATHER_MS;
   }
 
   async #load(): Promise<void> {
     const all = [...this.#unloaded].slice(0, LOAD_AT_ONCE);
     const ids = all.map(({ definition }) => definition.id);
-    const [open, memories] = await this.#deps.database.transaction(async (tx) => {
+    const [open, memories] = await this.deps.database.transaction(async (tx) => {
       // Waits for a review that is resolving one of them.
       await lock(tx, 'warnings');
       return [await selectSeenWarnings(tx, ids), await selectMemories(tx, ids)] as const;
@@ -187,20 +173,20 @@ export class WarningEvaluator {
   }
 
   #isCurrent({ definition }: Followed): boolean {
-    return this.#deps.scheduler.get(definition.id)?.definition === definition;
+    return this.deps.scheduler.get(definition.id)?.definition === definition;
   }
 
   async #write(): Promise<void> {
     const entries = [...this.#changes].slice(0, WRITE_AT_ONCE);
     const changes = entries.map(([, change]) => change);
-    await this.#deps.database.transaction((tx) => this.#writeChanges(tx, changes));
+    await this.deps.database.transaction((tx) => this.#writeChanges(tx, changes));
     for (const [key, change] of entries) {
       if (this.#changes.get(key) === change) this.#changes.delete(key);
     }
   }
 
   async #writeChanges(tx: Queryable, changes: readonly Change[]): Promise<void> {
-    const { me, ownership, links } = this.#deps;
+    const { me, ownership, links } = this.deps;
     const shards = new Set(changes.map(({ followed }) => followed.shard));
     const epochs = new Map([...ownership.held].filter(([shard]) => shards.has(shard)));
     const held = await lockOwnedShards(tx, me.id, epochs);

@@ -1,6 +1,5 @@
 /** Resolves the warnings that no round will: those of paused or deleted monitors, and of kinds turned off. */
 import { warningLimitMs } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
@@ -11,15 +10,20 @@ import {
   selectUnreviewed,
   type UnreviewedSighting,
 } from './warnings-table.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const AT_ONCE = 200;
 
-export class WarningReview extends PeriodicTask<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly schedule = { everyMs: 5_000 };
-  protected readonly failure = 'cannot review warnings';
+export class WarningReview extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
+  protected readonly plan = {
+    name: 'review-warnings',
+    failure: 'cannot review warnings',
+    everyMs: 5_000,
+  };
 
   async run(): Promise<void> {
-    const { database } = this.parts;
+    const { database } = this.deps;
     if (!(await hasSightings(database))) return;
     while (!this.isStopping && (await selectUnreviewed(database, 1)).length > 0) {
       await database.transaction((tx) => this.#review(tx));
@@ -27,7 +31,7 @@ export class WarningReview extends PeriodicTask<TaskDeps & { readonly apiUrl: st
   }
 
   async #review(tx: Queryable): Promise<void> {
-    const { clock, apiUrl } = this.parts;
+    const { clock, apiUrl } = this.deps;
     await lock(tx, 'warnings');
     for (const sighting of await selectUnreviewed(tx, AT_ONCE)) {
       const { kind: name, definition: monitor } = sighting;

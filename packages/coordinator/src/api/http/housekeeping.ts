@@ -11,28 +11,37 @@ import { pruneSessions, pruneSignInCodes } from '../../manage/sign-in/sessions-t
 import type { ApiContext } from './context.ts';
 import { emitLostAgents } from '../../publishing/events/agent-watch.ts';
 import { pruneCredentials } from '../../platform/accounts/credentials-table.ts';
-import { JobRuns } from '../../platform/runtime/failing-jobs.ts';
-import { onTicks } from '../../platform/runtime/tick.ts';
+import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
+import { runWhileOpen } from './run-while-open.ts';
 
-const PRUNE_EVERY_MS = 60_000;
 const EVENT_HOURS = 1;
 const EVENT_ROWS = 100_000;
 /** For bans, notices and alerts. */
 const RETENTION_DAYS = 90;
-const WATCH_EVERY_MS = 2_000;
-/** Gives agents time to reconnect after this coordinator starts. */
-const WATCH_AFTER_MS = 30_000;
+
+const PRUNING = {
+  name: 'prune-api-data',
+  failure: 'housekeeping of the API failed',
+  everyMs: 60_000,
+  firstInMs: 60_000,
+};
+const WATCHING = {
+  name: 'announce-lost-agents',
+  failure: 'cannot announce lost agents',
+  everyMs: 2_000,
+  /** Gives agents time to reconnect after this coordinator starts. */
+  firstInMs: 30_000,
+  mayOverlap: true,
+};
 
 export function startHousekeeping(
   app: FastifyInstance,
   { database, clock, log }: ApiContext,
 ): void {
-  const startedAt = clock();
-  const [prunings, watches] = [new JobRuns(), new JobRuns()];
-  const attempt = (work: Promise<void>, runs = prunings): Promise<void> =>
-    work.catch((error: unknown) => runs.fail(log, error, 'housekeeping of the API failed'));
+  const attempt = (work: Promise<void>): Promise<void> =>
+    work.catch((error: unknown) => pruning.fail(error));
   // One after the other: together they would open every connection of the pool.
-  const prune = async (): Promise<void> => {
+  const pruning: PlainJob = backgroundJob(log, PRUNING, async () => {
     await attempt(pruneEvents(database, EVENT_HOURS, EVENT_ROWS));
     await attempt(pruneIdempotency(database));
     await attempt(pruneBans(database, RETENTION_DAYS));
@@ -43,15 +52,7 @@ export function startHousekeeping(
     await attempt(pruneSessions(database));
     await attempt(pruneSignInCodes(database));
     await attempt(pruneCredentials(database));
-  };
-  const pruning = onTicks(PRUNE_EVERY_MS, () => void prune().then(() => prunings.endRun()));
-  const watching = onTicks(WATCH_EVERY_MS, () => {
-    if (clock() - startedAt < WATCH_AFTER_MS) return;
-    void attempt(emitLostAgents(database, clock), watches).then(() => watches.endRun());
   });
-  app.addHook('onClose', () => {
-    pruning.stop();
-    watching.stop();
-    for (const runs of [prunings, watches]) runs.forget();
-  });
+  const watching = backgroundJob(log, WATCHING, () => emitLostAgents(database, clock));
+  for (const job of [pruning, watching]) runWhileOpen(app, job);
 }

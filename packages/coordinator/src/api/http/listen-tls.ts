@@ -14,9 +14,15 @@ import {
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { TlsSettings } from './tls-settings.ts';
+import { backgroundJob } from '../../platform/runtime/background-job.ts';
 
-/** A renewed certificate is in use within this time. */
-const POLL_EVERY_MS = 60_000;
+const PLAN = {
+  name: 'reload-certificate',
+  failure: 'the new certificate of the API cannot be used',
+  /** A renewed certificate is in use within this time. */
+  everyMs: 60_000,
+  firstInMs: 60_000,
+};
 
 /** Hands decrypted connections to `http`. Throws `config.invalid`. */
 export async function listenTls(
@@ -38,22 +44,18 @@ export async function listenTls(
   );
   server.on('tlsClientError', (error) => log.debug({ err: error }, 'a TLS handshake failed'));
   await open(server, settings);
-  const timer = setInterval(() => {
-    read(settings)
-      .then((now) => {
-        if (now.stamp === served.stamp) return;
-        // Throws if the new key is not written yet; the previous pair then stays in use.
-        server.setSecureContext(now.usual);
-        served = now;
-        log.info('the API uses its renewed certificate');
-      })
-      .catch((error: unknown) =>
-        log.warn({ err: error }, 'the new certificate of the API cannot be used'),
-      );
-  }, POLL_EVERY_MS);
+  const reloading = backgroundJob(log, PLAN, async () => {
+    const now = await read(settings);
+    if (now.stamp === served.stamp) return;
+    // Throws if the new key is not written yet; the previous pair then stays in use.
+    server.setSecureContext(now.usual);
+    served = now;
+    log.info('the API uses its renewed certificate');
+  });
+  reloading.start();
   return {
     close() {
-      clearInterval(timer);
+      void reloading.stop();
       server.close();
     },
   };

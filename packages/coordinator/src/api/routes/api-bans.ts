@@ -38,7 +38,7 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
     params: Path,
     handler: async ({ params: { id }, actor }) => {
       await lift(database, id, actor);
-      await guard.refresh();
+      await guard.run();
     },
   });
 }

@@ -8,7 +8,7 @@ import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
 import { CREDENTIAL_MS } from './credentials.ts';
 import { selectEnrolledNkeys } from './enrolment-table.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
 /** Twice a credential's life: clocks differ, and a key ring can be signed before it is published. */
 export const EXPOSED_MS = 2 * CREDENTIAL_MS;

@@ -26,8 +26,8 @@ import type { KeyRings } from '../keys/keyrings.ts';
 import { LOST_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
 import { Revocations } from './revocations.ts';
 import { upsertAgentStatuses, type AgentStatus } from '../../platform/store/agents.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { onTicks, type Ticker } from '../../platform/runtime/tick.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 
@@ -40,11 +40,16 @@ interface RosterDeps extends TaskDeps {
   readonly drains: { readonly agents: ReadonlySet<string> };
 }
 
-export class AgentRoster {
+export class AgentRoster extends BackgroundJob<RosterDeps> {
+  protected readonly plan = {
+    name: 'store-agent-statuses',
+    failure: 'agent statuses are not written yet',
+    everyMs: WRITE_EVERY_MS,
+    firstInMs: WRITE_EVERY_MS,
+    mayOverlap: true,
+  };
   readonly #statuses: Map<string, AgentStatus>;
   readonly #unwritten = new Set<string>();
-  readonly #writes = new Set<Promise<void>>();
-  readonly #deps: RosterDeps;
   /** Each agent's latest keepalive, which lists its capabilities. */
   readonly #beats = new Map<string, Beat>();
   /** Agents that lack a check type. Usually empty, which keeps `unable` cheap. */
@@ -67,16 +72,15 @@ export class AgentRoster {
   /** Set while the server has former names. */
   move: ServerMove | null = null;
   #subscription: { unsubscribe(): void } | null = null;
-  #ticker: Ticker | null = null;
 
   constructor(known: Map<string, AgentStatus>, deps: RosterDeps) {
+    super(deps);
     this.#statuses = known;
-    this.#deps = deps;
     this.#revocations = new Revocations(deps);
   }
 
-  start(): void {
-    const { bus, me, credentials, drains, keyRings, clock, log } = this.#deps;
+  override start(): void {
+    const { bus, me, credentials, drains, keyRings, clock, log } = this.deps;
     this.#subscription = onBeat(
       bus,
       (beat) => {
@@ -108,16 +112,13 @@ export class AgentRoster {
       },
       (subject, error) => log.warn({ subject, err: error }, 'malformed keepalive'),
     );
-    this.#ticker = onTicks(WRITE_EVERY_MS, () => {
-      const write = this.#write().finally(() => this.#writes.delete(write));
-      this.#writes.add(write);
-    });
+    super.start();
   }
 
   /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
   #note(beat: Beat, nowMs: number): void {
     const startedAtMs = parseTimestamp(beat.startedAt);
-    if (!this.#deps.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
+    if (!this.deps.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
     this.#statuses.set(beat.agent, {
       agent: beat.agent,
       region: beat.region,
@@ -135,12 +136,10 @@ export class AgentRoster {
     this.#unwritten.add(beat.agent);
   }
 
-  async stop(): Promise<void> {
+  override async stop(): Promise<void> {
     this.#subscription?.unsubscribe();
-    this.#ticker?.stop();
-    // Their statuses are no longer in `#unwritten`, and the pool closes after this.
-    await Promise.all(this.#writes);
-    await this.#write();
+    await super.stop();
+    await this.run();
   }
 
   status(agent: string): AgentStatus | undefined {
@@ -155,7 +154,7 @@ export class AgentRoster {
   isAlive(agent: string): boolean {
     const status = this.#statuses.get(agent);
     // A status that was loaded at the start may be from a clock that was ahead.
-    return Math.abs(this.#deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
+    return Math.abs(this.deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
   }
 
   /** Whether the agent is online and has confirmed that it is drained. */
@@ -170,7 +169,7 @@ export class AgentRoster {
   chooseAgent({ region, round, issuedAt, check: { definition } }: Job): string | null {
     const isExposed = this.#revocations.isExposed(region);
     if (!isExposed && !needsProgram(definition) && this.#full.size === 0) return null;
-    const agents = this.#deps.keyRings.ring
+    const agents = this.deps.keyRings.ring
       .voters()
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
@@ -283,12 +282,13 @@ export class AgentRoster {
     return unable;
   }
 
-  async #write(): Promise<void> {
+  /** Stores the statuses that have changed. Never rejects. */
+  async run(): Promise<void> {
     const agents = [...this.#unwritten];
     this.#unwritten.clear();
     const rows = agents.flatMap((agent) => this.#statuses.get(agent) ?? []);
     try {
-      await upsertAgentStatuses(this.#deps.database, rows);
+      await upsertAgentStatuses(this.deps.database, rows);
     } catch (error) {
       await this.#writeApart(rows, error);
     }
@@ -298,18 +298,18 @@ export class AgentRoster {
   async #writeApart(rows: readonly AgentStatus[], error: unknown): Promise<void> {
     if (isTrustMonitorError(error, 'postgres.unavailable')) {
       for (const { agent } of rows) this.#unwritten.add(agent);
-      this.#deps.log.warn({ err: error }, 'agent statuses are not written yet');
+      this.fail(error);
       return;
     }
     if (rows.length === 1) {
-      this.#deps.log.warn(
+      this.deps.log.warn(
         { err: error, agent: rows[0]?.agent },
         'an agent status cannot be written',
       );
       return;
     }
     for (const row of rows) {
-      await upsertAgentStatuses(this.#deps.database, [row]).catch((cause: unknown) =>
+      await upsertAgentStatuses(this.deps.database, [row]).catch((cause: unknown) =>
         this.#writeApart([row], cause),
       );
     }

@@ -6,7 +6,8 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from './report-key.ts';
 import type { KeyRings } from './keyrings.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;
@@ -17,17 +18,21 @@ interface KeyRingPollerDeps extends TaskDeps {
   readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
 }
 
-export class KeyRingPoller extends PeriodicTask<KeyRingPollerDeps> {
-  /** Bounds how long other coordinators keep counting a revoked agent's votes. */
-  protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
-  protected readonly failure = 'new key ring versions cannot be read';
+export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
+  protected readonly plan = {
+    name: 'read-key-ring',
+    failure: 'new key ring versions cannot be read',
+    /** Bounds how long other coordinators keep counting a revoked agent's votes. */
+    everyMs: 1_000,
+    firstInMs: 1_000,
+  };
   /** The version that the file holds, as far as we know. */
   #written = 0;
   /** The last logged state of the report key. */
   #reported = '';
 
   async run(): Promise<void> {
-    const { keyRings, database, log } = this.parts;
+    const { keyRings, database, log } = this.deps;
     this.#reloadReportKey();
     await finishesWithin(POLL_LIMIT_MS, keyRings.poll(database));
     const { ring, envelopes } = keyRings.current;
@@ -38,7 +43,7 @@ export class KeyRingPoller extends PeriodicTask<KeyRingPollerDeps> {
   }
 
   #reloadReportKey(): void {
-    const { reportKey, log } = this.parts;
+    const { reportKey, log } = this.deps;
     try {
       reportKey.refresh();
     } catch (error) {
@@ -54,7 +59,7 @@ export class KeyRingPoller extends PeriodicTask<KeyRingPollerDeps> {
 
   /** A read-only folder is fine: the database also has all versions. */
   async #write(text: string): Promise<void> {
-    const { file, log } = this.parts;
+    const { file, log } = this.deps;
     const draft = `${file}.${process.pid}.tmp`;
     try {
       await writeFile(draft, `${text}\n`, { mode: 0o644 });

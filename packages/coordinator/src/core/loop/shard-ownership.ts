@@ -17,8 +17,7 @@ import type { CycleStats } from './cycle-stats.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
 import { trySchedule, type Scheduler } from '../rounds/scheduler.ts';
-import type { LeaderTasks } from '../../platform/leases/leader-tasks.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { LeaderTasks, TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
 const MAX_CHANGES_PER_PASS = 500;
 const RETRY_MS = 500;

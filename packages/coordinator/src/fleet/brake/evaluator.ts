@@ -2,7 +2,8 @@
 import { deleteHeldFleets, upsertHeldFleet } from './brake-table.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import type { FleetBrake } from './brake.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Other coordinators ignore a hold that is not refreshed for 30 s. */
 const NOTE_EVERY_MS = 10_000;
@@ -13,21 +14,25 @@ export interface BrakeEvaluatorDeps extends TaskDeps {
   readonly me: Pick<Registration, 'id'>;
 }
 
-export class BrakeEvaluator extends PeriodicTask<BrakeEvaluatorDeps> {
-  protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
-  /** The brake still holds; only its notification is delayed. */
-  protected readonly failure = 'cannot store the state of the fleet brake';
+export class BrakeEvaluator extends BackgroundJob<BrakeEvaluatorDeps> {
+  protected readonly plan = {
+    name: 'evaluate-brake',
+    /** The brake still holds; only its notification is delayed. */
+    failure: 'cannot store the state of the fleet brake',
+    everyMs: 1_000,
+    firstInMs: 1_000,
+  };
   /** The stored hold, and when it was written. */
   #noted: { readonly sinceMs: number; readonly atMs: number } | null = null;
 
   /** The coordinators that take over its monitors start their own holds. */
   override async stop(): Promise<void> {
     await super.stop();
-    await this.#forget().catch((err: unknown) => this.parts.log.warn({ err }, this.failure));
+    await this.#forget().catch((err: unknown) => this.deps.log.warn({ err }, this.plan.failure));
   }
 
   async run(): Promise<void> {
-    const { brake, database, clock, me } = this.parts;
+    const { brake, database, clock, me } = this.deps;
     brake.look();
     const { hold } = brake;
     const nowMs = clock();
@@ -40,7 +45,7 @@ export class BrakeEvaluator extends PeriodicTask<BrakeEvaluatorDeps> {
 
   async #forget(): Promise<void> {
     if (this.#noted === null) return;
-    const { database, clock, me } = this.parts;
+    const { database, clock, me } = this.deps;
     await deleteHeldFleets(database, me.id, new Date(clock() - FORGET_AFTER_MS));
     this.#noted = null;
   }

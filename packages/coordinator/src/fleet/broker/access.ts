@@ -11,7 +11,8 @@ import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../../core/agents/revocations.ts';
 import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 30_000;
@@ -27,9 +28,12 @@ interface Deps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
 }
 
-export class BrokerAccess extends PeriodicTask<Deps> {
-  protected readonly schedule = { everyMs: 1_000 };
-  protected readonly failure = 'revoked agents cannot be disconnected from the broker';
+export class BrokerAccess extends BackgroundJob<Deps> {
+  protected readonly plan = {
+    name: 'revoke-broker-access',
+    failure: 'revoked agents cannot be disconnected from the broker',
+    everyMs: 1_000,
+  };
   readonly connections = new BrokerConnections();
   /** How far the broker's clock is ahead; 0 while it agrees. */
   offsetMs = 0;
@@ -53,23 +57,24 @@ export class BrokerAccess extends PeriodicTask<Deps> {
 
   override async stop(): Promise<void> {
     await super.stop();
-    await this.parts.revoker?.close();
+    await this.deps.revoker?.close();
   }
 
   async run(): Promise<void> {
-    const { clock, log } = this.parts;
+    const { clock, log } = this.deps;
     if (!this.#isDue()) return;
     this.connections.beginListing(clock());
     this.#askServers();
     // If the database is down, keep the previous list.
     await this.#load().catch((err: unknown) => log.debug({ err }, 'revocations cannot be read'));
     const problem = await this.#publish().catch((error: unknown) => String(error));
-    if (problem !== null && problem !== this.#problem) log.warn({ reason: problem }, this.failure);
+    if (problem !== null && problem !== this.#problem)
+      log.warn({ reason: problem }, this.plan.failure);
     this.#problem = problem;
   }
 
   #isDue(): boolean {
-    const { keyRings, clock } = this.parts;
+    const { keyRings, clock } = this.deps;
     return (
       this.#revoked.size > 0 ||
       this.#revocations.isAnyExposed() ||
@@ -79,7 +84,7 @@ export class BrokerAccess extends PeriodicTask<Deps> {
   }
 
   async #load(): Promise<void> {
-    const { keyRings, database, clock } = this.parts;
+    const { keyRings, database, clock } = this.deps;
     // Read connections first, so that the key ring includes any of them that has just joined.
     const { agents } = this.connections;
     await keyRings.refresh(database);
@@ -93,7 +98,7 @@ export class BrokerAccess extends PeriodicTask<Deps> {
 
   /** Returns the reason for a failure, or null. */
   async #publish(): Promise<string | null> {
-    const { revoker } = this.parts;
+    const { revoker } = this.deps;
     if (this.#revoked.size === 0 && !this.#isListAtBroker) return null;
     if (revoker === null) return NO_KEYS;
     await revoker.publish(this.#revoked);

@@ -5,16 +5,27 @@ import { clocksAgree } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { LOST_AFTER_MS } from '../../core/agents/lost.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { deleteOldAnchors, upsertAnchor } from './anchors-table.ts';
 import { isBacked, judge, type Move, type Reading } from './judge.ts';
 import { dateByNetworkTime, repairFutureTimes } from './repair.ts';
 import type { Run } from './restart.ts';
+import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
-const JUDGE_EVERY_MS = 2_000;
-/** Also how long a step of the database's clock goes unnoticed. */
-const STORE_EVERY_MS = 2_000;
+const JUDGING = {
+  name: 'compare-clocks',
+  failure: 'cannot compare the clocks',
+  everyMs: 2_000,
+  firstInMs: 2_000,
+};
+const STORING = {
+  name: 'store-time',
+  failure: "cannot store the network's time",
+  level: 'debug',
+  /** Also how long a step of the database's clock goes unnoticed. */
+  everyMs: 2_000,
+  firstInMs: 2_000,
+} as const;
 /** Agents that are online send a keepalive in this time. */
 const FIRST_READINGS_MS = 3_000;
 /** As in the function `network_time`. */
@@ -43,20 +54,17 @@ export class ClockSkewDetector {
   readonly #deps: KeeperDeps;
   /** `heardAt` is by the monotonic clock. */
   readonly #readings = new Map<string, Reading & { readonly heardAt: number }>();
-  readonly #judging = new Repeater(() => {
-    this.#judge();
-    return Promise.resolve(JUDGE_EVERY_MS);
-  });
-  readonly #storing = new Repeater(async () => {
-    await this.#store().catch((err: unknown) => this.#deps.log.debug({ err }, 'time not stored'));
-    return STORE_EVERY_MS;
-  });
+  readonly #jobs: readonly PlainJob[];
   #others: readonly WrongClock[] = [];
   #proposed: { readonly byMs: number; readonly since: number } | null = null;
   #judgedAt = 0;
 
   constructor(deps: KeeperDeps) {
     this.#deps = deps;
+    this.#jobs = [
+      backgroundJob(deps.log, JUDGING, () => this.#judge()),
+      backgroundJob(deps.log, STORING, () => this.#store()),
+    ];
   }
 
   /** Call before anything is scheduled. After a gap, the agents are asked what time it is. */
@@ -74,12 +82,11 @@ export class ClockSkewDetector {
     await deleteOldAnchors(database);
     await this.#store();
     this.#judgedAt = performance.now();
-    this.#judging.start(JUDGE_EVERY_MS);
-    this.#storing.start(STORE_EVERY_MS);
+    for (const job of this.#jobs) job.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#judging.stop(), this.#storing.stop()]);
+    await Promise.all(this.#jobs.map((job) => job.stop()));
   }
 
   /** Takes the keepalive of an enrolled agent. */
@@ -136,7 +143,7 @@ export class ClockSkewDetector {
     });
   }
 
-  #judge(): void {
+  #judge(): undefined {
     const { time, restart, log } = this.#deps;
     const now = performance.now();
     const readings = this.#online().map(([, reading]) => reading);

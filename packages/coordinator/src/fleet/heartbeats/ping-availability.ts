@@ -11,34 +11,38 @@
  * the next comes a day later.
  */
 import { extendListening, postponeDeadlines, noteListening } from './heartbeats-table.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
-import { onTicks, type Ticker } from '../../platform/runtime/tick.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
 const NOTE_EVERY_MS = 5_000;
 /** The margin keeps a slow statement from counting as a gap. */
 const GAP_MS = NOTE_EVERY_MS + 2_000;
 const LONG_GAP_MS = 240_000;
+const PLAN = {
+  name: 'note-ping-availability',
+  failure: 'cannot note that pings are accepted',
+  /** A database outage shows up as a gap afterwards. */
+  level: 'debug',
+  everyMs: NOTE_EVERY_MS,
+  mayOverlap: true,
+} as const;
 
 export class PingAvailability {
   readonly #deps: TaskDeps;
-  #ticker: Ticker | null = null;
-  #noting: Promise<void> = Promise.resolve();
+  readonly #job: PlainJob;
 
   constructor(deps: TaskDeps) {
     this.#deps = deps;
+    this.#job = backgroundJob(deps.log, PLAN, () => this.note());
   }
 
   async start(): Promise<void> {
     await this.note();
-    this.#ticker = onTicks(NOTE_EVERY_MS, () => {
-      // A database outage shows up as a gap afterwards.
-      this.#noting = this.note().catch(() => undefined);
-    });
+    this.#job.start(NOTE_EVERY_MS);
   }
 
-  async stop(): Promise<void> {
-    this.#ticker?.stop();
-    await this.#noting;
+  stop(): Promise<void> {
+    return this.#job.stop();
   }
 
   /** Also called before each vote, so that none misses a gap. */

@@ -38,7 +38,7 @@ import { selectNewestBatch } from '../../platform/store/results.ts';
 import { judge } from './judge.ts';
 import { extendDeadlines, readMaintenance } from './maintenance.ts';
 import type { PingAvailability } from './ping-availability.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
 /** Well below the count and size limits of a batch. */
 const MAX_RESULTS = 500;

@@ -28,7 +28,6 @@ import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
 import type { Observation } from '../../core/votes/agent-conduct.ts';
 import type { Scheduler } from '../../core/rounds/scheduler.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
 import {
@@ -40,9 +39,14 @@ import {
 } from './plan.ts';
 import { ASK_EARLY_MS, ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
 import { CanaryWatch, candidatesOf } from './symptoms.ts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
-const POLL_EVERY_MS = 2_000;
+const PLAN = {
+  name: 'evaluate-quarantine',
+  failure: 'cannot evaluate the quarantine',
+  everyMs: 2_000,
+};
 
 export interface QuarantineDeps extends TaskDeps {
   readonly bus: Bus;
@@ -69,10 +73,7 @@ export class QuarantineManager {
   readonly #deps: QuarantineDeps;
   readonly #canaries = new CanaryWatch();
   readonly #probation = new Probation((region, check) => !this.unable(check).has(region));
-  readonly #repeater = new Repeater(async () => {
-    await this.#poll();
-    return POLL_EVERY_MS;
-  });
+  readonly #job: PlainJob;
   #regions: ReadonlySet<string> = new Set();
   #answers: ProbationAnswer[] = [];
   #askAtMs = 0;
@@ -85,6 +86,7 @@ export class QuarantineManager {
 
   constructor(deps: QuarantineDeps) {
     this.#deps = deps;
+    this.#job = backgroundJob(deps.log, PLAN, () => this.#poll());
   }
 
   /** Quarantined regions, which rounds skip if they can. */
@@ -115,11 +117,11 @@ export class QuarantineManager {
   /** Resolves after the first attempt to read the quarantine. */
   async start(): Promise<void> {
     await this.#poll();
-    this.#repeater.start(POLL_EVERY_MS);
+    this.#job.start(PLAN.everyMs);
   }
 
   stop(): Promise<void> {
-    return this.#repeater.stop();
+    return this.#job.stop();
   }
 
   /** Receives committed results. */
@@ -131,7 +133,7 @@ export class QuarantineManager {
     const offline = this.#canaries.offline(now);
     const isNew = offline.some((region) => !this.#offline.includes(region));
     this.#offline = offline;
-    if (isNew) this.#repeater.wake();
+    if (isNew) this.#job.wake();
   }
 
   #take(answers: readonly ProbationAnswer[]): void {
@@ -146,7 +148,7 @@ export class QuarantineManager {
 
   /** Never rejects. Keeps the last known state while the database is down. */
   async #poll(): Promise<void> {
-    const { database, keyRings, bus, isFresh, clock, log } = this.#deps;
+    const { database, keyRings, bus, isFresh, clock } = this.#deps;
     const now = clock();
     try {
       const polled = mostlyEmpty(database);
@@ -164,7 +166,7 @@ export class QuarantineManager {
       await this.#judge(now, { flagged, mayHaveLost });
       this.#ask(now);
     } catch (error) {
-      this.#repeater.fail(log, error, 'cannot evaluate the quarantine');
+      this.#job.fail(error);
     }
   }
 

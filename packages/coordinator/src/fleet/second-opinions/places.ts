@@ -10,7 +10,6 @@ import {
   type Monitor,
 } from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import {
   notePlaceReached,
@@ -22,6 +21,7 @@ import { FunctionAgent, type FunctionKey, type FunctionDeps } from './function-a
 import { Globalping } from './globalping.ts';
 import type { Place } from './place.ts';
 import type { BorrowedSettings } from './settings.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
 /** Globalping's probes take at least 5 s to give up, and its API asks for 10 s beyond their timeout. */
 const SHORTEST_TIMEOUT_MS = 5_000;

@@ -5,7 +5,6 @@
 import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@trustmonitor/protocol';
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
-import type { TaskDeps } from '../../platform/leases/periodic-task.ts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { About, Borrow } from '../../core/rounds/effects.ts';
 import { selectLastGood } from '../../platform/store/last-good.ts';
@@ -14,6 +13,7 @@ import { exposureOf, suspectIn, type Exposure } from './exposure.ts';
 import { isLinkCut } from './own-link.ts';
 import { reasonOf, type Answer, type Place, type Question } from './place.ts';
 import type { BorrowedPlaces } from './places.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
 /** Left of the round's wait for looking at the link. */
 const LINK_MS = 4_000;

@@ -7,8 +7,9 @@ import type { ReportKey } from '../../core/keys/report-key.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { signing, type SigningDeps } from '../../core/signing/documents.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;
@@ -17,13 +18,16 @@ interface PlannerDeps extends Omit<SigningDeps, 'signer'>, TaskDeps {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
 }
 
-export class MaintenancePlanner extends PeriodicTask<PlannerDeps> {
-  protected readonly schedule = { everyMs: 60_000 };
-  protected readonly failure = 'cannot announce maintenance';
+export class MaintenancePlanner extends BackgroundJob<PlannerDeps> {
+  protected readonly plan = {
+    name: 'announce-maintenance',
+    failure: 'cannot announce maintenance',
+    everyMs: 60_000,
+  };
 
   /** One transaction per window, so that a failing one does not block the others. */
   async run(): Promise<void> {
-    const { database, clock, log } = this.parts;
+    const { database, clock, log } = this.deps;
     const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
     for (const id of await selectWindowsToPlan(database, reachMs)) {
       try {
@@ -35,9 +39,9 @@ export class MaintenancePlanner extends PeriodicTask<PlannerDeps> {
   }
 
   #announce(id: string): Promise<void> {
-    const { clock, network, isLogged, reportKey } = this.parts;
+    const { clock, network, isLogged, reportKey } = this.deps;
     const signer = reportKey.inForce();
-    return signing(this.parts, async (tx, ring) => {
+    return signing(this.deps, async (tx, ring) => {
       await lockById(tx, 'window', id);
       const window = await selectWindow(tx, id);
       if (window?.definition.schedule.type !== 'cron') return;

@@ -2,7 +2,6 @@
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clocks } from '../../platform/runtime/clock.ts';
-import { JobRuns } from '../../platform/runtime/failing-jobs.ts';
 import { applyRetention, archiveLog } from './drop-expired.ts';
 import { selectOldestPending } from './retention-table.ts';
 import { IN_ROWS_MS } from '../../platform/store/blocks/rollup-block.ts';
@@ -15,8 +14,14 @@ import {
   selectWholeSince,
 } from '../../platform/store/partitions.ts';
 import type { Retention } from '../../platform/retention-periods.ts';
+import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
-const EVERY_MS = 3_600_000;
+const PLAN = {
+  name: 'manage-partitions',
+  failure: 'cannot create upcoming partitions',
+  everyMs: HOUR_MS,
+  firstInMs: HOUR_MS,
+};
 
 /** A rewrite locks its partition, so it waits until packing has had hours to empty it. */
 const MARGIN_MS = 4 * HOUR_MS;
@@ -37,29 +42,24 @@ export interface PartitionManagerDeps extends Clocks {
 
 export class PartitionManager {
   readonly #deps: PartitionManagerDeps;
-  readonly #runs = new JobRuns();
-  #timer: NodeJS.Timeout | null = null;
+  readonly #job: PlainJob;
   #dropping: Promise<void> = Promise.resolve();
 
   constructor(deps: PartitionManagerDeps) {
     this.#deps = deps;
+    this.#job = backgroundJob(deps.log, PLAN, async () => {
+      await this.#dropping;
+      await this.#makeAhead().catch((error: unknown) => this.#job.fail(error));
+      await this.#drop();
+      await this.#archive();
+    });
   }
 
   /** A failure at startup is fatal. Later failures are logged, and leave days to fix the cause. */
   async start(): Promise<void> {
-    const { log } = this.#deps;
     await this.#makeAhead();
-    this.#dropping = this.#drop().then(() => this.#runs.endRun());
-    this.#timer = setInterval(() => {
-      this.#dropping = this.#dropping
-        .then(() => this.#makeAhead())
-        .catch((error: unknown) =>
-          this.#runs.fail(log, error, 'cannot create upcoming partitions', 'error'),
-        )
-        .then(() => this.#drop())
-        .then(() => this.#archive())
-        .then(() => this.#runs.endRun());
-    }, EVERY_MS);
+    this.#dropping = this.#drop();
+    this.#job.start();
   }
 
   async #makeAhead(): Promise<void> {
@@ -69,16 +69,14 @@ export class PartitionManager {
   }
 
   async stop(): Promise<void> {
-    if (this.#timer !== null) clearInterval(this.#timer);
     await this.#dropping;
-    this.#runs.forget();
+    await this.#job.stop();
   }
 
   /** Never at the start: a failed upgrade may still roll back to a release that cannot read the archive. */
   async #archive(): Promise<void> {
-    const { database, log } = this.#deps;
-    await archiveLog(database).catch((error: unknown) => {
-      this.#runs.fail(log, error, 'cannot archive the log; retrying in an hour');
+    await archiveLog(this.#deps.database).catch((error: unknown) => {
+      this.#job.fail(error, 'cannot archive the log; retrying in an hour');
     });
   }
 
@@ -106,7 +104,7 @@ export class PartitionManager {
         await rewriteSparse(database, table, Math.floor((settled() - afterMs) / DAY_MS));
       }
     } catch (error) {
-      this.#runs.fail(log, error, 'cannot apply retention; retrying in an hour');
+      this.#job.fail(error, 'cannot apply retention; retrying in an hour');
     }
   }
 }

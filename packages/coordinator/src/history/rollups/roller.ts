@@ -5,7 +5,6 @@
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clocks } from '../../platform/runtime/clock.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { packRollups } from './pack-rollups.ts';
 import { packDue } from './pack-rounds.ts';
@@ -15,6 +14,7 @@ import { selectShare, type Shards } from './share-table.ts';
 import type { Pace } from './steps.ts';
 import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
 import type { Retention } from '../../platform/retention-periods.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const EVERY_MS = 20_000;
 /** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */
@@ -36,33 +36,29 @@ interface RollerDeps extends Clocks {
   readonly heldShards: () => readonly number[];
 }
 
-export class Roller {
-  readonly #deps: RollerDeps;
+export class Roller extends BackgroundJob<RollerDeps> {
+  protected readonly plan = {
+    name: 'roll-up-history',
+    failure: 'cannot roll up history; retrying',
+    everyMs: EVERY_MS,
+    firstInMs: EVERY_MS,
+  };
   #probationFromMs: number;
-  readonly #repeater = new Repeater(async () =>
-    (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS,
-  );
-  #isStopping = false;
   /** The latest sweep of rollups: its hour, and the monitor after which it goes on, if it has not ended. */
   #sweep: { hour: number; after: string | null } = { hour: 0, after: null };
 
   constructor(deps: RollerDeps) {
-    this.#deps = deps;
+    super(deps);
     this.#probationFromMs = deps.settled();
   }
 
-  start(): void {
-    this.#repeater.start(EVERY_MS);
-  }
-
-  stop(): Promise<void> {
-    this.#isStopping = true;
-    return this.#repeater.stop();
+  async run(): Promise<number> {
+    return (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS;
   }
 
   /** One pass. Work that fails stays queued for the next. Returns whether the slice was too short. */
   async roll(): Promise<boolean> {
-    const { database, clock, settled, log, retention, heldShards } = this.#deps;
+    const { database, clock, settled, retention, heldShards } = this.deps;
     try {
       const held = heldShards();
       if (held.length === 0) return false;
@@ -78,14 +74,14 @@ export class Roller {
       if (!isLegacy) await this.#packRollups(pace, shards);
       return performance.now() >= endsAt;
     } catch (error) {
-      this.#repeater.fail(log, error, 'cannot roll up history; retrying');
+      this.fail(error);
       return false;
     }
   }
 
   /** Rollups become old enough on the hour. */
   async #packRollups(pace: Pace, shards: Shards): Promise<void> {
-    const { database, settled } = this.#deps;
+    const { database, settled } = this.deps;
     const nowMs = settled();
     const hour = Math.floor(nowMs / HOUR_MS);
     if (this.#sweep.after === null && this.#sweep.hour !== hour) this.#sweep = { hour, after: '' };
@@ -95,7 +91,7 @@ export class Roller {
   }
 
   async #yield(): Promise<boolean> {
-    await yieldToChecks(this.#deps.lagMs, LONGEST_YIELD_MS);
-    return !this.#isStopping;
+    await yieldToChecks(this.deps.lagMs, LONGEST_YIELD_MS);
+    return !this.isStopping;
   }
 }

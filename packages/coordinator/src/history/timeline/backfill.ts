@@ -5,7 +5,6 @@
 import type { Span, VerdictSpan } from '@trustmonitor/evidence';
 import type { Logger } from 'pino';
 import { errorText } from '../../platform/runtime/errors.ts';
-import { Repeater } from '../../platform/runtime/repeater.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database } from '../../platform/store/database.ts';
@@ -14,6 +13,7 @@ import { lockMonitors } from '../rollups/share-table.ts';
 import { FULL_SPEED } from '../rollups/steps.ts';
 import { deriveSpans } from './legacy.ts';
 import { lockLegacySpan } from './timeline-table.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const EVERY_MS = 60_000;
 const LONGEST_YIELD_MS = 500;
@@ -66,37 +66,17 @@ interface BackfillDeps {
   readonly lagMs: () => number;
 }
 
-export class TimelineBackfill {
-  readonly #deps: BackfillDeps;
-  readonly #repeater = new Repeater(() => this.#run().then(() => EVERY_MS));
-  #isStopping = false;
+export class TimelineBackfill extends BackgroundJob<BackfillDeps> {
+  protected readonly plan = {
+    name: 'convert-timelines',
+    failure: 'cannot convert the history of an earlier release; retrying',
+    everyMs: EVERY_MS,
+  };
 
-  constructor(deps: BackfillDeps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    this.#isStopping = true;
-    return this.#repeater.stop();
-  }
-
-  async #run(): Promise<void> {
-    const { database, log, lagMs } = this.#deps;
-    const failure = 'cannot convert the history of an earlier release; retrying';
-    const pace = () => yieldToChecks(lagMs, LONGEST_YIELD_MS).then(() => !this.#isStopping);
-    try {
-      for (const [monitor, err] of await backfillTimelines(database, pace))
-        this.#repeater.fail(
-          log,
-          new Error(`${monitor}: ${errorText(err)}`, { cause: err }),
-          failure,
-        );
-    } catch (error) {
-      this.#repeater.fail(log, error, failure);
-    }
+  async run(): Promise<void> {
+    const { database, lagMs } = this.deps;
+    const pace = () => yieldToChecks(lagMs, LONGEST_YIELD_MS).then(() => !this.isStopping);
+    for (const [monitor, err] of await backfillTimelines(database, pace))
+      this.fail(new Error(`${monitor}: ${errorText(err)}`, { cause: err }));
   }
 }

@@ -11,7 +11,6 @@
  */
 import { overlap, type Span } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { tryLock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
@@ -27,17 +26,22 @@ import {
   type DayCount,
   type Total,
 } from './totals-table.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** A total of several days replaces at most this many changes. */
 const FEW_CHANGES = 64;
 const LONGEST_YIELD_MS = 500;
 
-export class TimelineSummer extends PeriodicTask<TaskDeps & { readonly lagMs: () => number }> {
-  protected readonly schedule = { everyMs: 60_000 };
-  protected readonly failure = 'cannot sum the timelines of past days';
+export class TimelineSummer extends BackgroundJob<TaskDeps & { readonly lagMs: () => number }> {
+  protected readonly plan = {
+    name: 'sum-timelines',
+    failure: 'cannot sum the timelines of past days',
+    everyMs: 60_000,
+  };
 
   run(): Promise<void> {
-    const { database, clock, lagMs } = this.parts;
+    const { database, clock, lagMs } = this.deps;
     const pace = () => yieldToChecks(lagMs, LONGEST_YIELD_MS).then(() => !this.isStopping);
     return sumTimelines(database, clock(), pace);
   }

@@ -5,8 +5,9 @@ import type { ReportKey } from '../../core/keys/report-key.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import { selectPausedIncidents } from '../../platform/store/incidents.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { signing } from '../../core/signing/documents.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 interface StaleIncidentCloserDeps extends TaskDeps {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
@@ -15,16 +16,20 @@ interface StaleIncidentCloserDeps extends TaskDeps {
   readonly apiUrl: string;
 }
 
-export class StaleIncidentCloser extends PeriodicTask<StaleIncidentCloserDeps> {
-  protected readonly schedule = { everyMs: DAY_MS, retryMs: 60_000 };
-  protected readonly failure = 'cannot close the incidents of paused monitors';
+export class StaleIncidentCloser extends BackgroundJob<StaleIncidentCloserDeps> {
+  protected readonly plan = {
+    name: 'close-paused-incidents',
+    failure: 'cannot close the incidents of paused monitors',
+    everyMs: DAY_MS,
+    retryMs: 60_000,
+  };
 
   async run(): Promise<void> {
-    const { database, reportKey } = this.parts;
+    const { database, reportKey } = this.deps;
     for (const id of await selectPausedIncidents(database)) {
-      await signing(this.parts, async (tx, ring) => {
+      await signing(this.deps, async (tx, ring) => {
         const closings = new Closings(tx, SYSTEM, {
-          ...this.parts,
+          ...this.deps,
           ring,
           ...reportKey.forRecords,
         });

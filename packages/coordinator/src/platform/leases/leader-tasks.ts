@@ -6,6 +6,15 @@
  * idempotent or fenced.
  */
 import type { Logger } from 'pino';
+import type { Clock } from '../runtime/clock.ts';
+import type { Database } from '../store/database.ts';
+
+/** What most background jobs are built from. */
+export interface TaskDeps {
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
 
 export interface LeaderTask {
   /** May be called again after `stop`. */

@@ -36,10 +36,10 @@ import {
 import type { Database } from '../store/database.ts';
 import { releaseShards, takeShards, type Epochs } from './lease-table.ts';
 import { notify } from '../store/notifications.ts';
-import { Repeater } from '../runtime/repeater.ts';
 import type { BrokerLink } from './broker-link.ts';
 import { planLeases, untilExpiry } from './plan.ts';
 import { renew } from './renewal-table.ts';
+import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
 export interface LeaseTimes {
   readonly ttlMs: number;
@@ -75,14 +75,7 @@ export interface KeeperDeps {
 export class LeaseManager {
   readonly #deps: KeeperDeps;
   readonly #times: LeaseTimes;
-  readonly #repeater: Repeater = new Repeater(async () => {
-    try {
-      return (await this.#step()).nextInMs;
-    } catch (error) {
-      this.#repeater.fail(this.#deps.log, error, 'cannot renew leases');
-      return this.#times.stepMs;
-    }
-  });
+  readonly #job: PlainJob;
   /** The shards given to the tenant, with their epochs. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
@@ -92,6 +85,9 @@ export class LeaseManager {
   constructor(deps: KeeperDeps) {
     this.#deps = deps;
     this.#times = deps.times ?? TIMES;
+    const { stepMs: everyMs } = this.#times;
+    const plan = { name: 'renew-leases', failure: 'cannot renew leases', everyMs };
+    this.#job = backgroundJob(deps.log, plan, async () => (await this.#step()).nextInMs);
   }
 
   /** Whether its leases are known to be valid. */
@@ -111,18 +107,18 @@ export class LeaseManager {
     await evictNamesakes(database, me);
     const { watched, nextInMs } = await this.#step();
     await notify(database, 'lease', me.id);
-    this.#repeater.start(nextInMs);
+    this.#job.start(nextInMs);
     await watched;
   }
 
   /** Something changed among the coordinators. */
   wake(): void {
-    this.#repeater.wake();
+    this.#job.wake();
   }
 
   /** Releases all shards for immediate takeover. Call only after the loop has stopped. */
   async stop(): Promise<void> {
-    await this.#repeater.stop();
+    await this.#job.stop();
     const { database, me, log } = this.#deps;
     try {
       await releaseShards(database, me.id, null);

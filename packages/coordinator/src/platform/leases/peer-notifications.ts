@@ -13,9 +13,16 @@ import type { Epochs } from './lease-table.ts';
 import { openListener, type Listener } from './listener.ts';
 import { selectChangedMonitors } from '../store/monitors.ts';
 import type { Channel } from '../store/notifications.ts';
-import { onTicks, type Ticker } from '../runtime/tick.ts';
+import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
-const POLL_EVERY_MS = 5_000;
+const PLAN = {
+  name: 'read-changed-monitors',
+  failure: 'cannot poll for changed monitors',
+  level: 'debug',
+  everyMs: 5_000,
+  firstInMs: 5_000,
+  mayOverlap: true,
+} as const;
 /** Longer than a transaction that writes monitors takes. */
 const REACH_BACK_MS = 60_000;
 const RECONNECT_MS = 1_000;
@@ -32,32 +39,28 @@ export interface PeerNotificationDeps {
 
 export class PeerNotifications {
   readonly #deps: PeerNotificationDeps;
+  readonly #job: PlainJob;
   #listener: Listener | null = null;
   #polledAtMs: number | null = null;
-  #ticker: Ticker | null = null;
   #retry: NodeJS.Timeout | null = null;
-  #looking: Promise<void> = Promise.resolve();
   #connecting: Promise<void> = Promise.resolve();
-  #stopping = false;
 
   constructor(deps: PeerNotificationDeps) {
     this.#deps = deps;
+    this.#job = backgroundJob(deps.log, PLAN, () => this.#poll());
   }
 
   async start(): Promise<void> {
     await this.#connect();
     await this.#poll();
-    this.#ticker = onTicks(POLL_EVERY_MS, () => {
-      this.#looking = this.#poll();
-    });
+    this.#job.start();
   }
 
   async stop(): Promise<void> {
-    this.#stopping = true;
-    this.#ticker?.stop();
+    const stopped = this.#job.stop();
     if (this.#retry !== null) clearTimeout(this.#retry);
     await this.#connecting;
-    await this.#looking;
+    await stopped;
     await this.#listener?.close();
   }
 
@@ -76,7 +79,7 @@ export class PeerNotifications {
 
   #reconnect(): void {
     this.#listener = null;
-    if (this.#stopping) return;
+    if (this.#job.isStopping) return;
     this.#retry = setTimeout(() => {
       this.#connecting = this.#connect();
     }, RECONNECT_MS);
@@ -84,7 +87,7 @@ export class PeerNotifications {
 
   /** Finds monitors whose loaded revision is outdated. */
   async #poll(): Promise<void> {
-    const { database, held, revisionOf, on, log } = this.#deps;
+    const { database, held, revisionOf, on } = this.#deps;
     try {
       const sinceMs = (this.#polledAtMs ?? Date.now()) - REACH_BACK_MS;
       const found = await selectChangedMonitors(database, [...held().keys()], sinceMs);
@@ -93,7 +96,7 @@ export class PeerNotifications {
         if (revisionOf(id) !== (there ? revision : undefined)) on.monitor(id);
       }
     } catch (error) {
-      log.debug({ err: error }, 'cannot poll for changed monitors');
+      this.#job.fail(error);
     }
   }
 }

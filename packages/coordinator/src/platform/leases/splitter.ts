@@ -8,25 +8,23 @@
  * and one that dies in between leaves a valid number of shards.
  */
 import type { Logger } from 'pino';
-import { Repeater } from '../runtime/repeater.ts';
 import type { Database } from '../store/database.ts';
 import { splitNextShard } from './split-table.ts';
+import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
 const SPLIT_EVERY_MS = 250;
-const RETRY_MS = 5_000;
-const IDLE_MS = 3_600_000;
+const PLAN = {
+  name: 'add-shards',
+  failure: 'cannot add a shard; retrying',
+  everyMs: 3_600_000,
+  retryMs: 5_000,
+};
 
-export function shardSplitter(database: Database, wanted: number, log: Logger): Repeater {
-  const repeater: Repeater = new Repeater(async () => {
-    try {
-      const shard = await database.transaction((tx) => splitNextShard(tx, wanted));
-      if (shard === null) return IDLE_MS;
-      log.info({ shard, wanted }, 'shard added');
-      return SPLIT_EVERY_MS;
-    } catch (error) {
-      repeater.fail(log, error, 'cannot add a shard; retrying');
-      return RETRY_MS;
-    }
+export function shardSplitter(database: Database, wanted: number, log: Logger): PlainJob {
+  return backgroundJob(log, PLAN, async () => {
+    const shard = await database.transaction((tx) => splitNextShard(tx, wanted));
+    if (shard === null) return PLAN.everyMs;
+    log.info({ shard, wanted }, 'shard added');
+    return SPLIT_EVERY_MS;
   });
-  return repeater;
 }

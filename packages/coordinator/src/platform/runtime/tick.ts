@@ -1,5 +1,5 @@
 /**
- * The tick that periodic work shares. Waking a process costs more than most of its tasks do, so waits of
+ * The tick that background jobs share. Waking a process costs more than most of their runs do, so waits of
  * whole seconds end together, on whole seconds of the monotonic clock.
  */
 const TICK_MS = 1_000;
@@ -10,21 +10,4 @@ const EARLY_MS = 2;
 export function untilTick(waitMs: number, nowMs = performance.now()): number {
   if (waitMs % TICK_MS !== 0) return waitMs;
   return Math.floor((nowMs + EARLY_MS + waitMs) / TICK_MS) * TICK_MS - Math.floor(nowMs);
-}
-
-export interface Ticker {
-  stop(): void;
-}
-
-/** As `setInterval`, on the shared tick. Unlike with a `Repeater`, a run that hangs does not delay the next. */
-export function onTicks(everyMs: number, run: () => void): Ticker {
-  let timer: NodeJS.Timeout;
-  const arm = (): void => {
-    timer = setTimeout(() => {
-      arm();
-      run();
-    }, untilTick(everyMs));
-  };
-  arm();
-  return { stop: () => clearTimeout(timer) };
 }

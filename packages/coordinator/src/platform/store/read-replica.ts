@@ -5,9 +5,9 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';
 import type { Closing } from '../runtime/closing.ts';
-import { Repeater } from '../runtime/repeater.ts';
 import { openDatabase, type Database, type Queryable } from './database.ts';
 import { onNetworkTime } from './network-time.ts';
+import { backgroundJob } from '../runtime/background-job.ts';
 
 export interface ReplicaDeps {
   readonly database: Database;
@@ -15,14 +15,14 @@ export interface ReplicaDeps {
   readonly log: Logger;
 }
 
-const CHECK_EVERY_MS = 2_000;
+const PLAN = { name: 'check-replica', failure: 'cannot check the replica', everyMs: 2_000 };
 const MAX_LAG_MS = 10_000;
 
 /** Returns the primary if no replica is configured. Transactions always run on the primary. */
 export function openReader(url: string | null, deps: ReplicaDeps, closing: Closing): Database {
   if (url === null) return deps.database;
   const replica = new ReadReplica(url, deps);
-  const checks = new Repeater(() => replica.check().then(() => CHECK_EVERY_MS));
+  const checks = backgroundJob(deps.log, PLAN, () => replica.check());
   checks.start();
   closing.add(() => checks.stop().then(() => replica.close()));
   return { ...deps.database, query: replica.query };

@@ -4,21 +4,26 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';
 import { writeDigest, type Week } from '../../alerting/messages/kinds/digest.ts';
 import { dueWeekEndMs, readWeek } from './week.ts';
-import { PeriodicTask, type TaskDeps } from '../../platform/leases/periodic-task.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 interface DigestDeps extends TaskDeps {
   readonly secretBox: SecretBox;
   readonly publicUrl: string;
 }
 
-export class DigestSender extends PeriodicTask<DigestDeps> {
-  protected readonly schedule = { everyMs: 60_000, firstInMs: 60_000 };
-  protected readonly failure = 'cannot send the weekly digest';
+export class DigestSender extends BackgroundJob<DigestDeps> {
+  protected readonly plan = {
+    name: 'send-digest',
+    failure: 'cannot send the weekly digest',
+    everyMs: 60_000,
+    firstInMs: 60_000,
+  };
 
   async run(): Promise<void> {
-    const { database, clock, log, publicUrl } = this.parts;
+    const { database, clock, log, publicUrl } = this.deps;
     const until = new Date(dueWeekEndMs(clock()));
     let week: Week | null = null;
     while (!this.isStopping) {
@@ -28,7 +33,7 @@ export class DigestSender extends PeriodicTask<DigestDeps> {
       const delayMs = 1_000 * backOffSeconds(failures + 1, 'slowly');
       week ??= await readWeek(database, until.getTime());
       const mail = { to: address, letter: writeDigest(week, publicUrl), signal: this.stopSignal };
-      await sendMail(this.parts, channel, mail)
+      await sendMail(this.deps, channel, mail)
         .catch(acceptUnconfirmed(log))
         .then(
           () => markSent(database, address, until),

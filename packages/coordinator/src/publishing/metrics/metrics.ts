@@ -1,5 +1,5 @@
 /** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
-import { uuid7Time } from '@trustmonitor/protocol';
+import { parseTimestamp, uuid7Time } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import { coalesce } from '../../platform/runtime/coalesce.ts';
 import type { CycleStats } from '../../core/loop/cycle-stats.ts';
@@ -21,6 +21,7 @@ import { storedFamilies } from './stored-metrics.ts';
 import { trafficFamilies, trafficGauges } from './traffic-metrics.ts';
 import type { GaugesDeps } from './cached-gauges.ts';
 import { Reach, listOwn } from '../../platform/teams/index.ts';
+import { listFailingJobs, listJobs } from '../../platform/runtime/background-job.ts';
 
 export interface MetricsDeps extends FleetDeps, GaugesDeps {
   readonly stats: CycleStats;
@@ -104,7 +105,7 @@ export class Metrics {
   }
 
   *#families(stored: StoredGauges | null): Iterable<Family> {
-    const { stats, gateStats, leases, brake, isLogged } = this.#deps;
+    const { stats, gateStats, leases, brake, isLogged, log } = this.#deps;
     yield* loopFamilies(stats);
     yield gauge(
       'trustmonitor_baselines_loading',
@@ -127,6 +128,18 @@ export class Metrics {
       'trustmonitor_messages_given_up_total',
       'Messages given up after failed deliveries.',
       this.#deps.outbox.givenUp,
+    );
+    yield gauge(
+      'trustmonitor_background_job_last_success_timestamp_seconds',
+      'When a background job of this coordinator last succeeded, in seconds since the epoch.',
+      listJobs(log).flatMap(({ name, lastSuccessAt: at }) =>
+        at === null ? [] : { labels: { name }, value: parseTimestamp(at) / 1_000 },
+      ),
+    );
+    yield gauge(
+      'trustmonitor_background_jobs_failing',
+      'Background jobs of this coordinator that have failed in every run for a minute.',
+      listFailingJobs(log).length,
     );
     yield gauge('trustmonitor_shards_held', 'Shards held by this coordinator.', leases.held);
     yield gauge(

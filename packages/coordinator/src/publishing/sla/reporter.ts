@@ -22,8 +22,8 @@ import {
   updateSlaError,
   type StoredSla,
 } from '../reports/sla-table.ts';
-import { PeriodicTask } from '../../platform/leases/periodic-task.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** By then the last round of a day has closed, whatever its timeout and retries. */
 const SETTLE_MS = 3_600_000;
@@ -39,14 +39,17 @@ interface ReporterDeps extends Omit<ReportingDeps, 'signer'> {
   readonly settled: Clock;
 }
 
-export class MonthlyReporter extends PeriodicTask<ReporterDeps> {
-  protected readonly schedule = { everyMs: 60_000 };
-  protected readonly failure = 'cannot check for due monthly reports';
+export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
+  protected readonly plan = {
+    name: 'send-monthly-reports',
+    failure: 'cannot check for due monthly reports',
+    everyMs: 60_000,
+  };
 
   /** A failing monitor or recipient does not block the others. */
   async run(): Promise<void> {
-    const { database, clock, log } = this.parts;
-    const sending = { ...this.parts, publicUrl: this.parts.apiUrl };
+    const { database, clock, log } = this.deps;
+    const sending = { ...this.deps, publicUrl: this.deps.apiUrl };
     for (const sla of await selectRunningSlas(database)) {
       if (this.isStopping) return;
       await this.#advance(sla).catch((error: unknown) => {
@@ -66,11 +69,11 @@ export class MonthlyReporter extends PeriodicTask<ReporterDeps> {
   }
 
   async #advance(sla: StoredSla): Promise<void> {
-    const { database, clock, settled, reportKey } = this.parts;
+    const { database, clock, settled, reportKey } = this.deps;
     const { monitor, next: period } = sla;
     if (period.toMs > settled() - SETTLE_MS) return;
     const request = { monitor, period, actor: SYSTEM };
-    await makeReport(request, { ...this.parts, signer: reportKey.inForce() });
+    await makeReport(request, { ...this.deps, signer: reportKey.inForce() });
     await closeMonth(database, sla, clock() + SEND_AFTER_MS);
   }
 }

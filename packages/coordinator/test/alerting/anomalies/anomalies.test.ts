@@ -161,10 +161,10 @@ async function slowed(id: string, anomalies?: object) {
   const known = await followed(id, anomalies);
   await quietHalfHour(database, id);
   round(known.scheduled, known.tracker, 100_000);
-  await known.keeper.look();
+  await known.keeper.run();
   for (let i = 0; i < 4; i += 1) round(known.scheduled, known.tracker, 820_000);
   expect(known.tracker.latencyOf(id)?.isAnomalous).toBe(true);
-  await known.keeper.look();
+  await known.keeper.run();
   return known;
 }
 
@@ -196,12 +196,12 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
   // After a takeover the anomaly continues without a second notification, then ends.
   const next = coordinatorOf(scheduled);
   round(scheduled, next.tracker, 820_000);
-  await next.keeper.look();
+  await next.keeper.run();
   for (let i = 0; i < 4; i += 1) round(scheduled, next.tracker, 820_000);
   expect(next.tracker.latencyOf(id)?.isAnomalous).toBe(true);
-  await next.keeper.look();
+  await next.keeper.run();
   for (let i = 0; i < 8; i += 1) round(scheduled, next.tracker, 100_000);
-  await next.keeper.look();
+  await next.keeper.run();
   expect((await show(id)).openAnomalies).toEqual([]);
   expect(await notified(id, 2)).toMatchObject([
     { type: 'monitor.anomalous', summary: 'slow is slower than usual, seen from ap, eu, us' },
@@ -223,7 +223,7 @@ test('a nightly slowdown is not an anomaly, and restored baselines are accurate'
     await rolledUp(database, 'hour', id, NOW - 30 * MINUTE - day * 24 * HOUR, nightly);
   }
   round(scheduled, tracker, 100_000);
-  await keeper.look();
+  await keeper.run();
   const known = [...(tracker.latencyOf(id)?.regions.values() ?? [])];
   expect(known.map(({ baseline }) => baseline.hourly.length)).toEqual([1, 1, 1]);
   for (const { baseline } of known) {
@@ -242,16 +242,16 @@ test('a nightly slowdown is not an anomaly, and restored baselines are accurate'
 test('a shape anomaly notifies if enabled, and survives a restart', async () => {
   const { id, scheduled, tracker, keeper } = await followed('form', { shape: 'alert' });
   round(scheduled, tracker, 100_000);
-  await keeper.look();
+  await keeper.run();
   for (let i = 0; i < 130; i += 1) round(scheduled, tracker, 100_000);
   nowMs = NOW + 3_700_000;
-  await keeper.look();
+  await keeper.run();
   // After a takeover the usual shape is loaded from the database.
   const next = coordinatorOf(scheduled);
   round(scheduled, next.tracker, 100_000, LOGIN);
-  await next.keeper.look();
+  await next.keeper.run();
   for (let i = 0; i < 4; i += 1) round(scheduled, next.tracker, 100_000, LOGIN);
-  await next.keeper.look();
+  await next.keeper.run();
   // The API's coordinator does not track this monitor, so it reads the database.
   const { form } = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(form).toContainEqual({
@@ -275,12 +275,12 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   ]);
   const last = coordinatorOf(scheduled);
   round(scheduled, last.tracker, 100_000);
-  await last.keeper.look();
+  await last.keeper.run();
   // After a takeover, every region must report before the anomaly can end.
   for (let i = 0; i < 5; i += 1) round(scheduled, last.tracker, 100_000);
   expect(last.tracker.shapeOf(id)?.isAnomalous).toBe(true);
   round(scheduled, last.tracker, 100_000);
-  await last.keeper.look();
+  await last.keeper.run();
   expect((await notified(id, 2))[1]).toEqual({
     type: 'monitor.normal',
     summary: 'form answers as usual again',
@@ -292,7 +292,7 @@ test('an accepted shape is stored, so a takeover does not notify again', async (
   const { id, scheduled, tracker, keeper } = await followed('moved', { shape: 'alert' });
   const see = async (by: ReturnType<typeof coordinatorOf>, count: number, response = {}) => {
     for (let i = 0; i < count; i += 1) round(scheduled, by.tracker, 100_000, response);
-    await by.keeper.look();
+    await by.keeper.run();
   };
   const first = { list: new Map(), tracker, keeper };
   await see(first, 1);
@@ -331,7 +331,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
     list.set(id, { ...scheduled, definition: { ...scheduled.definition, anomalies } });
     await setTo('{anomalies}', JSON.stringify(anomalies))(id);
     nowMs += 6_000;
-    await keeper.look();
+    await keeper.run();
   };
   await turn({ mode: 'off' });
   expect([tracker.latencyOf(id), tracker.shapeOf(id)?.isAnomalous]).toEqual([null, false]);
@@ -345,7 +345,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
   expect(tracker.formsOf(scheduled)).toEqual(forms);
   // Still slower than the stored baseline, so a new anomaly starts.
   for (let i = 0; i < 4; i += 1) round(list.get(id)!, tracker, 820_000);
-  await keeper.look();
+  await keeper.run();
   expect(tracker.latencyOf(id)?.isAnomalous).toBe(true);
   expect((await show(id)).openAnomalies).toMatchObject([{ kind: 'latency' }]);
   await turn({ mode: 'off', shape: 'off' });
@@ -364,7 +364,7 @@ test('anomalies of unwatched monitors end even after a takeover', async () => {
     expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
     await way(id);
     // This keeper has never tracked the monitor.
-    await coordinatorOf(scheduled).keeper.look();
+    await coordinatorOf(scheduled).keeper.run();
     const over = `The anomaly of ${id} ended because the monitor is no longer watched`;
     expect((await notified(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: over });
   }
@@ -377,13 +377,13 @@ test('a changed check ends its anomaly, and nothing is written for shards that a
   const insert = 'insert into monitor_anomaly values ($1, $2, $3, $4, $5, $6, $7)';
   await database.query(insert, stored);
   round(scheduled, tracker, 100_000);
-  await keeper.look();
+  await keeper.run();
   expect((await show(id)).openAnomalies).toEqual([]);
 
   await database.query(insert, stored.with(2, scheduled.checkDigest));
   const lost = coordinatorOf(scheduled, 'not-the-owner');
   lost.tracker.changes.add(ending(scheduled, 'latency', NOW, 'usual'));
-  await lost.keeper.look();
+  await lost.keeper.run();
   expect(lost.tracker.changes.take()).toEqual([]);
   expect((await show(id)).openAnomalies).toHaveLength(1);
 });

@@ -47,7 +47,7 @@ test('the certificate of the API is read from the server, and keys from the key 
     database: { query: () => Promise.reject(new Error('away')) },
     log: pino({ level: 'silent' }),
   });
-  await expiries.look();
+  await expiries.run();
   expect(expiries.known.map(({ name }) => name)).toEqual([`certificate of ${address}`, 'key ring']);
   const [first] = expiries.known;
   expect(Math.round((first!.endsAtMs - Date.now()) / DAY_MS)).toBe(20);

@@ -2,7 +2,7 @@
 import type { BanResource } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { BanList } from '../../../src/manage/bans/ban-list.ts';
 import { Guard } from '../../../src/api/http/defence/guard.ts';
 import { POLICY } from '../../../src/api/http/defence/rate-limits.ts';
@@ -18,14 +18,10 @@ const { api, sql } = network;
 const store = await testStore();
 const { database } = store;
 
-const guards: Guard[] = [];
-afterAll(() => guards.forEach((guard) => guard.stop()));
 function guard(laterMs = 0): Guard {
   const policy = { ...POLICY, refusalsToBan: 3 };
   const clock = () => Date.now() + laterMs;
-  const made = new Guard({ database, clock, log: pino({ level: 'silent' }), policy });
-  guards.push(made);
-  return made;
+  return new Guard({ database, clock, log: pino({ level: 'silent' }), policy });
 }
 
 test('a caller that keeps exceeding the limit is banned at every replica, and audited', async () => {
@@ -33,7 +29,7 @@ test('a caller that keeps exceeding the limit is banned at every replica, and au
   for (let i = 0; i < 3; i += 1) one.blame('address:203.0.113.9', 'refusal');
   expect(one.bannedFor('address:203.0.113.9')).toBeGreaterThan(0);
   await until('the other to know', async () => {
-    await two.refresh();
+    await two.run();
     return two.bannedFor('address:203.0.113.9');
   });
   const { rows } = await database.query<{ action: string }>('select action from audit');
@@ -63,7 +59,7 @@ test('offences count across restarts and replicas, and lifting a ban resets them
 
   await database.query('update ban set lifted_at = now() where subject = $1', [subject]);
   // Both first: otherwise the second may read the ban that the first has just started.
-  for (const replica of [restarted, other]) await replica.refresh();
+  for (const replica of [restarted, other]) await replica.run();
   for (const replica of [restarted, other]) {
     expect(replica.bannedFor(subject)).toBeNull();
     overdo(replica);
@@ -100,16 +96,16 @@ test('an unstored ban lasts until it expires; one with a lost commit reply can b
 test('request counts add up across coordinators', async () => {
   const nowMs = Date.now();
   const counts = [1, 2].map(
-    () => new SharedCounts(database, () => nowMs, pino({ level: 'silent' }), 10_000),
+    () =>
+      new SharedCounts({ database, clock: () => nowMs, log: pino({ level: 'silent' }) }, 10_000),
   );
   const [one, two] = counts as [SharedCounts, SharedCounts];
   for (let i = 0; i < 60; i += 1) one.count('token:a');
   for (let i = 0; i < 70; i += 1) two.count('token:a');
   two.count('token:b');
-  for (const each of [one, two, one]) await each.exchange();
+  for (const each of [one, two, one]) await each.run();
   expect([one, two].map((each) => each.count('token:a').current)).toEqual([131, 131]);
   expect(one.count('token:b').current).toBe(1);
-  for (const each of counts) each.stop();
 });
 
 test('a ban is answered with 429, listed, and lifted', async () => {

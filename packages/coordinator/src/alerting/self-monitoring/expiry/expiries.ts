@@ -5,14 +5,11 @@ import { parseTimestamp, DAY_MS, EXPIRY_WARNING_DAYS } from '@trustmonitor/proto
 import type { Logger } from 'pino';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectExpiringTokens } from './tokens-table.ts';
 import { endOf, firstAuthorityEnd } from './authorities.ts';
 import { certificateChain, type Greeting, type Peer } from './peer-certificate.ts';
-
-const POLL_EVERY_MS = 3_600_000;
-const TOKENS_EVERY_MS = 10_000;
+import { BackgroundJob, backgroundJob } from '../../../platform/runtime/background-job.ts';
 
 export interface Ending {
   /** As in `certificate of nats.example:4222`. */
@@ -43,38 +40,40 @@ export interface ExpiriesDeps {
   readonly log: Logger;
 }
 
-export class Expiries {
-  readonly #deps: ExpiriesDeps;
+export class Expiries extends BackgroundJob<ExpiriesDeps> {
+  protected readonly plan = {
+    name: 'check-certificates',
+    failure: 'the expiry of certificates cannot be read',
+    everyMs: 3_600_000,
+  };
   /** The last known expiries, kept while a server is unreachable. */
   readonly #certificates = new Map<string, number>();
   readonly #chains = new Map<string, readonly X509Certificate[]>();
-  readonly #repeater = new Repeater(async () => {
-    await this.look();
-    return POLL_EVERY_MS;
-  });
   #tokens: readonly Ending[] = [];
-  readonly #tokenRepeater = new Repeater(async () => {
-    await this.#readTokens();
-    return TOKENS_EVERY_MS;
-  });
+  readonly #tokenJob = backgroundJob(
+    this.deps.log,
+    {
+      name: 'read-token-expiries',
+      failure: 'the expiry of API tokens cannot be read',
+      level: 'debug',
+      everyMs: 10_000,
+    },
+    () => this.#readTokens(),
+  );
 
-  constructor(deps: ExpiriesDeps) {
-    this.#deps = deps;
+  override start(): void {
+    super.start();
+    this.#tokenJob.start();
   }
 
-  start(): void {
-    this.#repeater.start();
-    this.#tokenRepeater.start();
-  }
-
-  async stop(): Promise<void> {
-    await Promise.all([this.#repeater.stop(), this.#tokenRepeater.stop()]);
+  override async stop(): Promise<void> {
+    await Promise.all([super.stop(), this.#tokenJob.stop()]);
   }
 
   /** Sorted by expiry. */
   get known(): readonly Ending[] {
     const certificates = [...this.#certificates].map(([name, endsAtMs]) => ({ name, endsAtMs }));
-    const leaves = [...this.#deps.leaves].map(([name, { expiresAtMs }]) => ({
+    const leaves = [...this.deps.leaves].map(([name, { expiresAtMs }]) => ({
       name: `credential of ${name}`,
       endsAtMs: expiresAtMs,
     }));
@@ -83,9 +82,9 @@ export class Expiries {
     );
   }
 
-  /** Checks all certificates. Never rejects. */
-  async look(): Promise<void> {
-    const { settings, authoritiesFile, log } = this.#deps;
+  /** Checks all certificates. */
+  async run(): Promise<void> {
+    const { settings, authoritiesFile, log } = this.deps;
     await Promise.all(
       peersOf(settings).map(async (peer) => {
         const name = `certificate of ${peer.host}:${peer.port}`;
@@ -112,19 +111,15 @@ export class Expiries {
   }
 
   async #readTokens(): Promise<void> {
-    try {
-      this.#tokens = (await selectExpiringTokens(this.#deps.database)).map((token) => ({
-        name: `API token ${token.name} (${token.id})`,
-        endsAtMs: token.expiresAt.getTime(),
-        issuedAtMs: token.createdAt.getTime(),
-      }));
-    } catch (error) {
-      this.#deps.log.debug({ err: error }, 'the expiry of API tokens cannot be read');
-    }
+    this.#tokens = (await selectExpiringTokens(this.deps.database)).map((token) => ({
+      name: `API token ${token.name} (${token.id})`,
+      endsAtMs: token.expiresAt.getTime(),
+      issuedAtMs: token.createdAt.getTime(),
+    }));
   }
 
   #keys(): Ending[] {
-    const { keyRings, reportKey } = this.#deps;
+    const { keyRings, reportKey } = this.deps;
     const { expires, delegation } = keyRings.ring.document;
     const reportEnd = reportKey.state().endsAt;
     return [

@@ -6,16 +6,20 @@
  * room is reserved at the start, and it is overwritten in place, which works on a full disk.
  */
 import { finishesWithin } from '@trustmonitor/timeouts';
-import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
+import type { LeaderTask, TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { lockNotices, upsertNotices } from './notices-table.ts';
 import type { FiringNotice } from './notices.ts';
 import { readStateFile, writeStateFile } from './state-file.ts';
+import { backgroundJob, type PlainJob } from '../../../platform/runtime/background-job.ts';
 
 /** Room for about a thousand notices. */
 const RESERVED_BYTES = 256 * 1024;
-const RETRY_MS = 2_000;
+const PLAN = {
+  name: 'store-direct-notices',
+  failure: 'notices that were sent directly cannot be stored',
+  level: 'debug',
+  everyMs: 2_000,
+} as const;
 const IDLE_MS = 3_600_000;
 const STOP_MS = 1_000;
 
@@ -29,10 +33,7 @@ export class DirectNotices implements LeaderTask {
   readonly #deps: Pick<TaskDeps, 'database' | 'log'>;
   readonly #file: string | null;
   readonly #open = new Map<string, FiringNotice>();
-  readonly #repeater = new Repeater(async () => {
-    await this.store().catch((err: unknown) => this.#deps.log.debug({ err }, 'notices wait'));
-    return this.#open.size === 0 ? IDLE_MS : RETRY_MS;
-  });
+  readonly #job: PlainJob;
   #storing: Promise<void> | null = null;
   #saving: Promise<void> = Promise.resolve();
 
@@ -40,18 +41,22 @@ export class DirectNotices implements LeaderTask {
   constructor(deps: Pick<TaskDeps, 'database' | 'log'>, file: string | null = null) {
     this.#deps = deps;
     this.#file = file;
+    this.#job = backgroundJob(deps.log, PLAN, async () => {
+      await this.store();
+      return this.#open.size === 0 ? IDLE_MS : PLAN.everyMs;
+    });
   }
 
   async start(): Promise<void> {
     const stored = this.#file === null ? [] : await readStateFile(this.#file);
     for (const notice of stored) this.#open.set(keyOf(notice), notice);
     await this.#save(RESERVED_BYTES);
-    this.#repeater.start();
+    this.#job.start();
   }
 
   async stop(): Promise<void> {
     this.keepsOutages = false;
-    const stored = this.#repeater.stop().then(() => this.store());
+    const stored = this.#job.stop().then(() => this.store());
     await finishesWithin(STOP_MS, Promise.allSettled([stored]));
     await finishesWithin(STOP_MS, this.#saving);
   }
@@ -63,7 +68,7 @@ export class DirectNotices implements LeaderTask {
       this.#open.set(keyOf(notice), { ...notice, isNotified: true, channels: [...channels] });
     }
     void this.#save();
-    this.#repeater.wake();
+    this.#job.wake();
   }
 
   /** The channel has got their recovery. */

@@ -7,9 +7,6 @@
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
-import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
-import { JobRuns } from '../../../platform/runtime/failing-jobs.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
@@ -48,6 +45,7 @@ import {
 } from './unknown-table.ts';
 import { findLastingOutages } from './unrecorded-table.ts';
 import { PagingGaps } from './paging-gaps.ts';
+import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
 const CHECK_EVERY_MS = 5_000;
 /** How often problems that arise slowly are looked for, while no problem is pending or open. */
@@ -68,16 +66,16 @@ export interface NoticeWatchDeps extends NoticeDeps, SlowNoticeDeps, DirectDeps 
   readonly channelsFile?: ChannelsFile | null;
 }
 
-export class NoticeWatch implements LeaderTask {
-  readonly #deps: NoticeWatchDeps;
+export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
+  protected readonly plan = {
+    name: 'watch-monitoring',
+    failure: 'the self-monitoring check failed',
+    level: 'error',
+    everyMs: POLL_EVERY_MS,
+    retryMs: CHECK_EVERY_MS,
+  } as const;
   readonly #direct: DatabaseAwayNotice;
   readonly #gaps: PagingGaps;
-  readonly #repeater = new Repeater(async () => {
-    if (await this.#isCheckDue()) await this.look({ isRoutine: true });
-    return POLL_EVERY_MS;
-  });
-  /** Most turns of the repeater make no check. */
-  readonly #checks = new JobRuns();
   #pending: readonly Pending[] = [];
   #nextCheckAt = 0;
   #slowAtMs = -Infinity;
@@ -87,31 +85,34 @@ export class NoticeWatch implements LeaderTask {
   #inFlight: Promise<void> | null = null;
 
   constructor(deps: NoticeWatchDeps) {
-    this.#deps = deps;
+    super(deps);
     this.#direct = new DatabaseAwayNotice(deps);
     this.#gaps = new PagingGaps(deps.database, deps.log);
   }
 
   /** Forgets pending problems: another coordinator may have had the duty in between. */
-  start(): void {
+  override start(): void {
     this.#pending = [];
     this.#nextCheckAt = 0;
     this.#slowAtMs = -Infinity;
-    this.#deps.direct.hasWatch = true;
-    this.#repeater.start();
+    this.deps.direct.hasWatch = true;
+    super.start();
   }
 
-  async stop(): Promise<void> {
-    await this.#repeater.stop();
-    this.#checks.forget();
-    this.#deps.direct.hasWatch = false;
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.deps.direct.hasWatch = false;
     this.#awaySinceMs = null;
     this.#direct.reset();
   }
 
+  async run(): Promise<void> {
+    if (await this.#isCheckDue()) await this.look({ isRoutine: true });
+  }
+
   /** Runs one check. Never rejects. */
   async look({ isRoutine = false } = {}): Promise<void> {
-    const { clock, log, own } = this.#deps;
+    const { clock, own } = this.deps;
     const nowMs = clock();
     try {
       // A database on a full disk can still answer reads.
@@ -126,10 +127,12 @@ export class NoticeWatch implements LeaderTask {
         if (own?.channels.length) this.#direct.channels = own.channels;
         await this.#direct.notify(this.#awaySinceMs, clock(), disk?.detail);
       } else {
-        this.#checks.fail(log, error, 'the self-monitoring check failed', 'error');
+        // The check stays due: a run that made none would count as a success.
+        this.#nextCheckAt = 0;
+        this.fail(error);
+        return;
       }
     }
-    this.#checks.endRun();
     // Between two polls, so that the one at the right time finds it due.
     this.#nextCheckAt = performance.now() + CHECK_EVERY_MS - POLL_EVERY_MS / 2;
   }
@@ -137,7 +140,7 @@ export class NoticeWatch implements LeaderTask {
   async #isCheckDue(): Promise<boolean> {
     if (performance.now() >= this.#nextCheckAt) return true;
     if (this.#awaySinceMs !== null) return false;
-    const hasChanged = hasUnknown(this.#deps.database).then((has) => has !== this.#hadUnknown);
+    const hasChanged = hasUnknown(this.deps.database).then((has) => has !== this.#hadUnknown);
     // The next regular check reports a database that fails or hangs.
     return within(CHECK_EVERY_MS, hasChanged, () => false).catch(() => false);
   }
@@ -153,11 +156,11 @@ export class NoticeWatch implements LeaderTask {
   }
 
   async #check(nowMs: number, isRoutine: boolean): Promise<void> {
-    const { database, direct, own, onQueued, log } = this.#deps;
+    const { database, direct, own, onQueued, log } = this.deps;
     await direct.store();
     const readChannels = () => readNoticeChannels(database, nowMs);
     this.#direct.channels = own?.channels ?? (await readChannels());
-    await this.#deps.channelsFile?.keep(this.#direct.channels, readChannels);
+    await this.deps.channelsFile?.keep(this.#direct.channels, readChannels);
     const [stored, isAnyUnknown, isAnyListed] = await Promise.all([
       selectFailing(mostlyEmpty(database)),
       hasUnknown(database),
@@ -188,12 +191,12 @@ export class NoticeWatch implements LeaderTask {
     isRoutine: boolean,
   ): Promise<Notice[]> {
     const isStale = nowMs < this.#staleUntilMs;
-    const troubles = (await findNotices({ ...this.#deps, isStale }, stored, nowMs)).map((one) =>
+    const troubles = (await findNotices({ ...this.deps, isStale }, stored, nowMs)).map((one) =>
       isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
     );
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
     if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return troubles;
-    const slow = await findSlowNotices(this.#deps, stored, nowMs);
+    const slow = await findSlowNotices(this.deps, stored, nowMs);
     const gaps = await this.#gaps.findNotices(stored, nowMs);
     this.#slowAtMs = nowMs;
     return [...troubles, ...slow, ...gaps];
@@ -217,13 +220,13 @@ export class NoticeWatch implements LeaderTask {
       notifiedAtMs:
         stored.find(({ topic }) => topic === UNKNOWN_MONITORS)?.lastNotified?.atMs ?? null,
       blindSinceMs: blindSince.length === 0 ? null : Math.min(...blindSince),
-      isSettling: this.#deps.own?.isSettling === true || nowMs < this.#staleUntilMs,
+      isSettling: this.deps.own?.isSettling === true || nowMs < this.#staleUntilMs,
     });
   }
 
   /** Evaluates again under the lock, then stores the state with its notifications. */
   async #commit(tx: Queryable, troubles: readonly Notice[], nowMs: number) {
-    const { apiUrl, keyRings } = this.#deps;
+    const { apiUrl, keyRings } = this.deps;
     const before = { pending: this.#pending, failing: await lockNotices(tx) };
     const unknown = await this.#planUnknown(tx, troubles, before.failing, nowMs);
     const all = [

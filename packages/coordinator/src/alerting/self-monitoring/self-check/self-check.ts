@@ -15,10 +15,10 @@
 import type { Shortage } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Decisions } from '../../../core/rounds/decisions.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { recordWatching } from './gaps.ts';
 import { updateGapReason } from './self-check-table.ts';
 import { Stages, type Failure, type StageDeps } from './stages.ts';
+import { BackgroundJob, type JobPlan } from '../../../platform/runtime/background-job.ts';
 
 export const SELF_CHECK_TIMES = {
   /** Between runs that pass. */
@@ -44,14 +44,10 @@ export interface SelfCheckDeps extends StageDeps {
   readonly countFullDisks: () => number;
 }
 
-export class SelfCheck {
-  readonly #deps: SelfCheckDeps;
+export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
+  protected readonly plan: JobPlan;
   readonly #times: SelfCheckTimes;
   readonly #stages: Stages;
-  readonly #repeater = new Repeater(async () => {
-    await this.#tick();
-    return this.#times.tickMs;
-  });
   /** All times are monotonic. */
   #startedAt = performance.now();
   #passedAt: number | null = null;
@@ -63,12 +59,12 @@ export class SelfCheck {
   #hasSpareVotes = false;
   #fullDisks = 0;
   #hasNewVerdict = false;
-  #isStopped = false;
   /** Called once, when the first run passes. */
   onFirstPass: () => void = () => undefined;
 
   constructor(deps: SelfCheckDeps, times: SelfCheckTimes) {
-    this.#deps = deps;
+    super(deps);
+    this.plan = { name: 'self-check', failure: 'the self-check cannot run', everyMs: times.tickMs };
     this.#times = times;
     this.#stages = new Stages(deps, times.stageMs);
   }
@@ -123,19 +119,18 @@ export class SelfCheck {
     return this.#failure !== null && !this.isOnlyUnsigned;
   }
 
-  start(): void {
+  override start(): void {
     this.#startedAt = performance.now();
-    this.#repeater.start(this.#times.tickMs);
+    super.start(this.#times.tickMs);
   }
 
-  async stop(): Promise<void> {
-    this.#isStopped = true;
+  override async stop(): Promise<void> {
     this.#stages.stop();
     const stored = async (): Promise<void> => {
       if (this.#passedAt !== null && this.#failure === null) await this.#record();
-      await updateGapReason(this.#deps.database, 'the coordinator was stopped');
+      await updateGapReason(this.deps.database, 'the coordinator was stopped');
     };
-    const ended = Promise.allSettled([this.#repeater.stop(), stored()]);
+    const ended = Promise.allSettled([super.stop(), stored()]);
     await finishesWithin(STOP_MS, ended);
   }
 
@@ -149,13 +144,13 @@ export class SelfCheck {
     this.#hasSpareVotes = true;
   }
 
-  async #tick(): Promise<void> {
+  async run(): Promise<void> {
     const isFresh = performance.now() - (this.#passedAt ?? -Infinity) < this.#times.everyMs;
-    const fullDisks = this.#deps.countFullDisks();
+    const fullDisks = this.deps.countFullDisks();
     const isDue = !isFresh || this.#failure !== null || fullDisks > this.#fullDisks;
     this.#fullDisks = fullDisks;
     const failure = isDue ? await this.#stages.run() : null;
-    if (this.#isStopped) return;
+    if (this.isStopping) return;
     const hasNewVerdict = this.#hasNewVerdict;
     this.#hasNewVerdict = false;
     if (failure !== null) await this.#fail(failure, hasNewVerdict);
@@ -165,14 +160,14 @@ export class SelfCheck {
 
   async #pass(): Promise<void> {
     await this.#record();
-    if (this.failing !== null) this.#deps.log.info('the self-check passes again');
-    if (this.#passedAt === null && !this.#isStopped) this.onFirstPass();
+    if (this.failing !== null) this.deps.log.info('the self-check passes again');
+    if (this.#passedAt === null && !this.isStopping) this.onFirstPass();
     this.#passedAt = performance.now();
     this.#failure = null;
   }
 
   async #fail(failure: Failure, hasNewVerdict: boolean): Promise<void> {
-    const { database, log } = this.#deps;
+    const { database, log } = this.deps;
     const now = performance.now();
     // An overloaded loop is late but gives verdicts, and a restart would make it later.
     const isLate = failure.stage === 'schedule' && hasNewVerdict;
@@ -190,7 +185,7 @@ export class SelfCheck {
 
   /** A failed write is repeated by the next tick. */
   async #record(): Promise<void> {
-    const { database, clock, apiUrl, onQueued, log } = this.#deps;
+    const { database, clock, apiUrl, onQueued, log } = this.deps;
     const now = { nowMs: clock(), gapMs: this.#times.gapMs, failure: this.#cause, apiUrl };
     const hadSpareRounds = this.#hasSpareVotes;
     const recorded = recordWatching(database, { ...now, hadSpareRounds }).then(
@@ -207,7 +202,7 @@ export class SelfCheck {
   }
 
   #explain({ stage, detail }: Failure): string {
-    const full = this.#deps.shortages.current.find(({ kind }) => kind === 'disk');
+    const full = this.deps.shortages.current.find(({ kind }) => kind === 'disk');
     return full === undefined || stage === 'broker' ? detail : `${detail}; ${full.detail}`;
   }
 }

@@ -15,7 +15,6 @@ import { listSome } from '../../../platform/runtime/text.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { DecisionLoop } from '../../../core/loop/loop-view.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
@@ -31,6 +30,7 @@ import {
   selectFirstUnrouted,
 } from './self-check-table.ts';
 import { StagedOutage } from './staged-outage.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 
 const SAMPLE_SIZE = 50;
 const POLL_MS = 100;

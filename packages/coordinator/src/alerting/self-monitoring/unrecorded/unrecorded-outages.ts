@@ -11,8 +11,6 @@ import { randomUUID } from 'node:crypto';
 import { listSome } from '../../../platform/runtime/text.ts';
 import { readRouting, type ReadRouting } from '../../routing/config.ts';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
 import type { DirectDeps } from '../notices/database-away.ts';
 import {
@@ -28,6 +26,8 @@ import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../messages/withheld.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import { selectMemberships, type Memberships } from '../../../platform/teams/index.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
+import { BackgroundJob, type JobPlan } from '../../../platform/runtime/background-job.ts';
 
 const ROUNDS_EVERY_MS = 500;
 /** While ready, a change that has no audit entry, such as a new calendar, is read after this many ticks. */
@@ -44,20 +44,9 @@ export interface UnrecordedDeps extends SpareRoundDeps, DirectDeps, TaskDeps {
   readonly onVotes: () => void;
 }
 
-export class UnrecordedOutages {
-  readonly #deps: UnrecordedDeps;
-  readonly #tickMs: number;
+export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
+  protected readonly plan: JobPlan;
   readonly #sender: DirectSender;
-  readonly #repeater: Repeater = new Repeater(() => {
-    try {
-      this.#step();
-    } catch (error) {
-      this.#repeater.fail(this.#deps.log, error, 'cannot watch for outages without the database');
-    }
-    void this.#sender.sendDue();
-    const checkingMs = Math.min(this.#tickMs, ROUNDS_EVERY_MS);
-    return Promise.resolve(this.#awaySince === null ? this.#tickMs : checkingMs);
-  });
   /** Those for problems of the monitoring itself, as last read. */
   channels: readonly StoredChannel[] = [];
   #routing: ReadRouting | null = null;
@@ -69,8 +58,12 @@ export class UnrecordedOutages {
   #read: ReadMark | null = null;
 
   constructor(deps: UnrecordedDeps, tickMs: number) {
-    this.#deps = deps;
-    this.#tickMs = tickMs;
+    super(deps);
+    this.plan = {
+      name: 'watch-unrecorded-outages',
+      failure: 'cannot watch for outages without the database',
+      everyMs: tickMs,
+    };
     this.#sender = new DirectSender(deps, MAX_ATTEMPTS);
     deps.roster.onUnrecordedVotes = (agent, votes) => {
       if (this.#spare === null || votes.length === 0) return;
@@ -79,17 +72,23 @@ export class UnrecordedOutages {
     };
   }
 
-  start(): void {
-    this.#repeater.start();
+  override stop(): Promise<void> {
+    this.#sender.clear();
+    return super.stop();
   }
 
-  stop(): Promise<void> {
-    this.#sender.clear();
-    return this.#repeater.stop();
+  run(): number {
+    try {
+      this.#step();
+    } catch (error) {
+      this.fail(error);
+    }
+    void this.#sender.sendDue();
+    return Math.min(this.plan.everyMs, this.#awaySince === null ? Infinity : ROUNDS_EVERY_MS);
   }
 
   #step(): void {
-    const { whyUnrecorded, direct, clock } = this.#deps;
+    const { whyUnrecorded, direct, clock } = this.deps;
     const why = whyUnrecorded();
     if (why === null) {
       this.#awaySince = null;
@@ -102,13 +101,13 @@ export class UnrecordedOutages {
     }
     const now = performance.now();
     this.#awaySince ??= now;
-    if (now - this.#awaySince < this.#tickMs) return;
+    if (now - this.#awaySince < this.plan.everyMs) return;
     direct.keepsOutages = true;
-    this.#spare ??= { rounds: new FallbackRounds(this.#deps), router: new FallbackRouter() };
+    this.#spare ??= { rounds: new FallbackRounds(this.deps), router: new FallbackRouter() };
     const { rounds, router } = this.#spare;
     rounds.tick(clock());
     // Outages that begin within a tick share a message.
-    if (now - this.#groupedAt < this.#tickMs) return;
+    if (now - this.#groupedAt < this.plan.everyMs) return;
     this.#groupedAt = now;
     rounds.follow();
     void this.#refresh();
@@ -124,7 +123,7 @@ export class UnrecordedOutages {
   async #refresh(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const { database, clock, log } = this.#deps;
+    const { database, clock, log } = this.deps;
     try {
       if (await this.#isCurrent()) return;
       const mark = await markRead(database, clock());
@@ -143,14 +142,14 @@ export class UnrecordedOutages {
   }
 
   async #isCurrent(): Promise<boolean> {
-    const { database, clock } = this.#deps;
+    const { database, clock } = this.deps;
     if (this.#read === null || this.#awaySince !== null) return false;
-    if (Math.abs(clock() - this.#read.atMs) >= READ_EVERY_TICKS * this.#tickMs) return false;
+    if (Math.abs(clock() - this.#read.atMs) >= READ_EVERY_TICKS * this.plan.everyMs) return false;
     return !(await hasRoutingChanged(database, this.#read, clock()));
   }
 
   #describe({ isOver, notices }: SpareMessage, why: string): NoticeMessage[] {
-    const { clock, apiUrl } = this.#deps;
+    const { clock, apiUrl } = this.deps;
     if (isOver) return recoveredMessages(notices, clock(), apiUrl);
     return failingMessages(notices, clock(), apiUrl).map((message) => {
       const what =
@@ -162,7 +161,7 @@ export class UnrecordedOutages {
   }
 
   #send(due: SpareMessage, why: string): void {
-    const { direct, log, apiUrl } = this.#deps;
+    const { direct, log, apiUrl } = this.deps;
     const [whole] = this.#describe(due, why);
     if (whole === undefined) return;
     const payload = due.isWithheld ? withhold(whole, apiUrl) : whole;

@@ -17,6 +17,7 @@ import { hashToken, isWellFormed, newToken } from '../../../platform/runtime/tok
 import { findToken } from '../../../manage/sign-in/find-token.ts';
 import { Reach, reachOf } from '../../../platform/teams/index.ts';
 import { guardTeams, limitTo } from './teams.ts';
+import { runWhileOpen } from '../run-while-open.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -54,8 +55,8 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
   app.decorateRequest('token', null);
   app.decorateRequest('sessionEndsAt', null);
   app.decorateRequest('permission', null);
-  const permissions = new Permissions(context.database, context.log);
-  app.addHook('onClose', () => permissions.stop());
+  const permissions = new Permissions(context);
+  runWhileOpen(app, permissions);
   app.addHook('onRequest', async (request, reply) => {
     if (request.is404) return;
     const { config } = request.routeOptions;

@@ -6,16 +6,15 @@
 import { TrustMonitorError, covers } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
-import type { Logger } from 'pino';
 import type { Queryable } from '../../../platform/store/database.ts';
 import {
   selectValidGrants,
   type ValidGrants,
   type Grant,
 } from '../../../manage/sign-in/grants-table.ts';
-import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
-const POLL_EVERY_MS = 1_000;
 /** How long a stream has to end gracefully before its connection is closed. */
 const GRACE_MS = 1_000;
 
@@ -52,20 +51,15 @@ export class Permission {
   }
 }
 
-export class Permissions {
-  readonly #db: Queryable;
-  readonly #log: Logger;
+export class Permissions extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'>> {
+  protected readonly plan = {
+    name: 'check-permissions',
+    failure: 'permissions cannot be read',
+    everyMs: 1_000,
+  };
   readonly #held = new Set<Permission>();
-  readonly #ticker: Ticker;
   /** Those present at the last check; newer ones were only just authenticated. */
   #older = new Set<Permission>();
-  #isPolling = false;
-
-  constructor(db: Queryable, log: Logger) {
-    this.#db = db;
-    this.#log = log;
-    this.#ticker = onTicks(POLL_EVERY_MS, () => void this.#poll());
-  }
 
   /** Tracks a request until its response is sent, and ends it if the permission ends first. */
   hold(grant: Grant, reply: FastifyReply): Permission {
@@ -76,25 +70,13 @@ export class Permissions {
     return permission;
   }
 
-  stop(): void {
-    this.#ticker.stop();
-  }
-
-  async #poll(): Promise<void> {
-    if (this.#isPolling) return;
+  async run(): Promise<void> {
     const longRunning = [...this.#older].filter((permission) => this.#held.has(permission));
     this.#older = new Set(this.#held);
     if (longRunning.length === 0) return;
-    this.#isPolling = true;
-    try {
-      const grants = longRunning.map(({ grant }) => grant);
-      const valid = await selectValidGrants(this.#db, grants);
-      for (const permission of longRunning) permission.check(valid);
-    } catch (error) {
-      this.#log.warn({ err: error }, 'permissions cannot be read');
-    } finally {
-      this.#isPolling = false;
-    }
+    const grants = longRunning.map(({ grant }) => grant);
+    const valid = await selectValidGrants(this.deps.database, grants);
+    for (const permission of longRunning) permission.check(valid);
   }
 }
 

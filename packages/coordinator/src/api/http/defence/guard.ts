@@ -10,60 +10,54 @@ import {
 } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
 import { BanList, type BanListDeps } from '../../../manage/bans/ban-list.ts';
-import { onTicks, type Ticker } from '../../../platform/runtime/tick.ts';
+import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;
-const REFRESH_MS = 2_000;
 
 export interface GuardDeps extends BanListDeps {
   readonly log: Logger;
 }
 
-export class Guard {
-  readonly #deps: GuardDeps;
+export class Guard extends BackgroundJob<GuardDeps> {
+  protected readonly plan = {
+    name: 'read-bans',
+    failure: 'bans cannot be read',
+    everyMs: 2_000,
+    firstInMs: 2_000,
+    mayOverlap: true,
+  };
   readonly #callers = new Map<string, CallerState>();
-  readonly #bans: BanList;
-  readonly #ticker: Ticker;
+  readonly #bans = new BanList(this.deps);
 
-  constructor(deps: GuardDeps) {
-    this.#deps = deps;
-    this.#bans = new BanList(deps);
-    this.#ticker = onTicks(REFRESH_MS, () => void this.refresh());
-  }
-
-  stop(): void {
-    this.#ticker.stop();
-  }
-
-  /** Reloads the bans of all replicas, and forgives callers whose ban was lifted. */
-  async refresh(): Promise<void> {
+  /** Reloads the bans of all replicas, and forgives callers whose ban was lifted. Never rejects. */
+  async run(): Promise<void> {
     try {
       for (const subject of await this.#bans.refresh()) {
         const state = this.#callers.get(subject);
         if (state !== undefined) this.#callers.set(subject, forgiven(state));
       }
     } catch (error) {
-      this.#deps.log.warn({ err: error }, 'bans cannot be read');
+      this.fail(error);
     }
   }
 
   /** Seconds until the ban ends; null if the subject is not banned. */
   bannedFor(subject: string): number | null {
-    const left = this.#bans.until(subject) - this.#deps.clock();
+    const left = this.#bans.until(subject) - this.deps.clock();
     return left > 0 ? Math.ceil(left / 1_000) : null;
   }
 
   /** Records a fault, and bans the subject after too many. */
   blame(subject: string, fault: CallerFault): void {
-    const { clock, policy } = this.#deps;
+    const { clock, policy } = this.deps;
     const { state, ban } = blame(this.#of(subject), clock(), fault, policy);
     this.#remember(subject, state);
     if (ban !== null) this.#ban(subject, ban);
   }
 
   #of(subject: string): CallerState {
-    return this.#callers.get(subject) ?? newCaller(this.#deps.clock());
+    return this.#callers.get(subject) ?? newCaller(this.deps.clock());
   }
 
   #remember(subject: string, state: CallerState): void {
@@ -75,7 +69,7 @@ export class Guard {
   }
 
   #ban(subject: string, ban: Ban): void {
-    const { log } = this.#deps;
+    const { log } = this.deps;
     this.#bans
       .start(subject, ban)
       .then((held) => {

@@ -8,6 +8,7 @@ import { limitExceeded, type ApiLimits } from '../rate-and-size-limits.ts';
 import { addressOf, mayBeBanned, subjectOf } from './caller.ts';
 import type { Guard } from './guard.ts';
 import { SharedCounts, type Counted } from './shared-counts.ts';
+import { runWhileOpen } from '../run-while-open.ts';
 
 const WINDOW_MS = 10_000;
 
@@ -20,15 +21,12 @@ export const POLICY: CallerPolicy = {
 };
 
 /** Call before `guardAddresses` and `guardTokens`. */
-export async function countRequests(
-  app: FastifyInstance,
-  { database, clock, log, settings }: ApiContext,
-): Promise<void> {
-  const counts = new SharedCounts(database, clock, log, WINDOW_MS);
-  app.addHook('onClose', () => counts.stop());
+export async function countRequests(app: FastifyInstance, context: ApiContext): Promise<void> {
+  const counts = new SharedCounts(context, WINDOW_MS);
+  runWhileOpen(app, counts);
   await app.register(rateLimit, {
     global: false,
-    max: settings.apiLimits.requests,
+    max: context.settings.apiLimits.requests,
     timeWindow: WINDOW_MS,
     store: class {
       incr(key: string, done: (error: Error | null, counted?: Counted) => void): void {
@@ -58,7 +56,7 @@ export function guardAddresses(app: FastifyInstance, guard: Guard, limits: ApiLi
     }
     done();
   });
-  app.addHook('onClose', () => guard.stop());
+  runWhileOpen(app, guard);
 }
 
 const sentSecret = ({ headers, routeOptions }: FastifyRequest): boolean =>

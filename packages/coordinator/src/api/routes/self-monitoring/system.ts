@@ -16,11 +16,11 @@ import { selectNewestCheckpoint } from '../../../platform/store/checkpoints.ts';
 import { shownSettings } from '../../../alerting/self-monitoring/shown-settings.ts';
 import { selectSystem } from '../../../alerting/self-monitoring/system-table.ts';
 import { selectCoordinatorStates } from '../../../alerting/self-monitoring/coordinator-state-table.ts';
-import { listFailingJobs } from '../../../platform/runtime/failing-jobs.ts';
 import { COORDINATOR_VERSION } from '../../../platform/runtime/version.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { healthOf } from './health.ts';
+import { listFailingJobs, listJobs } from '../../../platform/runtime/background-job.ts';
 
 /** A slower component counts as unavailable. */
 const ANSWER_LIMIT_MS = 2_000;
@@ -84,6 +84,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
       name,
       endsAt: formatTimestamp(endsAtMs),
     })),
+    jobs: listJobs(context.log),
     stored,
   };
 }

@@ -3,6 +3,17 @@ import type { IncomingMessage } from 'node:http';
 import { domainListIn } from '../../../publishing/status-pages/definitions/certificates.ts';
 import { STALE_MS } from '../../../publishing/status-pages/definitions/directory.ts';
 import { type ApiContext, type Router } from '../../http/context.ts';
+import { backgroundJob } from '../../../platform/runtime/background-job.ts';
+import { runWhileOpen } from '../../http/run-while-open.ts';
+
+const PLAN = {
+  name: 'read-page-domains',
+  failure: 'cannot read the domains of status pages',
+  level: 'debug',
+  everyMs: STALE_MS,
+  firstInMs: STALE_MS,
+  mayOverlap: true,
+} as const;
 
 export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
   (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
@@ -31,14 +42,7 @@ export function serveDomains(app: Router, context: ApiContext): void {
         log.warn({ err }, 'cannot list the domains that need a certificate'),
       );
   }
-  let timer: NodeJS.Timeout | undefined;
-  app.addHook('onReady', async () => {
-    await directory.refresh();
-    timer = setInterval(() => {
-      directory
-        .refresh()
-        .catch((err: unknown) => log.debug({ err }, 'cannot read the domains of status pages'));
-    }, STALE_MS).unref();
-  });
-  app.addHook('onClose', () => clearInterval(timer));
+  app.addHook('onReady', async () => void (await directory.refresh()));
+  const reading = backgroundJob(log, PLAN, () => directory.refresh());
+  runWhileOpen(app, reading);
 }

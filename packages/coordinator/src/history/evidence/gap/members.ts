@@ -14,9 +14,9 @@ import {
 import Type, { type Static } from 'typebox';
 import type { Enrolment } from '../../../fleet/enrolment/enrolment.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 
 /** No monitor has this name. */
 const OWNER = '(log)';

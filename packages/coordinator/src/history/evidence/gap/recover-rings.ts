@@ -12,13 +12,13 @@ import { selectEnrolledNkeys, upsertEnrolledAgent } from '../../../core/agents/e
 import { lockKeyRings, storeNextRing } from '../../../fleet/enrolment/enrolment.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import { EXPOSED_MS } from '../../../core/agents/revocations.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import { SYSTEM, insertAudit } from '../../../platform/store/audit.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { askForRing } from './ask-witness.ts';
 import { insertRecoveredRing } from '../log/gap-table.ts';
 import { openRing, type RingCopy } from './sealed-ring.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 
 export interface FailedCommitDeps extends TaskDeps {
   readonly bus: Bus;

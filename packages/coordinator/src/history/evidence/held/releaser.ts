@@ -18,7 +18,6 @@ import {
 } from '@trustmonitor/evidence';
 import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
 import { requireNewestRing, type KeyRings } from '../../../core/keys/keyrings.ts';
-import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { lockIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
 import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
@@ -34,6 +33,8 @@ import {
   selectHeld,
   selectHeldIncidents,
 } from '../../../core/signing/record-chain-table.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
 /** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
 const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;
@@ -44,17 +45,20 @@ interface ReleaserDeps extends TaskDeps {
   readonly isLogged: boolean;
 }
 
-export class Releaser extends PeriodicTask<ReleaserDeps> {
-  protected readonly schedule = { everyMs: 10_000 };
-  protected readonly failure = 'cannot log the records that waited for the date to be confirmed';
+export class Releaser extends BackgroundJob<ReleaserDeps> {
+  protected readonly plan = {
+    name: 'release-held-records',
+    failure: 'cannot log the records that waited for the date to be confirmed',
+    everyMs: 10_000,
+  };
 
   async run(): Promise<void> {
-    const { database, keyRings, reportKey, clock } = this.parts;
+    const { database, keyRings, reportKey, clock } = this.deps;
     const afterMs = reportKey.isDateDoubtful() ? clock() + MAX_CLOCK_SKEW_MS : 0;
     for (const incident of await selectHeldIncidents(database, afterMs)) {
       if (this.isStopping) return;
       const root = await keyRings.rereadRoot();
-      await signing(this.parts, (tx, ring) => this.#release(tx, incident, ring, root));
+      await signing(this.deps, (tx, ring) => this.#release(tx, incident, ring, root));
     }
   }
 
@@ -62,7 +66,7 @@ export class Releaser extends PeriodicTask<ReleaserDeps> {
     const incident = await lockIncident(tx, id);
     const held = await selectHeld(tx, id);
     if (incident === null) return;
-    const nowMs = this.parts.clock();
+    const nowMs = this.deps.clock();
     const [reason] = held.flatMap((record) => obstacleOf(record, ring, root, nowMs) ?? []);
     if (reason !== undefined) return this.#discard(tx, incident, held, reason, ring);
     await deleteHeld(tx, id);
@@ -77,7 +81,7 @@ export class Releaser extends PeriodicTask<ReleaserDeps> {
     reason: string,
     ring: TrustedKeyRing,
   ): Promise<void> {
-    const { clock, reportKey, log } = this.parts;
+    const { clock, reportKey, log } = this.deps;
     const { signer, isDateDoubtful } = reportKey.forRecords;
     const last = resolvedAtMs === null ? null : ((await selectRecords(tx, id)).at(-1) ?? null);
     // They stay held until the amendment can be signed. The self-check reports the missing key.
@@ -93,7 +97,7 @@ export class Releaser extends PeriodicTask<ReleaserDeps> {
   }
 
   async #log(tx: Queryable, records: readonly StoredRecord[], ring: TrustedKeyRing): Promise<void> {
-    if (!this.parts.isLogged) return;
+    if (!this.deps.isLogged) return;
     await appendToLog(
       tx,
       records.map(({ digest, envelope }) => ({

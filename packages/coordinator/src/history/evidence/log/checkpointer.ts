@@ -27,17 +27,22 @@ import {
   updateRefused,
 } from '../../../platform/store/checkpoints.ts';
 import { selectLogTree } from '../../../platform/store/log.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
 import { MissingBatches } from './missing-batches.ts';
 import { isCheckpointDue } from './pace.ts';
 import { consistencyPath, batchProofsFor } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type WitnessSet, type Witness } from './witnesses.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
+import { backgroundJob, type PlainJob } from '../../../platform/runtime/background-job.ts';
 
-/** A busy log gets one head a second at most (`pace.ts`). */
-const HEAD_EVERY_MS = 1_000;
+const PLAN = {
+  name: 'sign-checkpoints',
+  failure: 'cannot create a checkpoint',
+  level: 'error',
+  /** A busy log gets one head a second at most (`pace.ts`). */
+  everyMs: 1_000,
+} as const;
 /** Once the policy is met, the slower witnesses get this long. */
 const LINGER_MS = 300;
 /** A head without a quorum is replaced after this time. */
@@ -80,7 +85,7 @@ interface PendingHead {
 
 export class Checkpointer {
   readonly #deps: CheckpointerDeps;
-  readonly #repeater = new Repeater(() => this.#turn());
+  readonly #job: PlainJob;
   #public: HttpWitnesses;
   /** Size of the newest tree that each witness is known to have cosigned. */
   readonly #known = new Map<string, number>();
@@ -92,6 +97,7 @@ export class Checkpointer {
 
   constructor(deps: CheckpointerDeps) {
     this.#deps = deps;
+    this.#job = backgroundJob(deps.log, PLAN, () => this.#turn());
     this.#public = new HttpWitnesses(deps);
   }
 
@@ -108,18 +114,18 @@ export class Checkpointer {
     );
     const note = newest?.cosigned ?? null;
     if (note !== null) sendSeen(bus, { v: 1, note });
-    this.#repeater.start();
+    this.#job.start();
   }
 
   async stop(): Promise<void> {
     this.#public.stop();
     this.#subscription?.unsubscribe();
-    await this.#repeater.stop();
+    await this.#job.stop();
   }
 
   /** The log grew. */
   wake(): void {
-    this.#repeater.wake();
+    this.#job.wake();
   }
 
   async #turn(): Promise<number> {
@@ -128,9 +134,9 @@ export class Checkpointer {
       if (head !== null && this.#isDone(head)) await this.#publish(head);
       if (this.#pending === null) await this.#askAboutNewest();
     } catch (error) {
-      this.#repeater.fail(this.#deps.log, error, 'cannot create a checkpoint', 'error');
+      this.#job.fail(error);
     }
-    return this.#pending === null ? HEAD_EVERY_MS : LINGER_MS;
+    return this.#pending === null ? PLAN.everyMs : LINGER_MS;
   }
 
   #isDone(head: PendingHead): boolean {
@@ -179,7 +185,7 @@ export class Checkpointer {
       void this.#public.ask({ name, url }, head, (lines) => {
         if (this.#pending !== head) return;
         this.#takeLines(head, name, lines);
-        this.#repeater.wake();
+        this.#job.wake();
       });
     }
   }
@@ -231,7 +237,7 @@ export class Checkpointer {
       void this.#alarm(witness, reply);
       if (reply.status !== WITNESS_FAILED) this.#noteRefusal(head, witness);
     }
-    this.#repeater.wake();
+    this.#job.wake();
   }
 
   #noteRefusal({ note }: PendingHead, witness: Witness): void {

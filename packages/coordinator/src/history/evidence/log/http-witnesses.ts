@@ -11,8 +11,8 @@ import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { outside } from '../../../platform/runtime/outside.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 
 /** A witness that is not an agent. */
 export interface HttpWitness {

@@ -24,8 +24,9 @@ import {
   type StoredRule,
   type UnloggedRevision,
 } from './rules-table.ts';
-import { PeriodicTask, type TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { logSigned } from '../../../core/signing/documents.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;
@@ -35,12 +36,16 @@ interface RegistrarDeps extends TaskDeps {
   readonly reportKey: Pick<ReportKey, 'current'>;
 }
 
-export class Registrar extends PeriodicTask<RegistrarDeps> {
-  protected readonly schedule = { everyMs: 1_000, retryMs: 10_000 };
-  protected readonly failure = 'cannot log the rules and markers of monitors';
+export class Registrar extends BackgroundJob<RegistrarDeps> {
+  protected readonly plan = {
+    name: 'log-rules',
+    failure: 'cannot log the rules and markers of monitors',
+    everyMs: 1_000,
+    retryMs: 10_000,
+  };
 
   async run(): Promise<void> {
-    const { database, keyRings } = this.parts;
+    const { database, keyRings } = this.deps;
     const found = await Promise.all([hasUnloggedRevisions(database), hasUnmarked(database)]);
     if (!found.includes(true)) return;
     while (!this.isStopping) {
@@ -51,7 +56,7 @@ export class Registrar extends PeriodicTask<RegistrarDeps> {
 
   /** Returns how many leaves were added. */
   async #logNext(): Promise<number> {
-    const { database, keyRings, reportKey, clock } = this.parts;
+    const { database, keyRings, reportKey, clock } = this.deps;
     // Before the first agent joins, no witness could date a rule.
     if (!logsRules(keyRings.ring) || keyRings.ring.policy?.quorum === null) return 0;
     const revisions = await selectUnloggedRevisions(database, AT_ONCE);

@@ -6,14 +6,13 @@ import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
 import { timeLimit } from '@trustmonitor/timeouts';
-import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
+import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { selectNewestCheckpoint } from '../../../platform/store/checkpoints.ts';
 import { boundedBody } from '../../../platform/runtime/bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
-import type { TaskDeps } from '../../../platform/leases/periodic-task.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { outside } from '../../../platform/runtime/outside.ts';
+import { BackgroundJob, type JobPlan } from '../../../platform/runtime/background-job.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
@@ -22,38 +21,31 @@ const RETRY_MS = 60_000;
 const TIMEOUT_MS = 30_000;
 const MAX_ANSWER_BYTES = 32 * 1024;
 
-export class Timestamper implements LeaderTask {
+export class Timestamper extends BackgroundJob<TaskDeps> {
+  protected readonly plan: JobPlan;
   readonly #url: string;
-  readonly #deps: TaskDeps;
-  #stopping = new AbortController();
-  readonly #repeater = new Repeater(async () => {
+
+  /** `number` tells the jobs of several authorities apart. */
+  constructor(url: string, deps: TaskDeps, number = 1) {
+    super(deps);
+    this.#url = url;
+    const name = `get-time-stamps-${number}`;
+    this.plan = { name, failure: 'cannot get a time-stamp', everyMs: POLL_EVERY_MS };
+  }
+
+  async run(): Promise<number> {
     try {
       return (await this.stampIfDue()) ? PAUSE_MS : POLL_EVERY_MS;
     } catch (error) {
       const fields = { err: error, authority: new URL(this.#url).host };
-      if (!this.#stopping.signal.aborted) this.#deps.log.warn(fields, 'cannot get a time-stamp');
+      if (!this.isStopping) this.fail(error, this.plan.failure, fields);
       return RETRY_MS;
     }
-  });
-
-  constructor(url: string, deps: TaskDeps) {
-    this.#url = url;
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#stopping = new AbortController();
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    this.#stopping.abort();
-    return this.#repeater.stop();
   }
 
   /** Returns whether it was due. Stores only a token that verifies. */
   async stampIfDue(): Promise<boolean> {
-    const { database, clock } = this.#deps;
+    const { database, clock } = this.deps;
     // Includes checkpoints without cosignatures: an external clock matters most while witnesses are
     // offline.
     const newest = await selectNewestCheckpoint(database, { cosigned: false });
@@ -74,7 +66,7 @@ export class Timestamper implements LeaderTask {
       method: 'POST',
       headers: { 'content-type': 'application/timestamp-query' },
       body: Buffer.from(timestampRequest(data)),
-      signal: timeLimit(TIMEOUT_MS, this.#stopping.signal),
+      signal: timeLimit(TIMEOUT_MS, this.stopSignal),
     });
     const body = await boundedBody(response, MAX_ANSWER_BYTES);
     if (!response.ok) throw new Error(`the authority answered HTTP ${response.status}`);

@@ -3,11 +3,11 @@ import type { Logger } from 'pino';
 import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import type { Closing } from '../../../platform/runtime/closing.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { Family } from '../exposition.ts';
 import { Receiver, type RemoteWriteSettings } from './receiver.ts';
 import { sendRollups } from './rollups.ts';
+import { backgroundJob, type PlainJob } from '../../../platform/runtime/background-job.ts';
 
 export interface RemoteWriteDeps {
   readonly database: Queryable;
@@ -32,42 +32,24 @@ export function openRemoteWrite(
 ): RemoteWrite {
   if (remoteWrite === null) return { leaderTasks: [], families: () => [], start: () => undefined };
   const receiver = new Receiver(remoteWrite, network, log);
-  const { intervalMs } = remoteWrite;
+  const { intervalMs: everyMs } = remoteWrite;
+  const failure = 'remote write to TM_REMOTE_WRITE_URL failed';
+  const repeated = (name: string, send: (signal: AbortSignal) => Promise<void>): PlainJob => {
+    const plan = { name, failure, everyMs, firstInMs: everyMs };
+    const job: PlainJob = backgroundJob(log, plan, () => send(job.stopSignal));
+    return job;
+  };
   return {
     leaderTasks: [
-      repeated((signal) => sendRollups(database, receiver, clock(), signal), intervalMs, log),
+      repeated('write-rollups', (signal) => sendRollups(database, receiver, clock(), signal)),
     ],
     families: () => [receiver.family],
     start(probes, closing) {
-      const sending = repeated(
-        (signal) => receiver.send(probes(), clock(), signal),
-        intervalMs,
-        log,
+      const sending = repeated('write-probes', (signal) =>
+        receiver.send(probes(), clock(), signal),
       );
       sending.start();
       closing.add(() => sending.stop());
-    },
-  };
-}
-
-function repeated(send: (signal: AbortSignal) => Promise<void>, intervalMs: number, log: Logger) {
-  let stopping = new AbortController();
-  const repeater: Repeater = new Repeater(async () => {
-    // A new one each time: signals derived from a long-lived one are not collected.
-    stopping = new AbortController();
-    try {
-      await send(stopping.signal);
-    } catch (error) {
-      if (!stopping.signal.aborted)
-        repeater.fail(log, error, 'remote write to TM_REMOTE_WRITE_URL failed');
-    }
-    return intervalMs;
-  });
-  return {
-    start: () => repeater.start(intervalMs),
-    stop() {
-      stopping.abort();
-      return repeater.stop();
     },
   };
 }

@@ -10,9 +10,7 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { acceptUnconfirmed, RecipientRefused } from '../../../alerting/channels/send-mail.ts';
-import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
-import { Repeater } from '../../../platform/runtime/repeater.ts';
 import { selectStatusPage } from '../tables/status-pages-table.ts';
 import { BLIP_MS } from '../view/view.ts';
 import { confirmationMessage } from './confirmation.ts';
@@ -27,8 +25,8 @@ import {
   selectSubscribers,
   type Subscriber,
 } from '../tables/subscribers-table.ts';
+import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
-const EVERY_MS = 15_000;
 /** Concurrent webhooks. A slow one leaves its lane, and goes on beside the others. */
 const LANES = 8;
 /** An idle cursor follows at this distance, so that a monitor joins a page without its past. */
@@ -67,45 +65,29 @@ function groupByJob(subscribers: readonly Subscriber[]): Map<string, Subscriber[
   return jobs;
 }
 
-export class PageUpdates implements LeaderTask {
-  readonly #deps: UpdatesDeps;
-  readonly #repeater = new Repeater(() => this.#poll());
+export class PageUpdates extends BackgroundJob<UpdatesDeps> {
+  protected readonly plan = {
+    name: 'send-page-updates',
+    failure: 'updates of status pages cannot be sent',
+    level: 'error',
+    everyMs: 15_000,
+  } as const;
   /** Deliveries that may outlast their round, by `findJob`. */
   readonly #running = new Map<string, Promise<void>>();
-  #stop = new AbortController();
 
-  constructor(deps: UpdatesDeps) {
-    this.#deps = deps;
-  }
-
-  start(): void {
-    this.#stop = new AbortController();
-    this.#repeater.start();
-  }
-
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    await this.#repeater.stop();
+  override async stop(): Promise<void> {
+    await super.stop();
     await Promise.all(this.#running.values());
-  }
-
-  async #poll(): Promise<number> {
-    try {
-      await this.#startDue();
-    } catch (error) {
-      this.#repeater.fail(this.#deps.log, error, 'updates of status pages cannot be sent', 'error');
-    }
-    return EVERY_MS;
   }
 
   /** One round, up to the end of its slowest delivery. */
   async sendDue(): Promise<void> {
-    await this.#startDue();
+    await this.run();
     await Promise.all(this.#running.values());
   }
 
-  async #startDue(): Promise<void> {
-    const { database } = this.#deps;
+  async run(): Promise<void> {
+    const { database } = this.deps;
     // Taken before the cursors are read, which a running job may move at any time.
     const busy = new Set(this.#running.keys());
     const all = (await selectSubscribers(database)).filter((one) => !busy.has(findJob(one)));
@@ -117,7 +99,7 @@ export class PageUpdates implements LeaderTask {
   }
 
   async #sendOf(page: StatusPage, subscribers: readonly Subscriber[]): Promise<void> {
-    const { database, clock, publicUrl, settleMs = BLIP_MS } = this.#deps;
+    const { database, clock, publicUrl, settleMs = BLIP_MS } = this.deps;
     const untilMs = clock() - settleMs;
     const sinceOf = ({ sentUntil }: Subscriber) =>
       Math.max(sentUntil.getTime(), untilMs - MAX_AGE_MS);
@@ -142,7 +124,7 @@ export class PageUpdates implements LeaderTask {
     const idle: string[] = [];
     const serve = async (some: readonly Subscriber[]): Promise<void> => {
       for (const subscriber of some) {
-        const messages = this.#stop.signal.aborted ? null : writeFor(subscriber);
+        const messages = this.isStopping ? null : writeFor(subscriber);
         if (messages === null) continue;
         if (messages.length > 0) await this.#notify(subscriber, messages, run);
         else if (untilMs - sinceOf(subscriber) > MAX_IDLE_MS) idle.push(subscriber.secret);
@@ -162,7 +144,7 @@ export class PageUpdates implements LeaderTask {
   #track(job: string, work: Promise<void>): Promise<void> {
     const done = work
       .catch((err: unknown) =>
-        this.#deps.log.error({ err }, 'updates of status pages cannot be sent'),
+        this.deps.log.error({ err }, 'updates of status pages cannot be sent'),
       )
       .finally(() => this.#running.delete(job));
     this.#running.set(job, done);
@@ -170,15 +152,15 @@ export class PageUpdates implements LeaderTask {
   }
 
   async #notify(subscriber: Subscriber, messages: readonly Message[], run: Run): Promise<void> {
-    const { database, log } = this.#deps;
-    const { signal } = this.#stop;
+    const { database, log } = this.deps;
+    const signal = this.stopSignal;
     const isMail = subscriber.kind === 'email';
     if (isMail && run.serverErrors.length >= MAX_SERVER_FAILURES) {
       return recordFailure(database, subscriber, run.serverErrors.at(-1));
     }
     try {
       for (const message of messages)
-        await deliver(message, subscriber, run.page, this.#deps, signal).catch(
+        await deliver(message, subscriber, run.page, this.deps, signal).catch(
           acceptUnconfirmed(log),
         );
     } catch (error) {

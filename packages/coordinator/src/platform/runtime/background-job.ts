@@ -1,0 +1,173 @@
+/**
+ * The one way in which a coordinator repeats work. A job runs again after a wait, or sooner when it is woken.
+ * A run that fails is logged and retried. A job that has stopped can be started again.
+ */
+import { formatTimestamp, type FailingJob, type JobStatus } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import { errorText } from './errors.ts';
+import { Wakeup } from './wakeup.ts';
+
+/** What a run returns to end its job for good. Only another `start` runs it again. */
+export const DONE = Number.MAX_SAFE_INTEGER;
+
+/** Longer than a restart of the database or the broker. */
+const FAILING_AFTER_MS = 60_000;
+const MAX_ERROR_CHARS = 300;
+
+export interface JobPlan {
+  /** Unique in a coordinator. */
+  readonly name: string;
+  /** The log message for a failed run. */
+  readonly failure: string;
+  /** Of that message; `warn` by default. */
+  readonly level?: 'debug' | 'warn' | 'error';
+  /** The wait after a run, unless the run returns another. */
+  readonly everyMs: number;
+  /** By default the first run starts at once. */
+  readonly firstInMs?: number;
+  /** The wait after a failed run; `everyMs` by default. */
+  readonly retryMs?: number;
+  /** A run starts every `everyMs`, even while an earlier one hangs on a dead connection. */
+  readonly mayOverlap?: boolean;
+}
+
+/** A number is the wait until the next run in milliseconds, or `DONE`. */
+type RunResult = Promise<void> | Promise<number | undefined> | number | undefined;
+
+interface Failure {
+  readonly atMs: number;
+  readonly failure: string;
+  readonly error: string;
+}
+
+interface Outcomes {
+  succeededAtMs: number | null;
+  failed: Failure | null;
+  /** Since when every run has failed. */
+  failingSinceMs: number | null;
+}
+
+/** By the logger, which every job has and no other coordinator shares, so that no job must be listed or wired. */
+const started = new WeakMap<Logger, Map<string, Outcomes>>();
+
+export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
+  protected abstract readonly plan: JobPlan;
+  protected readonly deps: Deps;
+  readonly #wakeup = new Wakeup();
+  readonly #outcomes: Outcomes = { succeededAtMs: null, failed: null, failingSinceMs: null };
+  readonly #overlapping = new Set<Promise<unknown>>();
+  #stop = new AbortController();
+  #repeating: Promise<void> = Promise.resolve();
+
+  constructor(deps: Deps) {
+    this.deps = deps;
+  }
+
+  abstract run(): RunResult;
+
+  /** Aborts at `stop`, which would otherwise wait for a slow receiver. */
+  get stopSignal(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** Lets a long run end early. */
+  get isStopping(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  start(firstInMs = this.plan.firstInMs ?? 0): void {
+    const { log } = this.deps;
+    const others = started.get(log) ?? new Map<string, Outcomes>();
+    started.set(log, others.set(this.plan.name, this.#outcomes));
+    if (this.isStopping) this.#stop = new AbortController();
+    this.#repeating = this.#repeat(firstInMs);
+  }
+
+  /** Runs now, or again after the current run. */
+  wake(): void {
+    this.#wakeup.wake();
+  }
+
+  /** Resolves after the current run. Another coordinator may take the job over, so it is not listed any more. */
+  async stop(): Promise<void> {
+    started.get(this.deps.log)?.delete(this.plan.name);
+    this.#stop.abort();
+    this.#wakeup.wake();
+    await this.#repeating;
+    await Promise.all(this.#overlapping);
+    this.#outcomes.failingSinceMs = null;
+  }
+
+  /** Logs an error after which the run goes on, and counts the run as failed. */
+  fail(error: unknown, failure = this.plan.failure, fields: object = { err: error }): void {
+    this.deps.log[this.plan.level ?? 'warn'](fields, failure);
+    // PostgreSQL stores neither NUL nor half a surrogate pair in JSON.
+    const text = errorText(error)
+      .slice(0, MAX_ERROR_CHARS)
+      .replace(/[\p{Cc}\p{Cs}]+/gu, ' ');
+    const atMs = Date.now();
+    this.#outcomes.failed = { atMs, failure: failure.replace(/; retrying.*/, ''), error: text };
+    this.#outcomes.failingSinceMs ??= atMs;
+  }
+
+  async #repeat(firstInMs: number): Promise<void> {
+    for (let waitMs = firstInMs; waitMs !== DONE;) {
+      await this.#wakeup.wait(waitMs);
+      if (this.isStopping) return;
+      const run = this.#attempt();
+      if (this.plan.mayOverlap === true) {
+        this.#overlapping.add(run);
+        void run.then(() => this.#overlapping.delete(run));
+        waitMs = this.plan.everyMs;
+      } else waitMs = await run;
+    }
+  }
+
+  /** Returns the wait until the next run. Never rejects. */
+  async #attempt(): Promise<number> {
+    const { everyMs, retryMs = everyMs } = this.plan;
+    const outcomes = this.#outcomes;
+    const before = outcomes.failed;
+    let waitMs: unknown;
+    try {
+      waitMs = await this.run();
+    } catch (error) {
+      // A stop aborts requests.
+      if (!this.isStopping) this.fail(error);
+    }
+    const hasFailed = outcomes.failed !== before;
+    if (!hasFailed) Object.assign(outcomes, { succeededAtMs: Date.now(), failingSinceMs: null });
+    if (typeof waitMs === 'number') return waitMs;
+    return hasFailed ? retryMs : everyMs;
+  }
+}
+
+export type PlainJob = BackgroundJob<{ readonly log: Logger }>;
+
+/** For a job that needs no class of its own. */
+export function backgroundJob(log: Logger, plan: JobPlan, run: () => RunResult): PlainJob {
+  return new (class extends BackgroundJob<{ readonly log: Logger }> {
+    protected readonly plan = plan;
+    readonly run = run;
+  })({ log });
+}
+
+/** The jobs that this coordinator runs, by name. */
+export function listJobs(log: Logger): JobStatus[] {
+  return [...(started.get(log) ?? [])]
+    .map(([name, { succeededAtMs, failed }]) => ({
+      name,
+      lastSuccessAt: succeededAtMs === null ? null : formatTimestamp(succeededAtMs),
+      lastError: failed && { at: formatTimestamp(failed.atMs), message: failed.error },
+    }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Those that have failed in every run for a minute or more. */
+export function listFailingJobs(log: Logger): Omit<FailingJob, 'coordinator'>[] {
+  return [...(started.get(log) ?? [])].flatMap(([name, { failed, failingSinceMs: sinceMs }]) =>
+    failed === null || sinceMs === null || failed.atMs - sinceMs < FAILING_AFTER_MS
+      ? []
+      : { name, failure: failed.failure, error: failed.error, since: formatTimestamp(sinceMs) },
+  );
+}
