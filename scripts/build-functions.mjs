@@ -40,8 +40,11 @@ const withoutNodeClocks = {
 const PLATFORMS = {
   lambda: {
     entryPoints: ['packages/agent/src/function/lambda.ts'],
-    // Optional add-ons of `ws`, and the browser, which Lambda abstains on.
-    external: ['bufferutil', 'utf-8-validate', 'playwright-core'],
+    // Optional add-ons of `ws`, and the browser and the clients of services, on which Lambda abstains.
+    external: [
+      ...['bufferutil', 'utf-8-validate', 'playwright-core'],
+      ...['pg', 'mysql2', 'bson', '@mongodb-js/saslprep', 'net-snmp'],
+    ],
     banner: {
       js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);",
     },

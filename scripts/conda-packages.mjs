@@ -12,6 +12,7 @@ export const CONDA_JUDGES = {
   cosign: 'cosign',
   'docker-compose': 'docker-compose',
   'kubernetes-helm': 'helm',
+  mongodb: 'mongod',
   opentofu: 'tofu',
 };
 

@@ -1,7 +1,8 @@
 // Debian packages that some tests need and that are not available from npm.
 import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { runQuietly, withSeconds } from './steps.mjs';
+import { ROOT, runQuietly, withSeconds } from './steps.mjs';
 
 const INSTALL_LIMIT_S = 300;
 
@@ -40,8 +41,8 @@ export const JUDGES = {
   'prometheus-alertmanager': 'prometheus-alertmanager',
   python3: 'python3',
   'python3-recurring-ical-events': '../share/doc/python3-recurring-ical-events',
+  'rabbitmq-server': 'rabbitmq-server',
   'redis-tools': 'redis-cli',
-  snmp: 'snmpget',
   snmpd: 'snmpd',
   sqlite3: 'sqlite3',
   systemd: 'systemd-analyze',
@@ -65,7 +66,7 @@ export const LONG_JUDGES = {
 };
 
 /** Libraries that a package only recommends. */
-const LIBRARIES = { gcc: ['libc6-dev'], 'monitoring-plugins-standard': ['libmariadb3', 'libpq5'] };
+const LIBRARIES = { gcc: ['libc6-dev'], 'monitoring-plugins-standard': ['libpq5'] };
 
 /**
  * Installs missing packages when running as root with apt-get. Otherwise the tests that need them
@@ -90,6 +91,17 @@ export async function installDebianPackages(wanted) {
     // A release may lack one of them.
     for (const name of missing) await install([name]);
   });
+}
+
+/** Installing chrony would replace the machine's own time service, so it is only unpacked. Never fails. */
+export async function unpackChrony() {
+  const folder = join(ROOT, '.cache/chrony');
+  process.env.PATH += delimiter + join(folder, 'usr/sbin');
+  if (isThere('chronyd') || !isThere('apt-get')) return;
+  process.stdout.write('The tests need Debian’s chrony, which is unpacked into .cache/chrony\n');
+  await mkdir(folder, { recursive: true });
+  const script = 'cd "$0" && apt-get download chrony && dpkg -x chrony_*.deb .';
+  await runQuietly('timeout', [`${INSTALL_LIMIT_S}`, 'sh', '-c', script, folder], process.env);
 }
 
 export function isThere(program) {

@@ -2,11 +2,18 @@
 // `node scripts/judges.mjs` installs them ahead of the tests. Built-ins only.
 import { pathToFileURL } from 'node:url';
 import { CONDA_JUDGES, installCondaPackages, LONG_CONDA_JUDGES } from './conda-packages.mjs';
-import { BROWSER, installDebianPackages, JUDGES, LONG_JUDGES } from './debian-packages.mjs';
+import {
+  BROWSER,
+  installDebianPackages,
+  JUDGES,
+  LONG_JUDGES,
+  unpackChrony,
+} from './debian-packages.mjs';
 
 /** Each installer says what it will install before it starts. A test whose judge stays missing is skipped. */
 export async function installJudges({ isLongRun = false } = {}) {
   await installDebianPackages({ ...BROWSER, ...JUDGES, ...(isLongRun && LONG_JUDGES) });
+  await unpackChrony();
   await installCondaPackages({ ...CONDA_JUDGES, ...(isLongRun && LONG_CONDA_JUDGES) });
 }
 

@@ -21,6 +21,13 @@ async function licenceOf(folder) {
   const files = (await readdir(folder)).filter((entry) => /^licen[cs]e(?!s$)/i.test(entry));
   const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
   // Some packages name their licence and leave its text out.
-  const text = texts.length === 0 ? `Licence: ${license}` : texts.join('\n');
+  const text = texts.join('\n') || ((await licenceInReadme(folder)) ?? `Licence: ${license}`);
   return `${name} ${version}\n\n${text.trim()}\n`;
+}
+
+/** Undefined unless the README has a section with the notice. */
+async function licenceInReadme(folder) {
+  const readme = await readFile(join(folder, 'README.md'), 'utf8').catch(() => '');
+  const section = readme.split(/^#+ /m).find((one) => /^licen[cs]e\b[^]*copyright/i.test(one));
+  return section?.replace(/^.*/, '');
 }

@@ -66,6 +66,12 @@ export const AGENT_SETTINGS = {
     fallback: '',
     parse: (text) => (text === '' ? new Map<string, Plugin>() : readPluginsFile(resolve(text))),
   },
+  containerSockets: {
+    name: 'TM_CONTAINER_SOCKETS',
+    what: 'Sockets of Docker or Podman that container checks may use (docs/services.md), comma-separated. Default: none.',
+    fallback: '',
+    parse: socketPaths,
+  },
   browser: {
     name: 'TM_BROWSER',
     what: 'Chromium for browser checks (docs/browser.md): auto, off, its path, or unix:PATH for its service.',
@@ -270,6 +276,13 @@ function allowList(text: string): readonly string[] {
   } catch (error) {
     throw new Error(`is not usable: ${messageOf(error)}`, { cause: error });
   }
+}
+
+function socketPaths(text: string): readonly string[] {
+  const paths = listOf(text).map((item) => item.replace(/^unix:\/\//, ''));
+  const wrong = paths.find((path) => !path.startsWith('/'));
+  if (wrong === undefined) return paths;
+  throw new Error(`has "${wrong}", not an absolute path such as /var/run/docker.sock`);
 }
 
 function canaries(text: string): readonly CanaryTarget[] {

@@ -2,7 +2,7 @@
 import { requestBeat, type Bus } from '@trustmonitor/bus';
 import {
   MAX_BEAT_PLUGINS,
-  VENDOR_PLUGIN,
+  BUILT_IN_PLUGINS,
   AGENT_ABILITIES,
   formatTimestamp,
   parseTimestamp,
@@ -118,8 +118,8 @@ function compose(options: KeepaliveOptions, startedAt: string): Beat {
     unrecorded: [],
     laterChecks: [...AGENT_ABILITIES],
     ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
-    // An older coordinator takes a vendor check for a plugin.
-    plugins: [...options.plugins, VENDOR_PLUGIN].slice(0, MAX_BEAT_PLUGINS),
+    // An older coordinator takes these types for plugins.
+    plugins: [...options.plugins, ...BUILT_IN_PLUGINS.keys()].slice(0, MAX_BEAT_PLUGINS),
     noBrowser: options.noBrowser,
     addresses: publicAddresses(options.bus.address),
     ...(claims === undefined ? {} : { credential: claims }),

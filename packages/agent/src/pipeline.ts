@@ -22,7 +22,7 @@ import type { Link } from './broker-events.ts';
 import type { Credential } from './membership/credential.ts';
 import type { followMoves } from './membership/move.ts';
 import type { AgentMetrics, AgentState } from './metrics/metrics.ts';
-import { findPlugins } from './plugins.ts';
+import { findPlugins, listPlugins } from './plugins.ts';
 import { captureSender } from './report/captures.ts';
 import { collectUnrecorded } from './report/unrecorded.ts';
 import { Report } from './report/report.ts';
@@ -99,7 +99,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
     bus,
     intervalMs: deps.keepaliveMs,
     unsupported: await findUnsupported(log),
-    plugins: [...pluginHost.plugins.keys()],
+    plugins: listPlugins(pluginHost, config),
     noBrowser,
     clock,
     state: () => ({ ...load(), ...shortages.state() }),
@@ -271,6 +271,7 @@ function assembleProbing(
   const runner = createRunner({
     runCheck,
     guard,
+    containerSockets: config.containerSockets,
     ...programs,
     onCapture: captureSender(link.bus, agent, log),
     vitals,

@@ -8,7 +8,12 @@ import {
   type PluginHost,
   type Plugins,
 } from '@trustmonitor/probes';
-import { decodeText, isTrustMonitorError, parseNamingSlips } from '@trustmonitor/protocol';
+import {
+  CONTAINER_SOCKET_PLUGIN,
+  decodeText,
+  isTrustMonitorError,
+  parseNamingSlips,
+} from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { parse } from 'yaml';
 import { messageOf } from './errors.ts';
@@ -50,6 +55,14 @@ export async function findPlugins(
     log.info({ plugins: [...found.keys()] }, `plugins can be run, ${how}: see docs/plugins.md`);
   }
   return host;
+}
+
+/** What the agent announces as installed. */
+export function listPlugins(
+  { plugins }: PluginHost,
+  { containerSockets }: { readonly containerSockets: readonly string[] },
+): string[] {
+  return [...plugins.keys(), ...(containerSockets.length > 0 ? [CONTAINER_SOCKET_PLUGIN] : [])];
 }
 
 async function whyNotRun({ program }: Plugin): Promise<string | null> {

@@ -1,18 +1,18 @@
-/** Runs the recipes of docs/plugins.md against real servers. */
+/** Runs the recipes of docs/plugins.md. */
 // @module-tag scenario
-import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createGuard, runCheck, type Attempt } from '@trustmonitor/probes';
 import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
-import { because, testPostgres } from '@trustmonitor/testkit';
-import { closedPort, freePort } from '@trustmonitor/testkit/targets';
+import { because } from '@trustmonitor/testkit';
+import { closedPort, freePort, startRawTarget } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { findPlugins, readPluginsFile } from '../src/plugins.ts';
-import { programOf, runOnce, startService } from './kit/service.ts';
+import { programOf } from './kit/service.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-recipes-'));
 afterAll(() => rm(folder, { recursive: true }));
@@ -24,7 +24,7 @@ const blocks = [...(await readFile(DOCS, 'utf8')).matchAll(/^```(\w+)\n([\s\S]*?
 
 /** Builds one plugins file, and the scripts, from all recipes. */
 async function hostOfDocs() {
-  const plugins: Record<string, { program: string; environment?: object }> = {};
+  const plugins: Record<string, { program: string }> = {};
   for (const { language, text } of blocks) {
     const script = /^# (check_\w+)/m.exec(text)?.[1];
     if (script !== undefined) {
@@ -42,7 +42,6 @@ async function hostOfDocs() {
   for (const plugin of Object.values(plugins)) {
     plugin.program = plugin.program.replace('/usr/local/lib/trustmonitor', folder);
   }
-  plugins['docker']!.environment = { DOCKER_SOCKET: join(folder, 'docker.sock') };
   const file = join(folder, 'plugins.yaml');
   await writeFile(file, stringify({ plugins }));
   const log = pino({ level: 'silent' });
@@ -83,9 +82,6 @@ const summaryOf = async (
 };
 
 const LOOPBACK = { host: '127.0.0.1' };
-/** Waits for a newly started server. */
-const becomesUp = (plugin: string, args: Arguments) =>
-  expect.poll(() => summaryOf(plugin, args), { interval: 200 }).toBe('up');
 
 const needs = (...programs: string[]) =>
   test.skipIf(
@@ -96,126 +92,14 @@ const needs = (...programs: string[]) =>
   );
 
 describe('the recipe for', () => {
-  needs('check_pgsql')('PostgreSQL logs in, and measures', async () => {
-    const { hostname, port, username, password } = new URL(testPostgres().url);
-    const args = { host: hostname, port, user: username, database: 'postgres' };
-    const login = password === '' ? {} : { password: decodeURIComponent(password) };
-    const attempt = await check('postgresql', { ...args, ...login });
-    expect(attempt.failure).toBeNull();
-    expect(attempt.measurements).toMatchObject([{ name: 'time', unit: 's' }]);
-    const closed = { ...args, port: await closedPort() };
-    expect(await summaryOf('postgresql', closed)).toMatch(/^down: .*Connection refused/);
-    expect(await summaryOf('postgresql', { ...args, database: 'none' })).toMatch(/^down: .*none/);
-  });
-
-  needs('check_mysql', 'mariadbd')('MariaDB logs in, and measures', async () => {
-    const port = await freePort();
-    const service = await startService(async (at) => {
-      const server = [programOf('mariadbd')!, '--no-defaults', `--datadir=${at}`];
-      const small = ['--innodb-buffer-pool-size=8M', '--innodb-log-file-size=4M'];
-      const own = process.getuid?.() === 0 ? ['--user=root'] : [];
-      const tables = await readFile('/usr/share/mysql/mysql_system_tables.sql', 'utf8');
-      const make = `create database if not exists mysql;\nuse mysql;\n${tables}`;
-      runOnce([...server, ...small, ...own, '--bootstrap'], make);
-      const users = join(at, 'users.sql');
-      await writeFile(users, "create user monitor@'%' identified by 'right';\n");
-      const listen = [`--port=${port}`, '--bind-address=127.0.0.1', `--socket=${join(at, 's')}`];
-      return [...server, ...small, ...own, ...listen, `--init-file=${users}`];
-    });
-    onTestFinished(() => service.close());
-    const args = { ...LOOPBACK, port, user: 'monitor', password: 'right' };
-    await becomesUp('mysql', args);
-    expect(await summaryOf('mysql', args, ['json($.Threads_connected) < 100'])).toBe('up');
-    expect(await summaryOf('mysql', { ...args, password: 'wrong' })).toMatch(
-      /^down: Access denied/,
-    );
-  });
-
-  needs('redis-cli', 'redis-check-rdb')('Redis logs in, and measures', async () => {
-    const port = await freePort();
-    const service = await startService(async (at) => {
-      // Debian ships one binary for both; its name selects the mode.
-      const server = join(at, 'redis-server');
-      await symlink(programOf('redis-check-rdb')!, server);
-      return [server, ...['--bind', '127.0.0.1', '--port', `${port}`, '--requirepass', 'right']];
-    });
-    onTestFinished(() => service.close());
-    const args = { ...LOOPBACK, port, password: 'right' };
-    await becomesUp('redis', args);
-    expect(await summaryOf('redis', args, ['json($.clients) == 1', 'json($.memory) > 0'])).toBe(
-      'up',
-    );
-    expect(await summaryOf('redis', { ...args, password: 'wrong' })).toMatch(/^down: .*WRONGPASS/);
-    expect(await summaryOf('redis', { ...args, user: 'none' })).toMatch(/^down: .*WRONGPASS/);
-    expect(await summaryOf('redis', { ...args, port: await closedPort() })).toMatch(
+  needs('check_ssh')('SSH reads the greeting, and is down when there is none', async () => {
+    const server = await startRawTarget((socket) => void socket.write('SSH-2.0-OpenSSH_9.2\r\n'));
+    onTestFinished(() => server.close());
+    const args = { ...LOOPBACK, port: server.port };
+    expect(await summaryOf('ssh', args, ['json($.time) < 30'])).toBe('up');
+    expect(await summaryOf('ssh', { ...args, port: await closedPort() })).toMatch(
       /^down: .*refused/,
     );
-  });
-
-  needs(
-    'check_snmp',
-    'snmpget',
-    'snmpd',
-  )('SNMP reads a value, and detects a timeout', async () => {
-    const port = await freePort();
-    const service = await startService(async (at) => {
-      const config = join(at, 'snmpd.conf');
-      await writeFile(config, 'rocommunity right 127.0.0.1\nsysservices 72\n');
-      const quietly = ['-f', '-LE', '0', '-C', '-c', config, '-p', join(at, 'pid')];
-      return [programOf('snmpd')!, ...quietly, `udp:127.0.0.1:${port}`];
-    });
-    onTestFinished(() => service.close());
-    const args = { ...LOOPBACK, port, community: 'right', oid: '.1.3.6.1.2.1.1.7.0' };
-    await becomesUp('snmp', args);
-    expect(await summaryOf('snmp', args, ['json($.value) == 72'])).toBe('up');
-    expect(await summaryOf('snmp', { ...args, critical: '10:20' })).toMatch(/^down: .*72/);
-    const silent = { ...args, community: 'wrong' };
-    expect(await summaryOf('snmp', silent)).toMatch(/^down: CRITICAL - Plugin timed out/);
-  });
-
-  needs(
-    'mosquitto_sub',
-    'mosquitto',
-    'mosquitto_pub',
-  )('MQTT waits for a message', async () => {
-    const port = await freePort();
-    const service = await startService(async (at) => {
-      const config = join(at, 'mosquitto.conf');
-      await writeFile(config, `listener ${port} 127.0.0.1\nallow_anonymous true\nuser root\n`);
-      return [programOf('mosquitto')!, '-c', config];
-    });
-    onTestFinished(() => service.close());
-    const retained = ['-t', 'sensors/state', '-m', 'all online', '-r'];
-    const publish = [programOf('mosquitto_pub')!, '-h', '127.0.0.1', '-p', `${port}`, ...retained];
-    await expect.poll(() => succeeds(() => runOnce(publish, ''))).toBe(true);
-    const args = { ...LOOPBACK, port, topic: 'sensors/state', user: 'a', password: 'b c' };
-    expect(await summaryOf('mqtt', args, ['body contains "online"'])).toBe('up');
-    expect(await summaryOf('mqtt', { ...args, port: await closedPort() })).toMatch(
-      /^down: .*refused/,
-    );
-  });
-
-  needs('curl')('Docker sees containers that run, stop and are unhealthy', async () => {
-    const states: Record<string, string> = {
-      web: '{"Running":true}',
-      sick: '{"Running":true,"Health":{"Status":"unhealthy"}}',
-      old: '{"Running":false}',
-    };
-    const daemon = createServer(({ url = '' }, response) => {
-      const state = states[/^\/containers\/(\w+)\/json$/.exec(url)?.[1] ?? ''];
-      response.statusCode = state === undefined ? 404 : 200;
-      response.end(state === undefined ? '{"message":"No such container"}' : `{"State":${state}}`);
-    });
-    await new Promise<void>((resolve) => daemon.listen(join(folder, 'docker.sock'), resolve));
-    onTestFinished(() => void daemon.close());
-    expect(await summaryOf('docker', { container: 'web' })).toBe('up');
-    expect(await summaryOf('docker', { container: 'sick' })).toBe(
-      'down: DOCKER CRITICAL - sick is unhealthy',
-    );
-    expect(await summaryOf('docker', { container: 'old' })).toBe(
-      'down: DOCKER CRITICAL - old is not running',
-    );
-    expect(await summaryOf('docker', { container: 'none' })).toMatch(/^down: .*No such container/);
   });
 
   needs('curl')('node_exporter measures CPU, memory and the fullest disk', async () => {
@@ -248,23 +132,7 @@ node_memory_MemTotal_bytes 4e+09
       /^down: NODE CRITICAL/,
     );
   });
-
-  needs('python3')('MongoDB reports a missing driver or a refused connection', async () => {
-    const summary = await summaryOf('mongodb', { ...LOOPBACK, port: await closedPort() });
-    expect(summary).toMatch(
-      /^(?:abstain: .*python3-pymongo is missing|down: MONGODB CRITICAL .*refused)/,
-    );
-  });
 });
-
-const succeeds = (work: () => void): boolean => {
-  try {
-    work();
-    return true;
-  } catch {
-    return false;
-  }
-};
 
 test('the recipes’ monitors are valid, and use only allowed arguments', () => {
   const monitors = blocks
@@ -273,7 +141,7 @@ test('the recipes’ monitors are valid, and use only allowed arguments', () => 
       const read = parse(text) as MonitorInput[] | { monitors: MonitorInput[] };
       return Array.isArray(read) ? read : read.monitors;
     });
-  expect(monitors.length).toBe(9);
+  expect(monitors.length).toBe(2);
   for (const input of monitors) {
     completeMonitorWithSecrets(input);
     const rules = pluginHost.plugins.get(input.plugin ?? '')?.rules ?? new Map<string, unknown>();

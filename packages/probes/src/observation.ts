@@ -1,5 +1,6 @@
 /** The records that an attempt fills in, and their initial state. */
 import type { Finding, Observation, PageMetric, Phases } from '@trustmonitor/protocol';
+import type { JSONValue } from './engines.ts';
 
 const NO_HEADERS: ReadonlyMap<string, string> = new Map();
 
@@ -19,8 +20,8 @@ export class Answer {
   tlsVersion: string | null = null;
   tlsCipher: string | null = null;
   dns: { readonly rcode: string; readonly answers: readonly string[] } | null = null;
-  /** A plugin's measurements by name, which JSON paths query instead of the body. */
-  values: Readonly<Record<string, number>> | null = null;
+  /** A plugin's measurements or a query's rows, which JSON paths query instead of the body. */
+  values: Readonly<Record<string, JSONValue>> | null = null;
   lossPercent: number | null = null;
   /** What a browser measured, and for a count the first of what it counts. */
   page: Partial<Record<PageMetric, { readonly value: number; readonly first?: string }>> = {};

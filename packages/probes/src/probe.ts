@@ -39,6 +39,8 @@ export interface ProbeContext extends Judged {
   readonly userAgent?: string;
   /** The programs that `type: plugin` may run; none without them. */
   readonly pluginHost?: PluginHost;
+  /** The sockets of Docker or Podman that `type: docker` may use; none without them. */
+  readonly containerSockets?: readonly string[];
   /** For `type: browser`; none without them. */
   readonly browsers?: Browsers;
   /** Values for the definition's `secretRef`s. They never appear in an attempt. */

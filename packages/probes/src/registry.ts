@@ -18,10 +18,19 @@ import { probeVendor } from './checks/vendor.ts';
 import { probeWebsocket } from './checks/websocket.ts';
 import { ProbeFailure } from './failure.ts';
 import type { Probe } from './probe.ts';
+import { probeAmqp } from './services/amqp.ts';
+import { probeDocker } from './services/docker.ts';
+import { probeMongodb } from './services/mongodb/probe.ts';
+import { probeMqtt } from './services/mqtt.ts';
+import { probeMysql } from './services/mysql.ts';
+import { probeNtp } from './services/ntp.ts';
+import { probePostgres } from './services/postgres.ts';
+import { probeRedis } from './services/redis.ts';
+import { probeSnmp } from './services/snmp.ts';
 
 type CheckOf<K extends CheckType> = Extract<
   CheckDefinition,
-  { type: K extends 'vendor' ? 'plugin' : K }
+  { type: K extends CheckDefinition['type'] ? K : 'plugin' }
 >;
 
 export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
@@ -39,6 +48,15 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   browser: probeBrowser,
   plugin: probePlugin,
   vendor: probeVendor,
+  postgres: probePostgres,
+  mysql: probeMysql,
+  redis: probeRedis,
+  mongodb: probeMongodb,
+  mqtt: probeMqtt,
+  amqp: probeAmqp,
+  snmp: probeSnmp,
+  ntp: probeNtp,
+  docker: probeDocker,
   /** Heartbeats are pushed, not probed. */
   heartbeat: (check, context) =>
     attempt(check, context, () => {

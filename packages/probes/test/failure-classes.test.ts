@@ -328,9 +328,8 @@ const CASES: readonly Case[] = [
 /** Raised by the agent, the coordinator, plugins or browsers, and tested there; or in `turned-away.test.ts`. */
 const TESTED_ELSEWHERE =
   `oauth_refused oauth_unavailable dnssec_bogus dnssec_unsigned step_failed browser_failed vendor_outage feed_unreadable
-  agent_offline agent_overloaded heartbeat_missed heartbeat_failed plugin_critical plugin_unknown blocked rate_limited`.split(
-    /\s+/,
-  );
+  agent_offline agent_overloaded heartbeat_missed heartbeat_failed plugin_critical plugin_unknown blocked rate_limited
+  login_refused service_error`.split(/\s+/);
 
 describe('failure classes', () => {
   it.each(CASES)('$what: $expected', async ({ run, expected, attribution }) => {

@@ -133,9 +133,11 @@ export {
   locatorOf,
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
-export { VENDOR_PLUGIN } from './check-definitions/plugin.ts';
+export { BUILT_IN_PLUGINS, serviceEndpointsOf, serviceTypeOf } from './check-definitions/check.ts';
+export type { HostAndPort, Service } from './check-definitions/service.ts';
+export { CONTAINER_SOCKET_PLUGIN } from './check-definitions/services/docker.ts';
 export { findKnownVendor, type KnownVendor } from './check-definitions/known-vendors.ts';
-export { readVendorPage, type VendorChoice } from './check-definitions/vendor.ts';
+export { readVendorPage, VENDOR_PLUGIN, type VendorChoice } from './check-definitions/vendor.ts';
 export {
   COMPONENTS_FINDING,
   describeVendor,

@@ -15,10 +15,10 @@ interface UrlEvent {
 }
 
 function whyNot(check: CheckDefinition): string | null {
-  const { isPushed, program, reachesBy } = checkKindOf(check);
-  // Lambda has no ICMP, and no programs to run.
-  if (isPushed === true || program !== undefined || reachesBy === 'icmp') {
-    return `Lambda cannot run checks of type ${check.type}`;
+  const { type, isPushed, program, signedAs, reachesBy } = checkKindOf(check);
+  // Lambda has no ICMP and no programs to run, and its file has no clients of databases.
+  if (isPushed === true || (program ?? signedAs) !== undefined || reachesBy === 'icmp') {
+    return `Lambda cannot run checks of type ${type}`;
   }
   if ('port' in check && check.port === 25) return 'Lambda cannot connect to port 25';
   return check.addresses === 'all' ? 'Lambda cannot reach IPv6 addresses' : null;

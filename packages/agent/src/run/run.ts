@@ -19,6 +19,7 @@ export interface RunnerOptions {
   readonly runCheck: CheckRunner;
   readonly guard: Guard;
   readonly pluginHost: PluginHost;
+  readonly containerSockets?: readonly string[];
   readonly browsers?: Browsers | undefined;
   readonly onCapture?: (capture: Capture, leftMs: number) => Promise<void>;
   readonly vitals: Vitals;
@@ -44,6 +45,7 @@ export function createRunner(options: RunnerOptions) {
       signal,
       guard,
       pluginHost,
+      containerSockets: options.containerSockets ?? [],
       // Always sampled: the collector decides what to keep.
       traceparent: `00-${traceIdOf(job.round)}-${spanId}-01`,
       userAgent,

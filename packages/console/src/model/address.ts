@@ -27,7 +27,7 @@ export function addressOf(text: string): Address {
 export function urlOf(text: string, schemes: readonly string[]): string {
   const { scheme, port = '' } = addressOf(text);
   if (scheme !== undefined || text.trim() === '') return text.trim();
-  const [plain = 'http', secure = 'https'] = schemes;
+  const [plain = 'http', secure = schemes[0] ?? 'https'] = schemes;
   return `${PLAIN_WEB_PORTS.includes(port) ? plain : secure}://${text.trim()}`;
 }
 

@@ -7,6 +7,7 @@ import {
   defaultTimeoutMs,
   formatDuration,
   parseDuration,
+  serviceTypeOf,
   usesField,
   withFirstNames,
   type CheckKind,
@@ -112,7 +113,8 @@ const lines = (value: unknown): string[] => (Array.isArray(value) ? value.map(fi
 
 /** Missing fields get their defaults. */
 export function draftOf(written: Fields): Draft {
-  const type = fieldText(written['type']) || EMPTY.type;
+  const implied = serviceTypeOf(fieldText(renamed(written)['url'])) ?? EMPTY.type;
+  const type = fieldText(written['type']) || implied;
   const interval = fieldText(written['interval']) || defaultInterval(type);
   const slo = written['slo'] as { target?: unknown } | null | undefined;
   const heartbeat = written['heartbeat'] as Fields | null | undefined;
@@ -194,8 +196,9 @@ function targetFields(draft: Draft, written: Fields): Fields {
   }
   const kind = kindOf(type);
   if (!kind?.target) return noTarget;
-  if (kind.target.field === 'url')
-    return { ...noTarget, url: optional(urlOf(target, kind.schemes)) };
+  // A connection string gets the first of its schemes.
+  const schemes = kind.target.example ? kind.schemes.slice(0, 1) : kind.schemes;
+  if (kind.target.field === 'url') return { ...noTarget, url: optional(urlOf(target, schemes)) };
   const address = addressOf(target);
   const given = defaultPort(type) === undefined ? '' : (address.port ?? port.trim());
   return { ...noTarget, host: address.host, port: given === '' ? undefined : Number(given) };

@@ -24,6 +24,8 @@ export function freeIdOf(name: string, taken: readonly string[]): string {
 export const nameFor = (address: string): string =>
   address
     .trim()
+    // The password in a connection string may contain a slash.
+    .replace(/^(?!http|ws)([a-z+]+:\/\/).*@/i, '$1')
     .replace(/^(?:[a-z][a-z0-9+.-]*:\/\/)?(?:[^/]*@)?/i, '')
     .replace(/\/*(?:[?#].*)?$/, '')
     .slice(0, 200);

@@ -7,7 +7,7 @@ export type IsSecret = (path: readonly string[]) => boolean;
 
 /** Credentials, what a check sends to its target, and YAML that could not be read. */
 const SENT =
-  /^(?:secret|password|bearer|clientSecret|proxy|headers|query|fields|form|json|graphql|body|send|sendHex|with|arguments|generate|yaml)$/;
+  /^(?:secret|password|community|command|bearer|clientSecret|proxy|headers|query|fields|form|json|graphql|body|send|sendHex|with|arguments|generate|yaml)$/;
 /** A user in an address, also without a scheme, and while the `@` is still to be typed. */
 const LOGIN = /^[^\s/]*:[^\s/]*@|:\/\/[^\s/]*@|^(?:\w+:\/\/)?[^\s/:[]+:\d*[^\d\s/?#]/;
 const ADDRESS = /^(?:url|endpoint|host|name|open|\w+Url)$/;

@@ -14,6 +14,7 @@ import { Picker } from '../parts/picker.tsx';
 import {
   Fold,
   LinesAt,
+  SecretAt,
   SelectAt,
   SwitchAt,
   TextAt,
@@ -38,6 +39,7 @@ interface SettingProps extends KindProps {
 export function Setting({ kind, hint, ...common }: SettingProps) {
   const place = placeOf(kind, common.at);
   if (place === null) return null;
+  if (kind.editor?.secrets?.includes(common.at) === true) return <SecretAt {...common} />;
   const usual = fieldText(place.usual);
   switch (place.shape) {
     case 'choice': {

@@ -29,8 +29,8 @@ export function AddressField({ onAddress, isSuggested, isNew, ...props }: Addres
     : isSuggested && text.trim() !== ''
       ? `Suggested type: ${label}.`
       : isPlugin(type)
-        ? 'such as mysql'
-        : 'such as shop.example/health, db.example:5432 or 192.0.2.7';
+        ? 'such as node'
+        : `such as ${target.example ?? 'shop.example/health, postgres://db.example/orders or 192.0.2.7'}`;
   return (
     <Field
       label={isPlugin(type) ? 'Plugin' : 'URL or host'}

@@ -102,6 +102,23 @@ export function LinesAt({ of, at, label, hint }: PlaceProps & { readonly hint?: 
   );
 }
 
+/** A stored secret is never shown, and returns when the text is emptied. */
+export function SecretAt({ of, at, label }: PlaceProps) {
+  const value = valueAt(of.written, at);
+  const [stored] = useState('secretRef' in asFields(value) ? value : undefined);
+  return (
+    <Field
+      label={label}
+      type="password"
+      autoComplete="new-password"
+      placeholder={stored === undefined ? '' : 'saved; type to replace'}
+      value={fieldText(asFields(value)['secret'] ?? value)}
+      onValue={(text) => writeAt(of, at, text === '' ? stored : text)}
+      fault={of.errorAt(at)}
+    />
+  );
+}
+
 export type Choices = readonly (readonly [value: string, words: string])[];
 
 /** A menu's choices, plus the current value. */

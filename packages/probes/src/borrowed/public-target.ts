@@ -1,6 +1,6 @@
 /** Whether a target may be named to a place outside. */
 import { isIP } from 'node:net';
-import { checkKindOf, type CheckDefinition } from '@trustmonitor/protocol';
+import { checkKindOf, serviceEndpointsOf, type CheckDefinition } from '@trustmonitor/protocol';
 import type { Guard } from '../guard.ts';
 import { canonicalHost, hostAndPort, isPublicName, splitPort } from '../net/host-name.ts';
 
@@ -14,6 +14,7 @@ export function hostsOf(check: CheckDefinition): string[] {
     const server = kind.nameQueryOf?.(check).server ?? null;
     return server === null ? [check.host] : [check.host, splitPort(server).address];
   }
+  if (kind.serviceOf !== undefined) return serviceEndpointsOf(check).map(({ host }) => host);
   const urls = (kind.embeddedIn?.(check) ?? []).flatMap((part) =>
     'url' in part && URL.canParse(part.url) ? [new URL(part.url)] : [],
   );

@@ -1,7 +1,7 @@
 /** `plugin`: a program that the agent's operator has listed, by the Monitoring Plugins protocol. */
-import type { Measurement, PluginCheck } from '@trustmonitor/protocol';
+import { formatDuration, type Measurement, type PluginCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
-import { excerpt, MAX_DETAIL, ProbeFailure } from '../failure.ts';
+import { excerpt, isReadFailure, MAX_DETAIL, ProbeFailure } from '../failure.ts';
 import { resolveTarget } from '../net/resolve.ts';
 import { commandFor, type FindHost } from '../plugins/command.ts';
 import { readOutput, type PluginOutput } from '../plugins/output.ts';
@@ -28,7 +28,7 @@ export const probePlugin: Probe<PluginCheck> = async (check, context) => {
     recordOutput(run, output);
     judgeStatus(run, found.plugin, ended, output);
   };
-  const seen = await attempt(check, context, steps, check.plugin.name);
+  const seen = await attempt(check, context, steps);
   return measurements.length === 0 ? seen : { ...seen, measurements };
 };
 
@@ -56,15 +56,21 @@ async function execute(run: Run, check: PluginCheck, { host, plugin }: Found): P
   };
   const command = await commandFor(plugin, check.plugin.arguments, run.secrets, findHost);
   const startedAt = performance.now();
-  const withinMs = Math.max(0, Math.min(plugin.timeoutMs, run.remainingMs()));
+  const withinMs = plugin.timeoutMs < check.timeoutMs ? plugin.timeoutMs : null;
   // Use the full timeout even in a late job, or the program would blame the target for our delay.
   const dueMs = Math.min(plugin.timeoutMs, check.timeoutMs - run.elapsedUs() / 1_000);
-  const ended = await run.step<Ended>('exchange', (done, fail) => {
+  const running = run.step<Ended>('exchange', (done, fail) => {
     const controller = new AbortController();
     run.onClose(() => controller.abort());
     const args = [...timeoutArgument(plugin, dueMs), ...command.args];
     const limits = { withinMs, host, signal: controller.signal };
     runProgram(plugin, { ...command, args }, limits).then(done, fail);
+  });
+  const ended = await running.catch((error: unknown) => {
+    // Many programs wait for a frozen target without end, so their silence is the target's.
+    if (!isReadFailure(error)) throw error;
+    const detail = `${plugin.name} had no answer within ${formatDuration(check.timeoutMs)}`;
+    throw new ProbeFailure('read_timeout', detail);
   });
   run.mark('processingUs', startedAt);
   return ended;

@@ -1,21 +1,15 @@
 /** `udp`: one datagram, sent again until the expected reply comes. */
 import { createHash } from 'node:crypto';
-import { createSocket } from 'node:dgram';
-import { isIP } from 'node:net';
 import type { UdpCheck } from '@trustmonitor/protocol';
 import { matches } from '../engines.ts';
 import { attempt } from '../attempt.ts';
-import { codeOf, isReadFailure, ProbeFailure, socketFailure } from '../failure.ts';
+import { isReadFailure, ProbeFailure } from '../failure.ts';
 import { inHex, parseHex, quoted, wrongReply } from '../net/conversation.ts';
-import { Race } from '../net/race.ts';
-import { resolveTarget } from '../net/resolve.ts';
+import { askOverUdp, RESEND_AFTER_MS, type Link, type Listener } from '../net/datagrams.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { reveal } from '../reveal.ts';
 
-/** UDP loses packets silently. */
-const RESEND_AFTER_MS = 1_000;
-const NEXT_ADDRESS_MS = 1_000;
 /** With `reply: optional`, the time that a "port unreachable" has to arrive. */
 const REFUSAL_WAIT_MS = 1_000;
 /** The expectation is evaluated for every datagram, so their number is limited. */
@@ -23,19 +17,12 @@ const MAX_DATAGRAMS = 256;
 
 export const probeUdp: Probe<UdpCheck> = (check, context) =>
   attempt(check, context, async (run) => {
-    const addresses = await resolveTarget(run, check.host, check.udp.ipFamily);
+    const endpoint = { host: check.host, port: check.port, ipFamily: check.udp.ipFamily };
     const exchange = new Exchange(run, check);
-    const race = new Race<string, Buffer | null>(run, {
-      ...addresses,
-      stage: 'exchange',
-      delayMs: NEXT_ADDRESS_MS,
-      begin: (address, done, fail) => exchange.begin(address, done, fail),
-    });
-    const sentAt = performance.now();
-    const reply = await race.start().catch((error: unknown) => {
+    const talk = (link: Link<Buffer | null>) => exchange.begin(link);
+    const { reply, sentAt } = await askOverUdp(run, endpoint, talk).catch((error: unknown) => {
       throw exchange.explained(error);
     });
-    if (race.winner !== null) run.tries(race.winner);
     // Waiting for a refusal that never comes is not the target's latency.
     if (reply === null) run.exclude(sentAt);
     else run.mark('processingUs', sentAt);
@@ -56,45 +43,23 @@ class Exchange {
     this.datagram = sendHex ? parseHex(sendHex) : Buffer.from(reveal(send, run.secrets));
   }
 
-  /** Null stands for silence where that is enough. Returns a function that closes the socket. */
-  begin(
-    address: string,
-    done: (reply: Buffer | null) => void,
-    fail: (failure: ProbeFailure) => void,
-  ): () => void {
+  /** Null stands for silence where that is enough. */
+  begin({ send, done, fail }: Link<Buffer | null>): Listener {
     const { run, check, datagram } = this;
-    run.tries(address);
-    const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');
-    let timer: NodeJS.Timeout | undefined;
-    let isOpen = true;
-    const close = (): void => {
-      clearInterval(timer);
-      if (isOpen) socket.close();
-      isOpen = false;
+    send(datagram);
+    const waitMs = Math.min(REFUSAL_WAIT_MS, run.remainingMs() / 2);
+    const timer =
+      check.udp.reply === 'required'
+        ? setInterval(send, RESEND_AFTER_MS, datagram)
+        : // Timers run before sockets, so let a busy process first read the refusal.
+          setTimeout(() => setImmediate(done, null), waitMs);
+    return {
+      receive: (reply) => {
+        if (this.accepts(reply)) done(reply);
+        else if (this.received >= MAX_DATAGRAMS) fail(this.wrong(reply));
+      },
+      stop: () => clearInterval(timer),
     };
-    const end = (failure: ProbeFailure): void => {
-      close();
-      fail(failure);
-    };
-    const send = (): void => socket.send(datagram, (error) => error && end(failureOf(error)));
-    run.onClose(close);
-    socket.on('error', (error) => end(failureOf(error)));
-    socket.on('message', (reply) => {
-      if (this.accepts(reply)) done(reply);
-      else if (this.received >= MAX_DATAGRAMS) end(this.wrong(reply));
-    });
-    // A connected socket receives only from this peer, and reports "port unreachable".
-    socket.once('connect', () => {
-      send();
-      const waitMs = Math.min(REFUSAL_WAIT_MS, run.remainingMs() / 2);
-      timer =
-        check.udp.reply === 'required'
-          ? setInterval(send, RESEND_AFTER_MS)
-          : // Timers run before sockets, so let a busy process first read the refusal.
-            setTimeout(() => setImmediate(done, null), waitMs);
-    });
-    socket.connect(check.port, address);
-    return close;
   }
 
   private accepts(reply: Buffer): boolean {
@@ -119,12 +84,6 @@ class Exchange {
       ? wrongReply(this.run, `/${expect}/`, text, quoted)
       : wrongReply(this.run, inHex(parseHex(expectHex).toString('latin1')), text, inHex);
   }
-}
-
-function failureOf(error: unknown): ProbeFailure {
-  return codeOf(error) === 'ECONNREFUSED'
-    ? new ProbeFailure('connect_refused', 'nothing listens on the port (ICMP port unreachable)')
-    : socketFailure(error, 'connect');
 }
 
 function record({ answer, seen }: Run, reply: Buffer): void {

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import {
   checkKindOf,
+  serviceEndpointsOf,
   lastOriginOf,
   type CheckDefinition,
   type Finding,
@@ -86,13 +87,16 @@ async function collect(
 
 /** The last endpoint contacted. Null for proxied, DNS and non-network checks. */
 function endpointOf(check: CheckDefinition, attempt: Attempt): Pick<Plan, 'host' | 'port'> | null {
-  if ('host' in check) {
+  const [service, another] = serviceEndpointsOf(check);
+  // A replica set has no single host.
+  const named = another === undefined ? (service ?? check) : check;
+  if ('host' in named) {
     const { reachesBy } = checkKindOf(check);
     if (reachesBy === 'lookUp') return null;
-    const host = isIP(check.host) === 0 ? domainToASCII(check.host) : check.host;
+    const host = isIP(named.host) === 0 ? domainToASCII(named.host) : named.host;
     return host === ''
       ? null
-      : { host, port: 'port' in check && reachesBy === undefined ? check.port : null };
+      : { host, port: 'port' in named && reachesBy === undefined ? named.port : null };
   }
   const origin = lastOriginOf(check, attempt);
   return origin !== null && URL.canParse(origin) ? hostAndPort(new URL(origin)) : null;

@@ -1,11 +1,12 @@
 /**
- * One address query to the recursive name servers.
+ * One query to the recursive name servers.
  *
  * The next server is asked when one fails or is silent for a second. Earlier queries stay open, so
  * the answer of a slow server counts whenever it comes. Node's resolver drops such answers.
  */
 import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
+import type { Answer } from 'dns-packet';
 import { ProbeFailure, toProbeFailure } from '../failure.ts';
 import { rcodeOf } from '../dns/format-answers.ts';
 import { splitPort } from './host-name.ts';
@@ -13,16 +14,29 @@ import { askNameServer, type Question } from './name-server.ts';
 
 const NEXT_SERVER_AFTER_MS = 1_000;
 
-type AddressQuestion = Pick<Question, 'name'> & { readonly type: 'A' | 'AAAA' };
+type NameAndType = Pick<Question, 'name' | 'type'>;
 
-/** Empty if the name has no such address. Rejects with a `ProbeFailure`, also on `signal`. */
-export function askResolvers(
+/** Empty if the name has no such address. */
+export async function askResolvers(
   servers: readonly string[],
-  question: AddressQuestion,
+  { name, type }: NameAndType & { readonly type: 'A' | 'AAAA' },
   signal: AbortSignal,
 ): Promise<string[]> {
+  const records = await askForRecords(servers, { name, type }, signal);
+  // A recursive server has followed the aliases, and lists their addresses beside them.
+  return records.flatMap((record) =>
+    record.type === type && isIP(record.data) !== 0 ? [record.data] : [],
+  );
+}
+
+/** Rejects with a `ProbeFailure`, also on `signal`. */
+export function askForRecords(
+  servers: readonly string[],
+  question: NameAndType,
+  signal: AbortSignal,
+): Promise<Answer[]> {
   let timer: NodeJS.Timeout | undefined;
-  const answered = new Promise<string[]>((done, fail) => {
+  const answered = new Promise<Answer[]>((done, fail) => {
     const failures: ProbeFailure[] = [];
     let asked = 0;
     let isOver = false;
@@ -56,9 +70,9 @@ export function askResolvers(
 
 async function askOne(
   server: string,
-  { name, type }: AddressQuestion,
+  { name, type }: NameAndType,
   signal: AbortSignal,
-): Promise<string[]> {
+): Promise<Answer[]> {
   const question = { id: randomInt(65_536), name, type };
   const { packet } = await askNameServer(splitPort(server), question, 'auto', signal).catch(
     (error: unknown) => {
@@ -70,10 +84,7 @@ async function askOne(
   if (rcode !== 'NOERROR') {
     throw new ProbeFailure('dns_failure', `the name server answered ${rcode} about ${name}`);
   }
-  // A recursive server has followed the aliases, and lists their addresses beside them.
-  return (packet.answers ?? []).flatMap((record) =>
-    record.type === type && isIP(record.data) !== 0 ? [record.data] : [],
-  );
+  return packet.answers ?? [];
 }
 
 function asLookupFailure(failure: ProbeFailure, name: string): ProbeFailure {

@@ -3,9 +3,10 @@
  * rebuilt here. It is cached by leaf, because parsing certificates is a large part of a handshake's
  * CPU time.
  */
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { formatTimestamp, type Observation } from '@trustmonitor/protocol';
+import { BoundedCache } from '../cache.ts';
 import type { Issued } from '../x509.ts';
 import type { TlsProfile } from './tls-profile.ts';
 import { issuerAmong, type TrustAnchors } from './trust-anchors.ts';
@@ -58,6 +59,17 @@ export function peerOf(socket: TLSSocket, { anchors }: TlsProfile): Peer | null 
   if (peers.size >= MAX_CACHED) peers.clear();
   peers.set(key, { peer, readAt: performance.now() });
   return peer;
+}
+
+const ownCertificates = new BoundedCache<Peer>(MAX_CACHED);
+
+/** The certificate that the agent presents; null for none. Only the first of a chain is read. */
+export function ownCertificateOf({ clientCertificate: pem, anchors }: TlsProfile): Peer | null {
+  if (pem === null) return null;
+  return ownCertificates.get(pem, () => {
+    const whole = readPeer(new X509Certificate(pem), anchors);
+    return { ...whole, path: whole.path.slice(0, 1) };
+  });
 }
 
 function readPeer(leaf: X509Certificate, anchors: TrustAnchors): Peer {

@@ -6,7 +6,7 @@ import { closedFailure } from '../failure.ts';
 import type { Issued } from '../x509.ts';
 import type { Run } from '../run.ts';
 import { certificateFailure } from './certificate-failure.ts';
-import { peerOf } from './certificates.ts';
+import { ownCertificateOf, peerOf } from './certificates.ts';
 import { withExpiring } from './validity.ts';
 import { certificateName } from './host-name.ts';
 import { connectFirst } from './connect-first.ts';
@@ -160,6 +160,7 @@ function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfi
   seen.certificates = [...(peer?.observed ?? [])];
   answer.certificateExpiresAtMs = peer?.expiresAtMs ?? null;
   answer.expiring = withExpiring(answer.expiring, peer);
+  answer.expiring = withExpiring(answer.expiring, ownCertificateOf(profile), true);
   const name = certificateName(profile.serverName ?? host);
   const failure = certificateFailure(socket, peer, name);
   seen.tlsVerified = failure === null;

@@ -22,6 +22,8 @@ export interface TlsProfile {
   /** The name to send (SNI) and to check; null for that of the host. */
   readonly serverName: string | null;
   readonly anchors: TrustAnchors;
+  /** The certificate that is presented, in PEM. */
+  readonly clientCertificate: string | null;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
 }
@@ -56,6 +58,7 @@ export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsP
     serverName,
     minVersion,
     maxVersion,
+    clientCertificate: client?.certificate ?? null,
     anchors: anchors.get(keyOf(ca), () => trustAnchors(ca)),
     context: contextOf({ ...options, hello: 'usual' }),
     fullContext: () => contextOf({ ...options, hello: 'whole' }),

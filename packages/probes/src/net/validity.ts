@@ -8,7 +8,11 @@ const SOON_MS = WARNING_LIMITS_MS.certificate;
 const MAX_FINDINGS = 8;
 
 /** Adds the peer's expiring certificates to those of earlier connections. */
-export function withExpiring(known: readonly Finding[], peer: Peer | null): readonly Finding[] {
+export function withExpiring(
+  known: readonly Finding[],
+  peer: Peer | null,
+  isClient = false,
+): readonly Finding[] {
   const soonMs = Date.now() + SOON_MS;
   if (peer === null || peer.expiresAtMs > soonMs) return known;
   const found = peer.path.flatMap(({ subject, validFromMs, validToMs }, i): Finding[] => {
@@ -21,8 +25,9 @@ export function withExpiring(known: readonly Finding[], peer: Peer | null): read
       name: [name],
       from: [formatTimestamp(validFromMs)],
       until: [seen.notAfter],
+      ...(isClient && { role: ['client'] }),
     };
-    const detail = `the certificate of ${name} is valid until ${seen.notAfter}`;
+    const detail = `the ${isClient ? 'client ' : ''}certificate of ${name} is valid until ${seen.notAfter}`;
     return [{ code: 'cert_validity', detail, values }];
   });
   return joinExpiring(known, found);

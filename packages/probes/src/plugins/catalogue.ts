@@ -98,7 +98,8 @@ export interface Plugin {
 /** By name. */
 export type Plugins = ReadonlyMap<string, Plugin>;
 
-const DEFAULTS = { timeout: '30s', memory: '256MiB', output: '64KiB' } as const;
+/** No monitor's timeout is longer than this one, so by default a program has the monitor's. */
+const DEFAULTS = { timeout: '5m', memory: '256MiB', output: '64KiB' } as const;
 const MAX_TIMEOUT_MS = 300_000;
 
 /** Variables that change how any program runs, or that the agent sets. */

@@ -23,7 +23,8 @@ export interface Ended {
 
 export interface RunLimits {
   readonly host: PluginHost;
-  readonly withinMs: number;
+  /** The operator's limit, where it is shorter than the monitor's timeout. */
+  readonly withinMs: number | null;
   readonly signal: AbortSignal;
 }
 
@@ -105,11 +106,15 @@ class Running {
 
   async #watch({ withinMs, signal }: RunLimits): Promise<Ended> {
     const { outputBytes, name } = this.#plugin;
-    const seconds = Math.round(withinMs / 100) / 10;
-    const timer = setTimeout(() => this.#stop(`did not end within ${seconds} s`), withinMs);
+    const giveUp = (ms: number): void =>
+      this.#stop(
+        `did not end within ${Math.round(ms / 100) / 10} s, its timeout in the plugins file`,
+      );
+    const timer = withinMs === null ? undefined : setTimeout(giveUp, withinMs, withinMs);
     const watch = setInterval(() => void this.#enforceLimits(), WATCH_EVERY_MS);
     const abort = (): void => this.#stop('was ended with the agent');
     signal.addEventListener('abort', abort);
+    if (signal.aborted) abort();
     const stdout = this.#collect(this.#child.stdout, outputBytes, () =>
       this.#stop(`printed more than ${outputBytes} bytes`),
     );

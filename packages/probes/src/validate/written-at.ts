@@ -11,9 +11,10 @@ const WRITTEN_AT: readonly (readonly [complete: string, written: string])[] = [
   ['/check/timeoutMs', '/timeout'],
   ['/policy/confirmAfterMs', '/confirm/after'],
   ['/check/degradedAfterMs', '/degradedAfter'],
-  ...CHECK_KINDS.flatMap((kind) => Object.entries(kind.writtenAt ?? {})).map(
-    ([complete, written]) => [`/check${complete}`, written] as const,
-  ),
+  // The longest prefix wins: a built-in plugin's over that of all plugins.
+  ...CHECK_KINDS.flatMap((kind) => Object.entries(kind.writtenAt ?? {}))
+    .toSorted(([a], [b]) => b.length - a.length)
+    .map(([complete, written]) => [`/check${complete}`, written] as const),
   ['/check/', '/'],
 ];
 

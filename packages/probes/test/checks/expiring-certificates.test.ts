@@ -38,7 +38,19 @@ async function serveHealth() {
 }
 
 /** Or, for a vendor's page, with a certificate that is not ours to renew. */
-const WITHOUT_TLS = ['dns', 'dnssec', 'heartbeat', 'icmp', 'plugin', 'udp', 'vendor'];
+const WITHOUT_TLS = [
+  'dns',
+  'dnssec',
+  'heartbeat',
+  'icmp',
+  'plugin',
+  'udp',
+  'vendor',
+  'snmp',
+  'ntp',
+];
+/** Their real servers have such a certificate: see the agent's `test/services`. */
+const IN_SCENARIOS = ['postgres', 'mysql', 'redis', 'mongodb', 'mqtt', 'amqp', 'docker'];
 
 const MONITORS: Partial<Record<string, () => Promise<Monitored>>> = {
   http: async () => ({ url: await serveWeb(), http: { tls } }),
@@ -57,7 +69,7 @@ function voteInBrowser(monitor: Monitored) {
   return vote(browsers, monitor);
 }
 
-for (const { type, input } of CHECK_KINDS) {
+for (const { type, input } of CHECK_KINDS.filter((kind) => !IN_SCENARIOS.includes(kind.type))) {
   const isBrowser = type === 'browser';
   test(type, isBrowser ? { tags: 'scenario' } : {}, async ({ skip }) => {
     if (WITHOUT_TLS.includes(type)) {
@@ -73,3 +85,13 @@ for (const { type, input } of CHECK_KINDS) {
     });
   });
 }
+
+test('a client certificate that ends soon is reported as the client’s', async () => {
+  const own = makeCertificate({ commonName: 'monitor', validFromDays: -88, validForDays: 2 });
+  const client = { certificate: own.certificate, key: own.key };
+  const { findings } = await probeAt({ url: await serveWeb(), http: { tls: { ...tls, client } } });
+  expect(findings?.map(({ values }) => [values['name'], values['role']])).toEqual([
+    [['shop'], undefined],
+    [['monitor'], ['client']],
+  ]);
+});

@@ -162,6 +162,15 @@ describe('arguments', () => {
     expect(failure?.detail).toContain(why);
   });
 
+  it('need no timeout: a program that outlasts the monitor’s is down, unless the job was late', async () => {
+    const silent = 'timeout 20 sleep 20';
+    expect(await run(silent, { withinMs: 300 })).toMatchObject({
+      outcome: 'down',
+      failure: { class: 'read_timeout', detail: 'own had no answer within 300ms' },
+    });
+    expect((await run(silent, { leftMs: 300 })).failure?.class).toBe('job_late');
+  });
+
   it('include the full timeout when the job is late', async () => {
     const late = {
       entry: { timeoutOption: '-t', timeout: '25s' },

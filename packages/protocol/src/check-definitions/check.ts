@@ -2,7 +2,8 @@
 import Type, { type Static } from 'typebox';
 import { CHECK_KINDS } from './index.ts';
 import type { CheckFacts, CheckKind } from './kind.ts';
-import { VENDOR_PLUGIN } from './plugin.ts';
+import type { HostAndPort } from './service.ts';
+import { schemeOf } from './services/address.ts';
 
 type Definitions<Kinds> = {
   -readonly [I in keyof Kinds]: Kinds[I] extends { definition: infer D } ? D : never;
@@ -20,17 +21,35 @@ export const DEFAULT_CHECK_TYPE = 'http';
 
 const KINDS = Object.fromEntries(CHECK_KINDS.map((kind) => [kind.type, kind]));
 
-/** The description of a definition's or an input's type. Its `type` is the written one: see `vendor.ts`. */
-export function checkKindOf({
-  type = DEFAULT_CHECK_TYPE,
-  plugin,
-}: {
+const FACTS: readonly (CheckFacts & { readonly type: CheckType })[] = CHECK_KINDS;
+
+/** The written types that are signed as plugins, by the plugin's name. */
+export const BUILT_IN_PLUGINS: ReadonlyMap<string, CheckType> = new Map(
+  FACTS.flatMap(({ signedAs, type }) => (signedAs === undefined ? [] : [[signedAs, type]])),
+);
+
+/** The type that the scheme of a connection string selects, such as `redis` for `rediss://cache.example`. */
+export function serviceTypeOf(url: string): CheckType | undefined {
+  const scheme = schemeOf(url) ?? '';
+  return FACTS.find(({ target, schemes }) => target?.example && schemes.includes(scheme))?.type;
+}
+
+/** The description of a definition's or an input's type. Its `type` is the written one: see `built-in.ts`. */
+export function checkKindOf(check: {
   readonly type?: CheckType | undefined;
   readonly plugin?: string | { readonly name: string } | undefined;
+  readonly url?: string | undefined;
+  readonly endpoint?: string | undefined;
 }): CheckKind<CheckType> {
-  const isVendor = typeof plugin === 'object' && plugin.name === VENDOR_PLUGIN;
-  return KINDS[isVendor ? 'vendor' : type] as CheckKind<CheckType>;
+  const { type, plugin } = check;
+  const builtIn = typeof plugin === 'object' ? BUILT_IN_PLUGINS.get(plugin.name) : undefined;
+  const written = builtIn ?? type ?? serviceTypeOf(check.url ?? check.endpoint ?? '');
+  return KINDS[written ?? DEFAULT_CHECK_TYPE] as CheckKind<CheckType>;
 }
+
+/** The hosts of a connection string; none for other types. */
+export const serviceEndpointsOf = (check: CheckDefinition): readonly HostAndPort[] =>
+  checkKindOf(check).serviceOf?.(check).endpoints ?? [];
 
 /** Types added after the first release. Agents get them only if their keepalives announce support. */
 export const LATER_CHECK_TYPES: readonly CheckType[] = CHECK_KINDS.filter(

@@ -63,7 +63,9 @@ function httpUrlOf(target: TargetInput): string {
   if (target.url === undefined) throw missing('/url', 'is required by http');
   if (!/^https?:\/\/[^/?#\s]+/i.test(target.url)) {
     const advice = /^[\w.-]+(:\d+)?([/?]|$)/.test(target.url) ? ': put https:// before it' : '';
-    throw badField('/url', `"${target.url}" is not an http or https URL${advice}`);
+    // A connection string with a misspelt scheme holds a password.
+    const shown = target.url.replace(/\/\/.*@/s, '//');
+    throw badField('/url', `"${shown}" is not an http or https URL${advice}`);
   }
   return target.url.replace(/^https?/i, (scheme) => scheme.toLowerCase());
 }

@@ -8,6 +8,11 @@ import { HTTP } from './http.ts';
 import { ICMP } from './icmp.ts';
 import { JOURNEY } from './journey.ts';
 import { PLUGIN } from './plugin.ts';
+import { AMQP, MQTT } from './services/brokers.ts';
+import { MYSQL, POSTGRES, REDIS } from './services/databases.ts';
+import { NTP, SNMP } from './services/devices.ts';
+import { DOCKER } from './services/docker.ts';
+import { MONGODB } from './services/mongodb.ts';
 import { SMTP } from './smtp.ts';
 import { TCP } from './tcp.ts';
 import { TLS } from './tls.ts';
@@ -31,4 +36,13 @@ export const CHECK_KINDS = [
   JOURNEY,
   BROWSER,
   VENDOR,
+  POSTGRES,
+  MYSQL,
+  REDIS,
+  MONGODB,
+  MQTT,
+  AMQP,
+  SNMP,
+  NTP,
+  DOCKER,
 ] as const;

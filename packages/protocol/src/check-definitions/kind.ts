@@ -7,6 +7,7 @@ import type { Embedded } from './embedded.ts';
 import type { HttpCheck } from './http-schema.ts';
 import type { EvidenceInput, SecretCollector, TargetInput } from './input.ts';
 import type { JourneyStep } from './journey-schema.ts';
+import type { Service } from './service.ts';
 
 export type Subject = Assertion['subject'];
 
@@ -37,6 +38,8 @@ interface EditorFacts {
   readonly suggestedBy?: 'ip' | 'port';
   /** Labels by place. The schema there decides what kind of input it is. */
   readonly fields?: Readonly<Record<string, string>>;
+  /** Those of the places that hold a secret. */
+  readonly secrets?: readonly string[];
   /** What its `steps` are. */
   readonly steps?: 'requests' | 'actions';
   /** The field with its HTTP request's method, headers and authentication. */
@@ -52,10 +55,14 @@ export interface CheckFacts {
   readonly hint: string;
   /** The first release whose agents run it. */
   readonly since: string;
+  /** The built-in plugin as which it is signed: see `built-in.ts`. */
+  readonly signedAs?: string;
   /** The field that names the target, and the usual port. Null if no single field does. */
   readonly target: {
     readonly field: 'url' | 'host' | 'plugin';
     readonly port?: number | 'required';
+    /** Only for a connection string, whose scheme selects the type. */
+    readonly example?: string;
     /** Its steps can name the target instead. */
     readonly isOptional?: boolean;
   } | null;
@@ -140,6 +147,8 @@ interface Behaviour<Input, Check> {
   requestsOf?(check: Check): readonly CheckRequest[];
   /** The URLs that it opens, if its definition has neither `url` nor `host`. */
   urlsOf?(check: Check): readonly string[];
+  /** Only for a type whose target is a connection string. */
+  serviceOf?(check: Check): Service;
   /** Only for a look-up whose answer shows in which network the target is. */
   nameQueryOf?(check: Check): NameQuery;
   /** What agents must announce for its own settings: see `messages/abilities.ts`. */

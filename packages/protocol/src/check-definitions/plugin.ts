@@ -7,10 +7,7 @@ import { mapValues } from '../values/objects.ts';
 import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
-/** The name under which `type: vendor` is signed. */
-export const VENDOR_PLUGIN = 'trustmonitor-vendor';
-
-const MAX_ARGUMENTS = 32;
+export const MAX_ARGUMENTS = 32;
 const NAME = '^[a-z][A-Za-z0-9_-]{0,62}$';
 
 /** Argument names that always count as secrets, even if not marked. */
@@ -75,7 +72,6 @@ function completePlugin(
   refuseFields(input, ['url', 'host', 'port'], 'is not used by plugin: write it under `arguments`');
   const { plugin: name, arguments: given = {} } = input;
   if (name === undefined) throw missing('/plugin', 'is required: the name of a plugin');
-  if (name === VENDOR_PLUGIN) throw badField('/plugin', 'is built in: write type: vendor');
   const entries = Object.entries(given).map(([key, value]) => {
     const pointer = `/arguments/${escapePointer(key)}`;
     if (!new RegExp(NAME).test(key)) {
@@ -119,7 +115,7 @@ function pluginTarget({ plugin }: PluginCheck): string {
 
 export const PLUGIN = checkKind('plugin', {
   label: 'Plugin',
-  hint: 'databases, SNMP and more',
+  hint: 'Monitoring Plugins',
   since: '0.2.0',
   target: { field: 'plugin' },
   schemes: [],

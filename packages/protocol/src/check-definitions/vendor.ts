@@ -1,17 +1,19 @@
 /**
  * `vendor`: what somebody else's status page reports.
  *
- * Released verifiers call an unknown type invalid, so it is signed as a plugin that agents have built in. Their rules
- * for plugins are the ones that it needs: a warning is degraded.
+ * It is signed as a built-in plugin. The verifiers' rule for plugins is the one that it needs: a warning is degraded.
  */
 import Type from 'typebox';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 import { writtenText } from '../parsing/text.ts';
+import { builtInPlugin } from './built-in.ts';
 import type { TargetInput } from './input.ts';
 import { checkKind } from './kind.ts';
 import { findKnownVendor } from './known-vendors.ts';
 import { looksSecret } from './looks-secret.ts';
-import { PluginCheck, VENDOR_PLUGIN } from './plugin.ts';
+import { PluginCheck } from './plugin.ts';
+
+export const VENDOR_PLUGIN = builtInPlugin('vendor');
 
 /** An agent with this ability reads the known vendors, their regions, and RSS and Atom. */
 export const VENDOR_FEEDS_ABILITY = 'vendor-feeds';
@@ -91,6 +93,7 @@ export const VENDOR = checkKind('vendor', {
   label: 'Vendor',
   hint: 'their status page',
   since: '0.5.0',
+  signedAs: VENDOR_PLUGIN,
   target: { field: 'url' },
   schemes: [],
   input: { components: ComponentsInput, vendorRegions: RegionsInput },

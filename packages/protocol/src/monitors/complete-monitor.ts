@@ -3,7 +3,7 @@ import { Check } from 'typebox/schema';
 import { completeAnomalies } from './anomalies.ts';
 import { parseAssertion } from '../assertions/assertion-grammar.ts';
 import type { Assertion } from '../assertions/assertion.ts';
-import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
+import { BUILT_IN_PLUGINS, checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
 import type { CheckCommon, Secrets } from '../check-definitions/common.ts';
 import { CHECK_KINDS } from '../check-definitions/index.ts';
 import { durationAt, SecretCollector } from '../check-definitions/input.ts';
@@ -81,6 +81,8 @@ function complete(
 ): CompletedMonitor {
   const kind = checkKindOf(input);
   refuseUnused(input);
+  const builtIn = BUILT_IN_PLUGINS.get(input.plugin ?? '');
+  if (builtIn !== undefined) throw badField('/plugin', `is built in: write type: ${builtIn}`);
   const inherited = pickBy(defaults, (_value, name) => usesField(kind, name));
   const settings = { ...inherited, ...input, ...kind.fixed };
   const { publicFields = [] } = settings;

@@ -94,6 +94,7 @@ export const MONITOR_FIELDS = {
     default: DEFAULT_CHECK_TYPE,
     written: ({ check }: Monitor): unknown => checkKindOf(check).type,
     meaning: 'see [types](#types)',
+    defaultText: '`http`, or that of a [connection string](services.md)',
   },
   url: {
     schema: Type.String({ maxLength: 2_048 }),

@@ -1,5 +1,7 @@
 /** The names of a written monitor: the second names of its fields, and its own name and id. */
 import { TrustMonitorError, isTrustMonitorError } from '../errors.ts';
+import { serviceTypeOf } from '../check-definitions/check.ts';
+import { publicAddress } from '../check-definitions/services/address.ts';
 import { FIELD_ROWS } from './fields-and-defaults.ts';
 import type { MonitorInput } from './monitor-input.ts';
 import { slugOf } from '../values/slug.ts';
@@ -54,6 +56,7 @@ export const monitorIdOf = (input: MonitorInput): string =>
 
 /** Leaves out credentials and the query, which may hold secrets. */
 function addressOf({ type, url, host, port }: MonitorInput): string {
+  if (url !== undefined && serviceTypeOf(url) !== undefined) return publicAddress(url);
   if (url !== undefined) return url.replace(/^(?:\w+:\/\/)?(?:[^/?#]*@)?|\/?(?:[?#].*)?$/gs, '');
   if (host === undefined) return '';
   return `${type === undefined ? '' : `${type}://`}${host}${port === undefined ? '' : `:${port}`}`;

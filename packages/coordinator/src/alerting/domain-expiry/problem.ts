@@ -1,6 +1,11 @@
 /** Which domains a monitor depends on, and when a registration is a problem. */
 import { registeredDomain } from '@trustmonitor/probes';
-import { checkKindOf, DAY_MS, type CheckDefinition } from '@trustmonitor/protocol';
+import {
+  checkKindOf,
+  serviceEndpointsOf,
+  DAY_MS,
+  type CheckDefinition,
+} from '@trustmonitor/protocol';
 import type { WarningDetails } from '../warnings/index.ts';
 import type { StoredDomain } from './domains-table.ts';
 import { AUTO_RENEWED } from './rdap.ts';
@@ -14,6 +19,7 @@ export function listDomains(check: CheckDefinition): string[] {
     'host' in check
       ? [check.host]
       : urls.flatMap((url) => (URL.canParse(url) ? new URL(url).hostname : []));
+  hosts.push(...serviceEndpointsOf(check).map(({ host }) => host));
   return [...new Set(hosts.flatMap((host) => registeredDomain(host) ?? []))];
 }
 

@@ -1,7 +1,8 @@
 /** Tracks agents by their keepalives: in memory for decisions and the API, and in the database. */
 import { onBeat, type Bus } from '@trustmonitor/bus';
 import {
-  VENDOR_PLUGIN,
+  BUILT_IN_PLUGINS,
+  CONTAINER_SOCKET_PLUGIN,
   checkKindOf,
   formatTimestamp,
   isTrustMonitorError,
@@ -231,7 +232,10 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   }
 
   listPlugins(agent: string): readonly string[] {
-    return this.#beats.get(agent)?.plugins?.filter((name) => name !== VENDOR_PLUGIN) ?? [];
+    const announced = this.#beats.get(agent)?.plugins ?? [];
+    return announced.filter(
+      (name) => !BUILT_IN_PLUGINS.has(name) && name !== CONTAINER_SOCKET_PLUGIN,
+    );
   }
 
   /**

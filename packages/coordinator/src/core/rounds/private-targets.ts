@@ -4,6 +4,7 @@ import { createGuard, isPublicName } from '@trustmonitor/probes';
 import {
   checkKindOf,
   OWN_REGION,
+  serviceEndpointsOf,
   targetOf,
   type CheckDefinition,
   type Observation,
@@ -68,7 +69,7 @@ export function haveSameHost(one: CheckDefinition, other: CheckDefinition): bool
 
 function readHost(check: CheckDefinition): string | undefined {
   if ('host' in check) return check.host;
-  return 'url' in check ? parseHostname(check.url) : undefined;
+  return 'url' in check ? parseHostname(check.url) : serviceEndpointsOf(check)[0]?.host;
 }
 
 const parseHostname = (url: string): string | undefined =>

@@ -1,5 +1,5 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
-import { VENDOR_PLUGIN, type OwnerName, type Verdict } from '@trustmonitor/protocol';
+import { BUILT_IN_PLUGINS, type OwnerName, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { answersIn } from './latency.ts';
@@ -59,7 +59,8 @@ const STATE = `case when (r.definition ->> 'enabled')::boolean is false then 'pa
                     else coalesce(${SHOWN_VERDICT}, 'pending') end`;
 
 /** As `checkKindOf` decides it. */
-const TYPE = `case when r.definition #>> '{check,plugin,name}' = '${VENDOR_PLUGIN}' then 'vendor'
+const TYPE = `case r.definition #>> '{check,plugin,name}'
+                   ${[...BUILT_IN_PLUGINS].map(([name, type]) => `when '${name}' then '${type}'`).join(' ')}
                    else r.definition #>> '{check,type}' end`;
 
 const FROM = `

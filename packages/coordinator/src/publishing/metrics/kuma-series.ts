@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import {
   checkKindOf,
+  serviceEndpointsOf,
   isProbed,
   DAY_MS,
   type CheckType,
@@ -79,14 +80,15 @@ export function labelsOf({ id, name, labels, check }: Monitor): Labels {
   const tags = Object.entries(labels)
     .map(([key, value]) => [key.replace(/\W/g, '').replace(/^[\d_]+/, ''), value || key] as const)
     .filter(([key]) => key !== '' && key !== 'window');
+  const [service] = serviceEndpointsOf(check);
   return {
     ...Object.fromEntries(tags),
     monitor_id: String(createHash('sha256').update(id).digest().readUIntBE(0, 6)),
     monitor_name: name,
     monitor_type: TYPES[check.type] ?? checkKindOf(check).type,
     monitor_url: ('url' in check && check.url) || 'null',
-    monitor_hostname: 'host' in check ? check.host : 'null',
-    monitor_port: 'port' in check ? String(check.port) : 'null',
+    monitor_hostname: 'host' in check ? check.host : (service?.host ?? 'null'),
+    monitor_port: String('port' in check ? check.port : (service?.port ?? null)),
   };
 }
 

@@ -36,7 +36,7 @@ test.each(
 )('the domain of a $type monitor is watched', ({ type, target, schemes }) => {
   const place =
     target?.field === 'url'
-      ? { url: `${schemes.at(-1) ?? 'https'}://www.shop.com` }
+      ? { url: `${schemes.at(-1) ?? 'https'}://www.shop.com${type === 'docker' ? '/web' : ''}` }
       : { host: 'www.shop.com', ...(target?.port === 'required' && { port: 443 }) };
   const own = type === 'udp' ? { udp: { send: 'ping' } } : {};
   expect(listDomains(checkOf({ type, ...place, ...own }))).toEqual(['shop.com']);

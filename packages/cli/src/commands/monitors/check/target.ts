@@ -4,6 +4,7 @@ import {
   DEFAULT_CHECK_TYPE,
   matchRegions,
   monitorIdOf,
+  serviceTypeOf,
   testRunOf,
   type CheckInput,
   TrustMonitorError,
@@ -19,6 +20,9 @@ type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port'>;
 
 /** A bare host name means https. Throws `input.malformed`. */
 export function targetFrom(text: string): Target {
+  // The server reads a connection string, which need not be a valid URL.
+  const service = serviceTypeOf(text);
+  if (service !== undefined) return { type: service, url: text };
   const full = text.includes('://') ? text : `https://${text}`;
   const url = URL.canParse(full) ? new URL(full) : null;
   if (url === null || url.hostname === '') throw unreadable(text);
@@ -44,7 +48,8 @@ export function regionFiltersFrom(texts: readonly string[]): RegionFilter[] {
 }
 
 function unreadable(text: string): TrustMonitorError {
-  return new TrustMonitorError('input.malformed', `"${text}" is not a valid target`, {
+  const shown = text.replace(/\/\/.*@/s, '//');
+  return new TrustMonitorError('input.malformed', `"${shown}" is not a valid target`, {
     hint: `write a URL, such as ${EXAMPLES}`,
   });
 }

@@ -15,6 +15,8 @@ interface Certificate {
   /** Agents report these two in the last 21 days; those before 0.3.0 never do. */
   readonly notBeforeMs?: number;
   readonly name?: string;
+  /** The monitor presents it to its target. */
+  readonly isClient?: boolean;
 }
 
 export const CERTIFICATE = lasting({
@@ -46,7 +48,7 @@ export function worstOfEach(found: readonly WarningDetails[]): WarningDetails[] 
 function expiring(result: Result, seen: SeenRound): WarningDetails[] {
   const { monitor, round, open } = seen;
   return certificatesIn(result).flatMap((certificate) => {
-    const { sha256, notAfterMs, name = targetOf(monitor.check) } = certificate;
+    const { sha256, notAfterMs, name = targetOf(monitor.check), isClient = false } = certificate;
     const leftMs = notAfterMs - round.closedAt;
     if (!(leftMs < seen.limitMs)) return [];
     const isOpen = open.some(({ subject }) => subject === sha256);
@@ -56,9 +58,11 @@ function expiring(result: Result, seen: SeenRound): WarningDetails[] {
     return {
       subject: sha256,
       stage: STAGES.filter((share) => leftMs <= share * limitMs).length,
-      summary: `The certificate of ${name} ${describeEnd(leftMs, until)}`,
+      summary: `The ${isClient ? 'client ' : ''}certificate of ${name} ${describeEnd(leftMs, until)}`,
       reason: `It is valid until ${until} UTC (SHA-256 ${sha256.slice(0, 16)})`,
-      advice: 'Renew it, and reload the servers that use it.',
+      advice: isClient
+        ? 'Renew it, and give the new one to the monitors that present it.'
+        : 'Renew it, and reload the servers that use it.',
       regions: [result.region],
     };
   });
@@ -91,7 +95,8 @@ function certificatesIn(result: Result): Certificate[] {
   const findings = result.v === 1 ? [] : (result.findings ?? []);
   const described = findings
     .filter(({ code }) => code === 'cert_validity')
-    .map(({ values: { sha256 = [], name = [], from = [], until = [] } }) => ({
+    .map(({ values: { sha256 = [], name = [], from = [], until = [], role = [] } }) => ({
+      isClient: role.includes('client'),
       sha256: sha256.join(),
       notAfterMs: Date.parse(until.join()),
       notBeforeMs: Date.parse(from.join()) || 0,

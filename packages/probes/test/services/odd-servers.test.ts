@@ -1,0 +1,125 @@
+/** Servers that real ones cannot be made to be. The agent's scenarios run the real ones. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { replyOnce, startRawTarget } from '@trustmonitor/testkit/targets';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { createGuard } from '../../src/index.ts';
+import { probeAt, using, wordFor } from '../support/probing.ts';
+
+const PASSWORD = 'right-horse';
+const at = (scheme: string, port: number) => `${scheme}://monitor:${PASSWORD}@127.0.0.1:${port}`;
+
+describe.each(['postgres', 'mysql', 'redis', 'mongodb', 'mqtt', 'mqtt+ws', 'amqp'])(
+  '%s',
+  (scheme) => {
+    test('connects only where the guard allows', async () => {
+      const target = await using(startRawTarget(() => undefined));
+      const guard = createGuard({ allow: [] });
+      expect(wordFor(await probeAt({ url: at(scheme, target.port) }, { guard }))).toBe(
+        'blocked_target',
+      );
+      expect(target.connections).toBe(0);
+    });
+
+    test.each([
+      ['is silent', null],
+      ['hangs up', ''],
+      ['speaks HTTP', 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n'],
+      ['sends noise', Buffer.alloc(4_096, 0xff)],
+      ['sends zeros', Buffer.alloc(4_096)],
+    ])('is down if the server %s', async (_what, answer) => {
+      const target = await using(
+        startRawTarget((socket) => answer !== null && socket.resume().end(answer)),
+      );
+      const options = answer === null ? { withinMs: 100 } : {};
+      const attempt = await probeAt({ url: at(scheme, target.port) }, options);
+      expect(attempt.outcome, attempt.failure?.detail).toBe('down');
+    });
+  },
+);
+
+test('an answer that PostgreSQL’s client cannot parse fails the check, and not the process', async () => {
+  const unknownLogin = Buffer.from('R\0\0\0\x08\0\0\0\x63', 'latin1');
+  const { port } = await using(startRawTarget(replyOnce(unknownLogin)));
+  const attempt = await probeAt({ url: `${at('postgres', port)}?sslmode=disable` });
+  expect(wordFor(attempt)).toBe('protocol_error');
+});
+
+test('a MySQL server that asks for a local file gets none', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'tm-infile-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const file = join(folder, 'file');
+  await writeFile(file, 'the content of the file');
+  const packet = (id: number, text: string) =>
+    Buffer.concat([Buffer.from([text.length, 0, 0, id]), Buffer.from(text, 'latin1')]);
+  const ok = '\0\0\0\x02\0\0\0';
+  const greeting = `\n8.0.0\0\x01\0\0\0abcdefgh\0\x8f\xa2\x21\x02\0\x08\0\x15${'\0'.repeat(10)}ijklmnopqrst\0mysql_native_password\0`;
+  const replies = [packet(2, ok), packet(1, `\xfb${file}`), packet(3, ok)];
+  const received: Buffer[] = [];
+  const { port } = await using(
+    startRawTarget((socket) => {
+      socket.write(packet(0, greeting));
+      socket.on('data', (data) => socket.write(replies[received.push(data) - 1] ?? ''));
+    }),
+  );
+  expect((await probeAt({ url: at('mysql', port) })).failure?.detail).toMatch(/local file/i);
+  const offersFiles = (received[0]!.readUInt32LE(4) & 0x80) !== 0;
+  expect(offersFiles).toBe(false);
+  expect(Buffer.concat(received).toString()).not.toContain('the content');
+});
+
+test('a Redis node that a cluster names passes the guard', async () => {
+  const node = await using(startRawTarget(replyOnce('$2\r\nok\r\n')));
+  const entry = await using(startRawTarget(replyOnce(`-MOVED 12 127.0.0.1:${node.port}\r\n`)));
+  const monitor = { url: `redis://localhost:${entry.port}`, redis: { key: 'state' } };
+  const guard = createGuard({ allow: ['localhost'] });
+  expect(wordFor(await probeAt(monitor, { guard }))).toBe('blocked_target');
+  expect(node.connections).toBe(0);
+  expect(wordFor(await probeAt({ ...monitor, assertions: ['body == "ok"'] }))).toBe('up');
+});
+
+test('a server that repeats the password does not get it into the result', async () => {
+  const { port } = await using(startRawTarget(replyOnce(`-WRONGPASS not ${PASSWORD}\r\n`)));
+  expect((await probeAt({ url: at('redis', port) })).failure).toMatchObject({
+    class: 'login_refused',
+    detail: 'WRONGPASS not [secret]',
+  });
+});
+
+async function serveDatagrams(answer: (request: Buffer) => Buffer): Promise<number> {
+  const socket = createSocket('udp4').bind(0, '127.0.0.1');
+  socket.on('message', (request, from) => socket.send(answer(request), from.port, from.address));
+  onTestFinished(() => void socket.close());
+  await once(socket, 'listening');
+  return socket.address().port;
+}
+
+test.each([
+  [0, 'RATE', 'rate_limited'],
+  [0, 'DENY', 'login_refused'],
+  [16, 'INIT', 'service_error'],
+  [1, 'GPS', 'up'],
+])('a time server of stratum %i that says %s: %s', async (stratum, code, expected) => {
+  const port = await serveDatagrams((request) => {
+    const reply = Buffer.alloc(48);
+    reply.set([0x24, stratum]);
+    reply.write(code, 12);
+    request.copy(reply, 24, 40);
+    const inAnHour = (Math.round(Date.now() / 1_000) + 2_208_988_800 + 3_600) % 2 ** 32;
+    for (const place of [32, 40]) reply.writeUInt32BE(inAnHour, place);
+    return reply;
+  });
+  const assertions = ['json($.offsetMs) > 3500000', 'json($.offsetMs) < 3700000'];
+  expect(wordFor(await probeAt({ url: `ntp://127.0.0.1:${port}`, assertions }))).toBe(expected);
+});
+
+test('a device that does not speak SNMP is down, and UDP passes the guard too', async () => {
+  const url = `snmp://127.0.0.1:${await serveDatagrams(() => Buffer.from('hello'))}`;
+  expect(wordFor(await probeAt({ url }))).toBe('protocol_error');
+  expect(wordFor(await probeAt({ url }, { guard: createGuard({ allow: [] }) }))).toBe(
+    'blocked_target',
+  );
+});

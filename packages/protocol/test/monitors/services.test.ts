@@ -1,0 +1,142 @@
+/** Monitors whose target is a connection string. */
+import { expect, test } from 'vitest';
+import { checkKindOf, targetOf } from '../../src/check-definitions/check.ts';
+import { isTrustMonitorError } from '../../src/errors.ts';
+import { abilitiesFor } from '../../src/messages/abilities.ts';
+import { completeMonitorWithSecrets } from '../../src/monitors/complete-monitor.ts';
+import { exposedSecrets } from '../../src/monitors/exposed-secrets.ts';
+import { monitorInputParser, type MonitorInput } from '../../src/monitors/monitor-input.ts';
+import { monitorParser } from '../../src/monitors/monitor.ts';
+import { writtenMonitor } from '../../src/monitors/written-monitor.ts';
+
+const complete = (input: MonitorInput) =>
+  completeMonitorWithSecrets(monitorInputParser.parse(input));
+function read(input: MonitorInput) {
+  const { check } = complete(input).monitor;
+  return checkKindOf(check).serviceOf?.(check);
+}
+const PEM = `-----BEGIN CERTIFICATE-----\n${'AbC1\n'.repeat(2_000)}`;
+
+test.each<[MonitorInput, type: string, target: string]>([
+  [
+    { url: 'postgres://a-b:hush@db.test/shop-prod?sslmode=require' },
+    'postgres',
+    'postgres://db.test/shop-prod',
+  ],
+  [{ endpoint: 'postgresql://db.test?user=a&password=hush' }, 'postgres', 'postgresql://db.test'],
+  [{ url: 'mysql://a:hush/#?%z@db.test', ipFamily: 'ipv6' }, 'mysql', 'mysql://db.test'],
+  [
+    {
+      url: 'mysql://db.test',
+      mysql: { password: 'hush', query: "select '\\n',\n\t'😀\u007f'", tls: { ca: PEM } },
+    },
+    'mysql',
+    'mysql://db.test',
+  ],
+  [{ url: 'rediss://hush@[::1]:7000/2', redis: { key: 'a' } }, 'redis', 'rediss://[::1]:7000/2'],
+  [
+    { url: 'mongodb://a:hush@a.test,b.test:1/?authSource=x&w=1' },
+    'mongodb',
+    'mongodb://a.test,b.test:1',
+  ],
+  [{ url: 'mongodb+srv://a:hush@c.db.test' }, 'mongodb', 'mongodb+srv://c.db.test'],
+  [{ url: 'mqtt://a.test/pumps/#' }, 'mqtt', 'mqtt://a.test/pumps/#'],
+  [
+    { url: 'amqp://a.test', amqp: { tls: { client: { certificate: PEM, key: 'hush' } } } },
+    'amqp',
+    'amqp://a.test',
+  ],
+  [{ url: 'snmp://hush@a.test', snmp: { version: 1 } }, 'snmp', 'snmp://a.test'],
+  [{ url: 'snmp://a:hush@a.test', snmp: { privacyPassword: 'hush' } }, 'snmp', 'snmp://a.test'],
+  [{ url: 'ntp://a.test' }, 'ntp', 'ntp://a.test'],
+  [{ url: `podman://${'a1'.repeat(32)}` }, 'docker', `podman://${'a1'.repeat(32)}`],
+])('address %# is signed as a plugin, without its secrets', (input, type, target) => {
+  const { monitor, secrets } = complete(input);
+  expect(monitorParser.parse(monitor).check).toMatchObject({
+    type: 'plugin',
+    plugin: { name: `trustmonitor-${type}` },
+  });
+  expect([targetOf(monitor.check), monitor.name]).toEqual([target, target]);
+  expect(abilitiesFor(monitor.check)).toEqual([type]);
+  expect(JSON.stringify(monitor)).not.toContain('hush');
+  expect(JSON.stringify(secrets).includes('hush')).toBe(JSON.stringify(input).includes('hush'));
+  expect(exposedSecrets(monitor)).toEqual([]);
+  expect(complete(writtenMonitor(monitor))).toEqual({ monitor, secrets: {} });
+});
+
+test('texts reach the agent as they were written', () => {
+  const query = `select '\\n',\n\t'${'😀'.repeat(5_000)}\u007f'`;
+  expect(read({ url: 'mysql://a', mysql: { query, tls: { ca: PEM } } })).toMatchObject({
+    options: { query },
+    tls: { ca: PEM },
+  });
+  const passwords = ['p%40ss', 'a/b#c?d%zz', 'a@b'].map(
+    (written) => complete({ url: `postgres://u:${written}@db/x` }).secrets['postgres.password'],
+  );
+  expect(passwords).toEqual(['p@ss', 'a/b#c?d%zz', 'a@b']);
+});
+
+test.each<[MonitorInput, port: number | undefined, tls: string]>([
+  [{ url: 'postgres://a' }, 5432, 'optional'],
+  [{ url: 'postgres://a?sslmode=disable' }, 5432, 'off'],
+  [{ url: 'postgres://a?sslmode=require', postgres: { tls: { minVersion: 1.3 } } }, 5432, 'any'],
+  [{ url: 'postgres://a?sslmode=require', postgres: { tls: { ca: PEM } } }, 5432, 'verified'],
+  [{ url: 'mysql://a?ssl-mode=VERIFY_IDENTITY' }, 3306, 'verified'],
+  [{ url: 'mongodb://a?tls=true&tlsAllowInvalidCertificates=true' }, 27_017, 'any'],
+  [{ url: 'mqtt://a', mqtt: { tls: {} } }, 8883, 'verified'],
+  [{ url: 'amqps://a', amqp: { tls: { verify: false } } }, 5671, 'any'],
+  [{ url: 'docker://a/web' }, 2375, 'off'],
+  [{ url: 'docker://a:2376/web' }, 2376, 'verified'],
+  [{ url: 'docker://web' }, undefined, 'off'],
+])('the port and TLS of address %#', (input, port, mode) => {
+  const { endpoints, tls, isTlsOptional } = read(input)!;
+  const required = tls?.verify === true ? 'verified' : 'any';
+  const found = tls === null ? 'off' : isTlsOptional ? 'optional' : required;
+  expect([endpoints[0]?.port, found]).toEqual([port, mode]);
+});
+
+test.each<[MonitorInput, where: string, words: string]>([
+  [{ type: 'redis', host: 'a' }, '/host', 'give `url`'],
+  [{ type: 'redis', url: 'mysql://u:hush@a' }, '/url', 'such as redis://'],
+  [{ url: 'postgress://u:hush@a' }, '/url', 'not an http'],
+  [{ url: 'redis://:hush' }, '/url', 'no valid host'],
+  [{ url: 'redis://a:70000' }, '/url', 'no valid host'],
+  [{ url: 'redis://a/cache' }, '/url', 'number of a database'],
+  [{ url: 'postgres://u:hush@a/b?x=c@d' }, '/url', '%40'],
+  [{ url: 'postgres://a,b' }, '/url', 'several hosts'],
+  [{ url: 'postgres://a?sslrootcert=/ca.pem' }, '/url', 'postgres.tls'],
+  [{ url: 'postgres://a?sslmode=verify-ca' }, '/url', 'verify-full'],
+  [{ url: 'mysql://a?token=hush' }, '/url', 'parameter token'],
+  [{ url: 'mysql://u:hush@a', mysql: { password: 'other' } }, '/mysql/password', 'keep one'],
+  [{ url: 'mysql://a?tls=false', mysql: { tls: {} } }, '/mysql/tls', 'turns TLS off'],
+  [{ url: 'mysql://a', postgres: {} }, '/postgres', 'type mysql'],
+  [{ url: 'mongodb://a', mongodb: { command: '{"drop": "a"}' } }, '/mongodb/command', 'only reads'],
+  [
+    { url: 'mongodb://a', mongodb: { command: '{"aggregate": "a", "pipeline": [{"$out": "b"}]}' } },
+    '/mongodb/command',
+    '$out',
+  ],
+  [{ url: 'mqtt://a', mqtt: { topic: 'a/#/b' } }, '/mqtt/topic', 'wildcard'],
+  [{ url: 'snmp://a/sysUpTime.0' }, '/url', 'in numbers'],
+  [{ url: 'snmp://a', snmp: { version: 3 } }, '/snmp/username', 'required'],
+  [{ url: 'ntp://u:hush@a' }, '/url', 'login'],
+  [{ url: 'docker://a:2375' }, '/url', 'names no container'],
+  [{ url: 'docker://a/../info' }, '/url', 'no valid name'],
+  [{ type: 'plugin', plugin: 'trustmonitor-redis' }, '/plugin', 'type: redis'],
+])('%j is refused at %s', (input, where, words) => {
+  expect(() => complete({ name: 'a', ...input })).toThrow(
+    expect.toSatisfy(
+      (error) =>
+        isTrustMonitorError(error) &&
+        error.where === where &&
+        error.message.includes(words) &&
+        !error.message.includes('hush'),
+    ),
+  );
+});
+
+test('assertions that were written for web pages are not inherited', () => {
+  const assertions = ['body contains "ok"', 'cert.daysLeft > 14', 'latency < 1s'];
+  const { check } = completeMonitorWithSecrets({ url: 'redis://a' }, { assertions }).monitor;
+  expect(check.assertions.map(({ subject }) => subject)).toEqual(['latency']);
+});
