@@ -67,6 +67,7 @@ function openForApi(common: Common, { replicaUrl }: CoordinatorConfig, closing: 
     database: { ...writes, query: requests.query.bind(requests) },
     reader: openReader(replicaUrl, { ...common, database: pool.inLane('history') }, closing),
     urgentDatabase: pool.inLane('receiving'),
+    backgroundDatabase: common.database,
     countWaiting: pool.countWaiting,
   };
 }

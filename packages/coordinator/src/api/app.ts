@@ -61,7 +61,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<A
     if (isEmpty) delete headers['content-type'];
     done();
   });
-  const guard = new Guard({ ...context, policy: POLICY });
+  const guard = new Guard({ ...context, database: context.backgroundDatabase, policy: POLICY });
   await countRequests(app, context);
   guardAddresses(app, guard, apiLimits);
   await allowOrigins(app, corsOrigins);

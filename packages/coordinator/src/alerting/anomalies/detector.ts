@@ -65,12 +65,7 @@ export interface AnomalyDetectorDeps {
 }
 
 export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
-  protected readonly plan = {
-    name: 'detect-anomalies',
-    failure: 'cannot update anomalies; retrying',
-    everyMs: 1_000,
-    firstInMs: 1_000,
-  };
+  protected readonly plan = { name: 'detect-anomalies', everyMs: 1_000, firstInMs: 1_000 };
   readonly #tracker: AnomalyTracker;
   #sweptAtMs = -Infinity;
 

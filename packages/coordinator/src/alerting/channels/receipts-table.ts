@@ -1,6 +1,7 @@
 /** Receipts of messages whose arrival is still open. */
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Receipt } from '@trustmonitor/channels';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 export async function insertReceipts(
   db: Queryable,
@@ -48,9 +49,8 @@ export async function claimReceipts(db: Queryable, limit: number): Promise<OpenR
   return rows;
 }
 
-export async function hasReceipts(db: Queryable): Promise<boolean> {
-  return (await db.query('select from outbox_receipt limit 1')).rowCount === 1;
-}
+export const hasReceipts = (db: Queryable): Promise<boolean> =>
+  hasRows(db, 'select from outbox_receipt');
 
 /**
  * Queues the message again for this recipient, whose receipt waits until that has ended. It holds back no

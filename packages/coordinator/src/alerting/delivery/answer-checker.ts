@@ -28,12 +28,7 @@ interface Deps extends AnswerDeps {
 }
 
 export class AnswerChecker extends BackgroundJob<Deps> {
-  protected readonly plan = {
-    name: 'read-answers',
-    failure: 'cannot check for answers',
-    everyMs: BUSY_MS,
-    retryMs: 5 * BUSY_MS,
-  };
+  protected readonly plan = { name: 'read-answers', everyMs: BUSY_MS, retryMs: 5 * BUSY_MS };
   /** By message and recipient. A slow service delays only its own. */
   readonly #running = new Map<string, Promise<void>>();
 

@@ -41,11 +41,7 @@ interface Deps {
 }
 
 export class ReceiptChecker extends BackgroundJob<Deps> {
-  protected readonly plan = {
-    name: 'check-receipts',
-    failure: 'cannot check whether messages have arrived',
-    everyMs: IDLE_MS,
-  };
+  protected readonly plan = { name: 'check-delivery-receipts', everyMs: IDLE_MS };
 
   async run(): Promise<number> {
     const { database } = this.deps;

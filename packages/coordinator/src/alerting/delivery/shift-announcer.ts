@@ -12,11 +12,7 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 export class ShiftAnnouncer extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = {
-    name: 'announce-shifts',
-    failure: 'cannot notify people of their shifts',
-    everyMs: 20_000,
-  };
+  protected readonly plan = { name: 'announce-shifts', everyMs: 20_000 };
 
   async run(): Promise<void> {
     const { database, clock, apiUrl } = this.deps;

@@ -16,6 +16,7 @@ import { findProblem, listDomains } from './problem.ts';
 import { RdapClient } from './rdap.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 /** Registries limit their clients' rates. */
 const LOOKUPS_PER_RUN = 10;
@@ -34,11 +35,7 @@ interface Use {
 }
 
 export class DomainWatch extends BackgroundJob<DomainWatchDeps> {
-  protected readonly plan = {
-    name: 'check-domains',
-    failure: 'cannot check the registration of domains',
-    everyMs: 30_000,
-  };
+  protected readonly plan = { name: 'check-domain-expiry', everyMs: 30_000 };
   readonly #rdap =
     this.deps.rdapBootstrapUrl === null ? null : new RdapClient(this.deps.rdapBootstrapUrl);
   #version = '';
@@ -54,7 +51,7 @@ export class DomainWatch extends BackgroundJob<DomainWatchDeps> {
   async run(): Promise<void> {
     const { database, clock } = this.deps;
     const rdap = this.#rdap;
-    const version = await selectMonitorsVersion(database);
+    const version = await selectMonitorsVersion(polled(database));
     const isIdle = clock() < this.#idleUntilMs && this.#idleUntilMs - clock() <= HOUR_MS;
     if (version === this.#version && isIdle) return;
     if (version !== this.#version && rdap !== null) this.#uses = await this.#readUses();

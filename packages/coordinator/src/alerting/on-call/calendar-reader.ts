@@ -6,6 +6,7 @@ import { selectDueCalendars, updateCalendar, type CalendarSource } from './rotat
 import { outside } from '../../platform/runtime/outside.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 const READ_EVERY_MS = 5 * MINUTE_MS;
 const TIMEOUT_MS = 10_000;
@@ -17,15 +18,15 @@ export const CALENDAR = { backMs: 30 * DAY_MS, aheadMs: 120 * DAY_MS };
 
 export class CalendarReader extends BackgroundJob<TaskDeps> {
   protected readonly plan = {
-    name: 'read-calendars',
-    failure: 'cannot update the calendars of rotations',
+    name: 'read-on-call-calendars',
     /** An applied file's calendar is read before its gap would be notified. */
     everyMs: 20_000,
   };
 
   async run(): Promise<void> {
     const { database, clock } = this.deps;
-    for (const due of await selectDueCalendars(database, new Date(clock() - READ_EVERY_MS))) {
+    const before = new Date(clock() - READ_EVERY_MS);
+    for (const due of await selectDueCalendars(polled(database), before)) {
       if (!this.isStopping) await readCalendar(this.deps, due);
     }
   }

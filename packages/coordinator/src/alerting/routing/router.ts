@@ -65,11 +65,7 @@ interface Known {
 const UNREAD: Known = { version: null, state: NO_ALERTS, nextAtMs: 0 };
 
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
-  protected readonly plan = {
-    name: 'route-alerts',
-    failure: 'cannot route alerts',
-    everyMs: POLL_EVERY_MS,
-  };
+  protected readonly plan = { name: 'route-alerts', everyMs: POLL_EVERY_MS };
   #known: Known = UNREAD;
   #sweptAtMs = 0;
 

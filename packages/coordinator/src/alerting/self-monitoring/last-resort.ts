@@ -18,6 +18,7 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { selectSealedChannels } from '../../platform/store/channels.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 const TURNS = ['sender', 'standby'] as const;
 /**
@@ -33,11 +34,7 @@ interface Deps extends TaskDeps {
 }
 
 export class LastResortAssigner extends BackgroundJob<Deps> {
-  protected readonly plan = {
-    name: 'assign-last-resort',
-    failure: 'cannot read the channels for the last-resort alert',
-    everyMs: 10_000,
-  };
+  protected readonly plan = { name: 'assign-last-resort-alerts', everyMs: 10_000 };
   readonly #machine = machineId();
   readonly #reports = new Map<string, LastResortReport>();
   /** Null until they are read: agents then keep their orders. */
@@ -45,7 +42,7 @@ export class LastResortAssigner extends BackgroundJob<Deps> {
 
   async run(): Promise<void> {
     const { database, secretBox } = this.deps;
-    this.#channels = (await selectSealedChannels(database))
+    this.#channels = (await selectSealedChannels(polled(database)))
       .filter(({ definition }) => definition.lastResort !== undefined)
       .map((stored) => unsealChannel(stored, secretBox));
   }

@@ -31,12 +31,7 @@ export class StateReporter extends BackgroundJob<StateReporterDeps> {
 
   constructor(deps: StateReporterDeps, everyMs: number) {
     super(deps);
-    this.plan = {
-      name: 'report-state',
-      failure: 'cannot report the state of this coordinator',
-      level: 'debug',
-      everyMs,
-    };
+    this.plan = { name: 'report-state', level: 'debug', everyMs };
     this.#direct = new DatabaseAwayNotice(deps);
   }
 

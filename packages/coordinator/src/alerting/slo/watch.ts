@@ -35,11 +35,7 @@ const LATE_MS = 10 * 60_000;
 const BUDGETS_EVERY_MS = 5 * 60_000;
 
 export class SloWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = {
-    name: 'evaluate-slos',
-    failure: 'cannot evaluate burn rates',
-    everyMs: 60_000,
-  };
+  protected readonly plan = { name: 'evaluate-burn-rates', everyMs: 60_000 };
   /** The end of the last scan for slow responses. */
   #scannedUntilMs = -Infinity;
   #budgetsAtMs = -Infinity;

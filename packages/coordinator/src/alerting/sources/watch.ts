@@ -36,11 +36,7 @@ const GRACE_MS = 300_000;
 const LOSING_MS = 5 * HOUR_MS;
 
 export class SourceWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = {
-    name: 'watch-sources',
-    failure: 'cannot watch sources',
-    everyMs: 5_000,
-  };
+  protected readonly plan = { name: 'watch-sources', everyMs: 5_000 };
   #ranAtMs = 0;
   #listeningSinceMs = 0;
 

@@ -9,12 +9,7 @@ const SETTLES_MS = 65 * 60_000;
 const HOURS_AT_ONCE = 200;
 
 export class TrafficRoller extends BackgroundJob<TaskDeps> {
-  protected readonly plan = {
-    name: 'roll-up-traffic',
-    failure: 'cannot roll up traffic; retrying',
-    everyMs: 60_000,
-    firstInMs: 60_000,
-  };
+  protected readonly plan = { name: 'roll-up-traffic', everyMs: 60_000, firstInMs: 60_000 };
 
   run(): Promise<void> {
     return rollUpTraffic(this.deps.database, this.deps.clock());

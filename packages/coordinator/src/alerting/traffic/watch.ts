@@ -13,6 +13,8 @@ import {
 import { sumTraffic, reportedUntilMs } from './figures.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { hasBansToNotify } from './bans/bans-table.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 const WINDOW_MS = 60_000;
 /** Two steps, plus the reporting delay. */
@@ -22,8 +24,7 @@ const HEALTHY_FOR_MS = 120_000;
 
 export class TrafficWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
   protected readonly plan = {
-    name: 'evaluate-traffic',
-    failure: 'cannot evaluate traffic alerts',
+    name: 'evaluate-traffic-alerts',
     everyMs: TRAFFIC_STEP_MS,
     firstInMs: TRAFFIC_STEP_MS,
   };
@@ -38,17 +39,22 @@ export class TrafficWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: st
   async run(): Promise<void> {
     const { database, clock } = this.deps;
     const nowMs = clock();
-    for (const monitor of await selectTrafficMonitors(database)) {
+    const poll = polled(database);
+    const [watched, floods, hasBans] = await Promise.all([
+      selectTrafficMonitors(poll),
+      selectFloods(poll, nowMs - FLOOD_MS, nowMs),
+      hasBansToNotify(poll),
+    ]);
+    for (const monitor of watched) {
       const problem = await problemOf(database, monitor, nowMs);
       await this.#notify({ kind: 'traffic', monitor, problem }, nowMs);
     }
-    const floods = await selectFloods(database, nowMs - FLOOD_MS, nowMs);
-    const flooded = await selectAlerting(database, 'flood', SERVICE_LABEL, [...floods.keys()]);
+    const flooded = await selectAlerting(poll, 'flood', SERVICE_LABEL, [...floods.keys()]);
     for (const monitor of flooded) {
       const problem = floods.get(monitor.labels[SERVICE_LABEL] ?? '') ?? null;
       await this.#notify({ kind: 'flood', monitor, problem }, nowMs);
     }
-    await notifyOfBans({ ...this.deps, nowMs });
+    if (hasBans) await notifyOfBans({ ...this.deps, nowMs });
   }
 
   async #notify(news: TrafficNews, nowMs: number): Promise<void> {

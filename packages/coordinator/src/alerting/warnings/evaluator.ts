@@ -55,12 +55,7 @@ interface Change {
 }
 
 export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
-  protected readonly plan = {
-    name: 'evaluate-warnings',
-    failure: 'cannot update warnings; retrying',
-    everyMs: HOUR_MS,
-    retryMs: 1_000,
-  };
+  protected readonly plan = { name: 'evaluate-warnings', everyMs: HOUR_MS, retryMs: 1_000 };
   /** An edit or a takeover makes a new definition object, so the stored state is read again. */
   readonly #followed = new WeakMap<Monitor, Followed>();
   readonly #unloaded = new Set<Followed>();

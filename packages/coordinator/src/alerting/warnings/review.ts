@@ -4,28 +4,19 @@ import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { reportProblems } from './report.ts';
-import {
-  hasSightings,
-  markReviewed,
-  selectUnreviewed,
-  type UnreviewedSighting,
-} from './warnings-table.ts';
+import { markReviewed, selectUnreviewed, type UnreviewedSighting } from './warnings-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 const AT_ONCE = 200;
 
 export class WarningReview extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = {
-    name: 'review-warnings',
-    failure: 'cannot review warnings',
-    everyMs: 5_000,
-  };
+  protected readonly plan = { name: 'review-warnings', everyMs: 5_000 };
 
   async run(): Promise<void> {
     const { database } = this.deps;
-    if (!(await hasSightings(database))) return;
-    while (!this.isStopping && (await selectUnreviewed(database, 1)).length > 0) {
+    while (!this.isStopping && (await selectUnreviewed(polled(database), 1)).length > 0) {
       await database.transaction((tx) => this.#review(tx));
     }
   }

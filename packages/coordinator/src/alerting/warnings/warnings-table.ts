@@ -8,7 +8,6 @@ import {
   type WarningResource,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface StoredWarning {
   readonly id: Uuid7;
@@ -194,10 +193,6 @@ export async function selectUnreviewed(
     [limit],
   );
   return rows;
-}
-
-export function hasSightings(db: Queryable): Promise<boolean> {
-  return hasRows(db, 'select from warning_monitor where is_seen');
 }
 
 export async function markReviewed(

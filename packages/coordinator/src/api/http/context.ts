@@ -41,6 +41,8 @@ export interface ApiContext {
   readonly reader: Database;
   /** Has reserved connections. The routes of `URGENT_ROUTES` get it as their `database`. */
   readonly urgentDatabase: Database;
+  /** For background jobs, whose polls then share the statement of all others. */
+  readonly backgroundDatabase: Database;
   readonly countWaiting: Pool['countWaiting'];
   readonly bus: Bus;
   readonly cycle: Cycle;

@@ -19,15 +19,9 @@ const EVENT_ROWS = 100_000;
 /** For bans, notices and alerts. */
 const RETENTION_DAYS = 90;
 
-const PRUNING = {
-  name: 'prune-api-data',
-  failure: 'housekeeping of the API failed',
-  everyMs: 60_000,
-  firstInMs: 60_000,
-};
+const PRUNING = { name: 'prune-api-data', everyMs: 60_000, firstInMs: 60_000 };
 const WATCHING = {
   name: 'announce-lost-agents',
-  failure: 'cannot announce lost agents',
   everyMs: 2_000,
   /** Gives agents time to reconnect after this coordinator starts. */
   firstInMs: 30_000,
@@ -36,7 +30,7 @@ const WATCHING = {
 
 export function startHousekeeping(
   app: FastifyInstance,
-  { database, clock, log }: ApiContext,
+  { backgroundDatabase: database, clock, log }: ApiContext,
 ): void {
   const attempt = (work: Promise<void>): Promise<void> =>
     work.catch((error: unknown) => pruning.fail(error));

@@ -8,6 +8,7 @@ import type { ReportKey } from './report-key.ts';
 import type { KeyRings } from './keyrings.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;
@@ -34,7 +35,7 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
   async run(): Promise<void> {
     const { keyRings, database, log } = this.deps;
     this.#reloadReportKey();
-    await finishesWithin(POLL_LIMIT_MS, keyRings.poll(database));
+    await finishesWithin(POLL_LIMIT_MS, keyRings.refresh(polled(database)));
     const { ring, envelopes } = keyRings.current;
     if (ring.version === this.#written) return;
     this.#written = ring.version;

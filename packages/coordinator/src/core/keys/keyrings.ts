@@ -29,7 +29,6 @@ import Type from 'typebox';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   insertKeyRings,
-  hasKeyRingsAfter,
   selectKeyRings,
   selectNewestVersion,
   type StoredKeyRing,
@@ -132,11 +131,6 @@ export class KeyRings implements KeyRingSnapshot {
   withoutPush(): void {
     this.#hasPushKey = false;
     this.#set(this.#current.ring, this.#current.envelopes);
-  }
-
-  /** As `refresh`, but cheaper while there is nothing new. */
-  async poll(database: Queryable): Promise<void> {
-    if (await hasKeyRingsAfter(database, this.ring.version)) await this.refresh(database);
   }
 
   /** Verifies and adopts newly stored versions, all or none. Returns whether there were any. */

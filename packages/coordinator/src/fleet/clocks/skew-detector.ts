@@ -12,15 +12,9 @@ import { dateByNetworkTime, repairFutureTimes } from './repair.ts';
 import type { Run } from './restart.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
-const JUDGING = {
-  name: 'compare-clocks',
-  failure: 'cannot compare the clocks',
-  everyMs: 2_000,
-  firstInMs: 2_000,
-};
+const JUDGING = { name: 'compare-clocks', everyMs: 2_000, firstInMs: 2_000 };
 const STORING = {
   name: 'store-time',
-  failure: "cannot store the network's time",
   level: 'debug',
   /** Also how long a step of the database's clock goes unnoticed. */
   everyMs: 2_000,

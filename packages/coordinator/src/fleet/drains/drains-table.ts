@@ -2,7 +2,6 @@
 import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { QuorumGroup } from './rule.ts';
-import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface Drain {
   readonly sinceMs: number;
@@ -16,10 +15,6 @@ export type DrainKind = 'region' | 'agent';
 
 /** By name. */
 export type Drains = Readonly<Record<DrainKind, ReadonlyMap<string, Drain>>>;
-
-export function hasDrains(db: Queryable): Promise<boolean> {
-  return hasRows(db, 'select from drain');
-}
 
 export async function selectDrains(db: Queryable): Promise<Drains> {
   const { rows } = await db.query<

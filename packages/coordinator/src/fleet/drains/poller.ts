@@ -1,22 +1,16 @@
 /** Polls the drained regions and agents, so that all coordinators follow a change within seconds. */
-import { hasDrains, selectDrains } from './drains-table.ts';
+import { selectDrains } from './drains-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 export class DrainPoller extends BackgroundJob<TaskDeps> {
-  protected readonly plan = {
-    name: 'read-drains',
-    failure: 'cannot read the drained regions and agents',
-    everyMs: 2_000,
-    firstInMs: 2_000,
-  };
+  protected readonly plan = { name: 'read-drains', everyMs: 2_000, firstInMs: 2_000 };
   regions: ReadonlySet<string> = new Set();
   agents: ReadonlySet<string> = new Set();
 
   async run(): Promise<void> {
-    const { database } = this.deps;
-    if (this.regions.size + this.agents.size === 0 && !(await hasDrains(database))) return;
-    const { region, agent } = await selectDrains(database);
+    const { region, agent } = await selectDrains(polled(this.deps.database));
     this.regions = new Set(region.keys());
     this.agents = new Set(agent.keys());
   }

@@ -20,7 +20,6 @@ const GAP_MS = NOTE_EVERY_MS + 2_000;
 const LONG_GAP_MS = 240_000;
 const PLAN = {
   name: 'note-ping-availability',
-  failure: 'cannot note that pings are accepted',
   /** A database outage shows up as a gap afterwards. */
   level: 'debug',
   everyMs: NOTE_EVERY_MS,

@@ -23,7 +23,7 @@ import { selectDrains } from '../drains/drains-table.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
 import type { ResultRow } from '../../platform/store/results.ts';
-import { mostlyEmpty } from '../../platform/store/has-rows.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
 import type { Observation } from '../../core/votes/agent-conduct.ts';
@@ -42,11 +42,7 @@ import { CanaryWatch, candidatesOf } from './symptoms.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
-const PLAN = {
-  name: 'evaluate-quarantine',
-  failure: 'cannot evaluate the quarantine',
-  everyMs: 2_000,
-};
+const PLAN = { name: 'evaluate-quarantine', everyMs: 2_000 };
 
 export interface QuarantineDeps extends TaskDeps {
   readonly bus: Bus;
@@ -151,10 +147,10 @@ export class QuarantineManager {
     const { database, keyRings, bus, isFresh, clock } = this.#deps;
     const now = clock();
     try {
-      const polled = mostlyEmpty(database);
+      const poll = polled(database);
       const [records, flagged, mayHaveLost] = await Promise.all([
-        selectQuarantine(polled),
-        selectFlagged(polled),
+        selectQuarantine(poll),
+        selectFlagged(poll),
         mayHaveLostRegions(database, keyRings, NO_VOTE_AFTER_MS, now),
       ]);
       this.#adopt(records);
@@ -170,10 +166,10 @@ export class QuarantineManager {
     }
   }
 
-  async #judge(nowMs: number, polled: Polled): Promise<void> {
+  async #judge(nowMs: number, signs: Polled): Promise<void> {
     const { database, scheduler } = this.#deps;
     this.#take(this.#probation.take([], scheduler, nowMs));
-    const looked = settled(await this.#candidates(nowMs, polled), this.#regions, this.#suspected);
+    const looked = settled(await this.#candidates(nowMs, signs), this.#regions, this.#suspected);
     const { candidates } = looked;
     this.#suspected = looked.suspected;
     const answers = this.#answers.filter(

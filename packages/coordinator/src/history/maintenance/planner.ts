@@ -10,6 +10,7 @@ import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
 import { signing, type SigningDeps } from '../../core/signing/documents.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;
@@ -19,17 +20,13 @@ interface PlannerDeps extends Omit<SigningDeps, 'signer'>, TaskDeps {
 }
 
 export class MaintenancePlanner extends BackgroundJob<PlannerDeps> {
-  protected readonly plan = {
-    name: 'announce-maintenance',
-    failure: 'cannot announce maintenance',
-    everyMs: 60_000,
-  };
+  protected readonly plan = { name: 'announce-maintenance', everyMs: 60_000 };
 
   /** One transaction per window, so that a failing one does not block the others. */
   async run(): Promise<void> {
     const { database, clock, log } = this.deps;
     const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
-    for (const id of await selectWindowsToPlan(database, reachMs)) {
+    for (const id of await selectWindowsToPlan(polled(database), reachMs)) {
       try {
         await this.#announce(id);
       } catch (error) {

@@ -6,8 +6,9 @@ import { banAfter, type Ban, type CallerPolicy } from '@trustmonitor/alerting';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
-import { hasActiveBans, insertBan, selectActiveBans, selectLastBan } from './bans-table.ts';
+import { insertBan, selectActiveBans, selectLastBan } from './bans-table.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 export interface BanListDeps {
   readonly database: Database;
@@ -42,9 +43,8 @@ export class BanList {
   /** Reloads active bans. Returns the callers whose bans were lifted early. */
   async refresh(): Promise<string[]> {
     const { database } = this.#deps;
-    if (this.#read.size + this.#own.size === 0 && !(await hasActiveBans(database))) return [];
     const written = [...this.#own].filter(([, { isWritten }]) => isWritten);
-    const active = await selectActiveBans(database);
+    const active = await selectActiveBans(polled(database));
     const before = new Map(this.#read);
     for (const [subject, ban] of written) {
       before.set(subject, ban.until);

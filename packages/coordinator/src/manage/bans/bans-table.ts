@@ -1,7 +1,6 @@
 /** Temporary API bans of addresses and tokens, shared by all coordinators. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface StoredBan {
   readonly id: Uuid7;
@@ -35,10 +34,6 @@ export async function selectLastBan(db: Queryable, subject: string): Promise<Sto
     [subject],
   );
   return rows[0] ?? null;
-}
-
-export function hasActiveBans(db: Queryable): Promise<boolean> {
-  return hasRows(db, 'select from ban where lifted_at is null and until > now()');
 }
 
 export async function selectActiveBans(db: Queryable): Promise<StoredBan[]> {

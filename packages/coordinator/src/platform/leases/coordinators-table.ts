@@ -1,6 +1,6 @@
 /** Coordinators that share this database. */
-import type { BrokerState } from './broker-link.ts';
 import type { Queryable } from '../store/database.ts';
+import { hasRows } from '../store/has-rows.ts';
 
 export interface Registration {
   readonly id: string;
@@ -47,15 +47,16 @@ export async function deregister(db: Queryable, id: string): Promise<void> {
   );
 }
 
-/** The broker state of each registered coordinator, by name. */
-export async function selectBrokerStates(
-  db: Queryable,
-): Promise<{ name: string; broker: BrokerState }[]> {
-  const { rows } = await db.query<{ name: string; broker: BrokerState }>(
-    `select name, broker from coordinator where expires_at > clock_timestamp() order by name`,
+/** The names of the registered coordinators that do not reach the broker. */
+export async function selectCutOff(db: Queryable): Promise<string[]> {
+  const { rows } = await db.query<{ name: string }>(
+    `select name from coordinator where expires_at > clock_timestamp() and broker = 'away' order by name`,
   );
-  return rows;
+  return rows.map(({ name }) => name);
 }
+
+export const isAnyConnected = (db: Queryable): Promise<boolean> =>
+  hasRows(db, `select from coordinator where expires_at > clock_timestamp() and broker = 'there'`);
 
 export async function forgetDeadCoordinators(db: Queryable): Promise<void> {
   await db.query(

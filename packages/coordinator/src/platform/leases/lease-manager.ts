@@ -86,7 +86,7 @@ export class LeaseManager {
     this.#deps = deps;
     this.#times = deps.times ?? TIMES;
     const { stepMs: everyMs } = this.#times;
-    const plan = { name: 'renew-leases', failure: 'cannot renew leases', everyMs };
+    const plan = { name: 'renew-leases', everyMs };
     this.#job = backgroundJob(deps.log, plan, async () => (await this.#step()).nextInMs);
   }
 

@@ -17,7 +17,6 @@ import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
 const PLAN = {
   name: 'read-changed-monitors',
-  failure: 'cannot poll for changed monitors',
   level: 'debug',
   everyMs: 5_000,
   firstInMs: 5_000,

@@ -13,12 +13,7 @@ import { splitNextShard } from './split-table.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
 const SPLIT_EVERY_MS = 250;
-const PLAN = {
-  name: 'add-shards',
-  failure: 'cannot add a shard; retrying',
-  everyMs: 3_600_000,
-  retryMs: 5_000,
-};
+const PLAN = { name: 'add-shards', everyMs: 3_600_000, retryMs: 5_000 };
 
 export function shardSplitter(database: Database, wanted: number, log: Logger): PlainJob {
   return backgroundJob(log, PLAN, async () => {

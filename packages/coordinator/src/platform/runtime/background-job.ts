@@ -15,10 +15,10 @@ const FAILING_AFTER_MS = 60_000;
 const MAX_ERROR_CHARS = 300;
 
 export interface JobPlan {
-  /** Unique in a coordinator. */
+  /** What it does, as in `route-alerts`. Unique in a coordinator. */
   readonly name: string;
-  /** The log message for a failed run. */
-  readonly failure: string;
+  /** The log message for a failed run; by default as in "cannot route alerts". */
+  readonly failure?: string;
   /** Of that message; `warn` by default. */
   readonly level?: 'debug' | 'warn' | 'error';
   /** The wait after a run, unless the run returns another. */
@@ -99,8 +99,10 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   }
 
   /** Logs an error after which the run goes on, and counts the run as failed. */
-  fail(error: unknown, failure = this.plan.failure, fields: object = { err: error }): void {
-    this.deps.log[this.plan.level ?? 'warn'](fields, failure);
+  fail(error: unknown, words = this.plan.failure, fields: object = { err: error }): void {
+    const { name, level = 'warn' } = this.plan;
+    const failure = words ?? `cannot ${name.replaceAll('-', ' ')}`;
+    this.deps.log[level](fields, failure);
     // PostgreSQL stores neither NUL nor half a surrogate pair in JSON.
     const text = errorText(error)
       .slice(0, MAX_ERROR_CHARS)

@@ -55,6 +55,8 @@ const LOCKS_BY_ID = {
   person: 7_070_031,
   /** By a number that many monitors share, after `history` (`history/rollups/share-table.ts`). */
   monitorHistory: 7_070_117,
+  /** By a row of `change_counter`. Only its trigger tries this lock, and never waits for it. */
+  changeCounter: 7_070_178,
 } as const;
 
 export async function lock(tx: Queryable, name: keyof typeof LOCKS): Promise<void> {

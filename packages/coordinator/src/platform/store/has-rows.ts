@@ -1,78 +1,93 @@
 /**
- * Asks whether there is work. Nearly every poll finds none, and a round trip costs more than the search,
- * so the questions of one tick share a statement.
+ * Lets background jobs look for work without a statement of their own. Triggers count the changes of the tables that
+ * rarely change (`0178_change_counter.sql`), and a select from only those is not repeated while that version stands.
+ * Any other select is first asked whether it has rows, in the statement that reads the version.
  */
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { ask } from './ask-together.ts';
 import type { Queryable } from './database.ts';
 
-/** The timers of one tick fire within this time. */
-const GATHER_MS = 3;
+const VERSION = '(select sum(version) from change_counter)';
+const UNCOUNTED = `array(select relname::text from pg_class c
+  where relkind in ('r', 'p', 'v', 'm', 'f') and pg_table_is_visible(oid)
+    and not exists (select from pg_trigger where tgrelid = c.oid and tgname = 'count_change'))`;
+const READS_TIME = /now\(\)|clock_timestamp|current_(date|time)/;
+/** A change that bypassed the triggers is found within this time. */
+const REMEMBER_MS = 300_000;
+const MAX_REMEMBERED_ROWS = 200;
 
-interface Question {
-  readonly select: string;
-  readonly values: readonly unknown[];
-  readonly resolve: (found: boolean) => void;
-  readonly reject: (error: unknown) => void;
+interface Memory {
+  uncounted?: ReadonlySet<string>;
+  /** The last answer to each select. */
+  readonly answers: Map<string, { readonly stamp: string; readonly answer: unknown }>;
 }
 
-const gathering = new WeakMap<Queryable, Question[]>();
+const memories = new WeakMap<Queryable, Memory>();
+
+class Poll implements Queryable {
+  readonly #db: Queryable;
+  #version: Promise<unknown> | undefined;
+
+  constructor(db: Queryable) {
+    this.#db = db;
+  }
+
+  readonly query: Queryable['query'] = async <Row>(
+    text: string,
+    values: readonly unknown[] = [],
+  ) => {
+    const read = async () => (await this.#db.query(text, values)).rows as Row[];
+    let rows: Row[] = [];
+    if (await this.#isRepeatable(text, values)) rows = await this.#recall(text, values, read);
+    else if (await this.hasRows(text, values)) rows = await read();
+    return { rows: [...rows], rowCount: rows.length };
+  };
+
+  async hasRows(select: string, values: readonly unknown[]): Promise<boolean> {
+    const exists = `exists (select from (${select}) as found)`;
+    const read = async () => (await ask(this.#db, exists, values)) === true;
+    return (await this.#isRepeatable(select, values)) ? this.#recall(exists, values, read) : read();
+  }
+
+  async #isRepeatable(text: string, values: readonly unknown[]): Promise<boolean> {
+    const db = this.#db;
+    // A transaction counts only its first change.
+    if (!('transaction' in db)) return false;
+    if (READS_TIME.test(text) || values.some((value) => value instanceof Date)) return false;
+    const memory: Memory = memories.get(db) ?? { answers: new Map() };
+    memories.set(db, memory);
+    const uncounted = (memory.uncounted ??= new Set((await ask(db, UNCOUNTED)) as string[]));
+    // A word before a parenthesis is a function, such as `round`.
+    return !text.match(/\w+\b(?!\()/g)?.some((word) => uncounted.has(word));
+  }
+
+  /** The version is read before the answer, so a change between them only causes one more read. */
+  async #recall<T>(text: string, values: readonly unknown[], read: () => Promise<T>): Promise<T> {
+    const version = await (this.#version ??= ask(this.#db, VERSION));
+    const stamp = JSON.stringify([version, Math.floor(performance.now() / REMEMBER_MS), values]);
+    const answers = memories.get(this.#db)?.answers;
+    const known = answers?.get(text);
+    if (known?.stamp === stamp) return known.answer as T;
+    const answer = await read();
+    if (!Array.isArray(answer) || answer.length <= MAX_REMEMBERED_ROWS)
+      answers?.set(text, { stamp, answer });
+    return answer;
+  }
+}
 
 /**
- * Whether `select` finds a row. It delays the others, so it must be quick: on a large table, an `order by`
- * with a `limit` keeps it to an index. A `$` in it may only start a parameter.
+ * For the selects with which one run of a job looks for work. They see what was committed before the first of them
+ * began, so take another after a write. Start them together, and do not change their rows.
+ */
+export const polled = (db: Queryable): Queryable => new Poll(db);
+
+/**
+ * Whether `select` finds a row. It delays the other jobs, so it must be quick: on a large table, an `order by`
+ * with a `limit` keeps it to an index.
  */
 export function hasRows(
   db: Queryable,
   select: string,
   values: readonly unknown[] = [],
 ): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const questions = gathering.get(db) ?? gather(db);
-    questions.push({ select, values, resolve, reject });
-  });
-}
-
-/**
- * For polls that nearly always find nothing: each `select` runs only if `hasRows` says that it would find
- * a row. Start them together, so that they share that statement.
- */
-export function mostlyEmpty(db: Queryable): Queryable {
-  return {
-    query: async (text, values) =>
-      (await hasRows(db, text, values)) ? db.query(text, values) : { rows: [], rowCount: 0 },
-  };
-}
-
-function gather(db: Queryable): Question[] {
-  const questions: Question[] = [];
-  gathering.set(db, questions);
-  setTimeout(() => {
-    gathering.delete(db);
-    void askTogether(db, questions);
-  }, GATHER_MS);
-  return questions;
-}
-
-async function askTogether(db: Queryable, questions: readonly Question[]): Promise<void> {
-  const values: unknown[] = [];
-  const tests = questions.map((question) => {
-    const before = values.length;
-    values.push(...question.values);
-    const select = question.select.replaceAll(/\$(\d+)/g, (_, n) => `$${Number(n) + before}`);
-    return `exists (select from (${select}) as found)`;
-  });
-  try {
-    const { rows } = await db.query<{ found: boolean[] }>(
-      `select array[${tests.join(', ')}] as found`,
-      values,
-    );
-    for (const [i, { resolve }] of questions.entries()) resolve(rows[0]?.found[i] === true);
-  } catch (error) {
-    if (questions.length === 1 || isTrustMonitorError(error, 'postgres.unavailable')) {
-      for (const { reject } of questions) reject(error);
-      return;
-    }
-    // The fault of one question must not stop the others' work.
-    for (const question of questions) await askTogether(db, [question]);
-  }
+  return (db instanceof Poll ? db : new Poll(db)).hasRows(select, values);
 }

@@ -1,7 +1,6 @@
 /** Storage of signed key rings. */
 import type { Envelope } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
-import { hasRows } from './has-rows.ts';
 
 export interface StoredKeyRing {
   readonly version: number;
@@ -40,8 +39,4 @@ export async function selectKeyRings(db: Queryable, after = 0): Promise<StoredKe
     [after],
   );
   return rows.map((row) => ({ ...row, version: Number(row.version) }));
-}
-
-export function hasKeyRingsAfter(db: Queryable, version: number): Promise<boolean> {
-  return hasRows(db, 'select from keyring where version > $1', [version]);
 }

@@ -15,7 +15,7 @@ export interface ReplicaDeps {
   readonly log: Logger;
 }
 
-const PLAN = { name: 'check-replica', failure: 'cannot check the replica', everyMs: 2_000 };
+const PLAN = { name: 'check-replica', everyMs: 2_000 };
 const MAX_LAG_MS = 10_000;
 
 /** Returns the primary if no replica is configured. Transactions always run on the primary. */

@@ -15,12 +15,7 @@ interface DigestDeps extends TaskDeps {
 }
 
 export class DigestSender extends BackgroundJob<DigestDeps> {
-  protected readonly plan = {
-    name: 'send-digest',
-    failure: 'cannot send the weekly digest',
-    everyMs: 60_000,
-    firstInMs: 60_000,
-  };
+  protected readonly plan = { name: 'send-weekly-digest', everyMs: 60_000, firstInMs: 60_000 };
 
   async run(): Promise<void> {
     const { database, clock, log, publicUrl } = this.deps;

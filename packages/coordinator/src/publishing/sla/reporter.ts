@@ -24,6 +24,7 @@ import {
 } from '../reports/sla-table.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 /** By then the last round of a day has closed, whatever its timeout and retries. */
 const SETTLE_MS = 3_600_000;
@@ -40,17 +41,13 @@ interface ReporterDeps extends Omit<ReportingDeps, 'signer'> {
 }
 
 export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
-  protected readonly plan = {
-    name: 'send-monthly-reports',
-    failure: 'cannot check for due monthly reports',
-    everyMs: 60_000,
-  };
+  protected readonly plan = { name: 'send-monthly-reports', everyMs: 60_000 };
 
   /** A failing monitor or recipient does not block the others. */
   async run(): Promise<void> {
     const { database, clock, log } = this.deps;
     const sending = { ...this.deps, publicUrl: this.deps.apiUrl };
-    for (const sla of await selectRunningSlas(database)) {
+    for (const sla of await selectRunningSlas(polled(database))) {
       if (this.isStopping) return;
       await this.#advance(sla).catch((error: unknown) => {
         log.error({ err: error, monitor: sla.monitor }, 'cannot make a monthly report');

@@ -8,7 +8,7 @@ test('a poll that never returns does not stop the next ones', async () => {
   let polls = 0;
   const keyRings = {
     current: { ring: { version: 0 } },
-    poll: () => (++polls === 1 ? new Promise(() => undefined) : Promise.resolve()),
+    refresh: () => (++polls === 1 ? new Promise(() => undefined) : Promise.resolve()),
   };
   const reportKey = { refresh: () => undefined, state: () => ({ kid: 'key' }) };
   const log = pino({ level: 'silent' });

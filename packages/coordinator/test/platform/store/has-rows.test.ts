@@ -7,7 +7,7 @@ import {
 import { upsertAgentStatuses } from '../../../src/platform/store/agents.ts';
 import { insertAudit, SYSTEM } from '../../../src/platform/store/audit.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
-import { hasRows, mostlyEmpty } from '../../../src/platform/store/has-rows.ts';
+import { hasRows, polled } from '../../../src/platform/store/has-rows.ts';
 import { testStore } from '../../support/database.ts';
 
 const { database } = await testStore();
@@ -38,16 +38,16 @@ test('a faulty question fails alone', async () => {
   expect(answers).toMatchObject([{ status: 'rejected' }, { value: true }]);
 });
 
-test('of selects that mostly find nothing, only one that finds rows is run', async () => {
+test('of selects that cannot be remembered, only one that finds rows is run', async () => {
   const run: string[] = [];
-  const polled = mostlyEmpty({
+  const poll = polled({
     query: (text, values) => {
       run.push(text);
       return database.query(text, values);
     },
   });
   const date = "select timestamptz 'epoch' as at where $1";
-  const answers = await Promise.all([polled.query(date, [false]), polled.query(date, [true])]);
+  const answers = await Promise.all([poll.query(date, [false]), poll.query(date, [true])]);
   expect(answers.map(({ rows }) => rows)).toEqual([[], [{ at: new Date(0) }]]);
   expect(run).toEqual([expect.stringContaining('exists'), date]);
 });

@@ -10,6 +10,7 @@ import { selectExpiringTokens } from './tokens-table.ts';
 import { endOf, firstAuthorityEnd } from './authorities.ts';
 import { certificateChain, type Greeting, type Peer } from './peer-certificate.ts';
 import { BackgroundJob, backgroundJob } from '../../../platform/runtime/background-job.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 
 export interface Ending {
   /** As in `certificate of nats.example:4222`. */
@@ -41,23 +42,14 @@ export interface ExpiriesDeps {
 }
 
 export class Expiries extends BackgroundJob<ExpiriesDeps> {
-  protected readonly plan = {
-    name: 'check-certificates',
-    failure: 'the expiry of certificates cannot be read',
-    everyMs: 3_600_000,
-  };
+  protected readonly plan = { name: 'check-certificates', everyMs: 3_600_000 };
   /** The last known expiries, kept while a server is unreachable. */
   readonly #certificates = new Map<string, number>();
   readonly #chains = new Map<string, readonly X509Certificate[]>();
   #tokens: readonly Ending[] = [];
   readonly #tokenJob = backgroundJob(
     this.deps.log,
-    {
-      name: 'read-token-expiries',
-      failure: 'the expiry of API tokens cannot be read',
-      level: 'debug',
-      everyMs: 10_000,
-    },
+    { name: 'read-token-expiries', level: 'debug', everyMs: 10_000 },
     () => this.#readTokens(),
   );
 
@@ -111,7 +103,7 @@ export class Expiries extends BackgroundJob<ExpiriesDeps> {
   }
 
   async #readTokens(): Promise<void> {
-    this.#tokens = (await selectExpiringTokens(this.deps.database)).map((token) => ({
+    this.#tokens = (await selectExpiringTokens(polled(this.deps.database))).map((token) => ({
       name: `API token ${token.name} (${token.id})`,
       endsAtMs: token.expiresAt.getTime(),
       issuedAtMs: token.createdAt.getTime(),

@@ -14,12 +14,7 @@ import { backgroundJob, type PlainJob } from '../../../platform/runtime/backgrou
 
 /** Room for about a thousand notices. */
 const RESERVED_BYTES = 256 * 1024;
-const PLAN = {
-  name: 'store-direct-notices',
-  failure: 'notices that were sent directly cannot be stored',
-  level: 'debug',
-  everyMs: 2_000,
-} as const;
+const PLAN = { name: 'store-direct-notices', level: 'debug', everyMs: 2_000 } as const;
 const IDLE_MS = 3_600_000;
 const STOP_MS = 1_000;
 

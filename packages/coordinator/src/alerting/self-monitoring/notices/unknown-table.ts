@@ -208,14 +208,6 @@ export async function markAnnounced(
   );
 }
 
-export function hasNamed(db: Queryable): Promise<boolean> {
-  return hasRows(
-    db,
-    `select from unknown_monitor where announced in ('named', 'quietly')
-     union all select from warning where kind = 'unknown' and resolved_at is null`,
-  );
-}
-
 export interface Unreported {
   readonly definition: Monitor;
   readonly isDeleted: boolean;

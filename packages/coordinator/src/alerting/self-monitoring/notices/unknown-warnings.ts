@@ -1,24 +1,21 @@
 /** Keeps a warning open for each monitor that is announced by name: see `unknown-monitors.ts`. */
 import { lock } from '../../../platform/store/advisory-locks.ts';
 import { reportProblems } from '../../warnings/report.ts';
-import { hasNamed, selectUnreported, type Unreported } from './unknown-table.ts';
+import { selectUnreported, type Unreported } from './unknown-table.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 
 const AT_ONCE = 200;
 /** It may hide an outage, so it is routed as one, and a monitor's `warnings` cannot turn it off. */
 const KIND = { name: 'unknown', route: 'outage' } as const;
 
 export class UnknownWarnings extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = {
-    name: 'announce-unknown-monitors',
-    failure: 'cannot announce monitors without a verdict',
-    everyMs: 5_000,
-  };
+  protected readonly plan = { name: 'announce-unknown-monitors', everyMs: 5_000 };
 
   async run(): Promise<void> {
     const { database, clock, apiUrl } = this.deps;
-    if (!(await hasNamed(database)) || (await selectUnreported(database, 1)).length === 0) return;
+    if ((await selectUnreported(polled(database), 1)).length === 0) return;
     await database.transaction(async (tx) => {
       await lock(tx, 'warnings');
       for (const one of await selectUnreported(tx, AT_ONCE)) {

@@ -6,8 +6,8 @@ import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../../core/agents/lost.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { mostlyEmpty } from '../../../platform/store/has-rows.ts';
-import { selectBrokerStates } from '../../../platform/leases/coordinators-table.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
+import { selectCutOff, isAnyConnected } from '../../../platform/leases/coordinators-table.ts';
 import { selectRefused } from '../../../platform/store/checkpoints.ts';
 import { selectDrains } from '../../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../../fleet/quarantine/quarantine-table.ts';
@@ -72,15 +72,17 @@ export async function findNotices(
   nowMs: number,
 ): Promise<Notice[]> {
   const { database, keyRings } = deps;
-  const polled = mostlyEmpty(database);
-  const [mayHaveLost, { region: drained }, quarantine, held, others, refused] = await Promise.all([
-    mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
-    selectDrains(polled),
-    selectQuarantine(polled),
-    selectHeldFleets(polled, new Date(nowMs - HELD_FOR_MS)),
-    selectCoordinatorStates(polled, deps.name),
-    selectRefused(polled, new Date(nowMs - REFUSED_FOR_MS)),
-  ]);
+  const poll = polled(database);
+  const [mayHaveLost, { region: drained }, quarantine, held, others, refused, cutOff] =
+    await Promise.all([
+      mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
+      selectDrains(poll),
+      selectQuarantine(poll),
+      selectHeldFleets(poll, new Date(nowMs - HELD_FOR_MS)),
+      selectCoordinatorStates(poll, deps.name),
+      selectRefused(poll, new Date(nowMs - REFUSED_FOR_MS)),
+      selectCutOff(poll),
+    ]);
   const lost = mayHaveLost
     ? await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs)
     : [];
@@ -91,7 +93,7 @@ export async function findNotices(
     !drained.has(subject) ||
     known.some((one) => isSame(one, { topic, subject }));
   return [
-    ...(await brokerNotices(deps, known, lost, drained)).filter(isNews),
+    ...(await brokerNotices(deps, known, { cutOff, lost, drained })).filter(isNews),
     ...wrongClocks(deps, nowMs),
     ...withheldRegions([...quarantine.values()], lost, nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
@@ -117,24 +119,25 @@ function wrongClocks({ clocks }: NoticeDeps, nowMs: number): Notice[] {
 async function brokerNotices(
   deps: NoticeDeps,
   known: readonly FiringNotice[],
-  silent: readonly string[],
-  drained: ReadonlyMap<string, unknown>,
+  {
+    cutOff,
+    lost,
+    drained,
+  }: { cutOff: string[]; lost: string[]; drained: ReadonlyMap<string, unknown> },
 ): Promise<Notice[]> {
-  const states = await selectBrokerStates(deps.database);
-  if (!deps.bus.connected && !states.some(({ broker }) => broker === 'there')) {
+  if (!deps.bus.connected && !(await isAnyConnected(deps.database))) {
     const detail = 'No coordinator reaches the broker: no checks are running';
     return [
       { topic: 'broker.away', subject: '', detail, blinds: true },
       ...known.filter(({ topic }) => topic === 'region.lost'),
     ];
   }
-  const away = states.filter(({ broker }) => broker === 'away');
   return [
-    ...away.map(({ name: subject }): Notice => {
+    ...cutOff.map((subject): Notice => {
       const detail = `The coordinator ${subject} does not reach the broker: others check its monitors`;
       return { topic: 'broker.away', subject, detail, blinds: false };
     }),
-    ...lostRegions(deps, silent, drained),
+    ...lostRegions(deps, lost, drained),
   ];
 }
 

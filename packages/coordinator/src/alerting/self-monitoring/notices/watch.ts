@@ -10,7 +10,7 @@ import type { Clock } from '../../../platform/runtime/clock.ts';
 import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
-import { mostlyEmpty } from '../../../platform/store/has-rows.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 import { DatabaseAwayNotice, type DirectDeps } from './database-away.ts';
 import { messagesOf, recoveriesFor } from './message.ts';
 import {
@@ -162,7 +162,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     this.#direct.channels = own?.channels ?? (await readChannels());
     await this.deps.channelsFile?.keep(this.#direct.channels, readChannels);
     const [stored, isAnyUnknown, isAnyListed] = await Promise.all([
-      selectFailing(mostlyEmpty(database)),
+      selectFailing(polled(database)),
       hasUnknown(database),
       hasListedUnknown(database),
     ]);

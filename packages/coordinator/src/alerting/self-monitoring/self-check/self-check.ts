@@ -64,7 +64,7 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
 
   constructor(deps: SelfCheckDeps, times: SelfCheckTimes) {
     super(deps);
-    this.plan = { name: 'self-check', failure: 'the self-check cannot run', everyMs: times.tickMs };
+    this.plan = { name: 'run-self-check', everyMs: times.tickMs };
     this.#times = times;
     this.#stages = new Stages(deps, times.stageMs);
   }

@@ -7,6 +7,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { hasRows } from '../../../platform/store/has-rows.ts';
 
 const IS_OPEN = 'lifted_at is null and (until is null or until > now())';
 const COLUMNS = `id, agent, service, client, reason, offence, dry_run as "dryRun", error, until,
@@ -161,4 +162,12 @@ export async function selectOwnAddresses(
     [since, limit],
   );
   return rows.map(({ address }) => address);
+}
+
+export function hasBansToNotify(db: Queryable): Promise<boolean> {
+  return hasRows(
+    db,
+    `select from traffic_ban where notified_at is null
+     union all select from alert where ended_at is null and key like 'anomaly/ban/%'`,
+  );
 }

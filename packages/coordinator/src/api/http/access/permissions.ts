@@ -52,11 +52,7 @@ export class Permission {
 }
 
 export class Permissions extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'>> {
-  protected readonly plan = {
-    name: 'check-permissions',
-    failure: 'permissions cannot be read',
-    everyMs: 1_000,
-  };
+  protected readonly plan = { name: 'check-permissions', everyMs: 1_000 };
   readonly #held = new Set<Permission>();
   /** Those present at the last check; newer ones were only just authenticated. */
   #older = new Set<Permission>();

@@ -22,7 +22,6 @@ export interface GuardDeps extends BanListDeps {
 export class Guard extends BackgroundJob<GuardDeps> {
   protected readonly plan = {
     name: 'read-bans',
-    failure: 'bans cannot be read',
     everyMs: 2_000,
     firstInMs: 2_000,
     mayOverlap: true,

@@ -18,12 +18,7 @@ export interface Counted {
 }
 
 export class SharedCounts extends BackgroundJob<TaskDeps> {
-  protected readonly plan = {
-    name: 'share-request-counts',
-    failure: 'request counts cannot be shared',
-    everyMs: 1_000,
-    mayOverlap: true,
-  };
+  protected readonly plan = { name: 'share-request-counts', everyMs: 1_000, mayOverlap: true };
   readonly #me = randomUUID();
   readonly #windowMs: number;
   #window = 0;

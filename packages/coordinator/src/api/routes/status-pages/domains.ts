@@ -8,7 +8,6 @@ import { runWhileOpen } from '../../http/run-while-open.ts';
 
 const PLAN = {
   name: 'read-page-domains',
-  failure: 'cannot read the domains of status pages',
   level: 'debug',
   everyMs: STALE_MS,
   firstInMs: STALE_MS,

@@ -35,6 +35,7 @@ import {
 } from '../../../core/signing/record-chain-table.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 
 /** Of the time that verifiers give witnesses to see a record, an hour is left for them to cosign it. */
 const MAX_HELD_MS = MAX_UNSEEN_MS - HOUR_MS;
@@ -46,16 +47,12 @@ interface ReleaserDeps extends TaskDeps {
 }
 
 export class Releaser extends BackgroundJob<ReleaserDeps> {
-  protected readonly plan = {
-    name: 'release-held-records',
-    failure: 'cannot log the records that waited for the date to be confirmed',
-    everyMs: 10_000,
-  };
+  protected readonly plan = { name: 'release-held-records', everyMs: 10_000 };
 
   async run(): Promise<void> {
     const { database, keyRings, reportKey, clock } = this.deps;
     const afterMs = reportKey.isDateDoubtful() ? clock() + MAX_CLOCK_SKEW_MS : 0;
-    for (const incident of await selectHeldIncidents(database, afterMs)) {
+    for (const incident of await selectHeldIncidents(polled(database), afterMs)) {
       if (this.isStopping) return;
       const root = await keyRings.rereadRoot();
       await signing(this.deps, (tx, ring) => this.#release(tx, incident, ring, root));

@@ -46,12 +46,12 @@ export class Timestamper extends BackgroundJob<TaskDeps> {
   /** Returns whether it was due. Stores only a token that verifies. */
   async stampIfDue(): Promise<boolean> {
     const { database, clock } = this.deps;
+    if (!(await isTimestampDue(database, this.#url, clock() - HOUR_MS))) return false;
     // Includes checkpoints without cosignatures: an external clock matters most while witnesses are
     // offline.
     const newest = await selectNewestCheckpoint(database, { cosigned: false });
     if (newest === null) return false;
     const { size, note } = newest;
-    if (!(await isTimestampDue(database, this.#url, size, clock() - HOUR_MS))) return false;
     const checkpoint = parseNote(note).text;
     const token = await this.#ask(encodeUtf8(checkpoint)).catch(async (error: unknown) => {
       await countFailure(database, this.#url, errorText(error));

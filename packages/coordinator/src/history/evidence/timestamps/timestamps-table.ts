@@ -1,6 +1,7 @@
 /** Time-stamps on checkpoints, as they are stored. */
 import { MAX_AUTHORITIES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { hasRows } from '../../../platform/store/has-rows.ts';
 
 export interface StoredTimestamp {
   readonly size: number;
@@ -23,21 +24,20 @@ export async function insertTimestamp(
 }
 
 /** Due if the log has grown, and either has new evidence or was last stamped by `sinceMs`. */
-export async function isTimestampDue(
+export function isTimestampDue(
   db: Queryable,
   authority: string,
-  size: number,
   sinceMs: number,
 ): Promise<boolean> {
-  const { rows } = await db.query<{ is_due: boolean }>(
-    `select t.size < $2 and (asked_at <= $3 or exists (
-              select from log_entry
-               where kind in ('record', 'report') and idx >= t.size and idx < $2)) as is_due
-       from (select size, asked_at from log_timestamp
-              where authority = $1 order by size desc limit 1) t`,
-    [authority, size, new Date(sinceMs)],
+  return hasRows(
+    db,
+    `select from (select size from checkpoint order by size desc limit 1) c
+       left join (select size, asked_at from log_timestamp
+                   where authority = $1 order by size desc limit 1) t on true
+      where t.size is null or t.size < c.size and (asked_at <= $2 or exists (
+              select from log_entry where kind in ('record', 'report') and idx >= t.size and idx < c.size))`,
+    [authority, new Date(sinceMs)],
   );
-  return rows[0]?.is_due ?? true;
 }
 
 /** Each authority's first time-stamp that covers the leaf, the earliest first. */

@@ -26,6 +26,7 @@ import {
   type Subscriber,
 } from '../tables/subscribers-table.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 
 /** Concurrent webhooks. A slow one leaves its lane, and goes on beside the others. */
 const LANES = 8;
@@ -90,7 +91,8 @@ export class PageUpdates extends BackgroundJob<UpdatesDeps> {
     const { database } = this.deps;
     // Taken before the cursors are read, which a running job may move at any time.
     const busy = new Set(this.#running.keys());
-    const all = (await selectSubscribers(database)).filter((one) => !busy.has(findJob(one)));
+    const due = await selectSubscribers(polled(database));
+    const all = due.filter((one) => !busy.has(findJob(one)));
     for (const id of new Set(all.map(({ page }) => page))) {
       const stored = await selectStatusPage(database, id);
       const own = all.filter((one) => one.page === id);
