@@ -1,4 +1,5 @@
 /** Follows an SMTP conversation through nodemailer's log, and gives each stage its own deadline. */
+import { abortWith } from '@trustmonitor/timeouts';
 import type { Attempt, Wait } from './channel.ts';
 import { describeTimeout, SMTP_WAIT_MS } from './deadlines.ts';
 
@@ -17,6 +18,7 @@ export class SmtpStages {
   readonly #deadline = new AbortController();
   /** Several, if the server offers pipelining. */
   readonly #unanswered: string[] = [];
+  readonly #release: () => void;
   #wait: Wait;
   #sinceMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
@@ -26,7 +28,8 @@ export class SmtpStages {
     this.#server = server;
     this.#onWait = onWait;
     this.#wait = { what: server, isSent: false };
-    this.signal = AbortSignal.any([signal, this.#deadline.signal]);
+    this.signal = this.#deadline.signal;
+    this.#release = abortWith(signal, this.#deadline);
   }
 
   /** For nodemailer's option `logger`, with `transactionLog`. */
@@ -61,6 +64,7 @@ export class SmtpStages {
 
   end(): void {
     this.#isOver = true;
+    this.#release();
     clearTimeout(this.#timer);
   }
 

@@ -36,22 +36,46 @@ export async function withTimeLimit<T>(
   parent: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { signal, timer } = abortAfter(limitMs, parent);
+  const { signal, timer, release } = abortAfter(limitMs, parent);
   try {
     return await work(signal);
   } finally {
     clearTimeout(timer);
+    release();
   }
 }
 
-/** On Node 20, `AbortSignal.any` holds an `AbortSignal.timeout` weakly: once collected, it never fires. */
+const followers = new WeakMap<AbortSignal, Set<AbortController>>();
+
+/**
+ * Aborts `child` with `parent`, until the returned function is called. On Node 20, `AbortSignal.any` leaves an entry
+ * in its parent for ever, and a coordinator's parents live as long as it does.
+ */
+export function abortWith(parent: AbortSignal, child: AbortController): () => void {
+  const children = followers.get(parent) ?? new Set();
+  if (!followers.has(parent)) {
+    followers.set(parent, children);
+    parent.addEventListener('abort', abortFollowers);
+  }
+  if (parent.aborted) child.abort(parent.reason);
+  children.add(child);
+  return () => void children.delete(child);
+}
+
+function abortFollowers(this: AbortSignal): void {
+  for (const child of followers.get(this) ?? []) child.abort(this.reason);
+}
+
 function abortAfter(limitMs: number, parent: AbortSignal) {
   const limit = new AbortController();
-  const abort = (): void =>
+  const release = abortWith(parent, limit);
+  const abort = (): void => {
+    release();
     limit.abort(new DOMException(`no answer in ${limitMs} ms`, 'TimeoutError'));
+  };
   // Timers run before sockets: let a stalled process first read what arrived in time.
   const timer = setTimeout(() => setImmediate(abort), limitMs);
-  return { signal: AbortSignal.any([parent, limit.signal]), timer };
+  return { signal: limit.signal, timer, release };
 }
 
 export {

@@ -3,6 +3,7 @@
  * that another coordinator takes over soon after a crash. No connection is held in between.
  */
 import type { Wait } from '@trustmonitor/channels';
+import { abortWith } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import type { Queryable } from '../../platform/store/database.ts';
 import { renewClaim, selectKeysToldLater, type ClaimedRow } from '../channels/outbox-table.ts';
@@ -17,6 +18,7 @@ export class ClaimKeeper {
   /** The attempt was ended for a later message about the same, and counts as failed. */
   hasGivenWay = false;
   readonly #ended = new AbortController();
+  readonly #release: () => void;
   readonly #timer: NodeJS.Timeout;
   #wait: (Wait & { readonly sinceMs: number }) | null = null;
   #renewing: Promise<void> | null = null;
@@ -26,7 +28,8 @@ export class ClaimKeeper {
     row: ClaimedRow,
     stop: AbortSignal,
   ) {
-    this.signal = AbortSignal.any([stop, this.#ended.signal]);
+    this.signal = this.#ended.signal;
+    this.#release = abortWith(stop, this.#ended);
     this.#timer = setInterval(() => {
       this.#renewing ??= this.#renew(database, row)
         .catch((err: unknown) => log.warn({ err, message: row.id }, 'cannot renew a claim'))
@@ -42,6 +45,7 @@ export class ClaimKeeper {
   async end(): Promise<void> {
     clearInterval(this.#timer);
     await this.#renewing;
+    this.#release();
   }
 
   async #renew(database: Queryable, row: ClaimedRow): Promise<void> {
