@@ -365,14 +365,8 @@ test('leaf credentials and API tokens are reported 30 days before they expire', 
 });
 
 test('a background job that keeps failing is named with its error and its coordinator', () => {
-  const job = {
-    name: 'roll-up-history',
-    coordinator: 'b:7070',
-    failure: 'cannot roll up history',
-    error: 'no',
-    since: NOW,
-  };
-  expect(jobFindings({ stored: { ...STORED, failingJobs: [job] } })).toEqual([
+  const job = { coordinator: 'b:7070', failure: 'cannot roll up history', error: 'no', since: NOW };
+  expect(jobFindings({ stored: { ...STORED, failingJobs: [{ ...job, name: 'roll' }] } })).toEqual([
     fail(
       'background job',
       `cannot roll up history, since ${NOW}: no`,

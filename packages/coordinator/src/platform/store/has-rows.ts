@@ -31,6 +31,7 @@ class Poll implements Queryable {
     this.#db = db;
   }
 
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- As in `Queryable`.
   readonly query: Queryable['query'] = async <Row>(
     text: string,
     values: readonly unknown[] = [],

@@ -41,7 +41,9 @@ export function serveDomains(app: Router, context: ApiContext): void {
         log.warn({ err }, 'cannot list the domains that need a certificate'),
       );
   }
-  app.addHook('onReady', async () => void (await directory.refresh()));
+  app.addHook('onReady', async () => {
+    await directory.refresh();
+  });
   const reading = backgroundJob(log, PLAN, () => directory.refresh());
   runWhileOpen(app, reading);
 }
