@@ -1,4 +1,4 @@
-// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs and folder-order.mjs.
+// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs, folder-order.mjs and history-tables.mjs.
 //
 // A misconfigured dependency-cruiser scans nothing and reports success. So each run also checks
 // that every source file was scanned, and that each rule catches a planted violation.
@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { cruise } from 'dependency-cruiser';
 import { checkFolders, checkTestFolders } from './folder-order.mjs';
+import { checkHistoryTables } from './history-tables.mjs';
 import { VIOLATIONS, withPlanted } from './planted-violations.mjs';
 import { ROOT, runMain, StepFailed } from './steps.mjs';
 
@@ -27,6 +28,7 @@ async function inspect(baseDir, folders) {
         text: `${rule.name}: ${from} -> ${to}`,
       })),
       ...checkFolders(output.modules),
+      ...checkHistoryTables(baseDir, output.modules),
       ...checkTestFolders(sourcesAndTests(baseDir)),
     ],
   };

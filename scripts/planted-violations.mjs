@@ -67,6 +67,18 @@ export const VIOLATIONS = [
       'packages/agent/src/other/main.ts': `export { inner } from '../one/inner.ts';`,
     },
   },
+  ...[
+    ['history-tables', `export const sql = 'select id from round';`],
+    ['history-tables', `export const table = 'round_block';`],
+    ['history-index', `export { sql } from '../platform/store/rounds/inner.ts';`],
+  ].map(([rule, line]) => ({
+    rule,
+    file: 'packages/coordinator/src/alerting/main.ts',
+    line,
+    needs: {
+      'packages/coordinator/src/platform/store/rounds/inner.ts': `export const sql = ['insert into round', 'delete from round_block'];`,
+    },
+  })),
   planted('tests-mirror-sources', 'packages/bus/test/astray/one.test.ts', '../../src/inner.ts'),
   planted('undici-where-allowed', 'packages/coordinator/src/main.ts', 'undici'),
   planted('no-unresolvable', 'packages/bus/src/main.ts', './nowhere.ts'),

@@ -5,11 +5,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
-import { readJournal } from '../../packages/coordinator/src/platform/store/journal/journal-table.ts';
-import {
-  ROUND_COLUMNS,
-  type StoredRound,
-} from '../../packages/coordinator/src/platform/store/rounds.ts';
+import { readJournal } from '../../packages/coordinator/src/platform/store/rounds/journal-table.ts';
+import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds/rounds.ts';
+import type { StoredRound } from '../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { expectInvariants, footprint } from '../../test/faults/support/invariants.ts';
 import { metricsOf } from '../../test/faults/support/metrics.ts';
 import { fragileBroker, fragilePostgres } from '../../test/faults/support/servers.ts';

@@ -4,18 +4,16 @@
  */
 import { until } from '@trustmonitor/testkit/until';
 import { newRoundId } from '../../packages/coordinator/src/core/rounds/round-id.ts';
-import { storeMinutes } from '../../packages/coordinator/src/history/rollups/store-minutes.ts';
+import { storeMinutes } from '../../packages/coordinator/src/platform/store/rollups/index.ts';
 import {
   appendToJournal,
   phaseMs,
-} from '../../packages/coordinator/src/platform/store/journal/journal-table.ts';
-import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds.ts';
-import type {
-  StoredRound,
-  UnpackedResult,
-  WholeRound,
-} from '../../packages/coordinator/src/platform/store/stored-round.ts';
-import { RESULT_COLUMNS } from '../../packages/coordinator/src/platform/store/whole-rounds.ts';
+  type StoredRound,
+  type WholeRound,
+} from '../../packages/coordinator/src/platform/store/rounds/index.ts';
+import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds/rounds.ts';
+import type { UnpackedResult } from '../../packages/coordinator/src/platform/store/rounds/stored-round.ts';
+import { RESULT_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds/whole-rounds.ts';
 import type { Sql } from '../../packages/coordinator/test/support/database.ts';
 
 const MINUTE_MS = 60_000;

@@ -36,7 +36,7 @@ export function measureReads(server, folder) {
     for (const level of LEVELS) await fill(database, level, today);
     return withCoordinator(folder, url, async (coordinator) => {
       await createMonitors(database);
-      await packRollups(database, Date.now());
+      for (const level of ['hour', 'day']) await packRollups(database, Date.now(), { level });
       await database.query('vacuum analyze');
       await timeReads(server, coordinator);
     });

@@ -57,6 +57,6 @@ async function measure(database, { level, days, perDay, regions, results }) {
   const aDay = async (tables) =>
     (total(await sizesOf(database, tables, { compact: false })) / days / SAMPLED) * MONITORS;
   const rows = await aDay([`rollup_${level}`, `verdict_${level}`]);
-  await packRollups(database, Date.now());
+  await packRollups(database, Date.now(), { level: level === 'minute' ? 'hour' : 'day' });
   return { rows, packed: await aDay(['rollup_block']) };
 }

@@ -20,8 +20,8 @@ import {
   updateCosigned,
 } from '../../packages/coordinator/dist/platform/store/checkpoints.js';
 import { selectLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
-import { insertBatches } from '../../packages/coordinator/dist/platform/store/results.js';
-import { appendToJournal } from '../../packages/coordinator/dist/platform/store/journal/journal-table.js';
+import { insertBatches } from '../../packages/coordinator/dist/platform/store/batches.js';
+import { appendToJournal } from '../../packages/coordinator/dist/platform/store/rounds/index.js';
 import { REGIONS, check, some, targetOf } from './checks.mjs';
 import { DAY_MS } from './database.mjs';
 

@@ -1,6 +1,8 @@
 // All that 1,000 monitors keep after a year at default retention, from the sizes of its parts.
-import { PACKED_AFTER_MS } from '../../packages/coordinator/dist/history/retention/partition-manager.js';
-import { IN_ROWS_MS } from '../../packages/coordinator/dist/platform/store/blocks/rollup-block.js';
+import {
+  HOURS_IN_ROWS_MS,
+  ROLLUP_PARTITIONS,
+} from '../../packages/coordinator/dist/platform/store/rollups/index.js';
 import { DAY_MS, RETENTION, total, withServer } from './database.mjs';
 import { measurePermanent } from './permanent.mjs';
 import { measureRollups } from './rollups.mjs';
@@ -13,7 +15,7 @@ const UNPACKED_DAYS = 125 / 1_440;
 /** Retention keeps one in 300, and those over the oldest tile that still has batches: fewer than one in 100. */
 const CHECKPOINTS_KEPT = 0.01;
 
-const HOUR_ROWS_DAYS = IN_ROWS_MS.hour / DAY_MS + 1;
+const HOUR_ROWS_DAYS = HOURS_IN_ROWS_MS / DAY_MS + 1;
 
 /** Retention drops whole days, and batches a day after their results. */
 function pastRetention(packed, rollups) {
@@ -24,9 +26,9 @@ function pastRetention(packed, rollups) {
 
 /** A past partition keeps its size until it is rewritten, while the next one fills. */
 function emptied(rollups) {
-  const rewrittenAfterMs = Object.fromEntries(PACKED_AFTER_MS);
   const mean = (table, bytesADay, inRows, partitionDays) =>
-    (bytesADay * inRows * (rewrittenAfterMs[table] / DAY_MS - inRows / 2)) / partitionDays;
+    (bytesADay * inRows * (ROLLUP_PARTITIONS[table].emptyAfterMs / DAY_MS - inRows / 2)) /
+    partitionDays;
   return mean('rollup_hour', rollups.hour.rows, HOUR_ROWS_DAYS, 30);
 }
 

@@ -26,7 +26,7 @@ import {
   archiveLog,
 } from '../../packages/coordinator/src/history/retention/drop-expired.ts';
 import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rounds.ts';
-import { insertBatches } from '../../packages/coordinator/src/platform/store/results.ts';
+import { insertBatches } from '../../packages/coordinator/src/platform/store/batches.ts';
 import { testStore } from '../../packages/coordinator/test/support/database.ts';
 import { batchOf, resultOf } from '../../packages/coordinator/test/support/rows.ts';
 

@@ -24,10 +24,8 @@ import { CauseAnalyser } from './alerting/causes/analyser.ts';
 import { escalateAlert as escalate } from './alerting/routing/escalate.ts';
 import { OutboxSender } from './alerting/delivery/outbox-sender.ts';
 import { PartitionManager } from './history/retention/partition-manager.ts';
-import { StaleIncidentCloser } from './manage/monitors/stale-incident-closer.ts';
 import { PingAvailability } from './fleet/heartbeats/ping-availability.ts';
 import { PushVoter, type PushVoterDeps } from './fleet/heartbeats/voter.ts';
-import { TimelineBackfill } from './history/timeline/backfill.ts';
 import { TimelineSummer } from './history/timeline/totals.ts';
 import { Roller } from './history/rollups/roller.ts';
 import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
@@ -44,7 +42,7 @@ import { SelfMonitoring } from './alerting/self-monitoring/self-monitoring.ts';
 import { takeTraffic } from './alerting/traffic/intake.ts';
 import { selectAgentStatuses } from './platform/store/agents.ts';
 import { recoverRings } from './history/evidence/gap/recover-rings.ts';
-import { Claimer } from './platform/teams/claimer.ts';
+import { conversionTasks } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
 import { serve } from './serve.ts';
@@ -129,8 +127,7 @@ async function start(
       ...(voters.push === null ? [] : [voters.push]),
       router,
       new MaintenancePlanner(common),
-      new StaleIncidentCloser(common),
-      new Claimer(common),
+      ...conversionTasks(history),
       ...notifyingTasks({ ...notifying, clocks, own }, config),
     ],
     log,
@@ -162,7 +159,6 @@ async function start(
     closing,
   );
   await loop.start();
-  await launch(new TimelineBackfill(history), closing);
   await launch(new Roller({ ...history, heldShards: loop.heldShards }), closing);
   own?.start(closing);
   openDeadMan({ ...common, ...toNotify, loop, own }, config, closing);

@@ -148,7 +148,7 @@ function createFeatures(
 }
 
 function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, features: Features) {
-  const { pool, bus, keyRings, reportKey, transparency, me } = foundations;
+  const { pool, bus, keyRings, reportKey, transparency, me, isOnTrial } = foundations;
   const database = pool.inLane('deciding');
   const { push: heartbeats, roster, network, links, onSeen, clock, log } = deps;
   const { scheduler, ownership, stats, isFresh } = own;
@@ -156,7 +156,7 @@ function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, feature
   const sender = { network, coordinator: me.id };
   const announcer = new IncidentAnnouncer(clock, links);
   const isLogged = transparency !== null;
-  const commit = { database, owner: me.id, network, isLogged, announcer, clock };
+  const commit = { database, owner: me.id, network, isLogged, isOnTrial, announcer, clock };
   return new Cycle({
     scheduler,
     throttle: new UndecidedThrottle(scheduler),

@@ -39,6 +39,7 @@ import { onNetworkTime } from './platform/store/network-time.ts';
 import { ensurePartitions } from './platform/store/partitions.ts';
 import { migrate } from './platform/store/migrate.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
+import { convertOnce, waitForOlderCoordinators, watchTrial } from './platform/store/upgrade.ts';
 import { claimUnclaimed } from './platform/teams/review.ts';
 
 /**
@@ -77,6 +78,8 @@ export interface Foundations {
   readonly leaseDatabase: Database;
   /** This coordinator's identity. */
   readonly me: Registration;
+  /** Whether `trustmonitor upgrade` may still go back to a release older than 0.6.0. */
+  readonly isOnTrial: () => boolean;
 }
 
 /** Starts a component, and registers it to be stopped at shutdown. */
@@ -94,7 +97,8 @@ export async function openFoundations(
   statementTimeoutMs?: number,
 ): Promise<Foundations> {
   const { clock } = time;
-  await migrateDatabase(config, time, log);
+  const isOnTrial = watchTrial();
+  await migrateDatabase(config, time, log, isOnTrial);
   const pool = await openPool(config, time, log, statementTimeoutMs);
   const database = pool.inLane('background');
   closing.add(() => database.close());
@@ -146,6 +150,7 @@ export async function openFoundations(
     brokerLink,
     leaseDatabase,
     me,
+    isOnTrial,
   };
 }
 
@@ -181,13 +186,17 @@ async function migrateDatabase(
   { databaseUrl: url, confirmedDate }: CoordinatorConfig,
   time: NetworkTime,
   log: Logger,
+  isOnTrial: () => boolean,
 ): Promise<void> {
   const statementTimeoutMs = MIGRATION_TIMEOUT_MS;
   const database = await openDatabase({ url, poolSize: 1, statementTimeoutMs });
   try {
+    await waitForOlderCoordinators(database, log);
     const applied = await migrate(database);
     if (applied.length > 0) log.info({ applied }, 'database migrated');
-    await claimUnclaimed(database);
+    // The API needs every row's teams from its first request.
+    const claim = () => claimUnclaimed(database).then(() => true);
+    await (isOnTrial() ? claim() : convertOnce(database, 'teams', claim));
     time.resume(await selectAnchors(database), confirmedDate);
   } finally {
     await database.close();

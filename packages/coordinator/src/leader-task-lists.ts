@@ -11,7 +11,6 @@ import { TrafficRoller } from './alerting/traffic/roller.ts';
 import { TrafficWatch } from './alerting/traffic/watch.ts';
 import { DomainWatch } from './alerting/domain-expiry/watch.ts';
 import { SourceWatch } from './alerting/sources/watch.ts';
-import { AddressSealer } from './alerting/channels/address-sealer.ts';
 import { UnknownWarnings } from './alerting/self-monitoring/notices/unknown-warnings.ts';
 import { WarningReview } from './alerting/warnings/review.ts';
 import { TailSender } from './history/evidence/gap/tail-sender.ts';
@@ -66,7 +65,6 @@ export function notifyingTasks(
     new SourceWatch(deps),
     new WarningReview(deps),
     new UnknownWarnings(deps),
-    new AddressSealer(deps),
     new DomainWatch({ ...deps, rdapBootstrapUrl }),
     ...senders,
   ];

@@ -2,7 +2,7 @@
  * I9: a round does not count a region that its coordinator knew to be quarantined when it opened.
  * Judged by the rows that the coordinator read, not by its own state.
  */
-import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
+import type { ResultRow } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { Breach } from './breach.ts';
 
 const NONE: ReadonlySet<string> = new Set();

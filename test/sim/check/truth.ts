@@ -15,7 +15,7 @@ import type {
   About,
   IncidentEffect,
 } from '../../../packages/coordinator/src/core/rounds/effects.ts';
-import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
+import type { ResultRow } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
 import type { Notary } from '../model/notary.ts';
 import { Breach } from './breach.ts';
 

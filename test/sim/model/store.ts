@@ -5,7 +5,7 @@ import type {
   About,
   IncidentEffect,
 } from '../../../packages/coordinator/src/core/rounds/effects.ts';
-import type { ResultRow } from '../../../packages/coordinator/src/platform/store/results.ts';
+import type { ResultRow } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { Party } from '../kernel/simulation.ts';
 import type { Rules } from '../rules.ts';
 import type { LeaseTable } from './lease-table.ts';

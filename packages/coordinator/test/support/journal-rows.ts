@@ -1,8 +1,8 @@
 /** Lets tests ask SQL about all recent rounds: `any_round` and `any_result` are the rows and what the journal holds. */
 import type { Result } from '@trustmonitor/protocol';
 import type { Queryable } from '../../src/platform/store/database.ts';
-import { readJournal } from '../../src/platform/store/journal/journal-table.ts';
-import type { WholeRound } from '../../src/platform/store/stored-round.ts';
+import { readJournal } from '../../src/platform/store/rounds/journal-table.ts';
+import type { WholeRound } from '../../src/platform/store/rounds/index.ts';
 
 const ROWS_AT_ONCE = 5_000;
 

@@ -1,8 +1,8 @@
 /** Monitors with an hour that is long over, and a record of who writes its history. */
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Database } from '../../src/platform/store/database.ts';
-import { insertBatches, insertResults } from '../../src/platform/store/results.ts';
-import { insertRounds } from '../../src/platform/store/rounds.ts';
+import { insertBatches } from '../../src/platform/store/batches.ts';
+import { insertResults, insertRounds } from '../../src/platform/store/rounds/index.ts';
 import type { Sql } from './database.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from './rows.ts';
 

@@ -27,8 +27,8 @@ import {
 } from '../../src/history/maintenance/occurrences-table.ts';
 import { insertRevisions } from '../../src/platform/store/revisions.ts';
 import type { StoredIncident } from '../../src/platform/store/incidents.ts';
-import type { BatchRow, ResultRow } from '../../src/platform/store/results.ts';
-import type { StoredRound } from '../../src/platform/store/rounds.ts';
+import type { BatchRow } from '../../src/platform/store/stored-batch.ts';
+import type { ResultRow, StoredRound } from '../../src/platform/store/rounds/index.ts';
 import { resultBy } from './hand-agent.ts';
 import { MEMBERS, monitorOf } from './scheduled.ts';
 

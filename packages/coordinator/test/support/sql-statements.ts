@@ -200,9 +200,11 @@ function declaredBy(statement: ts.Statement, name: string, way: Way): Found {
       evaluate(initializer?.getText() ?? 'undefined', statement, way),
     );
   }
-  if (!ts.isImportDeclaration(statement)) return null;
-  const bindings = statement.importClause?.namedBindings;
-  if (bindings === undefined || !ts.isNamedImports(bindings)) return null;
+  if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) return null;
+  const bindings = ts.isImportDeclaration(statement)
+    ? statement.importClause?.namedBindings
+    : statement.exportClause;
+  if (!bindings || !('elements' in bindings) || !statement.moduleSpecifier) return null;
   if (!bindings.elements.some((element) => element.name.text === name)) return null;
   const path = (statement.moduleSpecifier as ts.StringLiteral).text;
   if (!path.startsWith('.')) return name in PACKAGES ? { value: PACKAGES[name] } : null;

@@ -1,7 +1,7 @@
 /** Timelines for tests that invent a past. */
 import { uuid7Time, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../src/platform/store/database.ts';
-import { insertRounds, type StoredRound } from '../../src/platform/store/rounds.ts';
+import { insertRounds, type StoredRound } from '../../src/platform/store/rounds/index.ts';
 import { insertChanges, type MonitorChange } from '../../src/platform/store/timeline.ts';
 import type { Sql } from './database.ts';
 

@@ -18,6 +18,7 @@ import {
   currentRelease,
   isBefore030,
   keepReleases,
+  startOnTrial,
   switchTo,
   tolerateMigrations,
 } from '../../supervisor/server/release.ts';
@@ -66,10 +67,12 @@ async function upgradeServer(
   const wasStopped = (await service.state()) === 'stopped';
   const definition = service.file === null ? null : await readIfExists(service.file);
   try {
-    await switchTo(places, release);
-    await service.install();
-    // A stopped server may have moved to another machine, and two servers would fork the log.
-    if (!wasStopped) await restartServer(service, places);
+    await startOnTrial(places, release, before, async () => {
+      await switchTo(places, release);
+      await service.install();
+      // A stopped server may have moved to another machine, and two servers would fork the log.
+      if (!wasStopped) await restartServer(service, places);
+    });
   } catch (error) {
     terminal.say(`${release}: ${error instanceof Error ? error.message : String(error)}`);
     await tolerateMigrations(places, before, release);

@@ -1,43 +1,21 @@
 /** Queries for the rollup latencies that baselines are built from. */
-import type { Histogram } from '@trustmonitor/alerting';
-import { timeArray } from '../../platform/store/arrays.ts';
-import { allRows, rowsIn } from '../../platform/store/blocks/rollup-block.ts';
-import { VALUE_COLUMNS } from '../../platform/store/blocks/rollup-rows.ts';
+import { outsideOf } from '@trustmonitor/evidence';
+import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { readStored, type RegionRow, type Stretch } from '../../platform/store/rollups/index.ts';
 
-export interface LatencyRow extends Histogram {
-  readonly region: string;
-  readonly atMs: number;
-  readonly totalUs: number;
-}
+/** A monitor's rows in which a region was up, in time order. */
+export type LatenciesOf = (monitor: string) => RegionRow[];
 
-/** One text for each monitor: a takeover reads millions of rows, and the driver is slow with each. */
-const ROWS = `string_agg(
-  concat('[', to_json(region), ',', date_part('epoch', at)::int8 * 1000, ',', total_us,
-         ',[', array_to_string(buckets, ','), '],[', array_to_string(counts, ','), ']]'),
-  ',' order by at, region) as text`;
-
-/** A monitor's rows in time order. They are parsed on demand, so that they are short-lived. */
-export type LatenciesOf = (monitor: string) => LatencyRow[];
-
-async function selectLatencies(
-  db: Queryable,
-  since: ReadonlyMap<string, number>,
-  source: string,
-  bound: Date | readonly Date[],
-): Promise<LatenciesOf> {
-  if (since.size === 0) return () => [];
-  const { rows } = await db.query<{ monitor: string; text: string | null }>(
-    `select monitor, text from unnest($1::text[], $2::timestamptz[]) as s (monitor, since),
-       lateral (select ${ROWS} from ${source} and monitor = s.monitor and at >= s.since and up > 0) as p`,
-    [[...since.keys()], timeArray([...since.values()]), bound],
-  );
-  const texts = new Map(rows.map(({ monitor, text }) => [monitor, text]));
-  type Values = [string, number, number, number[], number[]];
-  return (monitor) =>
-    (JSON.parse(`[${texts.get(monitor) ?? ''}]`) as Values[]).map(
-      ([region, atMs, totalUs, buckets, counts]) => ({ region, atMs, totalUs, buckets, counts }),
-    );
+async function selectLatencies(db: Queryable, stretches: readonly Stretch[]): Promise<LatenciesOf> {
+  const found = new Map<string, RegionRow[]>();
+  for await (const { monitor, regions } of readStored(db, stretches, 'regions')) {
+    const rows = regions
+      .filter(({ up }) => up > 0)
+      .toSorted((a, b) => a.atMs - b.atMs || (a.region < b.region ? -1 : 1));
+    found.set(monitor, [...(found.get(monitor) ?? []), ...rows]);
+  }
+  return (monitor) => found.get(monitor) ?? [];
 }
 
 /** When each monitor's current check was defined. Older data belongs to a different check. */
@@ -58,29 +36,32 @@ export async function selectCheckedSince(
   return new Map(rows.map(({ id, since }) => [id, since.getTime()]));
 }
 
-/** Minutes in which a region was up, from each monitor's start time. */
+/** Minutes, from each monitor's start time. */
 export function selectMinuteLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,
+  toMs: number,
 ): Promise<LatenciesOf> {
-  const earliest = new Date(Math.min(...since.values()));
-  const minutes = allRows('rollup', 'minute', {
-    monitor: 's.monitor',
-    from: 's.since',
-    to: "'infinity'",
-  });
-  return selectLatencies(db, since, `${minutes} as m where at >= $3`, earliest);
+  return selectLatencies(
+    db,
+    [...since].map(([monitor, fromMs]) => ({ monitor, level: 'minute', fromMs, toMs })),
+  );
 }
 
-const HOURS = `select monitor, at, ${VALUE_COLUMNS.rollup} from rollup_hour union all
-  ${rowsIn('rollup', 'hour', 'rollup_block')} and k.monitor = s.monitor
-     and k.at = any (array(select distinct date_bin('24 hours', t, 'epoch') from unnest($3::timestamptz[]) as t))`;
-
-/** The given hours in which a region was up, from each monitor's start time. */
+/** The given hours, from each monitor's start time. */
 export function selectHourLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,
   hours: readonly Date[],
 ): Promise<LatenciesOf> {
-  return selectLatencies(db, since, `(${HOURS}) as h where at = any($3)`, hours);
+  const spans = hours.map((at) => ({ fromMs: at.getTime(), toMs: at.getTime() + HOUR_MS }));
+  const others = outsideOf({ fromMs: 0, toMs: Infinity }, spans);
+  const stretches = [...since].flatMap(([monitor, fromMs]) =>
+    outsideOf({ fromMs, toMs: Infinity }, others).map((span): Stretch => ({
+      monitor,
+      level: 'hour',
+      ...span,
+    })),
+  );
+  return selectLatencies(db, stretches);
 }

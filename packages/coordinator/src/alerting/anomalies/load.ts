@@ -12,8 +12,9 @@ import {
 import { anomalyPolicyOf, type Monitor } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { StoredAnomaly } from '../../platform/store/anomalies.ts';
-import { selectHourLatencies, selectMinuteLatencies, type LatencyRow } from './baselines-table.ts';
+import { selectHourLatencies, selectMinuteLatencies } from './baselines-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import type { RegionRow } from '../../platform/store/rollups/index.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -49,6 +50,7 @@ export async function loadLatencies(
         Math.max(sinceMs, nowMs - pastOf(definition, regions)),
       ]),
     ),
+    nowMs + MINUTE_MS,
   );
   return new Map(
     learners.map(({ definition, open }) => {
@@ -82,7 +84,7 @@ export async function loadHours(
   );
 }
 
-function hourOf(rows: readonly LatencyRow[], hour: number): HourlyEstimate[] {
+function hourOf(rows: readonly RegionRow[], hour: number): HourlyEstimate[] {
   const days = rows
     .filter(({ atMs }) => (atMs / HOUR_MS) % 24 === hour % 24)
     .map((row) => {
@@ -105,7 +107,7 @@ function pastOf({ mode, intervalMs }: Monitor, regions: number): number {
 const SPREADING = 0.618_033_988_75;
 
 /** One sample per minute, as in a live baseline. Each minute uses a different quantile. */
-function latencyOf(row: LatencyRow): StoredLatency[] {
+function latencyOf(row: RegionRow): StoredLatency[] {
   const { atMs } = row;
   const share = ((atMs / MINUTE_MS) * SPREADING) % 1;
   const latencyUs = quantile(row, Math.max(share, Number.EPSILON));

@@ -9,10 +9,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/rounds/decisions.ts';
-import { selectLastGood } from '../../platform/store/last-good.ts';
+import { selectLastGood, selectResults } from '../../platform/store/rounds/index.ts';
 import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
-import { selectResults } from '../../platform/store/results.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';

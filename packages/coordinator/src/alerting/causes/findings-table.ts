@@ -1,8 +1,12 @@
 /** The regions' diagnostic findings, and the start of a failure. */
 import { DAY_MS, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectResults } from '../../platform/store/results.ts';
-import { selectPackedRounds, selectRound, selectRoundPage } from '../../platform/store/rounds.ts';
+import {
+  selectResults,
+  selectRound,
+  selectRoundPage,
+  selectRounds,
+} from '../../platform/store/rounds/index.ts';
 
 /** Confirmation takes a few rounds, or more if regions disagree for long. */
 const ROUNDS_BACK = 32;
@@ -31,15 +35,8 @@ export async function selectWithFindings(
   first: Uuid7,
 ): Promise<Result[]> {
   const fromMs = uuid7Time(first);
-  const { rows } = await db.query<{ id: Uuid7 }>(
-    'select id from round where monitor = $1 and id >= $2 order by id limit $3',
-    [monitor, first, ROUNDS_BACK],
-  );
-  const packed = await selectPackedRounds(db, monitor, { fromMs, beforeMs: fromMs + DAY_MS });
-  const ids = [...rows, ...packed]
-    .flatMap(({ id }) => (id >= first ? id : []))
-    .toSorted()
-    .slice(0, ROUNDS_BACK);
+  const rounds = await selectRounds(db, monitor, { fromMs, beforeMs: fromMs + DAY_MS });
+  const ids = rounds.flatMap(({ id }) => (id >= first ? id : [])).slice(0, ROUNDS_BACK);
   return (await selectResults(db, ids))
     .flatMap(({ leaf, result }) =>
       result.monitor === monitor && HAS_FINDINGS.test(leaf) ? result : [],

@@ -1,30 +1,17 @@
 /** Encrypts the passwords that releases before 0.7.0 stored in channels' addresses, once none of those can return. */
-import { CONCEALED, HOUR_MS, listAddressSecrets } from '@trustmonitor/protocol';
+import { CONCEALED, listAddressSecrets } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { ownerOf, sealAddresses, unsealAddresses } from './address-secrets.ts';
 import { hasEarlierRelease, selectAllChannels, swapChannel } from './address-sealer-table.ts';
-import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
-import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
-export class AddressSealer extends BackgroundJob<TaskDeps & { readonly secretBox: SecretBox }> {
-  protected readonly plan = {
-    name: 'encrypt-addresses',
-    failure: 'cannot encrypt the passwords in addresses',
-    /** Never at the start, because a failed upgrade may still roll back. */
-    everyMs: HOUR_MS,
-    firstInMs: HOUR_MS,
-  };
-
-  async run(): Promise<void> {
-    const { database, secretBox: box } = this.deps;
-    const inClear = (await selectAllChannels(database)).filter(({ definition }) =>
-      listAddressSecrets(definition).some(({ value }) => value !== CONCEALED),
-    );
-    if (inClear.length === 0 || (await hasEarlierRelease(database))) return;
-    for (const stored of inClear) {
-      const seal = (name: string, value: string) =>
-        box.seal(ownerOf(stored.definition), name, value);
-      await swapChannel(database, stored, sealAddresses(unsealAddresses(stored, box), seal));
-    }
+/** Returns false while one of those still runs. */
+export async function sealStoredAddresses(db: Queryable, box: SecretBox): Promise<boolean> {
+  if (await hasEarlierRelease(db)) return false;
+  for (const stored of await selectAllChannels(db)) {
+    if (listAddressSecrets(stored.definition).every(({ value }) => value === CONCEALED)) continue;
+    const seal = (name: string, value: string) => box.seal(ownerOf(stored.definition), name, value);
+    await swapChannel(db, stored, sealAddresses(unsealAddresses(stored, box), seal));
   }
+  return true;
 }

@@ -7,12 +7,15 @@ import type { LinkSettings } from '../messages/links.ts';
 import { lookAround, type Around } from '../causes/around.ts';
 import { explain } from '../causes/explain.ts';
 import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
-import { selectLastGood, type Before } from '../../platform/store/last-good.ts';
+import {
+  selectLastGood,
+  type Before,
+  type StoredResult,
+} from '../../platform/store/rounds/index.ts';
 import type { Announcer, Summarise } from '../../core/signing/record-incident.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident, type IncidentSummary } from '../../platform/store/incidents.ts';
-import type { StoredResult } from '../../platform/store/results.ts';
 
 type Step = About<IncidentEffect>;
 

@@ -19,7 +19,7 @@ import { secondOpinionOf } from './second-opinion.ts';
 import { quoteServer } from './server-says.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../../platform/store/incidents.ts';
-import type { StoredResult } from '../../platform/store/results.ts';
+import type { StoredResult } from '../../platform/store/rounds/index.ts';
 
 const TYPES = {
   open: 'incident.opened',

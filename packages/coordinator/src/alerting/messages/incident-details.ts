@@ -2,7 +2,7 @@
 import { changesSince, type Seen } from '@trustmonitor/alerting';
 import { failureSeen, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Insight, Explanation } from '../../platform/store/incidents.ts';
-import type { StoredResult } from '../../platform/store/results.ts';
+import type { StoredResult } from '../../platform/store/rounds/index.ts';
 import { reasonIn } from './reason.ts';
 
 export const NO_INSIGHT: Insight = { failureClass: null, dissent: [], changes: [] };

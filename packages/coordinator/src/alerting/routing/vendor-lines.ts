@@ -2,8 +2,7 @@
 import { checkKindOf, describeVendor } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectMonitors, selectVendorIds } from '../../platform/store/monitors.ts';
-import { selectResults } from '../../platform/store/results.ts';
-import { selectRoundPage } from '../../platform/store/rounds.ts';
+import { selectResults, selectRoundPage } from '../../platform/store/rounds/index.ts';
 
 const ANY_TIME = { from: null, to: null, before: null };
 

@@ -20,7 +20,7 @@ import {
   type Counted,
   type LatencyLimit,
   type VerdictSums,
-} from '../../history/uptime/slo-sums-table.ts';
+} from '../../history/uptime/slo-sums.ts';
 import { readTimelines, type Effort, type Timelines } from '../../history/timeline/timelines.ts';
 import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';

@@ -4,7 +4,7 @@ import { SERVICE_LABEL, type SliStatus } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Objective } from './objectives.ts';
 import { selectRequestSlices, type RequestSlice } from './requests-table.ts';
-import type { SumsOf } from '../../history/uptime/slo-sums-table.ts';
+import type { SumsOf } from '../../history/uptime/slo-sums.ts';
 
 export const countsRequests = ({ level }: Pick<Objective, 'level'>): boolean =>
   level.source === 'traffic';

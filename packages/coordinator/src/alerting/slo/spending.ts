@@ -5,7 +5,7 @@ import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
 import { firstKeptMs } from '../../history/retention/drop-expired.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { SumsOf } from '../../history/uptime/slo-sums-table.ts';
+import type { SumsOf } from '../../history/uptime/slo-sums.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
 import { readTimelines, type Timelines } from '../../history/timeline/timelines.ts';
 import { badVerdictsOf, settledMs } from './measurement.ts';

@@ -8,7 +8,7 @@
  * evaluated, since nearly every hour has a failed request.
  */
 import { lockBurns, selectBurns, type StoredBurn } from './slo-alerts-table.ts';
-import { selectSlowMonitors } from '../../history/uptime/slo-sums-table.ts';
+import { selectSlowMonitors } from '../../history/uptime/slo-sums.ts';
 import { readTimelines } from '../../history/timeline/timelines.ts';
 import { burnChanges } from './burns.ts';
 import {

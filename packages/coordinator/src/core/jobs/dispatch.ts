@@ -10,7 +10,7 @@ import {
 import { LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../agents/roster.ts';
-import type { ResultRow } from '../../platform/store/results.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import type { About, Ask } from '../rounds/effects.ts';
 import type { ScheduledMonitor } from '../rounds/scheduler.ts';
 

@@ -5,12 +5,11 @@ import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockAndFindClosed } from '../../platform/store/incidents.ts';
-import { appendToJournal, isJournalEnabled } from '../../platform/store/journal/journal-table.ts';
+import { appendToJournal, insertResults, insertRounds } from '../../platform/store/rounds/index.ts';
+import { insertBatches } from '../../platform/store/batches.ts';
 import type { Loggable } from '../../platform/store/log.ts';
 import { advanceStates, upsertStates, type StateRow } from '../../platform/store/monitor-states.ts';
 import { selectScheduledShards } from '../../platform/store/monitors.ts';
-import { insertBatches, insertResults } from '../../platform/store/results.ts';
-import { insertRounds } from '../../platform/store/rounds.ts';
 import { requireNewestRing } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
@@ -26,6 +25,8 @@ export interface CommitDeps extends RecordingDeps {
   readonly owner: string;
   /** Whether the key ring names a log. */
   readonly isLogged: boolean;
+  /** While it is true, the release before may return, and it may not know the journal (`store/upgrade.ts`). */
+  readonly isOnTrial?: () => boolean;
 }
 
 export interface Commit {
@@ -45,7 +46,7 @@ export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps
     await requireStillScheduled(tx, decisions);
     await requireOpenIncidents(tx, decisions);
     const batches = await storeBatches(tx, decisions);
-    await storeRounds(tx, decisions, deps.clock());
+    await storeRounds(tx, decisions, deps);
     const records = await recordIncidents(tx, decisions.incidents, deps);
     if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
     await requireNewestRing(tx, deps.ring);
@@ -92,9 +93,10 @@ async function storeBatches(tx: Queryable, decisions: Decisions): Promise<Loggab
 }
 
 /** Steady rounds go to the journal with their votes. Everything else is a row. */
-async function storeRounds(tx: Queryable, decisions: Decisions, nowMs: number): Promise<void> {
+async function storeRounds(tx: Queryable, decisions: Decisions, deps: CommitDeps): Promise<void> {
+  const nowMs = deps.clock();
   const steady = findSteadyRounds(decisions);
-  if (steady.size > 0 && !(await isJournalEnabled(tx))) steady.clear();
+  if (deps.isOnTrial?.() === true) steady.clear();
   const rounds = listRoundRows(decisions);
   const journalled = rounds.flatMap((round) => {
     const results = steady.get(round.id)?.map(({ leaf, batch, index, counted }) => {

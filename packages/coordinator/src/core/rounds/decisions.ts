@@ -23,7 +23,8 @@
 import { isProbed } from '@trustmonitor/protocol';
 import { roundOf, step, type Effect, type EngineEvent } from '@trustmonitor/quorum';
 import type { Loggable } from '../../platform/store/log.ts';
-import type { BatchRow, ResultRow } from '../../platform/store/results.ts';
+import type { BatchRow } from '../../platform/store/stored-batch.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import type {
   About,
   Ask,

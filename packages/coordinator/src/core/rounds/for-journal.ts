@@ -4,8 +4,7 @@
  */
 import { uuid7Time, warningsOf, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
-import { LONGEST_STEADY_MS } from '../../platform/store/journal/journal-table.ts';
-import type { ResultRow } from '../../platform/store/results.ts';
+import { LONGEST_STEADY_MS, type ResultRow } from '../../platform/store/rounds/index.ts';
 import type { Decisions } from './decisions.ts';
 import { isSteady } from './scheduler.ts';
 

@@ -10,7 +10,8 @@ import {
   type IncidentSummary,
 } from '../../platform/store/incidents.ts';
 import type { Loggable } from '../../platform/store/log.ts';
-import { selectBatches, selectResults, type StoredResult } from '../../platform/store/results.ts';
+import { selectBatches } from '../../platform/store/batches.ts';
+import { selectResults, type StoredResult } from '../../platform/store/rounds/index.ts';
 import type { About, IncidentEffect } from '../rounds/effects.ts';
 import { extendChain, selectChain } from './record-chain-table.ts';
 import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';

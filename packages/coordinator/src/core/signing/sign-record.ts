@@ -16,7 +16,8 @@ import {
 } from '@trustmonitor/protocol';
 import type { About, IncidentEffect } from '../rounds/effects.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
-import type { BatchRow, StoredResult } from '../../platform/store/results.ts';
+import type { BatchRow } from '../../platform/store/stored-batch.ts';
+import type { StoredResult } from '../../platform/store/rounds/index.ts';
 
 /** The key ring that the votes were verified against. */
 export interface RingReference {

@@ -1,6 +1,7 @@
 /** The statements of `repair.ts`. Names of tables and columns come from this file or the catalogue. */
 import type { Queryable } from '../../platform/store/database.ts';
 import { NETWORK_TIME_DEFAULT } from '../../platform/store/network-time.ts';
+import { PACKING_CURSORS } from '../../platform/store/rounds/index.ts';
 
 interface Times {
   readonly now: Date;
@@ -30,7 +31,7 @@ const PAST: Readonly<Record<string, readonly string[]>> = {
 
 /** Retries and cursors. They may be in the future, but coming early does no harm. */
 const DUE: Readonly<Record<string, readonly string[]>> = {
-  block_due: ['due_at'],
+  ...PACKING_CURSORS,
   digest_recipient: ['retry_at'],
   outbox: ['created_at', 'next_attempt_at', 'given_up_at'],
   outbox_question: ['created_at', 'check_at'],

@@ -34,7 +34,7 @@ import type { ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
-import { selectNewestBatch } from '../../platform/store/results.ts';
+import { selectNewestBatch } from '../../platform/store/batches.ts';
 import { judge } from './judge.ts';
 import { extendDeadlines, readMaintenance } from './maintenance.ts';
 import type { PingAvailability } from './ping-availability.ts';

@@ -22,7 +22,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectDrains } from '../drains/drains-table.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
-import type { ResultRow } from '../../platform/store/results.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import { polled } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';

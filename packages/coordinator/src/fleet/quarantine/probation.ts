@@ -13,7 +13,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../core/rounds/effects.ts';
 import { listMembers, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
-import type { ResultRow } from '../../platform/store/results.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 
 /** The number of monitors per region in each batch. */
 const MONITORS_AT_ONCE = 3;

@@ -1,6 +1,6 @@
 /** Symptoms of an unreliable region, from its results and from the database. */
 import type { Member } from '@trustmonitor/protocol';
-import type { ResultRow } from '../../platform/store/results.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import type { StoredTrust } from '../trust/trust-table.ts';
 import { mostlyDisagrees, type TrustScore } from '../trust/score.ts';
 import type { Candidate } from './plan.ts';

@@ -1,6 +1,6 @@
 /** Which borrowed places are switched on, and where the functions are. */
 import { formatTimestamp } from '@trustmonitor/protocol';
-import { readJournal } from '../../platform/store/journal/journal-table.ts';
+import { selectRecentLeaves } from '../../platform/store/rounds/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface PlaceId {
@@ -48,16 +48,7 @@ const ANSWERS_READ = 200;
 
 /** The addresses that have answered any check lately, in rounds that opened after a time. */
 export async function selectAnsweringAddresses(db: Queryable, sinceMs: number): Promise<string[]> {
-  const { rows } = await db.query<{ leaf: string }>(
-    `select leaf from result where round >= uuid7_floor($1::timestamptz) and outcome = 'up'
-      order by round desc limit ${ANSWERS_READ}`,
-    [formatTimestamp(sinceMs)],
-  );
-  const steady: { leaf: string }[] = [];
-  for await (const { rounds } of readJournal(db, null, { fromMs: sinceMs, beforeMs: Infinity })) {
-    if (steady.push(...rounds.flatMap(({ results }) => results)) >= ANSWERS_READ) break;
-  }
-  return [...rows, ...steady].flatMap(({ leaf }) => {
+  return (await selectRecentLeaves(db, sinceMs, ANSWERS_READ)).flatMap((leaf) => {
     const { response } = JSON.parse(leaf) as { response: { address: string | null } | null };
     return response?.address ?? [];
   });

@@ -49,7 +49,8 @@ import { timestampsOf } from './timestamps/proofs.ts';
 import { selectRecords, type StoredRecord } from '../../platform/store/records.ts';
 import { selectNotes } from '../../platform/store/checkpoints.ts';
 import { selectRevision } from '../../platform/store/revisions.ts';
-import { selectBatches, selectResults } from '../../platform/store/results.ts';
+import { selectBatches } from '../../platform/store/batches.ts';
+import { selectResults } from '../../platform/store/rounds/index.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 
 const envelopeParser = parserOf(Envelope, 'internal');

@@ -3,8 +3,7 @@
  * abandoned notifications, and unneeded checkpoints. Incident evidence is copied out first, and log
  * leaves are never dropped. The periods are in `platform/retention-periods.ts`.
  *
- * Results are dropped before rounds, because the rounds record which results existed. Checkpoints
- * follow batches, because the remaining batches determine which are needed.
+ * Checkpoints follow batches, because the remaining batches determine which are needed.
  */
 import { expireCaptures } from '../screenshots/index.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
@@ -12,7 +11,8 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { backfillTimelines } from '../timeline/backfill.ts';
 import { archiveTiles } from '../rollups/archive-log.ts';
 import { dropPackedBatches } from '../rollups/pack-log.ts';
-import { deleteRollupBlocks } from '../rollups/rollup-blocks-table.ts';
+import { deleteRollupBlocks } from '../../platform/store/rollups/index.ts';
+import { deleteDueHours, keepRounds } from '../../platform/store/rounds/index.ts';
 import {
   DAY_MS,
   deleteFromDefault,
@@ -21,16 +21,14 @@ import {
   isInDefault,
   lockForDrop,
   lockPartitions,
+  PARTITIONED,
   selectExpired,
+  type Holding,
   type PartitionedTable,
 } from '../../platform/store/partitions.ts';
 import {
   deleteBatches,
   deleteDone,
-  deleteDueHours,
-  keepPacked,
-  keepResults,
-  keepRounds,
   selectNeededRounds,
   sweepCheckpoints,
   type Pending,
@@ -45,11 +43,7 @@ const HEADS_AT_ONCE = 300;
 /** How long rounds wait for a conversion that fails. Without a limit, one monitor could fill the disk. */
 const GRACE_DAYS = 7;
 
-const KEEP = {
-  result: keepResults,
-  round: keepRounds,
-  round_block: keepPacked,
-} as const satisfies Partial<Record<PartitionedTable, typeof keepRounds>>;
+const RAW_TABLES = PARTITIONED.flatMap(({ table, holds }) => (holds === 'raw' ? table : []));
 
 /** The first fully retained day, in days since the epoch. */
 const firstKeptDay = (nowMs: number, days: number): number => Math.floor(nowMs / DAY_MS) - days;
@@ -68,37 +62,33 @@ export async function applyRetention(
   nowMs: number,
   pending: Pending = {},
 ): Promise<number> {
-  const expiries = [
-    { table: 'result', days: rawDays },
-    { table: 'round', days: rawDays },
-    { table: 'round_block', days: rawDays },
-    { table: 'rollup_minute', days: minuteDays },
-    { table: 'verdict_minute', days: minuteDays },
-    { table: 'rollup_hour', days: hourDays },
-    { table: 'verdict_hour', days: hourDays },
-    { table: 'traffic_step', days: minuteDays },
-    { table: 'traffic_hour', days: hourDays },
-  ] as const;
-  const cutoffDay = (table: PartitionedTable, days: number): number =>
-    Math.min(firstKeptDay(nowMs, days), firstKeptDay(pending[table] ?? Infinity, 1));
+  const kept = {
+    raw: rawDays,
+    minute: minuteDays,
+    hour: hourDays,
+    trafficStep: minuteDays,
+    trafficHour: hourDays,
+  };
+  const cutoffDay = (data: Holding): number =>
+    Math.min(firstKeptDay(nowMs, kept[data]), firstKeptDay(pending[data] ?? Infinity, 1));
   // Only the rounds of an earlier release say exactly when each verdict applied.
-  const expiring = await selectExpired(database, 'round', cutoffDay('round', rawDays));
-  const hasFailed = expiring.length > 0 && (await backfillTimelines(database)).size > 0;
+  let expiring = 0;
+  for (const table of RAW_TABLES)
+    expiring += (await selectExpired(database, table, cutoffDay('raw'))).length;
+  if (expiring > 0 && (await backfillTimelines(database)).size > 0) kept.raw += GRACE_DAYS;
   let dropped = 0;
-  for (const { table, days } of expiries) {
-    const isNeeded = hasFailed && (table === 'round' || table === 'round_block');
-    dropped += await expire(database, table, cutoffDay(table, days + (isNeeded ? GRACE_DAYS : 0)));
-  }
+  for (const { table, holds } of PARTITIONED)
+    dropped += await expire(database, table, cutoffDay(holds));
   // A late result rebuilds its day from the hours, so those stay as long as the minutes.
-  const minutesMs = cutoffDay('rollup_minute', minuteDays) * DAY_MS;
-  const hoursMs = Math.min(minutesMs, cutoffDay('rollup_hour', hourDays) * DAY_MS);
-  await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteRollupBlocks(tx, 'minute', minutesMs, n));
-  await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteRollupBlocks(tx, 'hour', hoursMs, n));
-  await deleteDueHours(database, cutoffDay('round', rawDays) * DAY_MS);
+  const minutesMs = cutoffDay('minute') * DAY_MS;
+  const hoursMs = Math.min(minutesMs, cutoffDay('hour') * DAY_MS);
+  await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteRollupBlocks(tx, 'hour', minutesMs, n));
+  await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteRollupBlocks(tx, 'day', hoursMs, n));
+  await deleteDueHours(database, cutoffDay('raw') * DAY_MS);
   // Allow an extra day, because these rows are dated by the database's clock.
   const beforeMs = (days: number): number => firstKeptMs(nowMs, days + 1);
   // Batches wait for their results: only dropping those shows which batches are evidence.
-  const rawBeforeMs = (cutoffDay('result', rawDays) - 1) * DAY_MS;
+  const rawBeforeMs = (cutoffDay('raw') - 1) * DAY_MS;
   await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteBatches(tx, rawBeforeMs, n));
   await inParts(database, TILES_AT_ONCE, (tx, n) => dropPackedBatches(tx, rawBeforeMs, n));
   await inParts(database, HEADS_AT_ONCE, (tx, n) => sweepCheckpoints(tx, rawBeforeMs, n));
@@ -146,8 +136,8 @@ async function keepEvidence(
   beforeDay: number,
   sinceMs: number,
 ): Promise<void> {
-  if (!(table === 'result' || table === 'round' || table === 'round_block')) return;
-  await KEEP[table](tx, await selectNeededRounds(tx, sinceMs), firstUuidOf(beforeDay));
+  if (!RAW_TABLES.includes(table)) return;
+  await keepRounds(tx, table, await selectNeededRounds(tx, sinceMs), firstUuidOf(beforeDay));
 }
 
 /** Repeats `work` in short transactions until it handles fewer than `limit` rows. */

@@ -4,12 +4,12 @@ import type { Logger } from 'pino';
 import type { Clocks } from '../../platform/runtime/clock.ts';
 import { applyRetention, archiveLog } from './drop-expired.ts';
 import { selectOldestPending } from './retention-table.ts';
-import { IN_ROWS_MS } from '../../platform/store/blocks/rollup-block.ts';
 import type { Database } from '../../platform/store/database.ts';
 import {
   DAY_MS,
   ensurePartitions,
   ensurePartitionsBetween,
+  PARTITIONED,
   rewriteSparse,
   selectWholeSince,
 } from '../../platform/store/partitions.ts';
@@ -22,17 +22,6 @@ const PLAN = {
   everyMs: HOUR_MS,
   firstInMs: HOUR_MS,
 };
-
-/** A rewrite locks its partition, so it waits until packing has had hours to empty it. */
-const MARGIN_MS = 4 * HOUR_MS;
-export const PACKED_AFTER_MS = [
-  ['result', 2 * HOUR_MS + MARGIN_MS],
-  ['round', 2 * HOUR_MS + MARGIN_MS],
-  ['rollup_minute', IN_ROWS_MS.minute + MARGIN_MS],
-  ['verdict_minute', IN_ROWS_MS.minute + MARGIN_MS],
-  ['rollup_hour', IN_ROWS_MS.hour + DAY_MS],
-  ['verdict_hour', IN_ROWS_MS.hour + DAY_MS],
-] as const;
 
 export interface PartitionManagerDeps extends Clocks {
   readonly database: Database;
@@ -96,11 +85,12 @@ export class PartitionManager {
     const { database, settled, log, retention } = this.#deps;
     try {
       const pending = await selectOldestPending(database, await selectWholeSince(database));
-      if (!(await this.#markPending(pending.round))) return;
+      if (!(await this.#markPending(pending.raw))) return;
       const partitions = await applyRetention(database, retention, settled(), pending);
       if (partitions > 0) log.info({ partitions }, 'dropped expired data');
       // Packing leaves free space that a past partition never reuses.
-      for (const [table, afterMs] of PACKED_AFTER_MS) {
+      for (const { table, emptyAfterMs: afterMs } of PARTITIONED) {
+        if (afterMs === undefined) continue;
         await rewriteSparse(database, table, Math.floor((settled() - afterMs) / DAY_MS));
       }
     } catch (error) {

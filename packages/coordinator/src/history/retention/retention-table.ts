@@ -1,9 +1,9 @@
 /** Queries that delete expired data and preserve evidence. */
-import { selectPacked } from '../../platform/store/blocks/blocks-table.ts';
-import type { PartitionedTable } from '../../platform/store/partitions.ts';
-import type { Queryable } from '../../platform/store/database.ts';
-import { keepAsRows } from '../rollups/packing-table.ts';
 import { LINK_DAYS } from '../../platform/retention-periods.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { Holding } from '../../platform/store/partitions.ts';
+import { selectOldestDue } from '../../platform/store/rollups/index.ts';
+import { KEPT_BATCHES } from '../../platform/store/rounds/index.ts';
 
 /**
  * Rounds since `sinceMs` that evidence needs or may need: those cited by a record, or in a streak
@@ -30,61 +30,6 @@ export async function selectNeededRounds(db: Queryable, sinceMs: number): Promis
   return rows.map(({ round }) => round);
 }
 
-/** Columns are named explicitly, because their order may differ in the `kept_` tables. */
-export const ROUND =
-  'id, monitor, revision, opened_at, closed_at, verdict, required, members, votes';
-export const RESULT =
-  'round, agent, attempt, final, monitor, region, outcome, failure, duration_ms, counted, batch, ' +
-  'batch_index, leaf, received_at, total_us';
-
-/** Copies the given rounds that precede `before` to the permanent table. */
-export async function keepRounds(
-  tx: Queryable,
-  rounds: readonly string[],
-  before: string,
-): Promise<void> {
-  await tx.query(
-    `insert into kept_round (${ROUND})
-     select ${ROUND} from round where id = any($1::uuid[]) and id < $2 on conflict do nothing`,
-    [rounds, before],
-  );
-}
-
-/** The same for every result of these rounds, counted or not. */
-export async function keepResults(
-  tx: Queryable,
-  rounds: readonly string[],
-  before: string,
-): Promise<void> {
-  await tx.query(
-    `insert into kept_result (${RESULT})
-     select ${RESULT} from result where round = any($1::uuid[]) and round < $2 on conflict do nothing`,
-    [rounds, before],
-  );
-}
-
-/** The same for rounds that are packed: they become rows again. */
-export async function keepPacked(
-  tx: Queryable,
-  rounds: readonly string[],
-  before: string,
-): Promise<void> {
-  const packed = await selectPacked(
-    tx,
-    rounds.filter((id) => id < before),
-  );
-  if (packed.rounds.length > 0) await keepAsRows(tx, packed);
-}
-
-/** Drops hours that expired unpacked from the queue and the journal. */
-export async function deleteDueHours(tx: Queryable, beforeMs: number): Promise<void> {
-  await tx.query(
-    `with dequeued as (delete from block_due where hour < $1)
-     delete from journal where id < uuid7_floor(greatest($1, 'epoch'))`,
-    [new Date(beforeMs)],
-  );
-}
-
 /**
  * Deletes at most `limit` batches received before `beforeMs`. Keeps those that prove a retained
  * result, and each agent's newest, which its next batch chains to.
@@ -98,7 +43,7 @@ export async function deleteBatches(
     `delete from batch where digest in (
        select digest from batch b
         where received_at < $1
-          and not exists (select from kept_result k where k.batch = b.digest)
+          and not exists (select from ${KEPT_BATCHES} k where k.batch = b.digest)
           and exists (select from batch n where n.agent = b.agent and n.seq > b.seq)
         limit $2)`,
     [new Date(beforeMs), limit],
@@ -168,31 +113,10 @@ export async function sweepCheckpoints(
   return rows[0]?.count ?? 0;
 }
 
-/** By table, the earliest time that a rollup has yet to read from it. */
-export type Pending = Partial<Record<PartitionedTable, number | undefined>>;
+/** For each kind of data, the earliest time that a rollup has yet to read from it. */
+export type Pending = Partial<Record<Holding, number | undefined>>;
 
-/** Minutes before `wholeSinceMs` are never rolled up. Due hours and days always are, however old. */
 export async function selectOldestPending(db: Queryable, wholeSinceMs: number): Promise<Pending> {
-  type Row = Record<'raw' | 'minute' | 'hour' | 'traffic', Date | null>;
-  const { rows } = await db.query<Row>(
-    `select dirty as raw, least(dirty, hour) as minute, least(dirty, hour, day) as hour,
-            (select min(at) from traffic_due) as traffic
-       from (select (select min(minute) from rollup_dirty where minute >= $1) as dirty,
-                    (select min(at) from rollup_due where level = 'hour') as hour,
-                    (select min(at) from rollup_due where level = 'day') as day) as oldest`,
-    [new Date(wholeSinceMs)],
-  );
-  const [raw, minute, hour, traffic] = (['raw', 'minute', 'hour', 'traffic'] as const).map(
-    (level) => rows[0]?.[level]?.getTime(),
-  );
-  return {
-    result: raw,
-    round: raw,
-    round_block: raw,
-    rollup_minute: minute,
-    verdict_minute: minute,
-    rollup_hour: hour,
-    verdict_hour: hour,
-    traffic_step: traffic,
-  };
+  const { rows } = await db.query<{ at: Date | null }>('select min(at) as at from traffic_due');
+  return { ...(await selectOldestDue(db, wholeSinceMs)), trafficStep: rows[0]?.at?.getTime() };
 }

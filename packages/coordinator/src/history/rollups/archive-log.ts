@@ -21,13 +21,10 @@ export async function archiveTiles(tx: Queryable, limit: number): Promise<number
   return count;
 }
 
-/** Returns none while any running coordinator is too old to read the archive. */
 async function selectNextTiles(tx: Queryable, limit: number) {
   const { rows } = await tx.query<{ tile: number; expired: boolean }>(
     `select l.tile::float8 as tile, batches is null as expired from log_leaves l
-      where l.tile >= (select tiles from log_archive)
-        and not exists (select from coordinator where not reads_archive and expires_at > clock_timestamp())
-      order by l.tile limit $1`,
+      where l.tile >= (select tiles from log_archive) order by l.tile limit $1`,
     [limit],
   );
   return rows;

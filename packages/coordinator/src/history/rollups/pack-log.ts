@@ -10,6 +10,7 @@ import { TILE_WIDTH } from '@trustmonitor/evidence';
 import { packBatches, packLeaves } from '../../platform/store/blocks/log-tile.ts';
 import { selectPackedBatches } from '../../platform/store/blocks/log-tiles-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { KEPT_BATCHES } from '../../platform/store/rounds/index.ts';
 
 /** Most reads of a batch happen before its rounds are packed. */
 const PACKED_AFTER_MS = 2 * 3_600_000;
@@ -31,11 +32,7 @@ interface BatchRow {
 }
 
 /** Returns false if the next tile is not yet full and old enough. */
-export async function packNextTile(
-  tx: Queryable,
-  nowMs: number,
-  isLegacy: boolean,
-): Promise<boolean> {
+export async function packNextTile(tx: Queryable, nowMs: number): Promise<boolean> {
   const { rows: next } = await tx.query<{ tile: string }>(
     'select coalesce(max(tile) + 1, 0) as tile from log_leaves',
   );
@@ -71,8 +68,8 @@ export async function packNextTile(
     `insert into log_leaves (tile, bodies, batches, received_at, seen) values ($1, $2, $3, $4, $5)`,
     [
       tile,
-      await packLeaves(bodies, isLegacy),
-      isEmpty ? null : await packBatches(bodies, packed, isLegacy),
+      await packLeaves(bodies),
+      isEmpty ? null : await packBatches(bodies, packed),
       isEmpty ? null : new Date(Math.max(...packed.map(({ receivedAtMs }) => receivedAtMs))),
       isEmpty ? null : [...seen.values()],
     ],
@@ -108,7 +105,7 @@ export async function dropPackedBatches(
   const { rows } = await tx.query<{ tile: string; needed: string[] }>(
     `select tile, array(
               select distinct encode(k.batch, 'hex')
-                from log_entry e join kept_result k on k.batch = e.digest
+                from log_entry e join ${KEPT_BATCHES} k on k.batch = e.digest
                where e.idx >= tile * ${TILE_WIDTH} and e.idx < (tile + 1) * ${TILE_WIDTH}) as needed
        from log_leaves where batches is not null and received_at < $1 order by tile limit $2`,
     [new Date(beforeMs), limit],

@@ -1,7 +1,7 @@
 /**
  * Rounds -> minutes -> hours -> days.
  *
- *     rollup_dirty (by the commit) -> minute written, its hour and day due
+ *     minute noted by a commit     -> minute written, its hour and day due
  *     hour due, and over           -> its minutes' block written, and the hour from that
  *     day due, over, no hour due   -> day written from its hours
  *
@@ -13,43 +13,44 @@
  * Incrementing buckets in the commit would also be exactly-once, but would add a minute, hour and
  * day update per result to the transaction that everything waits for.
  *
- * A due bucket is read from its parts until it is written (`history.ts`), so readers never see the
+ * A due bucket is read from its parts until it is written (`store/rollups/read.ts`), so readers never see the
  * delay.
  */
-import { insertDueHours } from './packing-table.ts';
+import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import type { Retention } from '../../platform/retention-periods.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
-import { hourOf, readBlocks } from '../../platform/store/blocks/blocks-table.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
+import { selectWholeSince } from '../../platform/store/partitions.ts';
+import {
+  deleteClosedSheets,
+  deleteNotes,
+  packParts,
+  replaceRows,
+  selectDirtyMinutes,
+  selectDueBuckets,
+  selectParts,
+  storeMinutes,
+  takeDue,
+  WIDTH_MS,
+  type CoarseLevel,
+} from '../../platform/store/rollups/index.ts';
 import {
   bucketKey,
   bucketKeyOf,
-  selectLooseRounds,
-  withResultRows,
-} from '../../platform/store/whole-rounds.ts';
-import { sumMinute } from './minutes.ts';
-import { packSheets, unpackParts } from './rollup-blocks-table.ts';
-import { deleteClosedSheets } from './sheets-table.ts';
-import { storeMinutes } from './store-minutes.ts';
-import { lockMonitors, type Shards } from './share-table.ts';
-import { FULL_SPEED, repeatStep, runStep, type Pace } from './steps.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
-import { DAY_MS, selectWholeSince } from '../../platform/store/partitions.ts';
-import { rollUpByMeasurement } from './measurements-table.ts';
-import { deleteNotes, selectDirtyMinutes, selectDueBuckets, takeDue } from './queue-table.ts';
-import {
-  rollUpByRegion,
-  rollUpByVerdict,
-  type CoarseLevel,
+  insertDueHours,
+  selectMinuteRounds,
   type MonitorBucket,
-} from './rollups-table.ts';
-import type { Retention } from '../../platform/retention-periods.ts';
+} from '../../platform/store/rounds/index.ts';
+import type { Shards } from '../../platform/store/shards.ts';
+import { lockMonitors } from './share-table.ts';
+import { FULL_SPEED, repeatStep, runStep, type Pace } from './steps.ts';
+import { sumMinute, sumParts } from './sums.ts';
 
-const MINUTE_MS = 60_000;
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */
 const MINUTE_SETTLES_MS = 15_000;
 /** The last hour is not packed, and late results seldom make a bucket due again. */
 const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
-const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
 
 /** Enough for a whole minute (two for each commit), so that no monitor's minute is built twice. */
 const NOTES_AT_ONCE = 5_000;
@@ -113,19 +114,11 @@ export async function rollUpCoarse(
 async function rollMinutes(tx: Queryable, minutes: readonly MonitorBucket[]): Promise<number> {
   const monitors = minutes.map(({ monitor }) => monitor);
   await lockMonitors(tx, monitors);
-  const found = await selectLooseRounds(tx, minutes, MINUTE_MS);
-  const wanted = new Set(minutes.map(bucketKey));
-  // Even the current hour may be packed, if the clock was set back.
-  const hours = minutes.map(({ monitor, at }) => ({ monitor, hour: hourOf(at.getTime()) }));
-  for await (const packed of readBlocks(tx, hours)) {
-    found.push(...packed.filter(({ round }) => wanted.has(bucketKeyOf(round, MINUTE_MS))));
-  }
-  const roundsOf = grouped(await withResultRows(tx, found), ({ round }) =>
-    bucketKeyOf(round, MINUTE_MS),
-  );
+  const rounds = await selectMinuteRounds(tx, minutes);
+  const roundsOf = grouped(rounds, ({ round }) => bucketKeyOf(round, MINUTE_MS));
   const sums = await mapInSlices(minutes, (minute) => {
-    const rounds = roundsOf.get(bucketKey(minute));
-    return rounds === undefined ? [] : { ...minute, ...sumMinute(rounds) };
+    const own = roundsOf.get(bucketKey(minute));
+    return own === undefined ? [] : { ...minute, ...sumMinute(own) };
   });
   await storeMinutes(tx, sums.flat());
   return minutes.length;
@@ -144,17 +137,11 @@ async function rollCoarse(
     tx,
     due.map(({ monitor }) => monitor),
   );
-  const buckets = await takeDue(tx, level, due);
+  const buckets = await takeDue(tx, level, await selectParts(tx, level, due));
   if (buckets.length === 0) return 0;
-  await unpackParts(
-    tx,
-    buckets.map((bucket) => ({ ...bucket, level })),
-  );
-  await packSheets(tx, buckets);
-  await rollUpByRegion(tx, level, buckets);
-  await rollUpByMeasurement(tx, level, buckets);
-  await rollUpByVerdict(tx, level, buckets);
+  await replaceRows(tx, level, await mapInSlices(buckets, sumParts));
   if (level === 'hour') {
+    await packParts(tx, level, buckets);
     const hours = buckets.map(({ monitor, at }) => ({ monitor, hour: at }));
     await insertDueHours(tx, hours);
   }

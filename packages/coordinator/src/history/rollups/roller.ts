@@ -9,8 +9,8 @@ import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { packRollups } from './pack-rollups.ts';
 import { packDue } from './pack-rounds.ts';
 import type { Database } from '../../platform/store/database.ts';
-import { enableJournal } from '../../platform/store/journal/journal-table.ts';
-import { selectShare, type Shards } from './share-table.ts';
+import type { Shards } from '../../platform/store/shards.ts';
+import { selectShare } from './share-table.ts';
 import type { Pace } from './steps.ts';
 import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
 import type { Retention } from '../../platform/retention-periods.ts';
@@ -21,11 +21,6 @@ const EVERY_MS = 20_000;
 const SLICE_MS = 5_000;
 const BETWEEN_SLICES_MS = 500;
 const LONGEST_YIELD_MS = 500;
-/**
- * For so long after the start, and after a coordinator of an earlier release was last seen, one may
- * return that reads only the older forms.
- */
-const PROBATION_MS = HOUR_MS;
 
 interface RollerDeps extends Clocks {
   readonly database: Database;
@@ -34,6 +29,8 @@ interface RollerDeps extends Clocks {
   /** How far the decision loop is behind. */
   readonly lagMs: () => number;
   readonly heldShards: () => readonly number[];
+  /** The release before may not read what a pass writes, so the work stays queued meanwhile. */
+  readonly isOnTrial: () => boolean;
 }
 
 export class Roller extends BackgroundJob<RollerDeps> {
@@ -43,14 +40,8 @@ export class Roller extends BackgroundJob<RollerDeps> {
     everyMs: EVERY_MS,
     firstInMs: EVERY_MS,
   };
-  #probationFromMs: number;
   /** The latest sweep of rollups: its hour, and the monitor after which it goes on, if it has not ended. */
   #sweep: { hour: number; after: string | null } = { hour: 0, after: null };
-
-  constructor(deps: RollerDeps) {
-    super(deps);
-    this.#probationFromMs = deps.settled();
-  }
 
   async run(): Promise<number> {
     return (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS;
@@ -58,20 +49,17 @@ export class Roller extends BackgroundJob<RollerDeps> {
 
   /** One pass. Work that fails stays queued for the next. Returns whether the slice was too short. */
   async roll(): Promise<boolean> {
-    const { database, clock, settled, retention, heldShards } = this.deps;
+    const { database, clock, retention, heldShards, isOnTrial } = this.deps;
     try {
       const held = heldShards();
-      if (held.length === 0) return false;
-      const { shards, isUpgraded } = await selectShare(database, held);
+      if (held.length === 0 || isOnTrial()) return false;
+      const shards = await selectShare(database, held);
       await rollUpMinutes(database, retention, clock(), () => this.#yield(), shards);
       const endsAt = performance.now() + SLICE_MS;
       const pace = async () => (await this.#yield()) && performance.now() < endsAt;
-      if (!isUpgraded) this.#probationFromMs = settled();
-      const isLegacy = settled() < this.#probationFromMs + PROBATION_MS;
-      if (!isLegacy) await enableJournal(database);
       await rollUpCoarse(database, clock(), pace, shards);
-      await packDue(database, clock(), { pace, shards, isLegacy });
-      if (!isLegacy) await this.#packRollups(pace, shards);
+      await packDue(database, clock(), { pace, shards });
+      await this.#packRollups(pace, shards);
       return performance.now() >= endsAt;
     } catch (error) {
       this.fail(error);

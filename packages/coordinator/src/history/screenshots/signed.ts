@@ -10,7 +10,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectResults } from '../../platform/store/results.ts';
+import { selectResults } from '../../platform/store/rounds/index.ts';
 import { selectCaptures } from './captures-table.ts';
 
 export interface SignedCapture extends CaptureResource {

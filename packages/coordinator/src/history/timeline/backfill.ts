@@ -3,20 +3,21 @@
  * monitor since. Each takes one transaction, so coordinators share the work and may stop at any time.
  */
 import type { Span, VerdictSpan } from '@trustmonitor/evidence';
-import type { Logger } from 'pino';
 import { errorText } from '../../platform/runtime/errors.ts';
-import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { insertChanges, type Change } from '../../platform/store/timeline.ts';
 import { lockMonitors } from '../rollups/share-table.ts';
-import { FULL_SPEED } from '../rollups/steps.ts';
+import { FULL_SPEED, type Pace } from '../rollups/steps.ts';
 import { deriveSpans } from './legacy.ts';
-import { lockLegacySpan } from './timeline-table.ts';
-import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { hasLegacyTime, lockLegacySpan } from './timeline-table.ts';
 
-const EVERY_MS = 60_000;
-const LONGEST_YIELD_MS = 500;
+/** Returns whether nothing is left. Throws the error of the first monitor that failed, after converting the others. */
+export async function convertTimelines(database: Database, pace: Pace): Promise<boolean> {
+  const [failed] = await backfillTimelines(database, pace);
+  if (failed === undefined) return !(await hasLegacyTime(database));
+  throw new Error(`${failed[0]}: ${errorText(failed[1])}`, { cause: failed[1] });
+}
 
 /** Returns the errors by monitor: one whose history cannot be read does not hold up the others. */
 export async function backfillTimelines(
@@ -57,26 +58,4 @@ function listChanges(spans: readonly VerdictSpan[], period: Span): Change[] {
       changes.push({ atMs: toMs, state: 'unwatched' });
   }
   return changes;
-}
-
-interface BackfillDeps {
-  readonly database: Database;
-  readonly log: Logger;
-  /** How far the decision loop is behind. */
-  readonly lagMs: () => number;
-}
-
-export class TimelineBackfill extends BackgroundJob<BackfillDeps> {
-  protected readonly plan = {
-    name: 'convert-timelines',
-    failure: 'cannot convert the history of an earlier release; retrying',
-    everyMs: EVERY_MS,
-  };
-
-  async run(): Promise<void> {
-    const { database, lagMs } = this.deps;
-    const pace = () => yieldToChecks(lagMs, LONGEST_YIELD_MS).then(() => !this.isStopping);
-    for (const [monitor, err] of await backfillTimelines(database, pace))
-      this.fail(new Error(`${monitor}: ${errorText(err)}`, { cause: err }));
-  }
 }

@@ -1,9 +1,10 @@
 /** What releases without timelines kept of expired rounds: totals, the spans of some days, and incidents. */
 import type { DayTotals, Span, VerdictSpan } from '@trustmonitor/evidence';
-import { DAY_MS, HOUR_MS, type Envelope, type Verdict } from '@trustmonitor/protocol';
+import type { Envelope, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
-import { allRows } from '../../platform/store/blocks/rollup-block.ts';
+import { readStored, WIDTH_MS } from '../../platform/store/rollups/index.ts';
+import { byVerdict } from '../rollups/sums.ts';
 
 /** Stored by position. */
 const VERDICTS: readonly Verdict[] = ['up', 'degraded', 'partial', 'down', 'unknown'];
@@ -37,17 +38,14 @@ export async function selectTotals(
   level: 'hour' | 'day',
   { fromMs, toMs }: Span,
 ): Promise<DayTotals[]> {
-  const source =
-    level === 'day'
-      ? 'verdict_day'
-      : allRows('verdict', level, { monitor: '$1', from: '$2', to: '$3' });
-  const { rows } = await db.query<DayTotals>(
-    `select ${epochMs('at')} as "fromMs", ${epochMs('at')} + ${level === 'day' ? DAY_MS : HOUR_MS} as "toMs",
-            json_build_object(${VERDICTS.map((one) => `'${one}', ${one}_ms`).join(', ')}) as "timeMs"
-       from ${source} as v where monitor = $1 and at >= $2 and at < $3`,
-    [monitor, new Date(fromMs), new Date(toMs)],
-  );
-  return rows;
+  const totals: DayTotals[] = [];
+  for await (const { verdicts } of readStored(db, [{ monitor, level, fromMs, toMs }], 'verdicts')) {
+    for (const row of verdicts) {
+      const timeMs = byVerdict((verdict) => row[`${verdict}_ms`]);
+      totals.push({ fromMs: row.atMs, toMs: row.atMs + WIDTH_MS[level], timeMs });
+    }
+  }
+  return totals;
 }
 
 interface PastIncident {

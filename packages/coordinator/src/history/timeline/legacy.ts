@@ -15,13 +15,10 @@ import {
 } from '@trustmonitor/evidence';
 import { DAY_MS, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { selectFirstRoundMs } from '../../platform/store/rounds/index.ts';
 import { selectExcludedTimes } from '../maintenance/occurrences-table.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
-import {
-  selectFirstRoundMs,
-  selectLongestIntervalMs,
-  selectVerdictSpans,
-} from './legacy-rounds-table.ts';
+import { selectLongestIntervalMs, selectVerdictSpans } from './legacy-rounds-table.ts';
 import { selectKeptDays, selectPastIncidents, selectTotals } from './legacy-table.ts';
 
 const floorToDay = (atMs: number): number => Math.floor(atMs / DAY_MS) * DAY_MS;

@@ -17,15 +17,11 @@ const STATES: readonly TimelineState[] = [
   'legacy',
 ];
 
-/** A change in eight bytes, of which the last is its state. JSON costs more than finding the rows. */
-const PACKED = `int8send(at_ms * 256 +
-  case state ${STATES.map((state, i) => `when '${state}' then ${i}`).join(' ')} end)`;
-
 export interface MonitorSpan extends Span {
   readonly monitor: string;
 }
 
-/** In order of time. */
+/** In order of time. A change has eight bytes, of which the last is its state: JSON costs more than finding the rows. */
 export function unpackChanges(packed: string): Change[] {
   const bytes = Buffer.from(packed, 'hex');
   const changes: Change[] = [];
@@ -45,7 +41,7 @@ export async function selectChanges(
   limit: number,
 ): Promise<(string | null)[]> {
   const { rows } = await db.query<{ packed: string | null }>(
-    `select (select encode(string_agg(${PACKED}, ''), 'hex') from (
+    `select (select encode(string_agg(int8send(at_ms * 256 + array_position($5::text[], state) - 1), ''), 'hex') from (
                select at_ms, state from timeline
                 where monitor = r.monitor and at_ms < r.to_ms and at_ms >= coalesce(
                         (select max(at_ms) from timeline where monitor = r.monitor and at_ms <= r.from_ms), 0)
@@ -57,6 +53,7 @@ export async function selectChanges(
       plainArray(ranges.map(({ fromMs }) => Math.floor(fromMs))),
       plainArray(ranges.map(({ toMs }) => Math.ceil(toMs))),
       limit,
+      STATES,
     ],
   );
   return rows.map(({ packed }) => packed);
@@ -75,6 +72,21 @@ export async function lockLegacySpan(
     [except],
   );
   return rows[0] ?? null;
+}
+
+/** Whether a span waits, or will: after a rollback, a monitor's next round adds one for the earlier release's rounds. */
+export async function hasLegacyTime(db: Queryable): Promise<boolean> {
+  const { rows } = await db.query(
+    `select from timeline t
+      where state = 'legacy' and exists (select from timeline where monitor = t.monitor and at_ms > t.at_ms)
+     union all
+     select from monitor_state s
+       join monitor m on m.id = s.monitor and m.deleted_at is null
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where s.last_round_at > coalesce(s.traced_at, '-infinity') and (r.definition ->> 'enabled')::boolean
+     limit 1`,
+  );
+  return rows.length > 0;
 }
 
 export interface OutagePeriod {

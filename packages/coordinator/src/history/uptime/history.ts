@@ -9,12 +9,18 @@ import {
   type UptimeWindow,
 } from '@trustmonitor/protocol';
 import type { Database } from '../../platform/store/database.ts';
-import type { RegionRow } from '../../platform/store/blocks/rollup-rows.ts';
-import type { HistoryRows, HistorySubject, Level } from '../rollups/history-table.ts';
-import { WIDTH_MS, readRows } from '../rollups/read.ts';
+import {
+  readRows,
+  WIDTH_MS,
+  type Level,
+  type RegionRow,
+  type Rollups,
+} from '../../platform/store/rollups/index.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
-import { byVerdict, quorumHistory, regionHistory, type Times } from '../rollups/summary.ts';
+import { byVerdict } from '../rollups/sums.ts';
+import type { HistorySubject } from './subject-table.ts';
+import { quorumHistory, regionHistory, type Times } from '../rollups/summary.ts';
 import { readTimelines } from '../timeline/timelines.ts';
 
 /** Each step's level of rollups, and how many of them make a bucket. */
@@ -106,7 +112,7 @@ export async function historyOf(
 }
 
 function bucketsOf(
-  rows: HistoryRows,
+  rows: Rollups,
   regions: readonly string[],
   { startsMs, width, toMs }: { startsMs: readonly number[]; width: number; toMs: number },
   measure: (part: Span) => Times,

@@ -2,6 +2,7 @@
  * Which results have a latency. Every answer has one, also a wrong or slow one. A timeout is counted separately,
  * because its duration is a setting. A refused connection is neither.
  */
+import { countOf, type Histogram } from '@trustmonitor/alerting';
 import { FAILURE_CLASSES, type FailureClass, type Result } from '@trustmonitor/protocol';
 
 const TIMEOUTS: readonly FailureClass[] = ['dns_timeout', 'connect_timeout', 'read_timeout'];
@@ -16,14 +17,9 @@ const FAILED_ANSWERS = new Set([
 export const isAnswer = ({ outcome, failure }: Result): boolean =>
   outcome === 'up' || (outcome === 'down' && FAILED_ANSWERS.has(failure?.class ?? ''));
 
-/** SQL: the number of answers in a row of a rollup. Most rows need no sum. */
-export const answersIn = (row: string): string =>
-  `case when ${row}.down = 0 then ${row}.up
-        else (select coalesce(sum(n), 0) from unnest(${row}.counts) as n) end`;
-
-/** SQL: the number of timeouts in a row of a rollup. */
-export const timeoutsIn = (row: string): string =>
-  `(${TIMEOUTS.map((name) => `coalesce((${row}.failures ->> '${name}')::int, 0)`).join(' + ')})`;
+/** The number of answers in a row of a rollup. */
+export const countAnswers = (row: { up: number; down: number } & Histogram): number =>
+  row.down === 0 ? row.up : countOf(row);
 
 /** The number of timeouts among failures that are counted by class. */
 export function countTimeouts(failures: Readonly<Record<string, number>> | null): number {

@@ -4,7 +4,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { lock } from './advisory-locks.ts';
 import type { Database, Queryable } from './database.ts';
 
-const DIRECTORY = new URL('../../../migrations/', import.meta.url);
+export const MIGRATIONS = new URL('../../../migrations/', import.meta.url);
 
 /**
  * Applies missing migrations in one transaction, under a lock so that coordinators can start
@@ -28,14 +28,14 @@ export async function applyMigrations(tx: Queryable, files: readonly string[]): 
   const applied = await appliedOwnMigrations(tx);
   const missing = files.filter((name) => !applied.includes(name));
   for (const name of missing) {
-    await tx.query(await readFile(new URL(name, DIRECTORY), 'utf8'));
+    await tx.query(await readFile(new URL(name, MIGRATIONS), 'utf8'));
     await tx.query('insert into migration (name) values ($1)', [name]);
   }
   return missing;
 }
 
 export async function migrationFiles(): Promise<string[]> {
-  return (await readdir(DIRECTORY)).filter((name) => name.endsWith('.sql')).toSorted();
+  return (await readdir(MIGRATIONS)).filter((name) => name.endsWith('.sql')).toSorted();
 }
 
 /** The tables that migrations create. The database may hold others. */
@@ -45,7 +45,7 @@ export const ownFunctions = (): Promise<string[]> => created(/(?<=^create functi
 
 async function created(names: RegExp): Promise<string[]> {
   const files = await migrationFiles();
-  const texts = await Promise.all(files.map((name) => readFile(new URL(name, DIRECTORY), 'utf8')));
+  const texts = await Promise.all(files.map((name) => readFile(new URL(name, MIGRATIONS), 'utf8')));
   return texts.join('\n').match(names) ?? [];
 }
 
@@ -55,7 +55,7 @@ async function created(names: RegExp): Promise<string[]> {
  * release.
  */
 async function toleratedMigrations(): Promise<string[]> {
-  return (await readFile(new URL('tolerated.txt', DIRECTORY), 'utf8').catch(() => '')).split('\n');
+  return (await readFile(new URL('tolerated.txt', MIGRATIONS), 'utf8').catch(() => '')).split('\n');
 }
 
 /** Those of this build that the database has. Throws if it has others that are not tolerated. */

@@ -1,16 +1,10 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
-import { BUILT_IN_PLUGINS, type OwnerName, type Verdict } from '@trustmonitor/protocol';
+import { BUILT_IN_PLUGINS, MINUTE_MS, type OwnerName, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
-import { answersIn } from './latency.ts';
-import { allRows } from './blocks/rollup-block.ts';
+import { countAnswers } from './latency.ts';
+import { readStored } from './rollups/index.ts';
 import { SELECTABLE } from './selectable-table.ts';
-
-const LAST_MINUTES = {
-  monitor: 'm.id',
-  from: "s.last_round_at - interval '10 minutes'",
-  to: "'infinity'",
-};
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
@@ -141,16 +135,30 @@ export async function selectMonitorRows(
   db: Queryable,
   filter: MonitorFilter,
 ): Promise<MonitorRow[]> {
-  const { rows } = await db.query<MonitorRow>(
+  const { rows } = await db.query<Omit<MonitorRow, 'latencyUs'>>(
     `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
             s.last_round_at as "lastRoundAt", m.owner,
-            (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince",
-            (select (sum(l.total_us) / nullif(sum(${answersIn('l')}), 0))::float8
-               from ${allRows('rollup', 'minute', LAST_MINUTES)} l
-              where cardinality(l.counts) > 0 group by l.at order by l.at desc limit 1) as "latencyUs"
+            (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince"
        ${FROM} order by m.id`,
     valuesOf(filter),
   );
-  return rows;
+  const latencies = new Map<string, number>();
+  // Most monitors have an answer in their last minutes.
+  for (const reachMs of [3 * MINUTE_MS, 10 * MINUTE_MS]) {
+    const stretches = rows.flatMap(({ id: monitor, lastRoundAt }) => {
+      if (lastRoundAt === null || latencies.has(monitor)) return [];
+      const atMs = lastRoundAt.getTime();
+      return { monitor, level: 'minute' as const, fromMs: atMs - reachMs, toMs: atMs + reachMs };
+    });
+    for await (const { monitor, regions } of readStored(db, stretches, 'regions')) {
+      const answered = regions.filter(({ counts }) => counts.length > 0);
+      const lastMs = Math.max(...answered.map(({ atMs }) => atMs));
+      const last = answered.filter(({ atMs }) => atMs === lastMs);
+      const answers = last.reduce((sum, row) => sum + countAnswers(row), 0);
+      if (answers > 0)
+        latencies.set(monitor, last.reduce((sum, row) => sum + row.totalUs, 0) / answers);
+    }
+  }
+  return rows.map((row) => ({ ...row, latencyUs: latencies.get(row.id) ?? null }));
 }

@@ -1,28 +1,39 @@
 /** Time partitions, created in advance and dropped whole. */
 import type { Database, Queryable } from './database.ts';
 import { isLocked } from './faults.ts';
+import { ROLLUP_PARTITIONS } from './rollups/index.ts';
+import { ROUND_PARTITIONS } from './rounds/index.ts';
 
-/** A table with the column that it is partitioned by, and how many days a partition spans. */
+/** Kinds of data that expire together. */
+export type Holding = 'raw' | 'minute' | 'hour' | 'trafficStep' | 'trafficHour';
+
 interface Partitioned {
   readonly table: string;
+  /** The column that it is partitioned by: a time, or a UUIDv7, which starts with one. */
   readonly key: string;
-  /** A UUIDv7 starts with its creation time. */
-  readonly type: 'uuid7' | 'time';
+  readonly isUuid?: boolean;
+  /** How many a partition spans. */
   readonly days: number;
+  readonly holds: Holding;
+  /** By when after its end packing has emptied a partition, with a margin, because a rewrite locks it. */
+  readonly emptyAfterMs?: number;
 }
 
-const PARTITIONED = {
-  round: { table: 'round', key: 'id', type: 'uuid7', days: 1 },
-  result: { table: 'result', key: 'round', type: 'uuid7', days: 1 },
-  round_block: { table: 'round_block', key: 'hour', type: 'time', days: 1 },
-  rollup_minute: { table: 'rollup_minute', key: 'at', type: 'time', days: 1 },
-  verdict_minute: { table: 'verdict_minute', key: 'at', type: 'time', days: 1 },
-  rollup_hour: { table: 'rollup_hour', key: 'at', type: 'time', days: 30 },
-  verdict_hour: { table: 'verdict_hour', key: 'at', type: 'time', days: 30 },
-  traffic_step: { table: 'traffic_step', key: 'at', type: 'time', days: 1 },
-  traffic_hour: { table: 'traffic_hour', key: 'at', type: 'time', days: 30 },
-} as const satisfies Record<string, Partitioned>;
-export type PartitionedTable = keyof typeof PARTITIONED;
+const TABLES = {
+  ...ROUND_PARTITIONS,
+  ...ROLLUP_PARTITIONS,
+  traffic_step: { key: 'at', days: 1, holds: 'trafficStep' },
+  traffic_hour: { key: 'at', days: 30, holds: 'trafficHour' },
+} as const;
+export type PartitionedTable = keyof typeof TABLES;
+
+const describe = (table: PartitionedTable): Partitioned & { table: PartitionedTable } => ({
+  table,
+  ...TABLES[table],
+});
+
+/** In the order in which they are dropped. */
+export const PARTITIONED = (Object.keys(TABLES) as PartitionedTable[]).map(describe);
 
 export const DAY_MS = 86_400_000;
 
@@ -45,7 +56,7 @@ export async function ensurePartitionsBetween(
   lastDay: number,
 ): Promise<number> {
   let waiting = 0;
-  for (const partitioned of Object.values(PARTITIONED)) {
+  for (const partitioned of PARTITIONED) {
     const { days } = partitioned;
     let isBusy = false;
     for (let day = firstDay - (firstDay % days); day <= lastDay; day += days) {
@@ -101,7 +112,7 @@ export async function selectExpired(
   table: PartitionedTable,
   cutoffDay: number,
 ): Promise<number[]> {
-  const { days } = PARTITIONED[table];
+  const { days } = describe(table);
   const { rows } = await db.query<{ day: number }>(
     `select to_date(right(relname, 8), 'YYYYMMDD') - date '1970-01-01' as day
        from pg_inherits join pg_class on pg_class.oid = inhrelid
@@ -119,7 +130,11 @@ export async function selectWholeSince(db: Queryable): Promise<number> {
                from pg_inherits join pg_class on pg_class.oid = inhrelid
               where inhparent = any ($1::regclass[]) and relname ~ '_[0-9]{8}$'
               group by inhparent) as oldest`,
-    [['result', 'round', 'round_block', 'rollup_minute', 'verdict_minute']],
+    [
+      PARTITIONED.flatMap(({ table, holds }) =>
+        holds === 'raw' || holds === 'minute' ? table : [],
+      ),
+    ],
   );
   return ((rows[0]?.day ?? LAST_DAY) + 1) * DAY_MS;
 }
@@ -153,7 +168,7 @@ export async function dropPartition(
   table: PartitionedTable,
   firstDay: number,
 ): Promise<void> {
-  await tx.query(`drop table if exists ${partitionName(PARTITIONED[table], firstDay)}`);
+  await tx.query(`drop table if exists ${partitionName(describe(table), firstDay)}`);
 }
 
 /** Smaller partitions are not worth locking. */
@@ -171,7 +186,7 @@ export async function rewriteSparse(
 ): Promise<number> {
   let rewritten = 0;
   for (const day of await selectExpired(db, table, cutoffDay)) {
-    const name = partitionName(PARTITIONED[table], day);
+    const name = partitionName(describe(table), day);
     if (!(await isSparse(db, name, sparseBytes))) continue;
     try {
       await db.transaction((tx) => rewrite(tx, name));
@@ -211,7 +226,7 @@ export async function isInDefault(
   table: PartitionedTable,
   cutoffDay: number,
 ): Promise<boolean> {
-  const partitioned = PARTITIONED[table];
+  const partitioned = describe(table);
   const { rows } = await db.query<{ there: boolean }>(
     `select exists (select from ${table}_default
                      where ${partitioned.key} < '${bound(partitioned, cutoffDay)}') as there`,
@@ -225,7 +240,7 @@ export async function deleteFromDefault(
   table: PartitionedTable,
   cutoffDay: number,
 ): Promise<void> {
-  const partitioned = PARTITIONED[table];
+  const partitioned = describe(table);
   await tx.query(
     `delete from ${table}_default where ${partitioned.key} < '${bound(partitioned, cutoffDay)}'`,
   );
@@ -244,8 +259,8 @@ function partitionName({ table }: Partitioned, firstDay: number): string {
   return `${table}_${dateOf(firstDay).replaceAll('-', '')}`;
 }
 
-function bound({ type }: Partitioned, day: number): string {
-  return type === 'uuid7' ? firstUuidOf(day) : `${dateOf(day)}T00:00:00Z`;
+function bound({ isUuid }: Partitioned, day: number): string {
+  return isUuid === true ? firstUuidOf(day) : `${dateOf(day)}T00:00:00Z`;
 }
 
 const dateOf = (day: number): string => new Date(day * DAY_MS).toISOString().slice(0, 10);

@@ -20,7 +20,7 @@ import {
 import { selectHeldFleets } from '../../fleet/brake/brake-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectGateView, type GateViewMonitor } from './gate-table.ts';
-import { selectLatencyDelta } from './latency-table.ts';
+import { selectLatencyDelta } from './latency.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import {

@@ -2,7 +2,7 @@
 import { gridOf, startOf } from '@trustmonitor/alerting';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
-import { selectLatencySums, type LatencySums } from '../../history/uptime/slo-sums-table.ts';
+import { selectLatencySums, type LatencySums } from '../../history/uptime/slo-sums.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 

@@ -1,6 +1,6 @@
 /** A bounded cache of the latest result per monitor and region. */
 import { parseTimestamp, uuid7Time, type Measurement, type Result } from '@trustmonitor/protocol';
-import type { ResultRow } from '../../platform/store/results.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 
 /** The fields of a result that metrics use. Durations are in microseconds, null if absent. */
 export interface Seen extends Pick<Result, 'round' | 'outcome' | 'phases'> {

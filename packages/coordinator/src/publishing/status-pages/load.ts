@@ -10,7 +10,7 @@ import type { Database } from '../../platform/store/database.ts';
 import { selectCosignedPlaces } from '../../platform/store/checkpoints.ts';
 import { selectAnnounced, selectPast } from '../../history/maintenance/occurrences-table.ts';
 import { loadIncidents, publicWindow } from './view/load-view.ts';
-import { selectResponseTimes } from './tables/response-times-table.ts';
+import { selectResponseTimes } from './response-times.ts';
 import type { Site } from './render/site.ts';
 import { addressOf } from './definitions/address.ts';
 import { selectImportedHistory } from '../../history/imported/imported-table.ts';

@@ -1,8 +1,7 @@
 /** The passwords that an earlier release stored in addresses. */
-import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { selectAllChannels } from '../../../src/alerting/channels/address-sealer-table.ts';
-import { AddressSealer } from '../../../src/alerting/channels/address-sealer.ts';
+import { sealStoredAddresses } from '../../../src/alerting/channels/address-sealer.ts';
 import { unsealChannel } from '../../../src/alerting/channels/channels.ts';
 import { insertAccount } from '../../../src/platform/accounts/accounts-table.ts';
 import { insertToken } from '../../../src/platform/accounts/tokens-table.ts';
@@ -11,8 +10,7 @@ import { testStore } from '../../support/database.ts';
 
 const { database } = await testStore();
 const secretBox = new SecretBox(Buffer.alloc(32, 7));
-const log = pino({ level: 'silent' });
-const sealer = new AddressSealer({ database, secretBox, log, clock: Date.now });
+const seal = () => sealStoredAddresses(database, secretBox);
 
 test('they are encrypted once no earlier release runs, and the addresses stay the same', async () => {
   const channel = { id: 'hook', type: 'webhook', url: 'https://ada:planted@hook.example/' };
@@ -29,14 +27,14 @@ test('they are encrypted once no earlier release runs, and the addresses stay th
     `insert into coordinator (id, name, expires_at) values (gen_random_uuid(), 'old', now() + interval '1 hour')`,
   );
   const clear = await selectAllChannels(database);
-  await sealer.run();
+  expect(await seal()).toBe(false);
   expect(await selectAllChannels(database)).toEqual(clear);
 
   await database.query('delete from coordinator');
-  await sealer.run();
+  expect(await seal()).toBe(true);
   const sealed = await selectAllChannels(database);
   expect(JSON.stringify(sealed)).not.toContain('planted');
   expect(sealed.map((one) => unsealChannel(one, secretBox))).toMatchObject([channel, channel]);
-  await sealer.run();
+  expect(await seal()).toBe(true);
   expect(await selectAllChannels(database)).toEqual(sealed);
 });

@@ -2,7 +2,7 @@ import type { Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { announcementOf, summarise } from '../../../src/alerting/messages/announce.ts';
 import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknown.ts';
-import type { StoredResult } from '../../../src/platform/store/results.ts';
+import type { StoredResult } from '../../../src/platform/store/rounds/index.ts';
 import { T0, incidentStep, roundOf } from '../../support/scheduled.ts';
 
 const URL_ = 'https://tm.example';

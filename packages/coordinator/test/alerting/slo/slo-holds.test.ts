@@ -20,7 +20,7 @@ import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
+import { insertResults } from '../../../src/platform/store/rounds/index.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';

@@ -15,7 +15,7 @@ import type { SloMessage } from '../../../src/alerting/messages/kinds/slo.ts';
 import { markMonitorsDeleted } from '../../../src/platform/store/monitors.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
+import { insertResults } from '../../../src/platform/store/rounds/index.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';

@@ -7,7 +7,6 @@ import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../../src/history/evide
 import { batchProofsFor, consistencyPath } from '../../../src/history/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/drop-expired.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
-import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import {
   insertLogEntries,
   selectLogEntries,
@@ -15,7 +14,7 @@ import {
   selectTiles,
 } from '../../../src/platform/store/log.ts';
 import { DAY_MS } from '../../../src/platform/store/partitions.ts';
-import { insertBatches } from '../../../src/platform/store/results.ts';
+import { insertBatches } from '../../../src/platform/store/batches.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { batchOf, resultOf } from '../../support/rows.ts';
 
@@ -48,7 +47,7 @@ const answers = () =>
   });
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-test('expired tiles are archived in order, once no earlier release runs', async () => {
+test('expired tiles are archived in order', async () => {
   await insertBatches(database, batches.toSpliced(RECORD, 1));
   const leaves = batches.map(({ digest, envelope }, i) => ({
     kind: i === RECORD ? ('record' as const) : ('batch' as const),
@@ -63,14 +62,6 @@ test('expired tiles are archived in order, once no earlier release runs', async 
   await sql.rows("update log_leaves set received_at = now() - interval '20 days' where tile = 0");
   await applyRetention(database, KEEP, Date.now());
 
-  await renew(database, { id: 'new', name: 'new' }, 'there', 3_600);
-  await sql.rows(
-    "insert into coordinator (id, name, expires_at) values ('old', 'old', 'infinity')",
-  );
-  await archiveLog(database);
-  expect(await sql.count('log_entry')).toBe(SIZE);
-
-  await sql.rows("delete from coordinator where id = 'old'");
   await archiveLog(database);
   expect(await sql.count('log_entry')).toBe(SIZE - TILE_WIDTH + 1);
   expect(await answers()).toEqual(before);

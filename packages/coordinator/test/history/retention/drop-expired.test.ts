@@ -17,13 +17,14 @@ import {
 } from '../../../src/platform/store/log.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { DAY_MS, ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
+import { insertBatches } from '../../../src/platform/store/batches.ts';
 import {
-  insertBatches,
   insertResults,
+  insertRounds,
   selectResults,
-} from '../../../src/platform/store/results.ts';
-import { RESULT, ROUND, sweepCheckpoints } from '../../../src/history/retention/retention-table.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+} from '../../../src/platform/store/rounds/index.ts';
+import { sweepCheckpoints } from '../../../src/history/retention/retention-table.ts';
+import { RESULT, ROUND } from '../../../src/platform/store/rounds/kept-table.ts';
 import { Sql } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { expectVerified } from '../../support/verify.ts';

@@ -8,7 +8,7 @@ import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
 import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { DAY_MS, ensurePartitions } from '../../../src/platform/store/partitions.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { Sql, template } from '../../support/database.ts';
 import { newId, roundRow } from '../../support/rows.ts';
 

@@ -1,6 +1,5 @@
 /** Every reader returns the same data for rounds in the journal or in blocks as for rows. */
 import { readFileSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { verifyBundle, verifyKeyRings } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -17,30 +16,29 @@ import { appendToLog } from '../../../src/core/signing/log.ts';
 import { selectVerdictSpans } from '../../../src/history/timeline/legacy-rounds-table.ts';
 import { selectRoundsWithin } from '../../../src/publishing/reports/rounds-table.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
-import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency-table.ts';
+import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency.ts';
+import {
+  appendToJournal,
+  insertResults,
+  insertRounds,
+  selectLastGood,
+  selectResults,
+  selectRound,
+  selectRoundPage,
+  selectRounds,
+  selectWarnings,
+} from '../../../src/platform/store/rounds/index.ts';
+import { mergeRounds } from '../../../src/platform/store/rounds/whole-rounds.ts';
+import { takeRows } from '../../../src/platform/store/rounds/packing-table.ts';
+import { insertBatches } from '../../../src/platform/store/batches.ts';
 import { applyRetention, archiveLog } from '../../../src/history/retention/drop-expired.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
-import { selectLastGood } from '../../../src/platform/store/last-good.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
-import {
-  appendToJournal,
-  isJournalEnabled,
-} from '../../../src/platform/store/journal/journal-table.ts';
-import { mergeRounds } from '../../../src/platform/store/whole-rounds.ts';
-import { takeRows } from '../../../src/history/rollups/packing-table.ts';
 import { selectKeyRings } from '../../../src/platform/store/keyrings.ts';
 import { selectLogEntries, selectLoggedEnvelope } from '../../../src/platform/store/log.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitionsBetween, rewriteSparse } from '../../../src/platform/store/partitions.ts';
-import { insertBatches, insertResults } from '../../../src/platform/store/results.ts';
-import { selectResults, selectWarnings } from '../../../src/platform/store/results.ts';
-import {
-  insertRounds,
-  selectOpenings,
-  selectRound,
-  selectRoundPage,
-} from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { REGION_MINUTES, VERDICT_MINUTES } from '../../support/minutes.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
@@ -134,6 +132,7 @@ async function answers(): Promise<object> {
         [1, 50, 1_000].map((limit) => selectRoundPage(database, 'checkout', page, limit)),
       ),
     ),
+    between: await selectRounds(database, 'cart', { fromMs: span.fromMs, beforeMs: UNTIL }),
     spans: await selectVerdictSpans(database, 'checkout', span),
     within: await selectRoundsWithin(database, 'checkout', span),
     failed: await selectFirstFailed(database, 'checkout', rounds[111]!.id),
@@ -165,14 +164,8 @@ async function sendLate(changes: Parameters<typeof resultOf>[0]): Promise<void> 
 }
 
 test('the journal and blocks read the same as rows, also after a result was sent again', async () => {
-  const openings = () =>
-    selectOpenings(
-      database,
-      { monitor: 'cart', revision: 1 },
-      { fromMs: UNTIL - HOUR, toMs: UNTIL },
-    );
   await rollUp(database, KEEP, UNTIL + MINUTE);
-  const [inRows, minutes, opened] = [await answers(), await rolled(), await openings()];
+  const [inRows, minutes] = [await answers(), await rolled()];
 
   await moveToJournal();
   await sendLate({ round: rounds[88]!.id, outcome: 'abstain' });
@@ -180,7 +173,7 @@ test('the journal and blocks read the same as rows, also after a result was sent
     'update minute_sheet set sums = sums - array(select unnest(monitors) from rollup_dirty where minute = at)',
   );
   await rollUp(database, KEEP, UNTIL + MINUTE);
-  expect([await answers(), await rolled(), await openings()]).toEqual([inRows, minutes, opened]);
+  expect([await answers(), await rolled()]).toEqual([inRows, minutes]);
 
   // While a backup reads the journal, packed rounds are in both.
   const release = await sql.hold('select from journal');
@@ -239,31 +232,6 @@ test.each([-10, 10])(
   },
 );
 
-test('every reader of round and result rows accounts for the journal and blocks', async () => {
-  const source = new URL('../../../src/', import.meta.url);
-  const files = (await readdir(source, { recursive: true })).filter((name) => name.endsWith('.ts'));
-  const readers = files.filter((name) =>
-    /\b(?:from|join) (?:round|result)\b/.test(readFileSync(new URL(name, source), 'utf8')),
-  );
-  // Before adding a file: steady rounds are in the journal, and all older ones in `round_block`. Use the
-  // readers of `rounds.ts`, `results.ts` or `whole-rounds.ts`.
-  expect(readers.map((name) => name.replaceAll('\\', '/')).toSorted()).toEqual([
-    'alerting/causes/findings-table.ts',
-    'alerting/self-monitoring/notices/unknown-table.ts',
-    'alerting/self-monitoring/notices/unrecorded-table.ts',
-    'fleet/second-opinions/borrowed-table.ts',
-    'history/retention/retention-table.ts',
-    'history/rollups/packing-table.ts',
-    'history/timeline/legacy-rounds-table.ts',
-    'platform/store/last-good.ts',
-    'platform/store/results.ts',
-    'platform/store/rounds.ts',
-    'platform/store/whole-rounds.ts',
-    'publishing/deploy-gate/latency-table.ts',
-    'publishing/reports/rounds-table.ts',
-  ]);
-});
-
 test('incidents in the release’s database verify after packing and retention', async () => {
   const released = new URL('../../../../../test/released/data/0.1.0/', import.meta.url);
   const dump = gunzipSync(readFileSync(new URL('database.sql.gz', released))).toString();
@@ -280,7 +248,6 @@ test('incidents in the release’s database verify after packing and retention',
   const db = await openDatabase({ url: target.url });
   const now = new Sql(target.url);
   await migrate(db);
-  expect(await isJournalEnabled(db)).toBe(false);
   const envelopes = (await selectKeyRings(db, 0)).map(({ envelope }) => envelope);
   const keyRings = new KeyRings(root, verifyKeyRings(envelopes, root, nodeVerifier), envelopes);
   const incidents = (await now.rows<{ id: string }>('select id from incident')).map(({ id }) => id);

@@ -1,7 +1,7 @@
 import { histogramFrom, type Histogram } from '@trustmonitor/alerting';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { selectRows } from '../../../src/history/rollups/history-table.ts';
+import { readRows } from '../../../src/platform/store/rollups/index.ts';
 import { testStore } from '../../support/database.ts';
 
 const { database } = await testStore();
@@ -18,8 +18,7 @@ async function store({ buckets, counts }: Histogram): Promise<boolean | undefine
 }
 
 async function read() {
-  const spans = [{ fromMs: 0, toMs: 1 }];
-  const rows = await selectRows(database, 'shop', [{ level: 'day', spans }]);
+  const rows = await readRows(database, { monitor: 'shop', level: 'day', fromMs: 0, toMs: 1 });
   return rows.regions;
 }
 

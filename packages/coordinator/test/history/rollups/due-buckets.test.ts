@@ -1,7 +1,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readRows } from '../../../src/history/rollups/read.ts';
+import { readRows } from '../../../src/platform/store/rollups/index.ts';
 import { testStore } from '../../support/database.ts';
 
 const DAYS = 3;

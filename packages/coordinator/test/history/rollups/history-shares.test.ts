@@ -1,12 +1,8 @@
-/** Coordinators roll up and pack their own shards, also beside one of an earlier release. */
+/** Coordinators roll up and pack their own shards. */
 import { randomUUID } from 'node:crypto';
 import { DAY_MS, HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import {
-  enableJournal,
-  isJournalEnabled,
-} from '../../../src/platform/store/journal/journal-table.ts';
 import { Roller } from '../../../src/history/rollups/roller.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
@@ -34,28 +30,25 @@ const warnings: string[] = [];
 beforeEach(async () => {
   tests += 1;
   monitors = Array.from({ length: 8 }, (_, i) => `m${tests}-${i}`);
-  await sql.rows(`update shard set owner = null; delete from coordinator; delete from written;
-                  delete from rollup_minute; delete from verdict_minute;
-                  update journal_enabled set has_sheets = false`);
+  await sql.rows(`update shard set owner = null; delete from coordinator; delete from written`);
   await writePastHour(database, monitors, T0);
 });
 
 /** A coordinator that holds these shards. Returns a function that works until nothing is left. */
-async function coordinator(name: string, shards: number[], startedMs = T0) {
+async function coordinator(name: string, shards: number[], isOnTrial = () => false) {
   const id = randomUUID();
   await renew(database, { id, name }, 'there', 3_600);
   await sql.rows('update shard set owner = $1 where id = any ($2)', [id, shards]);
-  let nowMs = startedMs;
   const roller = new Roller({
     database: await store.open({ url: named(url, name) }),
-    clock: () => nowMs,
-    settled: () => nowMs,
+    clock: () => NOW,
+    settled: () => NOW,
     log: pino({}, { write: (line: string) => void warnings.push(line) }),
     retention,
     lagMs: () => 0,
     heldShards: () => shards,
+    isOnTrial,
   });
-  nowMs = NOW;
   return async (): Promise<void> => {
     while (await roller.roll());
     expect(warnings).toEqual([]);
@@ -73,12 +66,7 @@ const byOwners = (times: number) =>
     Array.from({ length: times }, () => ({ monitor, writer: ownerOf(monitor) })),
   );
 
-/** The first byte tells the formats apart. */
-const legacyBlocks = () =>
-  sql.count('round_block', 'monitor = any ($1) and get_byte(results, 0) <> 17', [monitors]);
-
 test('each part is written once, by the holder of its shard', async () => {
-  await enableJournal(database);
   expect(new Set(monitors.map(ownerOf)).size).toBe(2);
   const both = [await coordinator('even', EVEN), await coordinator('odd', ODD)];
   await Promise.all(both.map((work) => work()));
@@ -87,11 +75,9 @@ test('each part is written once, by the holder of its shard', async () => {
   expect(await writes('rollup_hour')).toEqual(byOwners(1));
   expect(await writes('round_block')).toEqual(byOwners(1));
   expect(await writes('rollup_block')).toEqual(byOwners(1));
-  expect(await legacyBlocks()).toBe(0);
 });
 
 test('two that take the same shards for theirs lose and repeat nothing', async () => {
-  await enableJournal(database);
   const both = [await coordinator('one', ALL), await coordinator('other', ALL)];
   await Promise.all(both.map((work) => work()));
   for (const work of both) await work();
@@ -100,65 +86,20 @@ test('two that take the same shards for theirs lose and repeat nothing', async (
   expect(hours).toEqual(monitors.map(() => ({ up: ROUNDS_OF_HOUR })));
 });
 
-test('beside an earlier release, the holder of the duties does its part, in forms that it reads', async () => {
-  await coordinator('earlier', ODD);
-  await sql.rows('update coordinator set shares_history = false');
-  await (
-    await coordinator('even', EVEN)
-  )();
+test('the holder of the duties also does the part of shards that nobody holds', async () => {
+  const work = await coordinator('even', EVEN);
+  await work();
   expect(await writes('rollup_hour')).toEqual(
     monitors.map((monitor) => ({ monitor, writer: 'even' })),
   );
-  expect([await legacyBlocks(), await writes('rollup_block')]).toEqual([monitors.length, []]);
 });
 
-test('in its first hour, a coordinator writes nothing that a rollback could not read', async () => {
-  await (
-    await coordinator('new', ALL, NOW - HOUR_MS / 2)
-  )();
-  expect([await legacyBlocks(), await writes('rollup_block')]).toEqual([monitors.length, []]);
-});
-
-test('nor beside a release that shares the work, but reads no binary log', async () => {
-  await coordinator('earlier', []);
-  await sql.rows('update coordinator set reads_binary = false');
-  await (
-    await coordinator('new', ALL)
-  )();
-  expect(await legacyBlocks()).toBe(monitors.length);
-});
-
-test('nor in the hour after it last saw an earlier release, which may return', async () => {
-  await coordinator('earlier', ODD);
-  await sql.rows('update coordinator set shares_history = false');
-  const work = await coordinator('even', EVEN);
+test('on trial, history stays as the release before can read it, and is rewritten afterwards', async () => {
+  let isOnTrial = true;
+  const work = await coordinator('new', ALL, () => isOnTrial);
   await work();
-  await sql.rows("update coordinator set expires_at = '2000-01-01' where not shares_history");
+  expect(await sql.count('written')).toBe(0);
+  isOnTrial = false;
   await work();
-  expect(await writes('rollup_block')).toEqual([]);
-});
-
-test('minutes stay rows beside a release that reads no sheets', async () => {
-  await coordinator('earlier', []);
-  await sql.rows('update coordinator set reads_sheets = false');
-  await (
-    await coordinator('new', ALL)
-  )();
-  expect(await writes('rollup_minute')).toHaveLength(monitors.length * ROUNDS_OF_HOUR);
-  expect(await sql.count('journal_enabled', 'has_sheets')).toBe(0);
-});
-
-test('after an upgrade, the journal waits until no earlier release can return', async () => {
-  await sql.rows('delete from journal_enabled');
-  const worksWithJournal = async (name: string, startedMs?: number) => {
-    await (
-      await coordinator(name, ALL, startedMs)
-    )();
-    return isJournalEnabled(database);
-  };
-  expect(await worksWithJournal('in its first hour', NOW - HOUR_MS / 2)).toBe(false);
-  await sql.rows('update coordinator set reads_journal = false');
-  expect(await worksWithJournal('beside an earlier one')).toBe(false);
-  await sql.rows('delete from coordinator');
-  expect(await worksWithJournal('alone')).toBe(true);
+  expect((await writes('round_block')).map(({ monitor }) => monitor)).toEqual(monitors);
 });

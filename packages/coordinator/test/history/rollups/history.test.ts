@@ -13,12 +13,13 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
-import { rowsStatement, type Level } from '../../../src/history/rollups/history-table.ts';
+import { selectStored } from '../../../src/platform/store/rollups/read-table.ts';
+import type { Level } from '../../../src/platform/store/rollups/index.ts';
+import { insertResults } from '../../../src/platform/store/rounds/index.ts';
 import {
   ensurePartitions,
   ensurePartitionsBetween,
 } from '../../../src/platform/store/partitions.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -288,10 +289,20 @@ test('queries read only rollups, by index and with partition pruning', async () 
       { fromMs: from, toMs: from + HOUR / 4 },
       { fromMs: from + HOUR / 2, toMs },
     ];
-    const [sql, values] = rowsStatement('m7', [{ level, spans }]);
-    const [row] = await network.sql.rows<{ 'QUERY PLAN': [{ Plan: Plan }] }>(
-      `explain (format json) ${sql}`,
-      values,
+    let row: { 'QUERY PLAN': [{ Plan: Plan }] } | undefined;
+    const explaining = {
+      async query(text: string, values?: readonly unknown[]) {
+        [row] = await network.sql.rows<NonNullable<typeof row>>(
+          `explain (format json) ${text}`,
+          values,
+        );
+        return { rows: [], rowCount: 0 };
+      },
+    };
+    await selectStored(
+      explaining,
+      level,
+      spans.map((span) => ({ monitor: 'm7', level, ...span })),
     );
     const nodes = flatten(row!['QUERY PLAN'][0].Plan);
     const relations = nodes.flatMap((node) => node['Relation Name'] ?? []);

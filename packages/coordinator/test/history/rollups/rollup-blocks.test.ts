@@ -1,25 +1,20 @@
 /** Every reader returns the same for packed rollups as for rows, which earlier releases wrote too. */
-import { readdirSync, readFileSync } from 'node:fs';
 import { gridOf } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { selectHourLatencies } from '../../../src/alerting/anomalies/baselines-table.ts';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
-import { unpackParts } from '../../../src/history/rollups/rollup-blocks-table.ts';
-import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
-import { readRows } from '../../../src/history/rollups/read.ts';
-import {
-  selectRegionMinutes,
-  selectVerdictMinutes,
-} from '../../../src/publishing/metrics/remote-write/rollups-table.ts';
+import { readRows } from '../../../src/platform/store/rollups/index.ts';
 import {
   selectAnswerSums,
   selectLatencySums,
   selectVerdictSums,
-} from '../../../src/history/uptime/slo-sums-table.ts';
+} from '../../../src/history/uptime/slo-sums.ts';
+import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { selectMonitorRows } from '../../../src/platform/store/monitor-lists.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { everyRegionRow, everyVerdictRow } from '../../support/minutes.ts';
 import { insertMonitor } from '../../support/rows.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
@@ -38,7 +33,10 @@ const EVERY = {
   text: null,
   among: null,
 };
-const TABLES = ['rollup_minute', 'verdict_minute', 'rollup_hour', 'verdict_hour'];
+const TABLES = (['minute', 'hour'] as const).flatMap((level) => [
+  everyRegionRow(level),
+  everyVerdictRow(level),
+]);
 
 const { database, url } = await testStore();
 const sql = new Sql(url);
@@ -108,26 +106,24 @@ async function answers(): Promise<string[][]> {
     ],
   };
   const hours = [1, 2, 26, 200].map((n) => new Date(T0 + n * HOUR_MS));
-  const minute = new Date(MINUTES_FROM + 6 * MINUTE_MS);
   return [
     ...histories.flatMap(({ regions, verdicts }) => [regions, verdicts]),
     await selectVerdictSums(database, MONITORS, of),
     await selectLatencySums(database, MONITORS, of),
     await selectAnswerSums(database, [{ monitor: 'shop', bucket: 220 }], of),
-    await selectRegionMinutes(database, MONITORS, minute),
     await selectMonitorRows(database, EVERY),
-    await selectVerdictMinutes(database, MONITORS, minute),
     (await selectHourLatencies(database, new Map([['cart', T0]]), hours))('cart'),
   ].map(sorted);
 }
 
-test('packing changes no answer, and unpacking gives back every row', async () => {
+test('packing changes no answer, and 0.6.0 finds every row in the blocks', async () => {
   const [rows, before] = [await stored(), await answers()];
   expect(before.filter((answer) => answer.length === 0)).toEqual([]);
   expect(before.join()).toMatch(/"latencyUs":\d/);
 
+  await packRollups(database, END - 3 * HOUR_MS, { level: 'hour' });
   await packRollups(database, END + 5 * HOUR_MS);
-  expect(await sql.count('rollup_block', "level = 'hour'"), 'hours that ended 8 h ago').toBe(2 * 3);
+  expect(await sql.count('rollup_block', "level = 'hour'"), 'hours that have ended').toBe(2 * 3);
   expect(await sql.count('rollup_block', "level = 'day'"), 'days that ended 8 days ago').toBe(
     2 * 4,
   );
@@ -137,15 +133,13 @@ test('packing changes no answer, and unpacking gives back every row', async () =
   expect(await packRollups(database, LATER, { pace })).toBe('');
   expect(await answers()).toEqual(before);
   expect(await packRollups(database, LATER)).toBeNull();
+  await packRollups(database, LATER, { level: 'hour' });
   expect(await sql.count('rollup_hour')).toBe(0);
   expect(
     await sql.rows(`select distinct monitor, date_trunc('hour', at) as at from verdict_minute`),
     'the due hour',
   ).toEqual([{ monitor: 'shop', at: new Date(END - HOUR_MS) }]);
   expect(await answers()).toEqual(before);
-
-  await unpackParts(database, await sql.rows('select level, monitor, at from rollup_block'));
-  expect(await sql.count('rollup_block')).toBe(0);
   expect(await stored()).toEqual(rows);
 });
 
@@ -156,24 +150,8 @@ test('blocks expire with their level, but not before a rollup that needs them', 
     await sql.count('rollup_block', "level = 'hour'"),
     await sql.count('rollup_block', "level = 'day'"),
   ];
-  await applyRetention(database, keep, LATER, { rollup_minute: END - HOUR_MS, rollup_hour: T0 });
+  await applyRetention(database, keep, LATER, { minute: END - HOUR_MS, hour: T0 });
   expect(await counts()).toEqual([2 * 6 - 1, 2 * 12]);
   await applyRetention(database, keep, LATER);
   expect(await counts()).toEqual([0, 2 * 5]);
-});
-
-test('every reader of minute and hour rollups accounts for blocks', () => {
-  const source = new URL('../../../src/', import.meta.url);
-  const readers = [];
-  for (const name of readdirSync(source, { recursive: true, encoding: 'utf8' })) {
-    if (!name.endsWith('.ts')) continue;
-    const text = readFileSync(new URL(name, source), 'utf8');
-    const reads = /\b(?:from|join) (?:rollup|verdict)_(?:minute|hour)\b/.test(text);
-    if (reads && !text.includes('blocks/rollup-block.ts')) readers.push(name.replaceAll('\\', '/'));
-  }
-  // Use `allRows`, unless the file reads only hours within `IN_ROWS_MS`, or asks for the form.
-  expect(readers.toSorted()).toEqual([
-    'history/rollups/packing-table.ts',
-    'history/rollups/queue-table.ts',
-  ]);
 });

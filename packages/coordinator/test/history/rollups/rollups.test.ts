@@ -9,14 +9,16 @@ import {
 } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
-import type { RollupTable } from '../../../src/platform/store/blocks/rollup-rows.ts';
-import { allRows } from '../../../src/platform/store/blocks/rollup-block.ts';
+import {
+  insertResults,
+  insertRounds,
+  type StoredRound,
+} from '../../../src/platform/store/rounds/index.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
-import { insertRounds, type StoredRound } from '../../../src/platform/store/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { everyRegionRow, everyVerdictRow } from '../../support/minutes.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 
 const testing = await testStore();
@@ -142,7 +144,7 @@ test('rollups are the same however late or often results arrive', async () => {
   for (const { results } of all) await store(results.filter((r, i) => late(r, i)));
   await rollUp(database, KEEP, UNTIL);
   await packRollups(database, UNTIL + 10 * DAY);
-  expect(await sql.count('rollup_minute', 'at < $1', [new Date(T0 + DAY)])).toBe(0);
+  expect(await sql.count('rollup_minute')).toBe(0);
 
   await compare('minute', UNTIL - 30_000);
   await compare('hour', UNTIL - 3 * HOUR);
@@ -193,20 +195,16 @@ test('the database and the code agree about buckets', async () => {
 async function compare(level: Level, endMs: number, { missing = false } = {}): Promise<void> {
   const width = WIDTH[level];
   const from = new Date(T0 - DAY);
-  const rowsOf = (table: RollupTable): string =>
-    level === 'day'
-      ? `${table}_day`
-      : allRows(table, level, { monitor: 'any (select id from monitor)', from: '$1', to: '$2' });
   const regions = await sql.rows(
     `select monitor, region, at, up, down, abstain, slow, failures, total_us, buckets, counts, measurements
-       from ${rowsOf('rollup')} r where at >= $1 and at < $2 order by monitor, at, region`,
+       from ${level === 'day' ? 'rollup_day' : everyRegionRow(level)} where at >= $1 and at < $2 order by monitor, at, region`,
     [from, new Date(endMs)],
   );
   const naive = [...raws].flatMap(([monitor, raw]) => byRegion(monitor, raw, width, endMs));
   if (missing) expect(regions).not.toEqual(naive);
   else expect(regions).toEqual(naive);
   const verdicts = await sql.rows(
-    `select * from ${rowsOf('verdict')} v where at >= $1 and at < $2 order by monitor, at`,
+    `select * from ${level === 'day' ? 'verdict_day' : everyVerdictRow(level)} where at >= $1 and at < $2 order by monitor, at`,
     [from, new Date(endMs)],
   );
   expect(verdicts).toEqual(

@@ -3,21 +3,24 @@ import { gridOf } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { selectMinuteLatencies } from '../../../src/alerting/anomalies/baselines-table.ts';
-import { readRows } from '../../../src/history/rollups/read.ts';
-import { rollUpCoarse } from '../../../src/history/rollups/roll-up.ts';
-import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
-import { storeMinutes } from '../../../src/history/rollups/store-minutes.ts';
+import {
+  hasMinutesInRows,
+  readRows,
+  storeMinutes,
+} from '../../../src/platform/store/rollups/index.ts';
 import {
   selectAnswerSums,
   selectSlowMonitors,
   selectVerdictSums,
-} from '../../../src/history/uptime/slo-sums-table.ts';
+} from '../../../src/history/uptime/slo-sums.ts';
+import { selectResponseTimes } from '../../../src/publishing/status-pages/response-times.ts';
+import { rollUpCoarse } from '../../../src/history/rollups/roll-up.ts';
+import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
 import { selectMonitorRows } from '../../../src/platform/store/monitor-lists.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
-import { selectRegionMinutes } from '../../../src/publishing/metrics/remote-write/rollups-table.ts';
-import { selectResponseTimes } from '../../../src/publishing/status-pages/tables/response-times-table.ts';
 import { testStore } from '../../support/database.ts';
+import { REGION_MINUTES, VERDICT_MINUTES } from '../../support/minutes.ts';
 import { insertMonitor } from '../../support/rows.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
@@ -33,7 +36,16 @@ const EVERY = {
   text: null,
   among: null,
 };
-const FIGURE = { 'a\t"b"\n\\': { unit: 'µs\n', n: 1, sum: 0.1, min: 0.1, max: 0.1 } };
+/** In the order of `jsonb`. */
+const FIGURE = { 'a\t"b"\n\\': { n: 1, max: 0.1, min: 0.1, sum: 0.1, unit: 'µs\n' } };
+
+/** As an earlier release left them. */
+const AS_ROWS = `
+  insert into rollup_minute (monitor, at, region, up, down, abstain, slow, failures, total_us, buckets, counts, measurements)
+  select * from ${REGION_MINUTES};
+  insert into verdict_minute select * from ${VERDICT_MINUTES};
+  update rollup_due set sheet = null;
+  delete from minute_sheet`;
 
 const [{ database: inRows }, { database: onSheets }] = [await testStore(), await testStore()];
 
@@ -72,10 +84,13 @@ async function answers(database: Database): Promise<string[][]> {
     await selectVerdictSums(database, MONITORS, of),
     await selectAnswerSums(database, limits, of),
     await selectSlowMonitors(database, limits, T0, T0 + 10 * MINUTE_MS),
-    await selectRegionMinutes(database, MONITORS, new Date(T0)),
+    (await database.query(`select * from ${REGION_MINUTES}`)).rows,
+    (await database.query(`select * from ${VERDICT_MINUTES}`)).rows,
     await selectResponseTimes(database, MONITORS, END),
     (await selectMonitorRows(database, EVERY)).flatMap(({ latencyUs }) => latencyUs ?? []),
-    (await selectMinuteLatencies(database, new Map(MONITORS.map((id) => [id, T0 + 1]))))('m-1'),
+    (await selectMinuteLatencies(database, new Map(MONITORS.map((id) => [id, T0 + 1])), END))(
+      'm-1',
+    ),
   ].map((rows) => [...rows].map((row) => JSON.stringify(row)).toSorted());
 }
 
@@ -93,7 +108,6 @@ async function afterBoth(step: (database: Database) => Promise<unknown>) {
 }
 
 test('open, corrected, rolled up and opened again', async () => {
-  await inRows.query('update journal_enabled set has_sheets = false');
   const fill = async (database: Database) => {
     await ensurePartitionsBetween(database, T0 / DAY_MS, T0 / DAY_MS);
     for (const id of MONITORS) await insertMonitor(database, id);
@@ -102,16 +116,16 @@ test('open, corrected, rolled up and opened again', async () => {
       [new Date(END)],
     );
     for (const minute of [0, 1, 59, 60, 119]) await store(database, minute);
+    if (database === inRows) await database.query(AS_ROWS);
   };
   const correct = (seed: number) => (database: Database) => store(database, 1, ['m-1'], seed);
   const rollUpTo = (atMs: number) => (database: Database) =>
     rollUpCoarse(database, atMs, FULL_SPEED);
 
   expect(await afterBoth(fill)).toEqual({ rows: 0, sheets: 10, blocks: 0 });
-  // As after an upgrade: hours that began as rows stay so.
-  await inRows.query('update journal_enabled set has_sheets = true');
   expect(await afterBoth(correct(5))).toEqual({ rows: 0, sheets: 10, blocks: 0 });
   expect(await afterBoth(rollUpTo(END + HOUR_MS))).toEqual({ rows: 0, sheets: 4, blocks: 30 });
-  expect(await afterBoth(correct(8))).toEqual({ rows: 3, sheets: 4, blocks: 29 });
-  expect(await afterBoth(rollUpTo(END + 2 * HOUR_MS))).toEqual({ rows: 3, sheets: 0, blocks: 59 });
+  expect(await afterBoth(correct(8))).toEqual({ rows: 0, sheets: 7, blocks: 29 });
+  expect(await afterBoth(rollUpTo(END + 2 * HOUR_MS))).toEqual({ rows: 0, sheets: 0, blocks: 60 });
+  expect(await hasMinutesInRows(inRows)).toBe(false);
 });

@@ -23,7 +23,7 @@ import { PromiseCache } from '../../../src/platform/runtime/promise-cache.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { applyMigrations, migrate, migrationFiles } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { objectivesOf } from '../../../src/publishing/deploy-gate/objectives.ts';
 import { countRounds } from '../../../src/publishing/reports/rounds-table.ts';
 import { insertMaintenance, insertMonitor, newId, roundRow } from '../../support/rows.ts';

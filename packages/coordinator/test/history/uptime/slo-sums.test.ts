@@ -11,7 +11,7 @@ import { objectivesOf, type Objective } from '../../../src/alerting/slo/objectiv
 import { inFull } from '../../../src/alerting/slo/status.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
+import { insertResults } from '../../../src/platform/store/rounds/index.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
 import type { ExcludedTime } from '../../../src/history/maintenance/occurrences-table.ts';
 import { selectLevelledMonitors } from '../../../src/alerting/slo/slos-table.ts';

@@ -1,8 +1,7 @@
 /** A block abbreviates the `date` header, and gives back whatever a target sent in it. */
-import { brotliDecompressSync } from 'node:zlib';
 import { makeUuid7 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { packHour, unpackResults } from '../../../src/platform/store/blocks/block.ts';
+import { packHour, unpackResults, unpackRounds } from '../../../src/platform/store/rounds/block.ts';
 
 const T0 = Date.UTC(2026, 2, 10, 12, 0, 0, 700);
 const USUAL = 'Tue, 10 Mar 2026 12:00:01 GMT';
@@ -39,12 +38,20 @@ const results = DATES.map((date, index) => ({
   receivedAtMs: T0,
 }));
 
-test.each([false, true])('dates come back as they were (legacy: %s)', async (isLegacy) => {
-  const packed = await packHour(rounds, results, isLegacy);
+const TEXT_ONLY = {
+  rounds:
+    'YhMAgMD3czNfiZcN7+NgslTF5BZssqlFhJqcZBAI/7VAIs0yyTjH3Mbw6Gm0jKAap4U+f0M/XabZvY07ZKtWhdly46i9rdfzKMk2IMbow2XbOUfxy6/IeYmUgAxyBlbSYSEU8nNZAQ==',
+  results:
+    'gicAgPjGtoe6kt4tIxtioeCNJl88qT490EQCTCyQEKIsTDCg0nY4yFWOdj/oxlg5jwY5aNFdIKTesORIMmvv1SOfAgopIqVnB3OGf3jJC86MH3F3W1tQQTs/42A/hHqZSCaKvO04wxOqWZhmYXLQHvbA7pZFUc33+DMGF5aeRYm/Mg==',
+};
+
+test('dates come back as they were', async () => {
+  const packed = await packHour(rounds, results);
   expect(await unpackResults(rounds, packed.results)).toEqual(results);
 });
 
-test('earlier releases get them in full', async () => {
-  const packed = await packHour(rounds, results, true);
-  expect(brotliDecompressSync(packed.results).toString()).toContain(USUAL);
+test('a block of compressed text alone, as 0.6.0 wrote it after an upgrade, is read', async () => {
+  const packed = await unpackRounds('shop', Buffer.from(TEXT_ONLY.rounds, 'base64'));
+  expect(packed).toEqual(rounds);
+  expect(await unpackResults(packed, Buffer.from(TEXT_ONLY.results, 'base64'))).toEqual(results);
 });

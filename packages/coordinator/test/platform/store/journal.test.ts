@@ -5,20 +5,21 @@ import { expect, test } from 'vitest';
 import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
 import {
   appendToJournal,
-  isJournalEnabled,
+  selectLastGood,
+  type WholeRound,
+} from '../../../src/platform/store/rounds/index.ts';
+import {
   selectJournalled,
   selectJournalledById,
-} from '../../../src/platform/store/journal/journal-table.ts';
+} from '../../../src/platform/store/rounds/journal-table.ts';
 import { withSnapshot, type Snapshot } from '../../../src/platform/backups/dump.ts';
 import { loadDatabase } from '../../../src/platform/backups/load.ts';
-import { selectLastGood } from '../../../src/platform/store/last-good.ts';
 import {
   advanceStates,
   upsertStates,
   type StateRow,
 } from '../../../src/platform/store/monitor-states.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
-import type { WholeRound } from '../../../src/platform/store/stored-round.ts';
 import { insertChanges } from '../../../src/platform/store/timeline.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
@@ -64,21 +65,14 @@ test.each([1, 9, 300])('the rounds of %i monitors are found by time, and by id',
   }
 });
 
-test.each([true, false])(
-  'a backup keeps the journal, and that its use is %s',
-  async (isEnabled) => {
-    if (!isEnabled) await database.query('delete from journal_enabled');
-    await withSnapshot(url, (snapshot) =>
-      loadDatabase(copy.url, snapshot.layout, partsOf(snapshot)),
-    );
-    const restored = await selectJournalled(copy.database, ['m-0'], {
-      fromMs: 0,
-      beforeMs: Infinity,
-    });
-    expect(inOrder(restored)).toEqual(turns.map(([first]) => first));
-    expect(await isJournalEnabled(copy.database)).toBe(isEnabled);
-  },
-);
+test('a backup keeps the journal', async () => {
+  await withSnapshot(url, (snapshot) => loadDatabase(copy.url, snapshot.layout, partsOf(snapshot)));
+  const restored = await selectJournalled(copy.database, ['m-0'], {
+    fromMs: 0,
+    beforeMs: Infinity,
+  });
+  expect(inOrder(restored)).toEqual(turns.map(([first]) => first));
+});
 
 async function* partsOf(snapshot: Snapshot) {
   for (const table of snapshot.layout.tables) {

@@ -1,9 +1,11 @@
 /** Last good results, queried together for all monitors that go down in one turn. */
 import type { Result, Verdict } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { selectLastGood } from '../../../src/platform/store/last-good.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import {
+  insertResults,
+  insertRounds,
+  selectLastGood,
+} from '../../../src/platform/store/rounds/index.ts';
 import { testStore } from '../../support/database.ts';
 import { newId, resultOf, roundRow } from '../../support/rows.ts';
 

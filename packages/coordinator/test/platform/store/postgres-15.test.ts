@@ -14,12 +14,12 @@ import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { lockOwnedShards, noteTurn, takeShards } from '../../../src/platform/leases/lease-table.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';
+import { insertBatches } from '../../../src/platform/store/batches.ts';
 import {
-  insertBatches,
   insertResults,
+  insertRounds,
   selectResults,
-} from '../../../src/platform/store/results.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+} from '../../../src/platform/store/rounds/index.ts';
 import { batchOf, resultOf, roundRow } from '../../support/rows.ts';
 
 /** Where Debian and Ubuntu put it; set TM_TEST_POSTGRES_15 to its `bin` folder elsewhere. */

@@ -10,18 +10,15 @@ import {
 } from '../../../src/platform/store/incidents.ts';
 import { insertRecord } from '../../../src/platform/store/records.ts';
 import { insertRevisions, selectRevision } from '../../../src/platform/store/revisions.ts';
+import { insertBatches, selectBatches } from '../../../src/platform/store/batches.ts';
 import {
-  insertBatches,
   insertResults,
-  selectBatches,
-  selectResults,
-} from '../../../src/platform/store/results.ts';
-import {
   insertRounds,
+  selectResults,
   selectRound,
   selectRoundPage,
-  type RoundFilter,
-} from '../../../src/platform/store/rounds.ts';
+} from '../../../src/platform/store/rounds/index.ts';
+import type { RoundFilter } from '../../../src/platform/store/rounds/rounds.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 import {

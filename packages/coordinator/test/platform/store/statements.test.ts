@@ -6,20 +6,15 @@ import { findStatements, type Given, type Statement } from '../../support/sql-st
 const { database } = await testStore();
 
 const LEVEL = { level: "['hour', 'day']" };
-const PACKED = { level: "['minute', 'hour']" };
 const RECORDS = { table: "['record', 'held_record']" };
-const TABLE = { table: 'Object.keys(PARTITIONED)', cutoffDay: '[20000]' };
+const TABLE = { table: 'Object.keys(TABLES)', cutoffDay: '[20000]' };
 
 /** The values of parameters that other files pass, by file and function. */
 const GIVEN: Readonly<Record<string, Given>> = {
   'alerting/channels/address-sealer-table.ts swapChannel': { isPersonal: '[true, false]' },
-  'history/rollups/rollup-blocks-table.ts packParts': PACKED,
-  'history/rollups/rollup-blocks-table.ts selectOldestInRows': PACKED,
-  'history/rollups/measurements-table.ts rollUpByMeasurement': LEVEL,
-  'history/rollups/rollups-table.ts rollUpByRegion': LEVEL,
-  'history/rollups/rollups-table.ts rollUpByVerdict': LEVEL,
+  'platform/store/rollups/rollups-table.ts deleteRows': { level: 'Object.keys(DELETE_ROWS)' },
+  'platform/store/rollups/rollups-table.ts replaceRows': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
-  'history/timeline/legacy-table.ts selectTotals': LEVEL,
   'platform/store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
   'platform/store/records.ts insertRecord': RECORDS,
   'platform/store/records.ts selectRecords': RECORDS,
@@ -45,7 +40,6 @@ const LEFT_OUT = [
   'platform/backups/load.ts loadDatabase',
   'platform/backups/load.ts matchLayout',
   'platform/backups/load.ts suspendRules',
-  'history/rollups/history-table.ts selectRows',
   'platform/store/database.ts onDriver',
   'platform/store/ask-together.ts askTogether',
   'platform/store/has-rows.ts',

@@ -25,15 +25,14 @@ import { objectivesAbout } from '../../../src/alerting/slo/objectives.ts';
 import { GateStats } from '../../../src/publishing/deploy-gate/stats.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { selectGateView } from '../../../src/publishing/deploy-gate/gate-table.ts';
-import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency-table.ts';
+import { selectLatencyDelta } from '../../../src/publishing/deploy-gate/latency.ts';
+import { insertResults, insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { selectLevelledMonitors } from '../../../src/alerting/slo/slos-table.ts';
 import {
   selectLogEntries,
   selectLogTree,
   selectLoggedEnvelope,
 } from '../../../src/platform/store/log.ts';
-import { insertResults } from '../../../src/platform/store/results.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
 import { batchOf, insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import type { List } from '../../support/api-client.ts';
 import { testStore } from '../../support/database.ts';

@@ -23,7 +23,7 @@ import {
   selectLoggedEnvelope,
 } from '../../../src/platform/store/log.ts';
 import { selectVerdictSpans } from '../../../src/history/timeline/legacy-rounds-table.ts';
-import { insertRounds } from '../../../src/platform/store/rounds.ts';
+import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { makeReport, type ReportingDeps } from '../../../src/publishing/reports/make-report.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';

@@ -1,6 +1,6 @@
 /** Why a round could not be decided, in the words of its agents. Pure. */
 import { cleanText, isTurnedAway, type FailureClass, type Result } from '@trustmonitor/protocol';
-import type { StoredRound } from '../../../platform/store/rounds.ts';
+import type { StoredRound } from '../../../platform/store/rounds/index.ts';
 import { reasonIn } from '../../messages/reason.ts';
 
 /** The cause if an agent was silent or unfit, which says nothing about the monitor. */

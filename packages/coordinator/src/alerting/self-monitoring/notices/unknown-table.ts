@@ -5,12 +5,7 @@ import { epochMs } from '../../../platform/store/sql-time.ts';
 import { LACKS_VERDICT } from '../../coverage/coverage-table.ts';
 import type { Announcements, UnknownMonitor } from './unknown-monitors.ts';
 import { OUR_FAULT, explainUnknown, type UnknownReason } from './unknown-reason.ts';
-import { selectResults } from '../../../platform/store/results.ts';
-import {
-  ROUND_COLUMNS,
-  selectRoundPage,
-  type StoredRound,
-} from '../../../platform/store/rounds.ts';
+import { selectLastRounds, selectResults } from '../../../platform/store/rounds/index.ts';
 import { hasRows } from '../../../platform/store/has-rows.ts';
 
 /** How many monitors' last rounds are read at a time. */
@@ -71,28 +66,6 @@ async function selectLastVotes(db: Queryable, monitors: readonly string[]) {
   const voted = rounds.flatMap(({ id, votes }) => (votes.length > 0 ? id : []));
   const stored = voted.length === 0 ? [] : await selectResults(db, voted);
   return { rounds, results: stored.flatMap(({ counted, result }) => (counted ? result : [])) };
-}
-
-/** An undecided round is a row until its hour is packed. */
-async function selectLastRounds(
-  db: Queryable,
-  monitors: readonly string[],
-): Promise<StoredRound[]> {
-  const { rows } = await db.query<StoredRound>(
-    `select last.* from unnest($1::text[]) as u (monitor),
-       lateral (select ${ROUND_COLUMNS} from round where monitor = u.monitor order by id desc limit 1) as last`,
-    [monitors],
-  );
-  const rounds: StoredRound[] = [];
-  for (const monitor of monitors) {
-    const row = rows.find((one) => one.monitor === monitor);
-    if (row !== undefined) rounds.push(row);
-    else
-      rounds.push(
-        ...(await selectRoundPage(db, monitor, { from: null, to: null, before: null }, 1)),
-      );
-  }
-  return rounds;
 }
 
 export async function hasUnknown(db: Queryable): Promise<boolean> {

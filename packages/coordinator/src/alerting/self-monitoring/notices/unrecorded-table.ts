@@ -1,5 +1,6 @@
 /** Outages that were notified before they could be recorded. */
 import type { Queryable } from '../../../platform/store/database.ts';
+import { selectLastRounds } from '../../../platform/store/rounds/index.ts';
 import type { FiringNotice } from './notices.ts';
 
 /**
@@ -12,22 +13,20 @@ export async function findLastingOutages(
 ): Promise<FiringNotice[]> {
   const outages = open.filter(({ topic }) => topic === 'outage.unrecorded');
   if (outages.length === 0) return [];
-  const { rows } = await db.query<{ id: string }>(
-    `select m.id from unnest($1::text[], $2::timestamptz[]) as outage (monitor, since)
-       join monitor m on m.id = outage.monitor and m.deleted_at is null
-       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-       left join lateral (
-         (select id, verdict, opened_at from round where monitor = m.id order by id desc limit 1)
-         union all
-         select steady_round, 'up', uuid7_time(steady_round) from monitor_state
-          where monitor = m.id and steady_round is not null
-         order by id desc limit 1) as last on true
-      where (r.definition ->> 'enabled')::boolean
-        and (last.opened_at is null or last.opened_at <= outage.since
-             or last.verdict in ('down', 'unknown')
-             or exists (select from incident where monitor = m.id and resolved_at is null))`,
-    [outages.map(({ subject }) => subject), outages.map(({ sinceMs }) => new Date(sinceMs))],
+  const { rows } = await db.query<{ id: string; hasIncident: boolean }>(
+    `select m.id, exists (select from incident where monitor = m.id and resolved_at is null) as "hasIncident"
+       from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any ($1) and m.deleted_at is null and (r.definition ->> 'enabled')::boolean`,
+    [outages.map(({ subject }) => subject)],
   );
-  const lasting = new Set(rows.map(({ id }) => id));
-  return outages.filter(({ subject }) => lasting.has(subject));
+  const watched = new Set(rows.map(({ id }) => id));
+  const rounds = await selectLastRounds(
+    db,
+    rows.flatMap(({ id, hasIncident }) => (hasIncident ? [] : id)),
+  );
+  const well = rounds.filter(({ verdict }) => verdict !== 'down' && verdict !== 'unknown');
+  const wellAtMs = new Map(well.map(({ monitor, openedAtMs }) => [monitor, openedAtMs]));
+  return outages.filter(
+    ({ subject, sinceMs }) => watched.has(subject) && (wellAtMs.get(subject) ?? 0) <= sinceMs,
+  );
 }

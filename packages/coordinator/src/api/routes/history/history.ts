@@ -13,10 +13,10 @@ import {
   parseTimestamp,
 } from '@trustmonitor/protocol';
 import { expectedTick, isOverdue, measurePunctuality } from '../../../core/rounds/punctuality.ts';
-import { selectHistorySubject } from '../../../history/rollups/history-table.ts';
+import { selectHistorySubject } from '../../../history/uptime/subject-table.ts';
 import { historyOf, uptimeOf } from '../../../history/uptime/history.ts';
 import { selectMonitor, type StoredMonitor } from '../../../platform/store/monitors.ts';
-import { selectOpenings } from '../../../platform/store/rounds.ts';
+import { selectRounds } from '../../../platform/store/rounds/index.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -82,7 +82,8 @@ async function scheduleOf(
 ): Promise<MonitorSchedule> {
   const { id, intervalMs, enabled } = definition;
   const over = { fromMs: Math.max(nowMs - HOUR_MS, updatedAt.getTime()), toMs: nowMs };
-  const openings = await selectOpenings(db, { monitor: id, revision }, over);
+  const rounds = await selectRounds(db, id, { fromMs: over.fromMs, beforeMs: over.toMs });
+  const openings = rounds.flatMap((round) => (round.revision === revision ? round.openedAtMs : []));
   const quietSince = Math.max(
     lastRoundAt?.getTime() ?? 0,
     updatedAt.getTime(),

@@ -17,10 +17,12 @@ import { firstKeptMs } from '../../../history/retention/drop-expired.ts';
 import { selectFirstMonitorAt } from '../../../platform/store/monitors.ts';
 import {
   selectResults,
+  selectRound,
+  selectRoundPage,
   selectWarnings,
+  type StoredRound,
   type StoredWarnings,
-} from '../../../platform/store/results.ts';
-import { selectRound, selectRoundPage, type StoredRound } from '../../../platform/store/rounds.ts';
+} from '../../../platform/store/rounds/index.ts';
 import { traceUrlOf } from '../../../alerting/messages/links.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';

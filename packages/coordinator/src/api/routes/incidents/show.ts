@@ -22,7 +22,7 @@ import {
 import type { StoredIncident } from '../../../platform/store/incidents.ts';
 import { selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
 import { selectCosignedPlaces, type CosignedPlace } from '../../../platform/store/checkpoints.ts';
-import { selectWarnings, type StoredWarnings } from '../../../platform/store/results.ts';
+import { selectWarnings, type StoredWarnings } from '../../../platform/store/rounds/index.ts';
 import { selectProofLink, type ProofLink } from '../../../alerting/incidents/proof-links-table.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import type { ApiContext } from '../../http/context.ts';

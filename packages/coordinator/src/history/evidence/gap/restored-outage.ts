@@ -2,7 +2,7 @@
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { StoredIncident } from '../../../platform/store/incidents.ts';
-import { selectRoundPage } from '../../../platform/store/rounds.ts';
+import { selectRoundPage } from '../../../platform/store/rounds/index.ts';
 import { dateOf } from '../../../platform/store/sql-time.ts';
 import type { Correction } from '../../../platform/store/timeline.ts';
 import { readSpans } from '../../timeline/timelines.ts';

@@ -3,7 +3,7 @@
  *
  *     `WITH_BYTES`, the length of the compressed text in four bytes, that text, the bytes
  *
- * Earlier releases know only the compressed text alone.
+ * Releases up to 0.6.0 also wrote the compressed text alone.
  */
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
@@ -21,10 +21,8 @@ const BROTLI = {
 const WITH_BYTES = 0x11;
 const HEAD_BYTES = 5;
 
-/** Without `bytes`, in the form of earlier releases. */
-export async function frame(text: string, bytes?: Buffer): Promise<Buffer> {
+export async function frame(text: string, bytes: Buffer): Promise<Buffer> {
   const compressed = await compress(text, BROTLI);
-  if (bytes === undefined) return compressed;
   const head = Buffer.alloc(HEAD_BYTES, WITH_BYTES);
   head.writeUInt32BE(compressed.length, 1);
   return Buffer.concat([head, compressed, bytes]);
@@ -38,13 +36,9 @@ export async function unframe(packed: Buffer): Promise<{ text: string; bytes?: B
 }
 
 /** Frames a text of `columns.ts` with the bits of its coded columns. */
-export function packColumns(
-  write: (bits?: BitWriter) => string,
-  isLegacy: boolean,
-): Promise<Buffer> {
-  const bits = isLegacy ? undefined : new BitWriter();
-  const text = write(bits);
-  return frame(text, bits?.bytes());
+export function packColumns(write: (bits: BitWriter) => string): Promise<Buffer> {
+  const bits = new BitWriter();
+  return frame(write(bits), bits.bytes());
 }
 
 export async function unpackColumns(packed: Buffer): Promise<{ text: string; bits?: BitReader }> {

@@ -34,9 +34,8 @@ const HASH_BYTES = 32;
 /** A separator that cannot occur in JSON text. */
 const BETWEEN = '\u0001';
 
-/** `isLegacy`: for earlier releases. */
-export const packLeaves = (bodies: readonly string[], isLegacy: boolean): Promise<Buffer> =>
-  packColumns((bits) => toColumns(bodies, [], bits), isLegacy);
+export const packLeaves = (bodies: readonly string[]): Promise<Buffer> =>
+  packColumns((bits) => toColumns(bodies, [], bits));
 
 export async function unpackLeaves(packed: Buffer): Promise<string[]> {
   const { text, bits } = await unpackColumns(packed);
@@ -49,7 +48,7 @@ export function digestOfLeaf(body: Uint8Array): string {
   return encodeHex(decodeBase64(payloadHash.digest));
 }
 
-/** It ends with the number of its leaf hashes. Earlier releases have the hashes themselves there. */
+/** It ends with the number of its leaf hashes. In a frame without bytes, the hashes themselves are there. */
 type Head = [
   place: number,
   agent: string,
@@ -62,13 +61,11 @@ type Head = [
 export function packBatches(
   bodies: readonly string[],
   batches: readonly TileBatch[],
-  isLegacy: boolean,
 ): Promise<Buffer> {
   const said = saidBy(bodies);
-  const heads = batches.map(({ place, agent, seq, receivedAtMs, leafHashes }) => {
-    const hashes = isLegacy ? leafHashes : leafHashes.length;
-    return JSON.stringify([place, agent, seq, receivedAtMs, hashes] satisfies Head);
-  });
+  const heads = batches.map(({ place, agent, seq, receivedAtMs, leafHashes }) =>
+    JSON.stringify([place, agent, seq, receivedAtMs, leafHashes.length] satisfies Head),
+  );
   const payloads = batches.map(({ envelope }) =>
     decodeUtf8(decodeBase64((JSON.parse(envelope) as Envelope).payload)),
   );
@@ -83,7 +80,6 @@ export function packBatches(
       batches.map(({ place }, i) => said.inEnvelope(place, payloads[i] ?? '')),
     ),
   ];
-  if (isLegacy) return frame(texts.join(BETWEEN));
   const hashes = batches.map(({ leafHashes }) => Buffer.from(leafHashes.join(''), 'hex'));
   return frame(texts.join(BETWEEN), Buffer.concat(hashes));
 }

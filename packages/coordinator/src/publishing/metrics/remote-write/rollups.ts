@@ -4,19 +4,13 @@
  */
 import { countOf, quantile } from '@trustmonitor/alerting';
 import { MINUTE_MS } from '@trustmonitor/protocol';
+import { byVerdict } from '../../../history/rollups/sums.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { countTimeouts } from '../../../platform/store/latency.ts';
+import { isRolledUp, readStored, type Rollups } from '../../../platform/store/rollups/index.ts';
 import { byLabel, gauge, type Family, type Sample } from '../exposition.ts';
 import type { Receiver } from './receiver.ts';
-import {
-  advanceCursor,
-  isRolledUp,
-  openCursor,
-  selectMonitorIds,
-  selectRegionMinutes,
-  selectVerdictMinutes,
-  type RegionMinute,
-  type VerdictMinute,
-} from './rollups-table.ts';
+import { advanceCursor, openCursor, selectMonitorIds } from './rollups-table.ts';
 
 /** A sample cannot be corrected, so slow checks get time to finish. */
 const SETTLES_MS = 3 * MINUTE_MS;
@@ -36,9 +30,11 @@ export async function sendRollups(
     const end = new Date(minute.getTime() + MINUTE_MS);
     let monitors = await selectMonitorIds(db, '', MONITORS_AT_ONCE);
     while (monitors.length > 0) {
-      const regions = await selectRegionMinutes(db, monitors, minute);
-      const verdicts = await selectVerdictMinutes(db, monitors, minute);
-      await receiver.send(familiesOf(regions, verdicts), end.getTime(), signal);
+      const span = { level: 'minute' as const, fromMs: minute.getTime(), toMs: end.getTime() };
+      const stretches = monitors.map((monitor) => ({ monitor, ...span }));
+      const found = [];
+      for await (const one of readStored(db, stretches)) found.push(one);
+      await receiver.send(familiesOf(found), end.getTime(), signal);
       monitors = await selectMonitorIds(db, monitors.at(-1) ?? '', MONITORS_AT_ONCE);
     }
     await advanceCursor(db, end);
@@ -46,10 +42,13 @@ export async function sendRollups(
   }
 }
 
-function familiesOf(
-  regions: readonly RegionMinute[],
-  verdicts: readonly VerdictMinute[],
-): Family[] {
+function familiesOf(found: readonly (Rollups & { readonly monitor: string })[]): Family[] {
+  const regions = found.flatMap(({ monitor, regions: rows }) =>
+    rows.map((row) => ({ ...row, monitor, timeouts: countTimeouts(row.failures) })),
+  );
+  const verdicts = found.flatMap(({ monitor, verdicts: rows }) =>
+    rows.map((row) => ({ monitor, ...byVerdict((verdict) => row[verdict]) })),
+  );
   const rollup = (name: string, samples: Sample[]) =>
     gauge(`trustmonitor_rollup_${name}`, '', samples);
   const answered = regions.filter(({ counts }) => counts.length > 0);

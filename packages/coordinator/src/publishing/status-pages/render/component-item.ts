@@ -4,7 +4,7 @@ import { markup, type Markup } from '../../../platform/runtime/markup.ts';
 import { barsOf } from './bars.ts';
 import { declaredMark, sign } from './items.ts';
 import type { Words } from '../languages/index.ts';
-import type { ResponseTimes } from '../tables/response-times-table.ts';
+import type { ResponseTimes } from '../response-times.ts';
 import { DAYS } from '../view/day-view.ts';
 import type { ComponentView, PageView } from '../view/view.ts';
 import { coverage, fill, formatMilliseconds, formatMinutes, percent } from '../view/words.ts';

@@ -13,7 +13,7 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import { wordsOf, type Words } from '../languages/index.ts';
-import type { ResponseTimes } from '../tables/response-times-table.ts';
+import type { ResponseTimes } from '../response-times.ts';
 import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
 import type { PublicDeclared } from '../tables/declared-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';

@@ -1,0 +1,140 @@
+/** Sums rounds into a minute, and rows into a coarser one. Only results of closed rounds count, so an agent cannot invent a round. */
+import { histogramOf, mergeHistograms } from '@trustmonitor/alerting';
+import { DAY_MS, type Result, type Verdict } from '@trustmonitor/protocol';
+import { grouped } from '../../platform/runtime/grouped.ts';
+import { isAnswer } from '../../platform/store/latency.ts';
+import {
+  buildVerdictRow,
+  type FilledBucket,
+  type MinuteSums,
+  type RegionSums,
+  type StoredFigure,
+} from '../../platform/store/rollups/index.ts';
+import { listFinalResults, type WholeRound } from '../../platform/store/rounds/index.ts';
+
+/** An agent may sign any duration. A day's sum must fit a `bigint`, or it would stop all rollups and packing. */
+const LONGEST_US = 30 * DAY_MS * 1_000;
+
+interface Seen {
+  readonly result: Result;
+  readonly isSlow: boolean;
+}
+
+export function sumMinute(rounds: readonly WholeRound[]): MinuteSums {
+  const seen = rounds.flatMap((whole) =>
+    listFinalResults(whole).map(({ result, counted }) => ({
+      result,
+      isSlow:
+        counted && whole.round.votes.some(({ agent, slow }) => slow && agent === result.agent),
+    })),
+  );
+  return {
+    verdicts: byVerdict((verdict) => count(rounds, ({ round }) => round.verdict === verdict)),
+    regions: [...grouped(seen, ({ result }) => result.region)].map(([region, own]) =>
+      sumRegion(region, own),
+    ),
+  };
+}
+
+function sumRegion(region: string, seen: readonly Seen[]): RegionSums {
+  const results = seen.map(({ result }) => result);
+  const latenciesUs = results
+    .filter(isAnswer)
+    .map(({ phases }) => Math.min(phases.totalUs, LONGEST_US));
+  const failures = results.map(({ failure }) => failure && { [failure.class]: 1 });
+  const { buckets, counts } = histogramOf(latenciesUs);
+  return {
+    region,
+    up: count(results, ({ outcome }) => outcome === 'up'),
+    down: count(results, ({ outcome }) => outcome === 'down'),
+    abstain: count(results, ({ outcome }) => outcome === 'abstain'),
+    slow: count(seen, ({ isSlow }) => isSlow),
+    failures: addByName(failures, (a, b) => a + b),
+    totalUs: sum(latenciesUs, (us) => us),
+    buckets,
+    counts,
+    measurements: sumMeasurements(results),
+  };
+}
+
+function sumMeasurements(results: readonly Result[]): Record<string, StoredFigure> | null {
+  const all = results.flatMap((result) => ('measurements' in result && result.measurements) || []);
+  const figures = all.map(({ name, unit, value: text }) => {
+    const value = Number(text);
+    return { [storable(name)]: { unit: storable(unit), n: 1, sum: value, min: value, max: value } };
+  });
+  return addByName(figures, addFigures);
+}
+
+/** A bucket's own rows from those of its parts. */
+export function sumParts({ monitor, at, regions, verdicts }: FilledBucket): FilledBucket {
+  const atMs = at.getTime();
+  const byRegion = [...grouped(regions, ({ region }) => region)];
+  const rounds = buildVerdictRow(atMs, (column) => sum(verdicts, (row) => row[column]));
+  return {
+    monitor,
+    at,
+    regions: byRegion.map(([region, rows]) => ({ ...addRegions(rows), atMs, region })),
+    verdicts: verdicts.length === 0 ? [] : [rounds],
+  };
+}
+
+export function addRegions(rows: readonly RegionSums[]): Omit<RegionSums, 'region'> {
+  if (rows.length === 1 && rows[0] !== undefined) return rows[0];
+  return {
+    up: sum(rows, (row) => row.up),
+    down: sum(rows, (row) => row.down),
+    abstain: sum(rows, (row) => row.abstain),
+    slow: sum(rows, (row) => row.slow),
+    failures: addByName(
+      rows.map((row) => row.failures),
+      (a, b) => a + b,
+    ),
+    totalUs: sum(rows, (row) => row.totalUs),
+    ...mergeHistograms(rows),
+    measurements: addByName(
+      rows.map((row) => row.measurements),
+      addFigures,
+    ),
+  };
+}
+
+/** Null if there is no name. */
+function addByName<T>(
+  all: readonly (Readonly<Record<string, T>> | null | undefined)[],
+  add: (a: T, b: T) => T,
+) {
+  const entries = all.flatMap((one) => (one ? Object.entries(one) : []));
+  if (entries.length === 0) return null;
+  const byName = [...grouped(entries, ([name]) => name)];
+  return Object.fromEntries(
+    byName.map(([name, own]) => [name, own.map(([, one]) => one).reduce(add)]),
+  );
+}
+
+const addFigures = (a: StoredFigure, b: StoredFigure): StoredFigure => ({
+  unit: b.unit,
+  n: a.n + b.n,
+  sum: a.sum + b.sum,
+  min: Math.min(a.min, b.min),
+  max: Math.max(a.max, b.max),
+});
+
+export function byVerdict<T>(of: (verdict: Verdict) => T): Record<Verdict, T> {
+  return {
+    up: of('up'),
+    degraded: of('degraded'),
+    partial: of('partial'),
+    down: of('down'),
+    unknown: of('unknown'),
+  };
+}
+
+/** `jsonb` takes neither NUL nor half a surrogate pair, and one refusal would stop all rollups. */
+const storable = (text: string): string => Buffer.from(text).toString().replaceAll('\0', '\uFFFD');
+
+export const sum = <T>(all: readonly T[], of: (one: T) => number): number =>
+  all.reduce((total, one) => total + of(one), 0);
+
+const count = <T>(all: readonly T[], isCounted: (one: T) => boolean): number =>
+  sum(all, (one) => Number(isCounted(one)));

@@ -1,0 +1,20 @@
+/** The way to rollups. Only this folder knows their stored forms, and `npm run check` holds that. */
+export {
+  deleteNotes,
+  isRolledUp,
+  selectDirtyMinutes,
+  selectDueBuckets,
+  selectOldestDue,
+  takeDue,
+} from './queue-table.ts';
+export { selectDayLatencies, selectRoundsByDay } from './read-table.ts';
+export { readRows, readStored, replaceDue } from './read.ts';
+export { buildVerdictRow, VERDICTS, WIDTH_MS } from './rollup-rows.ts';
+export type { CoarseLevel, Level, RegionRow, RegionSums, Rollups } from './rollup-rows.ts';
+export type { StoredFigure, Stretch } from './rollup-rows.ts';
+export { HOURS_IN_ROWS_MS, ROLLUP_PARTITIONS, type FilledBucket } from './rollups-table.ts';
+export { deleteRollupBlocks, hasMinutesInRows, packParts, replaceRows } from './rollups-table.ts';
+export { selectOldestInRows, selectParts } from './rollups-table.ts';
+export type { MinuteSums } from './minute-sheet.ts';
+export { deleteClosedSheets } from './sheets-table.ts';
+export { storeMinutes } from './store-minutes.ts';

@@ -1,0 +1,133 @@
+/**
+ * The reader of rollups. Days are rows. Hours are rows for eight days, and then in their day's block. Minutes are on a
+ * sheet while their hour is due, and then in its block; releases up to 0.6.0 also wrote them as rows.
+ *
+ * A due bucket is read from its parts. So the current hour comes from minutes, and the current day from hours and minutes.
+ */
+import { outsideOf, type Span } from '@trustmonitor/evidence';
+import { grouped } from '../../runtime/grouped.ts';
+import { partsOf } from '../../runtime/parts.ts';
+import { startSlices } from '../../runtime/yield.ts';
+import type { Queryable } from '../database.ts';
+import { parseRegions, parseVerdicts } from './minute-sheet.ts';
+import { unpackHistogram } from './packed-histogram.ts';
+import { selectDue, selectStored } from './read-table.ts';
+import {
+  decodeRegions,
+  decodeVerdicts,
+  type RegionBlock,
+  type VerdictBlock,
+} from './rollup-block.ts';
+import {
+  PARTS,
+  WIDTH_MS,
+  type RegionRow,
+  type Rollups,
+  type Stretch,
+  type VerdictRow,
+} from './rollup-rows.ts';
+
+/** What one statement reads at most. */
+const BUCKETS_AT_ONCE = 10_000;
+const STRETCHES_AT_ONCE = 500;
+
+/** One stretch, which starts with a bucket of its level. */
+export async function readRows(db: Queryable, stretch: Stretch): Promise<Rollups> {
+  const found: Rollups[] = [];
+  for await (const part of readStored(db, await replaceDue(db, [stretch]))) found.push(part);
+  return {
+    regions: found.flatMap((one) => one.regions),
+    verdicts: found.flatMap((one) => one.verdicts),
+  };
+}
+
+/**
+ * Covers the stretches with such as are up to date, for `readStored`. `gaps` are whole minutes of a monitor to leave
+ * out. A bucket that overlaps one is read from its parts too, and so is lost once those have expired.
+ */
+export async function replaceDue<T extends Stretch>(
+  db: Queryable,
+  stretches: readonly T[],
+  gaps: ReadonlyMap<string, readonly Span[]> = new Map(),
+): Promise<T[]> {
+  const coarse = stretches.filter(({ level }) => level !== 'minute');
+  const due = grouped(await selectDue(db, coarse), ({ level, monitor }) => `${level} ${monitor}`);
+  const cover = (stretch: T): T[] => {
+    const { monitor, level } = stretch;
+    const widthMs = WIDTH_MS[level];
+    const outdated = (due.get(`${level} ${monitor}`) ?? []).map(({ atMs }) => ({
+      fromMs: atMs,
+      toMs: atMs + widthMs,
+    }));
+    const touched = (gaps.get(monitor) ?? []).map(({ fromMs, toMs }) => ({
+      fromMs: Math.floor(fromMs / widthMs) * widthMs,
+      toMs: Math.ceil(toMs / widthMs) * widthMs,
+    }));
+    const whole = outsideOf(stretch, [...outdated, ...touched]).map((span) => ({
+      ...stretch,
+      ...span,
+    }));
+    if (level === 'minute') return whole;
+    const finer = outsideOf(stretch, whole).map((span) => ({
+      ...stretch,
+      ...span,
+      level: PARTS[level],
+    }));
+    return [...whole, ...finer.flatMap(cover)];
+  };
+  return stretches.flatMap(cover);
+}
+
+/** Each stretch with its rows as they were last written, in slices. With `only`, the other rows are left out. */
+export async function* readStored<T extends Stretch>(
+  db: Queryable,
+  stretches: readonly T[],
+  only?: keyof Rollups,
+): AsyncGenerator<T & Rollups> {
+  for (const [level, all] of grouped(stretches, (one) => one.level)) {
+    const totalMs = all.reduce((sum, { fromMs, toMs }) => sum + Math.max(0, toMs - fromMs), 0);
+    const fitting = Math.ceil((all.length * BUCKETS_AT_ONCE * WIDTH_MS[level]) / totalMs);
+    for (const some of partsOf(all, Math.min(fitting, STRETCHES_AT_ONCE))) {
+      const texts = await selectStored(db, level, some, only);
+      const pause = startSlices();
+      for (const [i, stretch] of some.entries()) {
+        await pause();
+        yield { ...stretch, ...decode(stretch, JSON.parse(texts[i] ?? '{}') as Stored, only) };
+      }
+    }
+  }
+}
+
+interface Stored {
+  readonly regions: (RegionRow & { histogram: string | null })[] | null;
+  readonly verdicts: VerdictRow[] | null;
+  readonly regionBlocks: RegionBlock[] | null;
+  readonly verdictBlocks: VerdictBlock[] | null;
+  readonly sheets: [atMs: number, text: string][] | null;
+}
+
+function decode({ level, fromMs, toMs }: Stretch, stored: Stored, only?: keyof Rollups): Rollups {
+  const regions: RegionRow[] = (stored.regions ?? []).map(({ histogram, ...row }) =>
+    histogram === null ? row : { ...row, ...unpackHistogram(Buffer.from(histogram, 'hex')) },
+  );
+  const verdicts = stored.verdicts ?? [];
+  for (const [atMs, text] of stored.sheets ?? []) {
+    if (only !== 'verdicts') regions.push(...parseRegions(atMs, text));
+    if (only !== 'regions') verdicts.push(parseVerdicts(atMs, text));
+  }
+  // A late result rewrites an hour as a row, which stands for the one in its block until the day is packed again.
+  const unless = (newer: readonly { atMs: number }[]) => {
+    const known = new Set(newer.map(({ atMs }) => atMs));
+    return (atMs: number): boolean => atMs >= fromMs && atMs < toMs && !known.has(atMs);
+  };
+  const [lacksRegions, lacksVerdicts, slotMs] = [
+    unless(regions),
+    unless(verdicts),
+    WIDTH_MS[level],
+  ];
+  for (const block of stored.regionBlocks ?? [])
+    regions.push(...decodeRegions(block, slotMs, lacksRegions));
+  for (const block of stored.verdictBlocks ?? [])
+    verdicts.push(...decodeVerdicts(block, slotMs, lacksVerdicts));
+  return { regions, verdicts };
+}

@@ -1,0 +1,172 @@
+/** Closed rounds. A round that was open when a coordinator stopped is not stored: it decided nothing. */
+import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import { plainArray, textArray, timeArray } from '../arrays.ts';
+import type { Queryable } from '../database.ts';
+import { epochMs } from '../sql-time.ts';
+import { unpackRounds } from './block.ts';
+import { packedHours, selectPacked, type TimeRange } from './blocks-table.ts';
+import { readJournal, selectJournalled, selectJournalledById } from './journal-table.ts';
+import type { StoredRound } from './stored-round.ts';
+
+/** Writes closed rounds and marks their minutes for rollup. */
+export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]): Promise<void> {
+  if (rounds.length === 0) return;
+  await tx.query(
+    `with stored as (
+       insert into round (id, monitor, revision, opened_at, closed_at, verdict, required,
+                          members, votes)
+       select * from unnest($1::uuid[], $2::text[], $3::int[], $4::timestamptz[],
+                            $5::timestamptz[], $6::text[], $7::int[], $8::text[]::jsonb[],
+                            $9::text[]::jsonb[])
+       returning id, monitor)
+     insert into rollup_dirty (minute, monitors)
+     select date_bin('1 minute', uuid7_time(id), 'epoch'), array_agg(distinct monitor)
+       from stored group by 1`,
+    [
+      plainArray(rounds.map((round) => round.id)),
+      textArray(rounds.map((round) => round.monitor)),
+      plainArray(rounds.map((round) => round.revision)),
+      timeArray(rounds.map((round) => round.openedAtMs)),
+      timeArray(rounds.map((round) => round.closedAtMs)),
+      textArray(rounds.map((round) => round.verdict)),
+      plainArray(rounds.map((round) => round.required)),
+      textArray(rounds.map((round) => JSON.stringify(round.members))),
+      textArray(rounds.map((round) => JSON.stringify(round.votes))),
+    ],
+  );
+}
+
+/** Selects a `StoredRound`. */
+export const ROUND_COLUMNS = `id, monitor, revision, ${epochMs('opened_at')} as "openedAtMs",
+  ${epochMs('closed_at')} as "closedAtMs", verdict, required, members, votes`;
+
+export async function selectRound(db: Queryable, id: Uuid7): Promise<StoredRound | null> {
+  const { rows } = await db.query<StoredRound>(
+    `select ${ROUND_COLUMNS} from round where id = $1
+     union select ${ROUND_COLUMNS} from kept_round where id = $1`,
+    [id],
+  );
+  return (
+    rows[0] ??
+    (await selectJournalledById(db, [id]))[0]?.round ??
+    (await selectPacked(db, [id])).rounds[0] ??
+    null
+  );
+}
+
+export interface RoundFilter {
+  /** Range of opening times: `from` is inclusive, `to` exclusive. */
+  readonly from: Date | null;
+  readonly to: Date | null;
+  readonly before: Uuid7 | null;
+}
+
+/**
+ * One page of a monitor's rounds, newest first. Ids begin with the time that the round was opened:
+ * all three bounds are ranges of one index.
+ */
+export async function selectRoundPage(
+  db: Queryable,
+  monitor: string,
+  filter: RoundFilter,
+  limit: number,
+): Promise<StoredRound[]> {
+  const { from, to, before } = filter;
+  const { rows } = await db.query<StoredRound>(
+    `select ${ROUND_COLUMNS} from round
+      where monitor = $1
+        and id >= coalesce(uuid7_floor($2), '00000000-0000-0000-0000-000000000000')
+        and id < coalesce(least(uuid7_floor($3), $4::uuid),
+                          'ffffffff-ffff-ffff-ffff-ffffffffffff')
+      order by id desc limit $5`,
+    [monitor, from, to, before, limit],
+  );
+  return withPacked(db, monitor, { filter, limit }, rows);
+}
+
+/** Adds the rounds in the journal and in blocks, as far back as the page reaches. */
+async function withPacked(
+  db: Queryable,
+  monitor: string,
+  { filter, limit }: { readonly filter: RoundFilter; readonly limit: number },
+  inRows: readonly StoredRound[],
+): Promise<StoredRound[]> {
+  const { from, to, before } = filter;
+  const [fromMs, toMs] = [from?.getTime() ?? 0, to?.getTime() ?? Infinity];
+  const beforeMs = Math.min(toMs, before === null ? Infinity : uuid7Time(before) + 1);
+  const isWanted = ({ id }: StoredRound): boolean =>
+    uuid7Time(id) >= fromMs && uuid7Time(id) < toMs && (before === null || id < before);
+  let page = [...inRows];
+  const add = (rounds: readonly StoredRound[]): void => {
+    page = newestFirst([...page, ...rounds.filter(isWanted)]).slice(0, limit);
+  };
+  const reachMs = (): number => {
+    const last = page[limit - 1];
+    return last === undefined ? fromMs : uuid7Time(last.id);
+  };
+  const journal = readJournal(db, new Set([monitor]), { fromMs: reachMs(), beforeMs });
+  for await (const { endMs, rounds } of journal) {
+    if (endMs <= reachMs()) break;
+    add(rounds.map(({ round }) => round));
+  }
+  for await (const { endMs, block } of packedHours(db, monitor, { fromMs: reachMs(), beforeMs })) {
+    if (endMs <= reachMs()) break;
+    add(await unpackRounds(monitor, block.rounds));
+  }
+  return page;
+}
+
+/** Each once: a round stays in the journal for a while after it is packed. */
+const newestFirst = (rounds: readonly StoredRound[]): StoredRound[] =>
+  [...new Map(rounds.map((round) => [round.id, round])).values()].toSorted((a, b) =>
+    a.id < b.id ? 1 : -1,
+  );
+
+/** A monitor's rounds that opened in a finite range, oldest first. */
+export async function selectRounds(
+  db: Queryable,
+  monitor: string,
+  range: TimeRange,
+): Promise<StoredRound[]> {
+  const { fromMs, beforeMs } = range;
+  const { rows } = await db.query<StoredRound>(
+    `select ${ROUND_COLUMNS} from round where monitor = $1 and id >= uuid7_floor($2) and id < uuid7_floor($3)`,
+    [monitor, new Date(Math.max(0, fromMs)), new Date(Math.max(0, beforeMs))],
+  );
+  const found = [rows, (await selectJournalled(db, [monitor], range)).map(({ round }) => round)];
+  // Last, because the others may be packed meanwhile.
+  for await (const { block } of packedHours(db, monitor, range)) {
+    const packed = await unpackRounds(monitor, block.rounds);
+    found.push(packed.filter(({ id }) => uuid7Time(id) >= fromMs && uuid7Time(id) < beforeMs));
+  }
+  return newestFirst(found.flat()).toReversed();
+}
+
+/** Each monitor's last round, if it has one. This is quickest for those that are not steady. */
+export async function selectLastRounds(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<StoredRound[]> {
+  const { rows } = await db.query<StoredRound>(
+    `select last.* from unnest($1::text[]) as u (monitor),
+       lateral (select ${ROUND_COLUMNS} from round where monitor = u.monitor order by id desc limit 1) as last
+      where not exists (select from monitor_state where monitor = u.monitor and steady_round > last.id)`,
+    [monitors],
+  );
+  const inRows = new Map(rows.map((round) => [round.monitor, [round]]));
+  const ever = { from: null, to: null, before: null };
+  const found: StoredRound[] = [];
+  for (const id of monitors)
+    found.push(...(inRows.get(id) ?? (await selectRoundPage(db, id, ever, 1))));
+  return found;
+}
+
+/** No round of a release without timelines that is still kept is older; null if there is none. */
+export async function selectFirstRoundMs(db: Queryable, monitor: string): Promise<number | null> {
+  const { rows } = await db.query<{ at: Date | null }>(
+    `select least((select uuid7_time(id) from round where monitor = $1 order by id limit 1),
+                  (select min(hour) from round_block where monitor = $1)) as at`,
+    [monitor],
+  );
+  return rows[0]?.at?.getTime() ?? null;
+}

@@ -1,0 +1,46 @@
+/** The response times that a page shows: medians over all regions. */
+import { countOf, mergeHistograms, quantile, type Histogram } from '@trustmonitor/alerting';
+import { HOUR_MS } from '@trustmonitor/protocol';
+import { grouped } from '../../platform/runtime/grouped.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { readStored, replaceDue } from '../../platform/store/rollups/index.ts';
+
+const HOURS = 24;
+
+export interface ResponseTimes {
+  readonly medianUs: number;
+  /** Of each hour, ending with this one; null without an answer. */
+  readonly hoursUs: readonly (number | null)[];
+}
+
+/** By monitor, for those with an answer. */
+export async function selectResponseTimes(
+  db: Queryable,
+  monitors: readonly string[],
+  nowMs: number,
+): Promise<Map<string, ResponseTimes>> {
+  const fromMs = (Math.floor(nowMs / HOUR_MS) - HOURS + 1) * HOUR_MS;
+  const day = { level: 'hour' as const, fromMs, toMs: fromMs + HOURS * HOUR_MS };
+  const stretches = await replaceDue(
+    db,
+    [...new Set(monitors)].map((monitor) => ({ monitor, ...day })),
+  );
+  const hoursOf = new Map<string, Map<number, Histogram>>();
+  for await (const { monitor, regions } of readStored(db, stretches, 'regions')) {
+    const answered = regions.filter((row) => countOf(row) > 0);
+    for (const [hourMs, rows] of grouped(answered, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
+      const hours = hoursOf.get(monitor) ?? new Map<number, Histogram>();
+      hoursOf.set(monitor, hours.set(hourMs, mergeHistograms(rows)));
+    }
+  }
+  return new Map(
+    [...hoursOf].map(([monitor, hours]) => {
+      const medianUs = quantile(mergeHistograms([...hours.values()]), 0.5) ?? 0;
+      const hoursUs = Array.from({ length: HOURS }, (_, i) => {
+        const hour = hours.get(fromMs + i * HOUR_MS);
+        return hour === undefined ? null : quantile(hour, 0.5);
+      });
+      return [monitor, { medianUs, hoursUs }];
+    }),
+  );
+}
