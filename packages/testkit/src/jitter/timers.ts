@@ -1,7 +1,7 @@
 /** Delays the coordinator's background jobs. */
 import type { Delays } from './delays.ts';
 
-/** Periodic work waits for a whole second of the monotonic clock: see `tick.ts` in the coordinator. */
+/** A background job waits for a whole second of the monotonic clock: see `tick.ts` in the coordinator. */
 const TICK_MS = 1_000;
 const COORDINATOR = /coordinator\/(dist|src)\//;
 
