@@ -66,6 +66,10 @@ describe('tofu', async () => {
     { type: 'journey', steps: [{ name: 'Open', request: { url, json: { id: 0.1 } } }] },
     { type: 'browser', url },
     { type: 'vendor', url },
+    ...['postgres', 'redis', 'mqtt', 'snmp', 'ntp'].map((type) => ({
+      type,
+      url: `${type}://${host}:9`,
+    })),
   ];
 
   function listBases({ kind }: ResourceType): Input[] {

@@ -288,6 +288,7 @@ interface AssertionsProps extends PartProps {
 }
 
 export function Assertions({ rows, ...props }: AssertionsProps) {
+  const isService = kindOf(props.draft.type)?.serviceOf !== undefined;
   return (
     <TextArea
       label="Assertions (one per line)"
@@ -295,8 +296,8 @@ export function Assertions({ rows, ...props }: AssertionsProps) {
       rows={rows}
       hint={
         <>
-          such as <code>status == 200</code>, <code>body contains "ok"</code>. A failing one is an
-          outage.
+          such as <code>{isService ? 'latency < 1s' : 'status == 200'}</code>,{' '}
+          <code>body contains "ok"</code>. A failing one is an outage.
         </>
       }
     />

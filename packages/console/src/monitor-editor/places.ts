@@ -19,7 +19,7 @@ interface Schema {
 }
 
 export interface Place {
-  readonly shape: 'text' | 'number' | 'switch' | 'choice' | 'list';
+  readonly shape: 'text' | 'number' | 'switch' | 'choice' | 'list' | 'lines';
   readonly options: readonly string[];
   /** The default; undefined if there is none. */
   readonly usual: unknown;
@@ -41,7 +41,7 @@ export function placeOf(kind: CheckKind, pointer: string): Place | null {
   const [first] = schemas;
   if (first === undefined) return null;
   return {
-    shape: shapeOf(first),
+    shape: schemas.some(({ properties }) => properties?.['secret']) ? 'lines' : shapeOf(first),
     options: first.enum?.map(String) ?? [],
     usual: valueAt(name in kind.input ? defaultsOf(kind) : { [name]: row?.default }, pointer),
     mayBeOff: schemas.some((one) => one.const === false),

@@ -59,6 +59,8 @@ export function Setting({ kind, hint, ...common }: SettingProps) {
         />
       );
     }
+    case 'lines':
+      return <LinesAt {...common} />;
     case 'switch':
       return (
         <div className="boxes">

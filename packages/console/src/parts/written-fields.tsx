@@ -87,7 +87,7 @@ export function TextAt({ of, at, syntax = 'text', ...rest }: TextProps) {
   );
 }
 
-/** For PEM. A stored secret is never shown, and returns when the text is emptied. */
+/** For PEM and queries. A stored secret is never shown, and returns when the text is emptied. */
 export function LinesAt({ of, at, label, hint }: PlaceProps & { readonly hint?: string }) {
   const value = valueAt(of.written, at);
   const [stored] = useState('secretRef' in asFields(value) ? value : undefined);

@@ -135,6 +135,16 @@ describe('certificate', () => {
     );
   });
 
+  test('of the monitor itself is called a client certificate', () => {
+    const findings = served('a', 10.5, 90).findings!.map((one) => ({
+      ...one,
+      values: { ...one.values, role: ['client'] },
+    }));
+    expect(watch('certificate').play(5, { findings })).toEqual([
+      'The client certificate of shop.example expires in 10 days',
+    ]);
+  });
+
   test('warns again as the end comes closer, and resolves after a renewal', () => {
     const shop = watch('certificate');
     expect(shop.play(24 * 23, served('a', 22, 90), { everyMs: 3_600_000 })).toEqual(

@@ -29,6 +29,7 @@ test('warn lines go only to agents that take them, and the others still check', 
 test.each([
   ['final-url', { assertions: ['url contains "/app"'] }],
   ['bypass', { http: { cache: 'bypass' } }],
+  ['redis', { url: 'redis://cache.example' }],
 ])('a released agent is not asked for %s', async (id, settings) => {
   network.voteAll(id, 'up');
   await api.create(id, settings);
