@@ -137,9 +137,12 @@ module.exports = {
     },
     {
       name: 'store-in-coordinator',
-      comment: 'Only the coordinator talks to PostgreSQL',
+      comment: 'Only the coordinator talks to PostgreSQL, and the probe of that type',
       severity: 'error',
-      from: { path: '^packages/(?!(coordinator|testkit)/)[^/]+/src/' },
+      from: {
+        path: '^packages/(?!(coordinator|testkit)/)[^/]+/src/',
+        pathNot: '^packages/probes/src/services/postgres\\.ts$',
+      },
       to: { path: '(^|/)node_modules/(@types/)?pg/' },
     },
     {

@@ -12,7 +12,7 @@ import { pino } from 'pino';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { findPlugins, readPluginsFile } from '../src/plugins.ts';
-import { programOf } from './kit/service.ts';
+import { programOf } from '../../probes/test/support/servers.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-recipes-'));
 afterAll(() => rm(folder, { recursive: true }));

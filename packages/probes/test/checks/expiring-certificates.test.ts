@@ -49,7 +49,7 @@ const WITHOUT_TLS = [
   'snmp',
   'ntp',
 ];
-/** Their real servers have such a certificate: see the agent's `test/services`. */
+/** Their real servers have such a certificate: see `test/services`. */
 const IN_SCENARIOS = ['postgres', 'mysql', 'redis', 'mongodb', 'mqtt', 'amqp', 'docker'];
 
 const MONITORS: Partial<Record<string, () => Promise<Monitored>>> = {

@@ -1,4 +1,4 @@
-/** Servers that real ones cannot be made to be. The agent's scenarios run the real ones. */
+/** Servers that real ones cannot be made to be. The scenarios beside this file run the real ones. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';

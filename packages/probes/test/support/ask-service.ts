@@ -1,9 +1,9 @@
 /** Checks a service as an agent does. */
 import type { MonitorInput } from '@trustmonitor/protocol';
 import { expect } from 'vitest';
-import { probeAt, type Options } from '../../../probes/test/support/probing.ts';
-import { PASSWORD } from '../kit/real-services.ts';
-import type { Service } from '../kit/service.ts';
+import { probeAt, type Options } from './probing.ts';
+import { PASSWORD } from './real-services.ts';
+import type { Service } from './servers.ts';
 
 type More = Omit<MonitorInput, 'name' | 'url'>;
 

@@ -10,8 +10,8 @@ import {
   PASSWORD,
   startSnmpd,
   WRONG_LOGIN,
-} from '../kit/real-services.ts';
-import { ask, expectDownWhileFrozen, SHORTLY, soon } from './ask.ts';
+} from '../support/real-services.ts';
+import { ask, expectDownWhileFrozen, SHORTLY, soon } from '../support/ask-service.ts';
 
 const [CONTACT, LOCATION] = ['1.3.6.1.2.1.1.4.0', '.1.3.6.1.2.1.1.6.0'];
 

@@ -12,9 +12,9 @@ import {
   openServers,
   startMariadb,
   WRONG_LOGIN,
-} from '../kit/real-services.ts';
-import { whileFrozen } from '../kit/service.ts';
-import { ask, expectDownWhileFrozen, expectTls, SHORTLY, soon } from './ask.ts';
+} from '../support/real-services.ts';
+import { whileFrozen } from '../support/servers.ts';
+import { ask, expectDownWhileFrozen, expectTls, SHORTLY, soon } from '../support/ask-service.ts';
 
 test('PostgreSQL', async () => {
   const { servers } = openServers();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { onTestFinished, test } from 'vitest';
-import { programOf, Servers } from './service.ts';
+import { programOf, Servers } from './servers.ts';
 
 export const PASSWORD = 'right-horse';
 export const LOGIN = `monitor-1:${PASSWORD}`;

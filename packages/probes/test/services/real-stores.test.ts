@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { symlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { createGuard } from '@trustmonitor/probes';
+import { createGuard } from '../../src/index.ts';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { deserialize, serialize } from 'bson';
 import { expect } from 'vitest';
-import { startDnsServer } from '../../../probes/test/support/dns-server.ts';
-import { using } from '../../../probes/test/support/probing.ts';
+import { startDnsServer } from '../support/dns-server.ts';
+import { using } from '../support/probing.ts';
 import {
   CA,
   LOGIN,
@@ -18,9 +18,9 @@ import {
   PASSWORD,
   startMongod,
   WRONG_LOGIN,
-} from '../kit/real-services.ts';
-import { programOf } from '../kit/service.ts';
-import { ask, expectDownWhileFrozen, expectTls, soon } from './ask.ts';
+} from '../support/real-services.ts';
+import { programOf } from '../support/servers.ts';
+import { ask, expectDownWhileFrozen, expectTls, soon } from '../support/ask-service.ts';
 
 needs('redis-cli', 'redis-check-rdb')('Redis', async () => {
   const { servers, files } = openServers();

@@ -3,8 +3,8 @@
 import { userInfo } from 'node:os';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { expect } from 'vitest';
-import { CA, LOGIN, needs, openServers, PASSWORD, WRONG_LOGIN } from '../kit/real-services.ts';
-import { ask, expectDownWhileFrozen, expectTls, soon } from './ask.ts';
+import { CA, LOGIN, needs, openServers, PASSWORD, WRONG_LOGIN } from '../support/real-services.ts';
+import { ask, expectDownWhileFrozen, expectTls, soon } from '../support/ask-service.ts';
 
 needs('mosquitto', 'mosquitto_pub')('Mosquitto', async () => {
   const { servers, files } = openServers();
