@@ -31,10 +31,12 @@ async function sealFailures(count: number, monitor = 'shop'): Promise<Job[]> {
   const jobs: Job[] = [];
   for (let i = 0; i < count; i += 1) {
     const job = network.job(check, { monitor });
-    const before = network.coordinator.deliveries.length;
+    const before = network.coordinator.batches.length;
     network.coordinator.send(job);
     jobs.push(job);
-    if (before < 8) await expect.poll(() => deliveries().length).toBeGreaterThan(before);
+    // Only eight may be without a receipt, so later ones do not arrive.
+    if (before < 8)
+      await expect.poll(() => network.coordinator.resultsOf(job.round)).not.toEqual([]);
   }
   return jobs;
 }
