@@ -13,6 +13,13 @@ afterAll(async () => {
 });
 await network.start();
 const { sql } = network;
+// Two late rounds are notified to every channel, which would take the answers that a test has scripted.
+await sql.rows(
+  `create function skip_row() returns trigger language plpgsql as 'begin return null; end';
+   create trigger skip_unknown before insert on outbox for each row
+     when (new.payload ->> 'type' in ('monitoring.unknown', 'monitoring.restored'))
+     execute function skip_row()`,
+);
 beforeEach(() => network.showLogsOnFailure());
 
 /** A new channel, and a monitor that notifies it. */

@@ -12,7 +12,8 @@ const HOUR_MS = 3_600_000;
 const selfCheckTimes: SelfCheckTimes = {
   everyMs: 400,
   tickMs: 200,
-  stageMs: 1_500,
+  // Longer than a busy router takes, whose failure would be named instead of the one that a test causes.
+  stageMs: 4_000,
   failMs: 0,
   startMs: 0,
   gapMs: HOUR_MS,

@@ -110,10 +110,11 @@ test('a new silence of its team holds an outage back', async () => {
   const until1h = new Date(Date.now() + 3_600_000).toISOString();
   const silence = { match: { monitors: ['quiet'] }, until: until1h, reason: 'known' };
   await createSilence(parts, silence, SYSTEM, Reach.ALL);
-  // Once a later change is followed, the silence has been read too.
-  await setChannel('/newer');
-  await watch('first');
-  await until('the change', () => about('first').length);
+  // A read begins with the channels. The one that sees the first change has ended when another sees the second.
+  for (const path of ['/later', '/newer']) {
+    await setChannel(path);
+    await until(`${path} to be read`, () => JSON.stringify(outages.channels).includes(path));
+  }
   scheduled.set('quiet', { ...scheduledMonitor('quiet', QUICK), nextTickAt: 0 });
   await watch('loud');
   await until('the other outage', () => about('loud').length);

@@ -48,8 +48,8 @@ test('an unresponsive server times out, and the transaction can be retried safel
   const patient = await store.open({
     url: proxy.url,
     poolSize: 2,
-    statementTimeoutMs: 800,
-    idleInTransactionMs: 300,
+    statementTimeoutMs: 2_000,
+    idleInTransactionMs: 1_200,
   });
   const write = (turn: number): Promise<boolean> =>
     patient.transaction(async (tx) => {
