@@ -73,6 +73,7 @@ export function findPlainFaults(fields: readonly Field[], config: Wire): Fault[]
 }
 
 const PASSWORD_IN_URL = /:\/\/[^/\s:@]*:[^/\s@]+@/;
+const PLACES_FOR_URL = 'http.auth, http.query, or a password such as postgres.password';
 const NAMED_VALUES = ['headers', 'query', 'arguments', 'parameters', 'json', 'form'];
 
 /** A warning for each visible attribute that seems to hold a secret. It names no line, which Terraform would print. */
@@ -95,7 +96,7 @@ export function warnOfPrinted(fields: readonly Field[], planned: Wire): Diagnost
     );
     if (!hasSecret) return [];
     const name = fieldName([...path.slice(0, -1).map(snakeCase), field.name]);
-    const place = twin?.name ?? (name === 'url' ? 'http.auth or http.query' : null);
+    const place = twin?.name ?? (name === 'url' ? PLACES_FOR_URL : null);
     const move = place === null ? '' : `Move the secret to ${place}, which plans hide. `;
     const detail = `${move}Terraform also hides a value that is wrapped in sensitive().`;
     return warn(`${name} seems to hold a secret, and plans show it`, detail);

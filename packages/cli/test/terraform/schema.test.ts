@@ -70,6 +70,7 @@ describe('what a plan shows', () => {
   test.each([
     [{ url: 'https://ada:pw@shop.example/' }, 'url', 'http.auth'],
     [{ url: `${url}?api_key=abc123` }, 'url', 'http.query'],
+    [{ url: 'postgres://ada:pw@db.example/shop' }, 'url', 'postgres.password'],
     [{ url, http: { headers: { 'x-api-key': 'abc123' } } }, 'http.plain_headers', 'headers'],
   ])('%j is warned of, without its line', (input, name, place) => {
     expect(warnOfPrinted(monitor.fields, configure(input))).toEqual([
