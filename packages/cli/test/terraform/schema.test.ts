@@ -32,7 +32,7 @@ const listBlocks = (fields: readonly Field[]): (readonly Field[])[] => [
   ...fields.flatMap(({ block }) => (block === null ? [] : listBlocks(block))),
 ];
 
-describe.each(listResourceTypes())('$name', ({ fields }) => {
+describe.each(listResourceTypes())('$name', ({ kind, fields }) => {
   test('has distinct names that Terraform accepts', () => {
     for (const block of listBlocks(fields)) {
       const names = block.map(({ name }) => name);
@@ -45,7 +45,9 @@ describe.each(listResourceTypes())('$name', ({ fields }) => {
       block.filter((one) => !one.isSensitive && !one.block),
     );
     const credential = /(?:password|token|secrets?|key|^headers|ping_url|invitation_url|^ical)$/;
-    expect(shown.map(({ name }) => name).filter((name) => credential.test(name))).toEqual([]);
+    // A monitor's `redis.key` names a value.
+    const harmless = kind.name === 'monitor' ? ['key'] : [];
+    expect(shown.map(({ name }) => name).filter((name) => credential.test(name))).toEqual(harmless);
   });
 
   test('gets back every value that it gives to Terraform', () => {
