@@ -42,6 +42,7 @@ test('optional settings have defaults', () => {
     browserConcurrency: 2,
     browserMemoryMb: 1_024,
     concurrency: 512,
+    containerSockets: [],
     spoolMaxBytes: 268_435_456,
     loopDelayLimitMs: 250,
     logLevel: 'info',

@@ -87,7 +87,7 @@ async function query(client: pg.Client, visit: Visit): Promise<Value> {
   const request = {
     text: own ?? USUAL_QUERY,
     rowMode: 'array' as const,
-    types: { getTypeParser: readAsText } as pg.CustomTypesConfig,
+    types: { getTypeParser: readAsText },
     // It takes one statement, so none can follow a COMMIT.
     ...(own !== undefined && { queryMode: 'extended' }),
   };

@@ -4,7 +4,7 @@ import { badField, missing, refuseFields } from '../../parsing/bad-field.ts';
 import { Strict } from '../../schema.ts';
 import { isObject, mapValues } from '../../values/objects.ts';
 import { builtInPlugin } from '../built-in.ts';
-import type { IpFamily, SecretRef, SentText, TlsSettings } from '../common.ts';
+import type { IpFamily, SecretRef, TlsSettings } from '../common.ts';
 import { completeTls, TextInput, TlsInput, type SecretCollector } from '../input.ts';
 import {
   checkKind,
@@ -214,7 +214,7 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
     tls: mode === 'off' ? null : { ...USUAL_TLS, verify: mode === 'verified', ...tls },
     isTlsOptional: mode === 'optional',
     ipFamily,
-    options: options as Record<string, SentText>,
+    options,
   };
   if (service.isTlsOptional && rules.schemes[scheme] !== 'optional') {
     throw badField('/url', `makes TLS optional, which ${type} cannot negotiate: write tls=true`);
