@@ -3,6 +3,7 @@
 import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -37,7 +38,10 @@ async function install(released: Released) {
   return { network, sql, older, next: join(folder, 'next/packages/coordinator') };
 }
 
-describe.each(VERSIONS.filter((version) => version < '0.6.0'))('%s', async (version) => {
+/** 0.1.0 has no installed server to upgrade. */
+const OLDER = VERSIONS.filter((version) => version >= '0.2.0' && version < '0.6.0');
+
+describe.each(OLDER)('%s', async (version) => {
   const released = isLongRun ? await releasedProgram(version) : null;
   const installed = released && (await install(released));
 
@@ -85,7 +89,11 @@ describe.each(VERSIONS.filter((version) => version < '0.6.0'))('%s', async (vers
       await network.coordinator.end('SIGTERM');
 
       await writeFile(mark, version);
-      await network.startReplica(join(next, MAIN));
+      await writeFile(
+        join(older, MAIN),
+        `import ${JSON.stringify(pathToFileURL(join(next, MAIN)))};`,
+      );
+      await network.startCoordinator();
       await rm(mark);
       await until('the journal', () => sql.count('journal'));
       await until('a sheet', () => sql.count('minute_sheet'));
