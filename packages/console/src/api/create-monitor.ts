@@ -16,12 +16,13 @@ export async function createMonitor(
   if ('id' in written || name === '') return post(written);
   const taken = [...known];
   for (let attempt = 1; ; attempt += 1) {
-    const id = taken.includes(slugOf(name)) ? freeIdOf(name, taken) : null;
+    const free = freeIdOf(name, taken);
+    const id = free === slugOf(name) ? null : free;
     try {
       return await post(id === null ? written : { ...written, id });
     } catch (error) {
       if (!isTaken(error) || attempt === MAX_ATTEMPTS) throw error;
-      taken.push(id ?? slugOf(name));
+      taken.push(free);
     }
   }
 }

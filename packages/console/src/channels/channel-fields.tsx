@@ -1,10 +1,10 @@
 /** The form to add or edit a channel, which tests the settings before it saves them. */
-import type { Channel, ChannelType } from '@trustmonitor/protocol';
+import { newIdOf, type Channel, type ChannelType } from '@trustmonitor/protocol';
 import { type ReactNode, useState } from 'react';
 import { getAll, Unchecked, write } from '../api/client.ts';
 import { isSame } from '../model/fields.ts';
 import { toggled } from '../model/sets.ts';
-import { freeIdOf, newIdOf } from '../model/new-id.ts';
+import { freeIdOf } from '../model/new-id.ts';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';

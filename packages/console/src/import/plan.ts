@@ -1,6 +1,8 @@
 /** Plans an import: fills in secrets and leaves existing objects untouched. */
 import {
   checkKindOf,
+  newIdOf,
+  slugOf,
   testedFields,
   type ChannelInput,
   type FiledMonitor,
@@ -64,7 +66,12 @@ export function candidatesOf(
     return { id, spec, asks: [...asks], state: isComplete ? 'ready' : 'incomplete' };
   }
   return {
-    monitors: source.imported.monitors.map((one) => candidateOf('monitor', one.id ?? '', one)),
+    monitors: source.imported.monitors.map((one) => {
+      const { id = '', name = id } = one;
+      // An earlier release's import split the name at its accents.
+      const isEarlier = id === newIdOf(name) && existing.monitor.has(slugOf(name));
+      return candidateOf('monitor', isEarlier ? slugOf(name) : id, one);
+    }),
     channels: source.imported.channels.map((one) => candidateOf('channel', one.id, one)),
   };
 }

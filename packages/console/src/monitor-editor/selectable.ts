@@ -1,5 +1,5 @@
 /** What status pages would select a monitor by, from its fields as they are written so far. */
-import { slugOf, type PlacesQuery } from '@trustmonitor/protocol';
+import { newIdOf, type PlacesQuery } from '@trustmonitor/protocol';
 import type { Fields } from '../model/fields.ts';
 
 const textOf = (value: unknown): string | null => (typeof value === 'string' ? value.trim() : null);
@@ -10,7 +10,7 @@ export function selectableOf(id: string | null, written: Fields): PlacesQuery {
     ([key, value]) => [key, String(value)] as const,
   );
   return {
-    id: id ?? textOf(written['id']) ?? slugOf(name),
+    id: id ?? textOf(written['id']) ?? newIdOf(name),
     name,
     group: textOf(written['group']),
     labels: Object.fromEntries(labels),

@@ -1,7 +1,11 @@
 /** Edits the name and the steps of one escalation, and leaves the rest of the routing as it is. */
-import { ESCALATION_LABEL, escalationIdOf, type RoutingInput } from '@trustmonitor/protocol';
+import {
+  ESCALATION_LABEL,
+  escalationIdOf,
+  newIdOf,
+  type RoutingInput,
+} from '@trustmonitor/protocol';
 import { fieldText, withFields, type Fields } from '../model/fields.ts';
-import { newIdOf } from '../model/new-id.ts';
 import { showToast } from '../model/toast.ts';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';

@@ -1,11 +1,10 @@
 /** The form for a rotation. For a new one, it also writes the routing rule that sends it the alerts. */
 import { route } from '@trustmonitor/client';
-import type { Rotation } from '@trustmonitor/protocol';
+import { newIdOf, type Rotation } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { getVersioned, hasStatus, putVersioned, type Versioned } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { unlessEmpty } from '../model/fields.ts';
-import { newIdOf } from '../model/new-id.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Folded } from '../parts/fold.tsx';

@@ -1,6 +1,6 @@
 /** Edits a status page in place, as visitors see it. */
 import { route } from '@trustmonitor/client';
-import type { StatusPage } from '@trustmonitor/protocol';
+import { newIdOf, type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { getVersioned, putVersioned, remove } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
@@ -15,7 +15,6 @@ import {
   type Member,
   type PageChanges,
 } from './page-draft.ts';
-import { newIdOf } from '../model/new-id.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton, useAction } from '../parts/act.tsx';
 import { ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';

@@ -1,13 +1,12 @@
 /** The settings of a status page that are not edited in place. */
 import { route } from '@trustmonitor/client';
-import type { StatusPage } from '@trustmonitor/protocol';
+import { newIdOf, type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useAll, useResource } from '../api/resource.ts';
 import { readSites, type PageChanges } from './page-draft.ts';
 import { PageFooter } from './footer.tsx';
 import { LogoField } from './logo.tsx';
 import { optionsOf } from './labels.ts';
-import { newIdOf } from '../model/new-id.ts';
 import { Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';

@@ -1,6 +1,6 @@
 /** What the on-call forms write, and what they say before a change. */
+import { newIdOf } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { newIdOf } from '../../src/model/new-id.ts';
 import { caveatsOf, lossesWithout } from '../../src/recipients/consequences.ts';
 import { NEXT, withRotation } from '../../src/on-call/routing-rule.ts';
 import { keepingTurn, whoseTurn } from '../../src/on-call/turns.ts';

@@ -19,6 +19,35 @@ export function slugOf(name: string): string {
   return `${rest === '' ? 'id' : rest}-${digestOf(name)}`;
 }
 
+/** Latin letters that Unicode does not split into a plain letter and an accent. */
+const SPELLINGS: Readonly<Record<string, string>> = {
+  ß: 'ss',
+  æ: 'ae',
+  œ: 'oe',
+  ø: 'o',
+  ł: 'l',
+  đ: 'd',
+  ð: 'd',
+  þ: 'th',
+  ħ: 'h',
+  ı: 'i',
+};
+
+/**
+ * The id of something new that is stored with its id: `Café München` becomes `cafe-munchen`. `slugOf`
+ * splits a word at an accent, and must keep doing so, because files refer to the ids that it derives.
+ */
+export const newIdOf = (name: string): string =>
+  slugOf(
+    name
+      .normalize('NFD')
+      .replace(
+        /(\p{Script=Latin})\p{M}*/gu,
+        (_, letter: string) => SPELLINGS[letter.toLowerCase()] ?? letter,
+      )
+      .normalize('NFC'),
+  );
+
 /** FNV-1a (64 bit) of the name, however its characters are composed, spaced and capitalised. */
 function digestOf(name: string): string {
   let hash = 0xcbf29ce484222325n;

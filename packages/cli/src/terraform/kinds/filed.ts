@@ -3,7 +3,8 @@ import { at, checkItem, memberOf, schemaAt } from '@trustmonitor/import/monitors
 import {
   isProbed,
   MONITOR_KIND,
-  monitorIdOf,
+  monitorNameOf,
+  newIdOf,
   PERSONAL_CHANNEL_KIND,
   PlanInput,
   SLO_KIND,
@@ -74,8 +75,8 @@ const hasPingUrl = ({ type = 'http' }: MonitorInput): boolean => !isProbed({ typ
 
 function deriveId(input: Input): unknown {
   const { name } = input;
-  if (typeof name === 'string') return monitorIdOf({ name });
-  return hasUnknown(input) ? UNKNOWN : monitorIdOf(input);
+  if (typeof name === 'string') return newIdOf(name);
+  return hasUnknown(input) ? UNKNOWN : newIdOf(monitorNameOf(input));
 }
 
 const batchers = new WeakMap<Session, Batcher<Input, Comparison | null>>();
