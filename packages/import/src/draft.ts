@@ -9,7 +9,7 @@ import {
   maintenanceInputParser,
   monitorInputParser,
   monitorNameOf,
-  slugOf,
+  newIdOf,
   type ChannelInput,
   type FiledMonitor,
   type MaintenanceInput,
@@ -73,6 +73,8 @@ export const isPushed = ({ input }: Probe): boolean => checkKindOf(input).isPush
 
 /** Imported objects other than monitors, not validated yet. */
 export interface Related {
+  /** The source is a monitoring tool, for which a 429 or a bot challenge is a response like any other. */
+  readonly judgesAnyStatus?: boolean;
   readonly defaults?: MonitorDefaults;
   readonly channels?: readonly { readonly where: string; readonly input: Fields }[];
   readonly maintenance?: readonly { readonly where: string; readonly input: Fields }[];
@@ -124,8 +126,8 @@ export function settle(
   const monitors = drafts.flatMap((draft) => {
     const note = notesAt(allNotes, draft.where);
     return settleOne(draft, defaults, note, standIn).map((settled) => {
-      const monitor = withUniqueId(withChannels(settled, known), ids);
-      if (monitor.id !== plainIdOf(settled)) note(SHARED_ID);
+      const monitor = withUniqueId(withChannels(settled, known, note), ids);
+      if (monitor.id !== plainIdOf(settled)) note(SHARED_ID, 'remark');
       idAt.set(draft.where, monitor.id ?? '');
       const windows = (draft.maintenance ?? []).filter((window) => {
         const fault = windowFault({ id: 'window', selector: {}, ...window });
@@ -135,6 +137,9 @@ export function settle(
       return windows.length === 0 ? monitor : { ...monitor, maintenance: windows };
     });
   });
+  if (around.judgesAnyStatus === true && monitors.some((one) => 'http' in checkKindOf(one).input)) {
+    notesAt(allNotes, 'HTTP 429 and bot challenges')(NO_VERDICT, 'remark');
+  }
   return {
     defaults,
     monitors,
@@ -146,6 +151,9 @@ export function settle(
     idAt,
   };
 }
+
+const NO_VERDICT =
+  'raise a warning here, and are not down: to judge them like any response, write `strict: { rateLimit: false, botChallenge: false }` in `defaults`';
 
 /** Shared settings are read once for each monitor that uses them. Every loss counts. */
 function distinct(notes: readonly Note[]): Note[] {
@@ -199,7 +207,7 @@ function withWarnings(texts: readonly string[], written: Fields, note: AddNote):
   const warn = [...own, ...moved];
   const assertions = texts.filter((text) => !moved.includes(text));
   for (const text of moved) {
-    note(`warns unless ${text}: for an outage instead, move that to \`assertions\``);
+    note(`warns unless ${text}: for an outage instead, move that to \`assertions\``, 'remark');
   }
   return {
     ...(assertions.length === 0 ? {} : { assertions }),
@@ -238,22 +246,29 @@ export function faultOf(
 }
 
 /** Drops references to channels that were not imported. */
-function withChannels(monitor: MonitorInput, known: ReadonlySet<string>): MonitorInput {
+function withChannels(
+  monitor: MonitorInput,
+  known: ReadonlySet<string>,
+  note: AddNote,
+): MonitorInput {
   if (monitor.alerts === undefined) return monitor;
+  for (const { notify } of monitor.alerts) {
+    if (!known.has(notify)) note(`does not notify ${notify}, which was left out`, 'recipient');
+  }
   return { ...monitor, alerts: monitor.alerts.filter(({ notify }) => known.has(notify)) };
 }
 
 const SHARED_ID =
   'is named like an earlier monitor, so their ids depend on their order: rename one if you will import again';
 
-const plainIdOf = (monitor: MonitorInput): string => monitor.id ?? slugOf(monitorNameOf(monitor));
+const plainIdOf = (monitor: MonitorInput): string => monitor.id ?? newIdOf(monitorNameOf(monitor));
 
 /** Derives the id from the name. On a collision, prefixes the group, then adds a number. */
 function withUniqueId(monitor: MonitorInput, ids: Set<string>): MonitorInput {
   const { group } = monitor;
   const name = monitorNameOf(monitor);
   const plain = plainIdOf(monitor);
-  const grouped = group === undefined ? plain : slugOf(`${group} ${name}`);
+  const grouped = group === undefined ? plain : newIdOf(`${group} ${name}`);
   return { id: claimId(ids.has(plain) ? grouped : plain, ids), ...monitor };
 }
 
@@ -264,6 +279,20 @@ export function claimId(wanted: string, taken: Set<string>): string {
   taken.add(id);
   return id;
 }
+
+const MAX_TIMEOUT_S = 300;
+
+/** A check ends before the next begins. All are seconds. */
+export function limitTimeout(timeout: number, interval: number, note: AddNote): number {
+  const limit = Math.min(interval, MAX_TIMEOUT_S);
+  if (timeout <= limit) return timeout;
+  const why = limit === interval ? 'its interval' : 'the limit';
+  note(`its timeout of ${timeout}s was cut to ${why} of ${limit}s, so a slower answer is down`);
+  return limit;
+}
+
+/** For tools that take any type of content. Our checks prefer HTML, which some servers answer otherwise. */
+export const ACCEPT_ANY = { accept: '*/*' };
 
 /** Whole seconds, clamped to between a second and a day. */
 export function intervalOf(seconds: number): string {

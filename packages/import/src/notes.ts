@@ -1,26 +1,55 @@
 /** What an import dropped or changed. */
 
-/** What is missing from the result: a whole monitor, a channel, a rotation, an assertion, a step, a setting, or part of the source. */
-export type Loss = 'monitor' | 'channel' | 'rotation' | 'assertion' | 'step' | 'setting' | 'source';
+/**
+ * What the result lacks. `recipient`: somebody was notified, and would not be. `difference`: all is
+ * there, but may not do the same.
+ */
+export type Loss =
+  | 'monitor'
+  | 'channel'
+  | 'recipient'
+  | 'rotation'
+  | 'assertion'
+  | 'step'
+  | 'setting'
+  | 'source'
+  | 'difference';
 
 /** Something that was dropped or changed: where, why, and what to do instead. */
 export interface Note {
   /** `gatus.yaml:12:5 Shop`, `monitor 7 "Shop"`. */
   readonly where: string;
   readonly what: string;
+  /** Absent for a remark. */
   readonly lost?: Loss;
 }
 
 /** Adds a note about the current item. */
-export type AddNote = (what: string, lost?: Loss) => void;
+export type AddNote = (what: string, kind?: Loss | 'remark') => void;
 
-/** A note that says "left out" is always a loss, so that `--strict` cannot miss one. */
+/** A note is a loss unless it is declared a remark, so that `--strict` cannot miss one. */
 export const notesAt =
   (notes: Note[], where: string): AddNote =>
-  (what, lost = what.includes('left out') ? 'setting' : undefined) =>
-    notes.push({ where, what, ...(lost === undefined ? {} : { lost }) });
+  (what, kind = what.includes('left out') ? 'setting' : 'difference') =>
+    notes.push({ where, what, ...(kind === 'remark' ? {} : { lost: kind }) });
 
-export const NEW_PING_URL = 'reports to another address now: see `pingUrl` of the monitor';
+export function noteNewPingUrl(note: AddNote): void {
+  note('reports to another address now: see `pingUrl` of the monitor', 'remark');
+}
+
+/** For a source whose recipients cannot be imported. If it names none, none is known to be lost. */
+export function noteRecipients(note: AddNote, isAnyNamed: boolean): void {
+  note('are not in the file: write `notifications`', isAnyNamed ? 'recipient' : 'remark');
+}
+
+/** Other tools fall back to plain text. A server that takes a password on port 587 has STARTTLS. */
+export function noteStartTls(note: AddNote, tool: string, port: unknown, hasLogin: boolean): void {
+  if (port === 465 || (hasLogin && (port ?? 587) === 587)) return;
+  const remedy = hasLogin
+    ? 'turn it on at the server, because a password is never sent in plain text'
+    : 'write `security: none`';
+  note(`needs STARTTLS here, which is optional in ${tool}: without it, ${remedy}`);
+}
 
 /** Notes why a monitor is not imported, and returns no draft. */
 export function skip(why: string, note: AddNote): [] {

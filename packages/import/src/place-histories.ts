@@ -1,5 +1,10 @@
 /** Which of a server's monitors get the history of imported ones. */
-import type { ImportedHistoryInput, MonitorInput } from '@trustmonitor/protocol';
+import {
+  newIdOf,
+  slugOf,
+  type ImportedHistoryInput,
+  type MonitorInput,
+} from '@trustmonitor/protocol';
 
 interface Stored {
   readonly id: string;
@@ -28,7 +33,10 @@ export function placeHistories(
     const namesakes = stored.filter((one) => one.name === name);
     const alike = namesakes.filter(({ check }) => addressOf(check) === addressOf(monitor));
     const candidates = alike.length > 0 ? alike : namesakes;
-    if (candidates.some((one) => one.id === id)) placed.push({ id, history });
+    // An earlier release's import split the name at its accents.
+    const ids = id === newIdOf(name) ? [id, slugOf(name)] : [id];
+    const found = ids.find((one) => candidates.some((candidate) => candidate.id === one));
+    if (found !== undefined) placed.push({ id: found, history });
     else refused.push(`${id}: was left out: there is no monitor "${name}" with this id and target`);
   }
   return { placed, refused };

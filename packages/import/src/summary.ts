@@ -15,12 +15,17 @@ export function summaryOf({ rotations, notes }: Imported): string[] {
     [lost('monitor'), `${leftOut(lost('monitor'), 'monitor')}.`],
     [lost('step'), `${some(lost('step'), 'journey')} lost requests.`],
     [lost('channel'), `${leftOut(lost('channel'), 'channel')}.`],
+    [lost('recipient'), 'Some recipients would not be notified.'],
     [lost('rotation'), `${leftOut(lost('rotation'), 'on-call schedule')}.`],
     [
       lost('assertion'),
       `${leftOut(lost('assertion'), 'condition')}, so some failures would go unnoticed.`,
     ],
     [lost('setting'), `${leftOut(lost('setting'), 'setting')}.`],
+    [
+      lost('difference'),
+      `${some(lost('difference'), 'difference')} could change a verdict or a notification.`,
+    ],
   ];
   const sentences = lines.filter(([count]) => count > 0).map(([, sentence]) => sentence);
   return [...sentences, ...invitationsFor(rotations)];

@@ -1,7 +1,15 @@
 /** Upptime's `.upptimerc.yml`. Follows src/update.ts of upptime/uptime-monitor. */
-import { settle, type Draft, type Imported, type Probed, type SourceText } from './draft.ts';
+import {
+  ACCEPT_ANY,
+  limitTimeout,
+  settle,
+  type Draft,
+  type Imported,
+  type Probed,
+  type SourceText,
+} from './draft.ts';
 import { refused } from './json-source.ts';
-import { notesAt, skip, type AddNote, type Note } from './notes.ts';
+import { noteRecipients, notesAt, skip, type AddNote, type Note } from './notes.ts';
 import { quoted } from './quoted.ts';
 import { readFields, type Guide } from './read-fields.ts';
 import { asIfSet, numberOrReference, secretIfReference } from './references.ts';
@@ -71,7 +79,8 @@ export function importUpptime(files: readonly SourceText[]): Imported {
     const hint = 'pass .upptimerc.yml of the repository';
     throw refused(files.map(({ file }) => file).join(', '), 'has no sites', hint);
   }
-  return settle(drafts, notes, { defaults: DEFAULTS }, asIfSet);
+  noteRecipients(notesAt(notes, "notifications in the repository's secrets"), false);
+  return settle(drafts, notes, { judgesAnyStatus: true, defaults: DEFAULTS }, asIfSet);
 }
 
 /** `$NAME` is a secret of the repository; those are in upper case. `${` is plain text. */
@@ -96,7 +105,7 @@ function draftSite(site: Fields, where: string, interval: number, note: AddNote)
   const probe = probeOf(site, note);
   if ('why' in probe) return skip(probe.why, note);
   const slowMs = numberOf(site['maxResponseTime']);
-  const timeout = Math.min(numberOf(site['requestTimeout']) || 60, interval, 300);
+  const timeout = limitTimeout(numberOf(site['requestTimeout']) || 60, interval, note);
   const slug = textOf(site['slug']);
   const input = {
     ...given({ id: slug !== null && /^[a-z0-9]+(?:-[a-z0-9]+)*$/.test(slug) ? slug : null }),
@@ -147,7 +156,7 @@ function http(url: string, site: Fields, ipFamily: string | null, note: AddNote)
   const usual = body === null ? {} : { 'content-type': 'application/x-www-form-urlencoded' };
   const block = given({
     method: method === 'GET' ? null : method,
-    headers: orNull({ ...usual, ...headersOf(site, note) }),
+    headers: { ...ACCEPT_ANY, ...usual, ...headersOf(site, note) },
     body,
     ...(redirects === 0 ? { followRedirects: false } : { maxRedirects: Math.min(20, redirects) }),
     tls: insecure.length === 0 ? null : { verify: false },

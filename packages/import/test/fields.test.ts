@@ -1,10 +1,11 @@
 /** Sets each field of each tool in turn: the output changes, a note names it, or it is listed as harmless. */
+import { PlanInput, StatusPage } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { moduleGuide, PROBE } from '../src/blackbox/fields.ts';
-import { ENDPOINT, PROVIDER } from '../src/gatus/fields.ts';
+import { CHART_TARGET, JOB, moduleGuide, PROBE } from '../src/blackbox/fields.ts';
+import { configGuide, ENDPOINT, PROVIDER } from '../src/gatus/fields.ts';
 import { BETTER_STACK, CHECKLY, UPTIME_ROBOT } from '../src/hosted/fields.ts';
 import * as importers from '../src/index.ts';
-import { monitorGuide, notificationGuide } from '../src/kuma/fields.ts';
+import { GROUP, MAINTENANCE, monitorGuide, notificationGuide, PAGE } from '../src/kuma/fields.ts';
 import { harmlessBecause, layered, readFields, type Guide } from '../src/read-fields.ts';
 import { HAR_ENTRY, OPERATION, POSTMAN } from '../src/requests/fields.ts';
 import { SITE } from '../src/upptime.ts';
@@ -129,7 +130,8 @@ const plain = (text: string) => text.toLowerCase().replace(/[^a-z]/g, '');
 test.each(SUITES)('%s: no field is dropped in silence', (_, all, guideOf, run) => {
   const silent = all.flatMap(({ base, fields }) => {
     const before = run(base);
-    expect(before.notes.filter(({ lost = 'setting' }) => lost !== 'setting')).toEqual([]);
+    const leftOut = before.notes.filter(({ lost = 'setting' }) => !/setting|difference/.test(lost));
+    expect(leftOut).toEqual([]);
     const known = new Set(before.notes.map(({ what }) => what));
     return Object.entries(fields).flatMap(([name, value]) => {
       const keys = name.split('.');
@@ -145,6 +147,25 @@ test.each(SUITES)('%s: no field is dropped in silence', (_, all, guideOf, run) =
     });
   });
   expect(silent).toEqual([]);
+});
+
+test('advice names only settings that exist', () => {
+  const schema = JSON.stringify([PlanInput, StatusPage]);
+  const guides = [
+    ...SUITES.map(([, , guideOf]) => guideOf({})),
+    ...[configGuide(''), JOB, CHART_TARGET, GROUP, MAINTENANCE, PAGE],
+  ];
+  const named = guides
+    .flatMap(({ instead = {} }) => Object.keys(instead))
+    .flatMap((advice) =>
+      [...advice.matchAll(/`([\w.]+)/g)].flatMap(([, name]) => name!.split('.')),
+    );
+  expect(named).toContain('remindEvery');
+  // The API calls the file's section `channels`.
+  const unknown = named.filter(
+    (name) => name !== 'notifications' && !schema.includes(`"${name}":`),
+  );
+  expect(unknown).toEqual([]);
 });
 
 test('notes what was not read, by its path and never by its value', () => {

@@ -1,5 +1,6 @@
 /** Compares the original tool's verdicts with those of the imported monitors, on the same targets. */
 import type { FiledMonitor } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { probeAt } from '../../probes/test/support/probing.ts';
 import { importBlackbox, importGatus, importKuma, type Imported } from '../src/index.ts';
@@ -117,12 +118,13 @@ test('Uptime Kuma', LIMIT, async () => {
   });
   expect(dns).toEqual(KUMA_DNS_VERDICTS);
   const [hostname, open] = speakers.addresses[0]?.split(':') ?? [];
+  const closed = await closedPort();
   const ports = [
     [false, '10'],
     [true, '01'],
   ] as const;
   const sockets = await judged(ports, ([upside_down]) =>
-    kuma([open, 1].map((port) => ({ type: 'port', hostname, port, upside_down }))),
+    kuma([open, closed].map((port) => ({ type: 'port', hostname, port, upside_down }))),
   );
   expect(sockets).toEqual(ports);
 });

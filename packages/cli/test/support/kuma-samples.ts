@@ -190,17 +190,16 @@ export const MONITORS = [
   { id: 'chat', type: 'websocket', url: 'wss://chat.example/' },
   {
     id: 'pg',
-    type: 'plugin',
-    plugin: 'postgresql',
-    arguments: { host: 'pg.example', port: 5433, database: 'shop', user: 'ada', password },
+    url: 'postgres://pg.example:5433/shop?sslmode=verify-full',
+    postgres: { username: 'ada', password, query: 'select now()' },
   },
-  { id: 'box', type: 'plugin', plugin: 'docker', arguments: { container: 'box' } },
-  { id: 'cache', plugin: 'redis', arguments: { host: 'cache.example', port: 6379 } },
+  { id: 'box', url: 'docker://box' },
+  { id: 'cache', url: 'redis://cache.example' },
   {
     id: 'sensors',
-    plugin: 'mqtt',
+    url: 'mqtt://mq.example:1883',
+    mqtt: { topic: 'a/b' },
     assertions: ['body contains "on \\"line\\""'],
-    arguments: { host: 'mq.example', port: 1883, topic: 'a/b' },
   },
   {
     id: 'queues',
@@ -209,15 +208,9 @@ export const MONITORS = [
   },
   {
     id: 'switch',
-    plugin: 'snmp',
-    assertions: ['json($.value) >= 5'],
-    arguments: {
-      host: '192.0.2.8',
-      port: 161,
-      version: '2c',
-      community: password,
-      oid: '.1.3.6.1',
-    },
+    url: 'snmp://192.0.2.8:161',
+    snmp: { version: '2c', community: password, oid: '1.3.6.1' },
+    assertions: ['json($) >= 5'],
   },
   { id: 'sso', url: 'https://e.example/' },
 ];
@@ -225,9 +218,9 @@ export const ENV = {
   TEAM_CHAT_URL: 'https://hooks.example/x',
   CHECKOUT_X_HTTP_HEADERS_X_API_KEY: 'key',
   CHECKOUT_X_HTTP_AUTH_PASSWORD: 'pass',
-  PG_PLUGIN_ARGUMENTS_PASSWORD: 'pass',
+  PG_POSTGRES_PASSWORD: 'pass',
   QUEUES_HTTP_AUTH_PASSWORD: 'pass',
-  SWITCH_PLUGIN_ARGUMENTS_COMMUNITY: 'pass',
+  SWITCH_SNMP_COMMUNITY: 'pass',
 };
 
 export const DATABASE = `

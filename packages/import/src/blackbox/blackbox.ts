@@ -2,8 +2,15 @@
  * Imports blackbox_exporter modules with the Prometheus jobs that list their targets. Follows
  * prober/*.go.
  */
-import { settle, type Draft, type Imported, type Probed, type SourceText } from '../draft.ts';
-import { notesAt, skip, type Note, type AddNote } from '../notes.ts';
+import {
+  limitTimeout,
+  settle,
+  type Draft,
+  type Imported,
+  type Probed,
+  type SourceText,
+} from '../draft.ts';
+import { noteRecipients, notesAt, skip, type Note, type AddNote } from '../notes.ts';
 import { prometheusDuration } from '../duration.ts';
 import { refused } from '../json-source.ts';
 import { layered, readFields } from '../read-fields.ts';
@@ -27,12 +34,13 @@ export function importBlackbox(sources: readonly SourceText[]): Imported {
       what: 'are checked over either; blackbox_exporter uses only the preferred family',
     },
   ];
+  noteRecipients(notesAt(notes, "Alertmanager's receivers"), false);
   const { modules, jobs, targetFiles, hasProbes } = readDocuments(sources, notes);
   if (hasProbes && Object.keys(modules).length === 0) {
     Object.assign(modules, USUAL_MODULES);
     const what =
       "are the exporter's defaults: pass its configuration, ConfigMap or Helm values too";
-    notes.push({ where: 'modules', what });
+    notesAt(notes, 'modules')(what);
   }
   refuseMissing(sources.map(({ file }) => file).join(', '), modules, jobs);
   const drafts = jobs.flatMap(({ job, global }) => {
@@ -47,7 +55,7 @@ export function importBlackbox(sources: readonly SourceText[]): Imported {
       }),
     );
   });
-  return settle(drafts, notes, { defaults: DEFAULTS });
+  return settle(drafts, notes, { judgesAnyStatus: true, defaults: DEFAULTS });
 }
 
 function refuseMissing(where: string, modules: Fields, jobs: readonly unknown[]): void {
@@ -76,7 +84,7 @@ function draftTarget(target: Target, job: Fields, module: Fields, notes: Note[])
     name: labels['instance'] ?? address,
     ...given({ group: labels['job'] ?? null, labels: orNull(Object.fromEntries(shown)) }),
     interval: intervalMs / 1_000,
-    timeout: Math.min(300, timeoutMs(job, module, intervalMs) / 1_000),
+    timeout: limitTimeout(timeoutMs(job, module, intervalMs) / 1_000, intervalMs / 1_000, note),
     ...probe.input,
   };
   return [{ ...probe, where, input }];

@@ -25,7 +25,7 @@ export function readDocuments(sources: readonly SourceText[], notes: Note[]): Do
     const jobs = fields['scrape_configs'] ?? (rowsOf(value).some(isProbeJob) ? value : undefined);
     const charted = jobsOfChart(fieldsOf(fields['serviceMonitor']), note);
     if (fields['scrape_config_files'] !== undefined) {
-      note('scrape_config_files are read only if you pass them too');
+      note('scrape_config_files are read only if you pass them too', 'remark');
     }
     if (fields['kind'] === 'Probe') {
       const own = notesAt(
@@ -37,7 +37,7 @@ export function readDocuments(sources: readonly SourceText[], notes: Note[]): Do
       found.hasProbes = true;
     } else if (fields['kind'] === 'HelmRelease') {
       if (at(fields, ['spec', 'valuesFrom']) !== undefined)
-        note('valuesFrom is read only if you pass it too');
+        note('valuesFrom is read only if you pass it too', 'remark');
       take(at(fields, ['spec', 'values']), file, where);
     } else if (/List$/.test(textOf(fields['kind']) ?? '')) {
       for (const item of rowsOf(fields['items'])) take(item, file, where);
@@ -56,7 +56,7 @@ export function readDocuments(sources: readonly SourceText[], notes: Note[]): Do
           .map((job) => ({ job, global })),
       );
     } else if (Array.isArray(value)) found.targetFiles.push({ file, value });
-    else note('is not read: it has no modules, scrape_configs, targets or Probe');
+    else note('is not read: it has no modules, scrape_configs, targets or Probe', 'remark');
   }
   function read(source: SourceText): void {
     for (const one of readYaml(source)) take(one.value, source.file, one.placeOf([]));

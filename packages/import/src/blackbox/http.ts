@@ -1,7 +1,7 @@
 /** The http prober of blackbox_exporter (prober/http.go). */
 import { looksSecret } from '@trustmonitor/protocol';
 import { concealUrl, login, oauth2Extra, sentHeaders } from '../credentials.ts';
-import type { DraftAssertion, Extra, Probed } from '../draft.ts';
+import { ACCEPT_ANY, type DraftAssertion, type Extra, type Probed } from '../draft.ts';
 import type { AddNote } from '../notes.ts';
 import { quoted } from '../quoted.ts';
 import {
@@ -26,7 +26,7 @@ export function http(target: string, settings: Fields, note: AddNote): Probed {
     !isFalse(settings['follow_redirects']) && !isTrue(settings['no_follow_redirects']);
   const block = given({
     method: textOf(settings['method']),
-    headers: orNull(sentHeaders(headersOf(settings))),
+    headers: { ...ACCEPT_ANY, ...sentHeaders(headersOf(settings)) },
     body: textOf(settings['body']),
     auth: authOf(settings, note),
     followRedirects: isFollowing ? null : false,

@@ -39,7 +39,7 @@ export function jobOfProbe(probe: Fields, note: AddNote): Fields[] {
 export function jobsOfChart(serviceMonitor: Fields, note: AddNote): Fields[] {
   const targets = rowsOf(serviceMonitor['targets']);
   if (targets.length > 0 && !isTrue(serviceMonitor['enabled'])) {
-    note('serviceMonitor.targets are not probed, since serviceMonitor.enabled is off');
+    note('serviceMonitor.targets are not probed, since serviceMonitor.enabled is off', 'remark');
     return [];
   }
   return targets.map((target) =>

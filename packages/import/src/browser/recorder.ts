@@ -3,10 +3,24 @@ import { isKey, looksSecret } from '@trustmonitor/protocol';
 import { settle, type Draft, type Imported, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { notesAt, skip, type AddNote, type Note } from '../notes.ts';
+import { readFields, type Guide } from '../read-fields.ts';
 import { fieldsOf, given, listOf, numberOf, rowsOf, textOf, type Fields } from '../values.ts';
 import { browserProbe, FROM_ELSEWHERE } from './drafts.ts';
 
 const HINT = 'export it from the Recorder panel of Chrome’s developer tools as JSON';
+
+const FLOW: Guide = {
+  harmless: { 'is read step by step': 'steps', 'is a hint for the recorder': 'selectorAttribute' },
+};
+
+const STEP: Guide = {
+  defaults: { button: 'primary', deviceType: 'mouse' },
+  harmless: {
+    'the element is clicked in its middle': 'offsetX offsetY duration',
+    'each is another way to find the same element': 'selectors',
+    'the address that it leads to is expected': 'assertedEvents',
+  },
+};
 
 export function importRecorder(files: readonly SourceText[]): Imported {
   const notes: Note[] = [];
@@ -17,20 +31,26 @@ export function importRecorder(files: readonly SourceText[]): Imported {
     const recorded = rowsOf(flow['steps']);
     const note = notesAt(notes, file);
     const steps = withoutTyping(recorded).flatMap((step) => {
-      const where = `${file} step ${recorded.indexOf(step) + 1}`;
-      return stepsOf(step, recorded, notesAt(notes, where));
+      const index = recorded.indexOf(step);
+      const own = notesAt(notes, `${file} step ${index + 1}`);
+      return readFields(step, STEP, own, (fields) => stepsOf(fields, index, recorded, own));
     });
+    const { title, timeout } = readFields(flow, FLOW, note, (own) => ({
+      title: textOf(own['title']),
+      timeout: millis(own['timeout']),
+    }));
     const probe = browserProbe(withExactEnd(steps), {
       ...readScreen(recorded, note),
-      stepTimeout: millis(flow['timeout']),
+      stepTimeout: timeout,
     });
     if ('why' in probe) return skip(probe.why, note);
     if (steps.length > 1 && steps.at(-1)?.['expect'] === undefined) {
       note(
         'does not check what its last step leads to: add one such as `expect: { text: Welcome }`',
+        'remark',
       );
     }
-    const name = (textOf(flow['title']) ?? file).slice(0, 200);
+    const name = (title ?? file).slice(0, 200);
     return [{ where: file, input: { name, interval: '5m', ...probe.input } }];
   });
   return settle(drafts, notes);
@@ -83,7 +103,7 @@ function withoutTyping(recorded: readonly Fields[]): Fields[] {
 /** Playwright scrolls to each element, and starts with the recording's viewport. */
 const NEEDLESS: ReadonlySet<unknown> = new Set(['setViewport', 'scroll', 'close']);
 
-function stepsOf(step: Fields, all: readonly Fields[], note: AddNote): Fields[] {
+function stepsOf(step: Fields, index: number, all: readonly Fields[], note: AddNote): Fields[] {
   const { type, target = 'main' } = step;
   if (NEEDLESS.has(type)) return [];
   const action =
@@ -97,9 +117,12 @@ function stepsOf(step: Fields, all: readonly Fields[], note: AddNote): Fields[] 
   const popup = target === 'main' ? null : true;
   // A sign-in window may close when it arrives.
   const url = type === 'navigate' || popup ? null : readArrival(step);
-  const before = all.slice(0, all.indexOf(step)).map(readArrival).findLast(Boolean);
+  const before = all.slice(0, index).map(readArrival).findLast(Boolean);
   if (url !== null && before?.startsWith(url))
-    note(`the page before it matches ${url} too: add a step such as \`expect: { text: Welcome }\``);
+    note(
+      `the page before it matches ${url} too: add a step such as \`expect: { text: Welcome }\``,
+      'remark',
+    );
   return [
     given({ ...action, popup, timeout: millis(step['timeout']) }),
     ...(url === null ? [] : [{ expect: { url } }]),

@@ -1,5 +1,5 @@
 /** Converts Gatus's `alerting` to channels, and its endpoints' `alerts` to alert settings. */
-import { formatDuration, slugOf } from '@trustmonitor/protocol';
+import { formatDuration, newIdOf } from '@trustmonitor/protocol';
 import { claimId } from '../draft.ts';
 import { goDuration } from '../duration.ts';
 import { notesAt, type AddNote, type Note } from '../notes.ts';
@@ -55,7 +55,7 @@ export class Alerting {
       const alert = { ...usual, ...alertOf(own, note) };
       if (isFalse(alert['enabled'])) return [];
       if (!CHANNELS.has(type) || this.#providers[type] === undefined) {
-        note(`does not notify by ${type}: there is no such channel in this file`);
+        note(`does not notify by ${type}: there is no such channel in this file`, 'recipient');
         return [{ ...alert, channel: '' }];
       }
       const ofGroup = rowsOf(provider['overrides']).find(
@@ -77,7 +77,7 @@ export class Alerting {
     const key = JSON.stringify([type, input]);
     const known = this.#idOf.get(key);
     if (known !== undefined) return known;
-    const id = claimId(slugOf(`${type} ${name}`), this.#ids);
+    const id = claimId(newIdOf(`${type} ${name}`), this.#ids);
     this.#idOf.set(key, id);
     this.channels.push({ where: `${this.#where} ${id}`, input: { id, ...input } });
     return id;

@@ -1,5 +1,5 @@
 /** Gatus's alerting providers (alerting/provider) as channels. */
-import type { AddNote } from '../notes.ts';
+import { noteStartTls, type AddNote } from '../notes.ts';
 import { numberOrReference } from '../references.ts';
 import { given, listOf, textOf, type Fields } from '../values.ts';
 
@@ -66,9 +66,7 @@ export const CHANNELS: ReadonlyMap<string, ChannelOf> = new Map(
 function email({ host, port, from, to, username, password }: Fields, note: AddNote): Fields {
   const number = numberOrReference(port);
   const hasLogin = textOf(password) !== null;
-  if (!hasLogin && number !== 465) {
-    note('needs STARTTLS here, which is optional in Gatus: without it, write `security: none`');
-  }
+  noteStartTls(note, 'Gatus', number, hasLogin);
   return {
     type: 'email',
     ...given({ host, port: number, security: number === 465 ? 'tls' : null, from }),

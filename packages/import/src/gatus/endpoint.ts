@@ -1,7 +1,14 @@
 /** Converts a Gatus endpoint to a draft. Follows config/endpoint/endpoint.go. */
 import { formatDuration } from '@trustmonitor/protocol';
 import { oauth2Extra } from '../credentials.ts';
-import { expectDown, type Draft, type DraftAssertion, type Extra } from '../draft.ts';
+import {
+  ACCEPT_ANY,
+  expectDown,
+  limitTimeout,
+  type Draft,
+  type DraftAssertion,
+  type Extra,
+} from '../draft.ts';
 import { skip, type AddNote } from '../notes.ts';
 import { layered } from '../read-fields.ts';
 import { numberOrReference, secretIfReference } from '../references.ts';
@@ -37,7 +44,8 @@ export function draftEndpoint(
   const { responseKind, ...target } = probe;
   const { assertions, extras } = assertionsOf(fields, target, responseKind, note);
   const intervalMs = Math.max(1_000, durationAt(fields, ['interval'], 60_000, note));
-  const timeoutMs = durationAt(fields, ['client', 'timeout'], 10_000, note);
+  const ownMs = durationAt(fields, ['client', 'timeout'], 10_000, note);
+  const timeoutMs = Math.round(1_000 * limitTimeout(ownMs / 1_000, intervalMs / 1_000, note));
   const input = {
     ...generalOf(fields, intervalMs, timeoutMs),
     ...alerting.settingsOf(fields, intervalMs, note),
@@ -111,8 +119,7 @@ function generalOf(fields: Fields, intervalMs: number, timeoutMs: number) {
       labels: orNull(given(Object.fromEntries(labels.map(([key, value]) => [key, textOf(value)])))),
       enabled: isFalse(fields['enabled']) ? false : null,
       interval: formatDuration(intervalMs),
-      timeout:
-        timeoutMs === 10_000 ? null : formatDuration(Math.min(timeoutMs, intervalMs, 300_000)),
+      timeout: timeoutMs === 10_000 ? null : formatDuration(timeoutMs),
     }),
   };
 }
@@ -218,7 +225,10 @@ function httpOf(fields: Fields): Fields {
   const method = textOf(fields['method']);
   return given({
     method: method === null || method === 'GET' ? null : method.toUpperCase(),
-    headers: headersOf(fields, isGraphql ? { 'content-type': 'application/json' } : {}),
+    headers: headersOf(fields, {
+      ...ACCEPT_ANY,
+      ...(isGraphql ? { 'content-type': 'application/json' } : {}),
+    }),
     body: isGraphql ? JSON.stringify({ query: body ?? '' }) : body,
     followRedirects: isFollowing ? null : false,
     // Gatus follows any number of redirects.
@@ -263,6 +273,7 @@ function assertionsOf(
     }
     if ('domainDays' in translated) {
       const otherwise = `"${source}" was left out: write \`warnings.domain\``;
+      note(`"${source}" warns, and opens no incident`, 'remark');
       extras.push({
         set: { warnings: { domain: `${Math.min(365, translated.domainDays)}d` } },
         otherwise,
@@ -273,7 +284,7 @@ function assertionsOf(
     if (translated.isDown === true) silent.push(source);
     return translated.texts.map((text) => ({ text, source }));
   });
-  if (silent.length > 0) return { assertions: [], extras: [EXPECT_DOWN] };
+  if (silent.length > 0) return { assertions: [], extras: [...extras, EXPECT_DOWN] };
   if (sources.every(holdsInSilence)) {
     note(
       'may be up in Gatus while nothing answers, as its conditions hold then too; here it is down',

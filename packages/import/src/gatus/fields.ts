@@ -31,8 +31,9 @@ export const ENDPOINT: Guide = {
   },
   instead: {
     'agents use the resolver of their machine': 'client.dns-resolver',
-    'give a token as `http.auth.bearer`': 'client.identity-aware-proxy',
-    'write the certificate and the key at `http.tls.client`': 'client.tls',
+    'its tokens cannot be renewed here, so run an agent behind the proxy':
+      'client.identity-aware-proxy',
+    'write the certificate and the key at `tls.client` in the block of its type': 'client.tls',
     'run an agent inside the network instead': 'client.tunnel',
     'cookies last for one check, and not from one to the next': 'client.store-cookies',
     'messages say what failed; link further help as `runbook`': 'alerts.description',

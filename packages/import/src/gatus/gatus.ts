@@ -3,7 +3,7 @@ import { formatDuration } from '@trustmonitor/protocol';
 import { settle, type Draft, type Imported, type SourceText } from '../draft.ts';
 import { goDuration } from '../duration.ts';
 import { refused } from '../json-source.ts';
-import { NEW_PING_URL, notesAt, skip, type AddNote, type Note } from '../notes.ts';
+import { noteNewPingUrl, notesAt, skip, type AddNote, type Note } from '../notes.ts';
 import { readFields } from '../read-fields.ts';
 import { asIfSet, withOurReferences } from '../references.ts';
 import { at, fieldsOf, given, isFalse, merged, textOf, type Fields } from '../values.ts';
@@ -12,13 +12,24 @@ import { Alerting } from './alerting.ts';
 import { draftEndpoint } from './endpoint.ts';
 import { configGuide, ENDPOINT } from './fields.ts';
 import { windowOf, windowsOf } from './maintenance.ts';
+import { holdsInSilence } from './silence.ts';
+
+interface Caveat {
+  readonly of: RegExp;
+  readonly kind?: string;
+  readonly where: string;
+  readonly what: string;
+  /** Whether it can change the verdict of this condition; by default it can. */
+  readonly matters?: (condition: string) => boolean;
+}
 
 /** Conditions that also match other responses; noted once per import. */
-const CAVEATS: readonly { of: RegExp; kind?: string; where: string; what: string }[] = [
+const CAVEATS: readonly Caveat[] = [
   {
     of: /\[BODY\](?:\.|\[)/i,
     where: 'conditions about fields of [BODY]',
     what: 'hold in Gatus for some content that is no JSON object too; here the monitor is down',
+    matters: holdsInSilence,
   },
   {
     of: /^\[BODY\](?:\.|\[).* [<>]=? /i,
@@ -36,6 +47,8 @@ const CAVEATS: readonly { of: RegExp; kind?: string; where: string; what: string
     kind: 'http',
     where: 'conditions about [RESPONSE_TIME]',
     what: 'end with the headers of an answer in Gatus; here the content counts too',
+    // Such a limit only warns.
+    matters: () => false,
   },
 ];
 
@@ -63,8 +76,13 @@ export function importGatus(files: readonly SourceText[]): Imported {
     const note = notesAt(notes, where);
     return readFields(fields, ENDPOINT, note, (item) => draft(item, where, note, alerting));
   });
-  notes.push(...caveatsOf(drafts));
-  const around = { defaults: DEFAULTS, channels: alerting.channels, maintenance };
+  noteCaveats(drafts, notes);
+  const around = {
+    judgesAnyStatus: true,
+    defaults: DEFAULTS,
+    channels: alerting.channels,
+    maintenance,
+  };
   return settle(drafts, notes, around, asIfSet);
 }
 
@@ -77,14 +95,16 @@ function alertingOf(sources: readonly YamlSource[], notes: Note[]): Alerting {
   return new Alerting(all.reduce(merged, {}), source?.placeOf(['alerting']) ?? 'alerting', notes);
 }
 
-function caveatsOf(drafts: readonly Draft[]): Note[] {
-  const applies = ({ of, kind }: (typeof CAVEATS)[number]) =>
-    drafts.some(({ input, assertions = [] }) => {
+function noteCaveats(drafts: readonly Draft[], notes: Note[]): void {
+  for (const { of, kind, where, what, matters = () => true } of CAVEATS) {
+    const conditions = drafts.flatMap(({ input, assertions = [] }) => {
       const type = input['type'] ?? 'http';
       const fits = kind === undefined ? type !== 'dns' : type === kind;
-      return fits && assertions.some(({ source }) => of.test(source));
+      return fits ? assertions.map(({ source }) => source).filter((one) => of.test(one)) : [];
     });
-  return CAVEATS.filter(applies).map(({ where, what }) => ({ where, what }));
+    if (conditions.length === 0) continue;
+    notesAt(notes, where)(what, conditions.some(matters) ? 'difference' : 'remark');
+  }
 }
 
 /** Returns the maintenance of all endpoints, the only other section that is imported. */
@@ -107,7 +127,7 @@ function draftExternal(fields: Fields, where: string, note: AddNote, alerting: A
     const why = 'it has no heartbeat.interval to expect reports in';
     return skip(`${why}; write a monitor of type heartbeat with its period`, note);
   }
-  note(NEW_PING_URL);
+  noteNewPingUrl(note);
   const input = {
     name: textOf(fields['name']) ?? '',
     ...given({

@@ -5,7 +5,7 @@ import {
   parseTurn,
   requireTimezone,
   Rotation,
-  slugOf,
+  newIdOf,
 } from '@trustmonitor/protocol';
 import { claimId, faultOf, type SourceText } from '../draft.ts';
 import { notesAt, type AddNote, type Note } from '../notes.ts';
@@ -107,12 +107,12 @@ function rotationIn(source: SourceText, name: string, ids: Set<string>, note: Ad
           every,
         });
       };
-      const fault = faultOf(() => written(slugOf(name)));
+      const fault = faultOf(() => written(newIdOf(name)));
       if (fault !== null) {
         note(`was left out: ${fault}. Instead, ${USE_FEED}`, 'rotation');
         return [];
       }
-      const rotation = written(claimId(slugOf(name), ids));
+      const rotation = written(claimId(newIdOf(name), ids));
       const end = textOf(one['end_rotations_at']);
       if (end !== null) {
         note(
@@ -121,8 +121,11 @@ function rotationIn(source: SourceText, name: string, ids: Set<string>, note: Ad
       }
       if (zone === null)
         note('hands over in UTC: set `timezone` and `start` to follow daylight saving');
-      note('has only its regular turns: write `overrides` for shifts that were changed by hand');
-      note(`gets alerts once \`routing\` names it: notify: ['rotation:${rotation.id}']`);
+      note(
+        'has only its regular turns: write `overrides` for shifts that were changed by hand',
+        'remark',
+      );
+      note(`gets alerts once \`routing\` names it: notify: ['rotation:${rotation.id}']`, 'remark');
       return [rotation];
     },
   );

@@ -1,7 +1,21 @@
 /** Better Stack: the responses of `GET /api/v2/monitors`, `/api/v2/heartbeats` and `/api/v2/on-calls`. */
 import { scriptProbe } from '../browser/playwright.ts';
-import { settle, type Draft, type Imported, type Probed, type SourceText } from '../draft.ts';
-import { NEW_PING_URL, notesAt, skip, type AddNote, type Note } from '../notes.ts';
+import {
+  limitTimeout,
+  settle,
+  type Draft,
+  type Imported,
+  type Probed,
+  type SourceText,
+} from '../draft.ts';
+import {
+  noteNewPingUrl,
+  noteRecipients,
+  notesAt,
+  skip,
+  type AddNote,
+  type Note,
+} from '../notes.ts';
 import { containsInAnyCase, escaped } from '../quoted.ts';
 import { readFields } from '../read-fields.ts';
 import {
@@ -47,17 +61,17 @@ export function importBetterStack(files: readonly SourceText[]): Imported {
   const rotationFiles = files.filter(isRotation);
   const lists = files.filter((file) => !rotationFiles.includes(file));
   const pages = lists.length === 0 && files.length > 0 ? [] : pagesIn(lists, HINT);
-  const notes: Note[] = [
-    ...missingPages(pages),
-    { where: 'escalation policies', what: 'are not in the file: write `notifications`' },
-  ];
+  const notes = missingPages(pages);
+  const items = itemsIn(pages, (item) => !isGroup(item) && !isSchedule(item));
+  noteRecipients(notesAt(notes, 'escalation policies'), items.some(namesRecipients));
   const groups = new Map(
-    itemsIn(pages, isGroup).map(({ type, id, attributes }) => [
-      `${String(type)} ${String(id)}`,
-      fieldsOf(attributes),
-    ]),
+    itemsIn(pages, isGroup).map(({ type, id, attributes }) => {
+      const where = `${String(type)} ${String(id)}`;
+      const read = ({ name, paused }: Fields): Fields => ({ name, paused });
+      return [where, readFields(fieldsOf(attributes), BETTER_STACK, notesAt(notes, where), read)];
+    }),
   );
-  const drafts = itemsIn(pages, (item) => !isGroup(item) && !isSchedule(item)).flatMap((item) => {
+  const drafts = items.flatMap((item) => {
     const type = textOf(item['type']) ?? 'monitor';
     const attributes = fieldsOf(item['attributes']);
     const where = `${type} ${textOf(item['id']) ?? '?'} "${nameOf(attributes)}"`;
@@ -75,7 +89,7 @@ export function importBetterStack(files: readonly SourceText[]): Imported {
     });
   });
   const rotations = rotationsOf(pages, rotationFiles, notes);
-  return { ...settle(drafts, notes), rotations };
+  return { ...settle(drafts, notes, { judgesAnyStatus: true }), rotations };
 }
 
 /** Follows each list's links, and notes the first page that was not passed. */
@@ -104,8 +118,15 @@ function missingPages(pages: readonly Page[]): Note[] {
 const nameOf = (one: Fields): string =>
   textOf(one['pronounceable_name'] ?? one['name']) ?? textOf(one['url']) ?? '';
 
+const WAYS = ['call', 'sms', 'email', 'push'];
+
+function namesRecipients({ attributes }: Fields): boolean {
+  const one = fieldsOf(attributes);
+  return textOf(one['policy_id']) !== null || WAYS.some((way) => isTrue(one[way]));
+}
+
 function generalOf(one: Fields, group: Fields): Fields {
-  const ways = ['call', 'sms', 'email', 'push'].filter((way) => !isFalse(one[way]));
+  const ways = WAYS.filter((way) => !isFalse(one[way]));
   const isMuted = textOf(one['policy_id']) === null && ways.length === 0;
   return given({
     group: textOf(group['name']),
@@ -115,7 +136,7 @@ function generalOf(one: Fields, group: Fields): Fields {
 }
 
 function heartbeat(one: Fields, note: AddNote): Probed {
-  note(NEW_PING_URL);
+  noteNewPingUrl(note);
   const times = given({ period: numberOf(one['period']), grace: numberOf(one['grace']) });
   return { input: { type: 'heartbeat', heartbeat: times } };
 }
@@ -149,23 +170,19 @@ function timingOf(monitor: Fields, note: AddNote): Fields {
   const recovery = numberOf(monitor['recovery_period']) ?? 0;
   return {
     interval,
-    timeout: Math.min(readTimeout(monitor, note), interval),
+    timeout: limitTimeout(readTimeout(monitor), interval, note),
     confirm: { after: numberOf(monitor['confirmation_period']) ?? 0 },
     recover: { rounds: Math.min(20, 1 + Math.ceil(recovery / interval)) },
   };
 }
 
 const IN_MILLISECONDS = /^(?:ping|tcp|udp|smtp|pop|imap|dns)$/;
-const MAX_TIMEOUT_S = 300;
 
-function readTimeout(monitor: Fields, note: AddNote): number {
+function readTimeout(monitor: Fields): number {
   const written = numberOf(monitor['request_timeout']) ?? 30;
   // No choice in milliseconds is below 500.
   const isMillis = IN_MILLISECONDS.test(textOf(monitor['monitor_type']) ?? '') && written >= 500;
-  const seconds = isMillis ? written / 1_000 : written;
-  if (seconds > MAX_TIMEOUT_S)
-    note(`its timeout of ${seconds}s was cut to the limit of ${MAX_TIMEOUT_S}s`);
-  return Math.min(seconds, MAX_TIMEOUT_S);
+  return isMillis ? written / 1_000 : written;
 }
 
 function probeOf(monitor: Fields, note: AddNote): Probed {
@@ -179,7 +196,10 @@ function probeOf(monitor: Fields, note: AddNote): Probed {
     case 'keyword':
     case 'keyword_absence': {
       const keyword = textOf(monitor['required_keyword']) ?? '';
-      note('matches its keyword in any case: to match the case too, write `body contains`');
+      note(
+        'matches its keyword in any case: to match the case too, write `body contains`',
+        'remark',
+      );
       return http(monitor, 'status < 600', containsInAnyCase(keyword, type === 'keyword'));
     }
     case 'playwright':

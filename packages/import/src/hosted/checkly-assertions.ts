@@ -59,10 +59,26 @@ function assertionOf({ source, property, comparison, target }: Written): string 
   }
 }
 
+/** A text, a list or an object. */
+const EMPTY = quoted('^(?:|\\[\\]|\\{\\})$');
+
+/** Checkly's paths read JavaScript's `length`. A filter finds nothing in an empty document, so 0 must fail. */
+function length(path: string, comparison: string, target: string): string | null {
+  const op = { GREATER_THAN: '>', EQUALS: '==' }[comparison];
+  if (op === undefined || !/^\d+$/.test(target) || (op === '==' && Number(target) === 0))
+    return null;
+  return `json($[?length(${path}) ${op} ${target} || ${path}.length ${op} ${target}]) exists`;
+}
+
 function json(path: string | null, comparison: string, target: string): string | null {
   const order = ORDER[comparison];
   if (path === null) return null;
+  if (path.endsWith('.length')) return length(path.slice(0, -'.length'.length), comparison, target);
   switch (comparison) {
+    case 'IS_EMPTY':
+      return `json(${path}) matches ${EMPTY}`;
+    case 'NOT_EMPTY':
+      return `json(${path}) not matches ${EMPTY}`;
     case 'HAS_KEY':
       return `json(${path}['${target}']) exists`;
     case 'NOT_HAS_KEY':

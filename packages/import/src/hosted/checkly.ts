@@ -2,13 +2,21 @@
 import { scriptProbe } from '../browser/playwright.ts';
 import {
   isPushed,
+  limitTimeout,
   settle,
   type Draft,
   type Imported,
   type Probed,
   type SourceText,
 } from '../draft.ts';
-import { notesAt, NEW_PING_URL, skip, type Note, type AddNote } from '../notes.ts';
+import {
+  notesAt,
+  noteNewPingUrl,
+  noteRecipients,
+  skip,
+  type Note,
+  type AddNote,
+} from '../notes.ts';
 import { readFields } from '../read-fields.ts';
 import {
   fieldsOf,
@@ -17,6 +25,7 @@ import {
   isTrue,
   numberOf,
   orNull,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
@@ -52,16 +61,17 @@ export const CHECKLY_API: Service = {
 
 const isGroup = (item: Fields): boolean => item['checkType'] === undefined;
 
+const isSubscribed = (item: Fields): boolean =>
+  rowsOf(item['alertChannelSubscriptions']).some(({ activated }) => !isFalse(activated));
+
 /** `isComplete`: the files are known to be all pages. */
 export function importCheckly(files: readonly SourceText[], isComplete = false): Imported {
   const pages = pagesIn(files, HINT);
-  const notes: Note[] = [
-    ...(isComplete ? [] : missingPages(pages)),
-    {
-      where: 'alert channels and settings of the account',
-      what: 'are not in the file: write `notifications`',
-    },
-  ];
+  const notes = isComplete ? [] : missingPages(pages);
+  noteRecipients(
+    notesAt(notes, 'alert channels and settings of the account'),
+    pages.some(({ items }) => items.some(isSubscribed)),
+  );
   const groups = new Map(
     itemsIn(pages, isGroup).map(({ id, ...fields }) => {
       const note = notesAt(notes, `group ${String(id)} "${textOf(fields['name']) ?? ''}"`);
@@ -79,7 +89,7 @@ export function importCheckly(files: readonly SourceText[], isComplete = false):
       return draftCheck(check, group ?? groupOf({}, note), where, note);
     });
   });
-  return settle(drafts, notes);
+  return settle(drafts, notes, { judgesAnyStatus: true });
 }
 
 /** A response does not say whether more follow. The default size of a page is 10. */
@@ -109,14 +119,14 @@ function draftCheck(check: Fields, group: Group, where: string, note: AddNote): 
       alerts: own.isMuted || group.isMuted ? [] : null,
       warnings: days === null ? null : { certificate: `${days}d` },
     }),
-    ...(isPushed(probe) ? {} : timingOf(check, own, group)),
+    ...(isPushed(probe) ? {} : timingOf(check, own, group, note)),
     ...probe.input,
   };
   return [{ ...probe, where, input }];
 }
 
 /** The settings of a group replace those of its checks. */
-function timingOf(check: Fields, own: Settings, group: Settings): Fields {
+function timingOf(check: Fields, own: Settings, group: Settings, note: AddNote): Fields {
   // With frequency 0, the offset is the interval in seconds.
   const frequency = numberOf(check['frequency']) ?? 10;
   const interval = frequency === 0 ? (numberOf(check['frequencyOffset']) ?? 60) : frequency * 60;
@@ -126,7 +136,7 @@ function timingOf(check: Fields, own: Settings, group: Settings): Fields {
   const retrySeconds = group.retrySeconds ?? own.retrySeconds ?? 0;
   return {
     interval,
-    timeout: Math.min(timeout, interval),
+    timeout: limitTimeout(timeout, interval, note),
     ...given({ degradedAfter: degraded === null ? null : degraded / 1_000 }),
     confirm: {
       rounds: Math.min(20, Math.max(1, runs)),
@@ -221,7 +231,7 @@ function certificate(config: Fields): Fields {
 }
 
 function heartbeat({ period, periodUnit, grace, graceUnit }: Fields, note: AddNote): Probed {
-  note(NEW_PING_URL);
+  noteNewPingUrl(note);
   const seconds = (value: unknown, unit: unknown) =>
     (numberOf(value) ?? 0) * (UNIT_SECONDS[String(unit)] ?? 1);
   const times = { period: seconds(period, periodUnit), grace: seconds(grace, graceUnit) };

@@ -24,7 +24,7 @@ export const BETTER_STACK: Guide = {
   },
   instead: {
     'write an escalation in `routing`': 'team_wait expiration_policy_id critical_alert',
-    'write a journey, which keeps cookies': 'remember_cookies',
+    'redirects always keep cookies here': 'remember_cookies',
     'write `heartbeat.cron` with its `timezone`': 'server_timezone',
   },
 };

@@ -3,6 +3,7 @@ import { login } from '../credentials.ts';
 import {
   intervalOf,
   isPushed,
+  limitTimeout,
   settle,
   type Draft,
   type DraftAssertion,
@@ -10,7 +11,14 @@ import {
   type Probed,
   type SourceText,
 } from '../draft.ts';
-import { notesAt, NEW_PING_URL, skip, type Note, type AddNote } from '../notes.ts';
+import {
+  notesAt,
+  noteNewPingUrl,
+  noteRecipients,
+  skip,
+  type Note,
+  type AddNote,
+} from '../notes.ts';
 import { containsInAnyCase, quoted } from '../quoted.ts';
 import { readFields } from '../read-fields.ts';
 import {
@@ -53,13 +61,12 @@ const isGroup = (item: Fields): boolean => item['type'] === undefined && item['n
 export function importUptimeRobot(files: readonly SourceText[]): Imported {
   const pages = pagesIn(files, HINT);
   const monitors = itemsIn(pages, (item) => !isGroup(item));
-  const notes: Note[] = [
-    ...missingPages(
-      pages.filter(({ items }) => !items.some(isGroup)),
-      monitors,
-    ),
-    { where: 'alert contacts', what: 'are not in the file: write `notifications`' },
-  ];
+  const notes = missingPages(
+    pages.filter(({ items }) => !items.some(isGroup)),
+    monitors,
+  );
+  const hasContacts = (monitor: Fields) => listOf(contactsOf(inSnakeCase(monitor))).length > 0;
+  noteRecipients(notesAt(notes, 'alert contacts'), monitors.some(hasContacts));
   const groups = new Map(itemsIn(pages, isGroup).map(({ id, name }) => [textOf(id), textOf(name)]));
   const drafts = monitors.flatMap((written) => {
     // Version 2 uses snake case, version 3 camel case.
@@ -77,13 +84,13 @@ export function importUptimeRobot(files: readonly SourceText[]): Imported {
         name: nameOf(monitor),
         ...given({ group }),
         ...generalOf(monitor),
-        ...(isPushed(probe) ? {} : { ...timingOf(monitor), ...warningsOf(monitor) }),
+        ...(isPushed(probe) ? {} : { ...timingOf(monitor, note), ...warningsOf(monitor) }),
         ...probe.input,
       };
       return [{ ...probe, where, input }];
     });
   });
-  return settle(drafts, notes);
+  return settle(drafts, notes, { judgesAnyStatus: true });
 }
 
 /** Version 2 gives a total. In version 3, a page's cursor is the id of its last monitor. */
@@ -106,8 +113,11 @@ function missingPages(pages: readonly Page[], monitors: readonly Fields[]): Note
 const nameOf = (monitor: Fields): string =>
   textOf(monitor['friendly_name']) ?? textOf(monitor['url']) ?? '';
 
+const contactsOf = (monitor: Fields): unknown =>
+  monitor['assigned_alert_contacts'] ?? monitor['alert_contacts'];
+
 function generalOf(monitor: Fields): Fields {
-  const contacts = monitor['assigned_alert_contacts'] ?? monitor['alert_contacts'];
+  const contacts = contactsOf(monitor);
   const delays = rowsOf(contacts).map(({ threshold }) => numberOf(threshold) ?? 0);
   const minutes = delays.length === 0 ? 0 : Math.min(...delays);
   const tags = rowsOf(monitor['tags']).map(({ name }): [string, string] => [String(name), '']);
@@ -137,9 +147,9 @@ function warningsOf(monitor: Fields): Fields {
   });
 }
 
-function timingOf(monitor: Fields): Fields {
+function timingOf(monitor: Fields, note: AddNote): Fields {
   const seconds = numberOf(monitor['interval']) ?? 300;
-  const timeout = Math.min(numberOf(monitor['timeout']) || 30, seconds);
+  const timeout = limitTimeout(numberOf(monitor['timeout']) || 30, seconds, note);
   const ipFamily = /^ipv[46]/i
     .exec(textOf(at(monitor, ['config', 'ipVersion'])) ?? '')?.[0]
     .toLowerCase();
@@ -167,7 +177,7 @@ function probeOf(monitor: Fields, note: AddNote): Probed {
       return { input: { type: 'udp', host: url, port: numberOf(monitor['port']), udp } };
     }
     case 'HEARTBEAT': {
-      note(NEW_PING_URL);
+      noteNewPingUrl(note);
       const period = numberOf(monitor['interval']) ?? 300;
       const heartbeat = { period, ...given({ grace: numberOf(monitor['grace_period']) }) };
       return { input: { type: 'heartbeat', heartbeat } };
@@ -260,7 +270,7 @@ function keywordOf(monitor: Fields): DraftAssertion[] {
   const keyword = textOf(monitor['keyword_value']) ?? '';
   const kind = monitor['keyword_type'];
   const not = numberOf(kind) === 1 || kind === 'ALERT_EXISTS' ? 'not ' : '';
-  const isAnyCase = numberOf(monitor['keyword_case_type']) === 1;
+  const isAnyCase = /^(?:1|CaseInsensitive)$/.test(textOf(monitor['keyword_case_type']) ?? '');
   const text = isAnyCase
     ? containsInAnyCase(keyword, not === '')
     : `body ${not}contains ${quoted(keyword)}`;

@@ -1,9 +1,10 @@
 /** Keywords and JSON queries of Uptime Kuma -> assertions about content. */
 import type { DraftAssertion } from '../draft.ts';
 import type { AddNote } from '../notes.ts';
-import { jsonPathOf } from '../json-path.ts';
 import { escaped, quoted } from '../quoted.ts';
-import { isTrue, textOf, type Fields } from '../values.ts';
+import { isTrue, numberOf, textOf, type Fields } from '../values.ts';
+import { ONLY_NUMBERS } from './conditions.ts';
+import { mayCrossList, translatePath } from './jsonata.ts';
 
 /**
  * Kuma searches re-serialised JSON, without whitespace or optional escapes. The assertion must
@@ -45,20 +46,33 @@ function anyCharacter(character: string): string {
   return `(?:${character}|(?i:${units.map((unit) => `\\\\u${unit}`).join('')}))`;
 }
 
-/** Kuma compares the result of a JSONata query as text. Only plain paths can be converted. */
+/** The JSON path for a JSONata query; null, with a note about `source`, if it is more than a path. */
+export function readPath(query: string, source: string, note: AddNote): string | null {
+  const path = translatePath(query);
+  if (path === null) {
+    note(`"${source}" was left out: it computes a value, and json() only selects one`, 'assertion');
+  } else if (mayCrossList(path)) {
+    note(
+      "is down if its JSON query passes through a list, which Kuma's looks into: then add the index, as in json($.data[0].status)",
+    );
+  }
+  return path;
+}
+
+/** Kuma compares the result of a JSONata query as text. */
 export function queryOf(monitor: Fields, note: AddNote): DraftAssertion[] {
   const query = textOf(monitor['json_path']) ?? '$';
   const expected = textOf(monitor['expected_value']) ?? '';
   const operator = textOf(monitor['json_path_operator']) ?? '==';
   const source = `${query} ${operator} ${expected}`;
-  const path = jsonPathOf(query);
-  const texts = path === null ? null : compared(path, operator, expected);
+  const path = readPath(query, source, note);
+  if (path === null) return [];
+  const texts = compared(path, operator, expected);
   if (texts === null) {
-    note(`"${source}" was left out: write an assertion json($.path) about it`, 'assertion');
+    note(`"${source}" was left out: it never holds in Kuma`, 'assertion');
     return [];
   }
-  if (/[<>]/.test(operator))
-    note('compares numbers only: a text such as "12" does not count as one');
+  if (/[<>]/.test(operator) && path !== '$') note(ONLY_NUMBERS);
   if (isTrue(monitor['retry_only_on_status_code_failure'])) {
     note('a wrong JSON value counts after its retries too, not at once');
   }
@@ -86,9 +100,7 @@ function compared(path: string, operator: string, expected: string): string[] | 
     case '<=':
     case '>':
     case '>=':
-      return Number.isFinite(Number(expected))
-        ? [`json(${path}) ${operator} ${Number(expected)}`]
-        : null;
+      return numberOf(expected) === null ? null : [`json(${path}) ${operator} ${Number(expected)}`];
     default:
       return null;
   }

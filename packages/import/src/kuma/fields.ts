@@ -2,7 +2,7 @@
 import type { Guide } from '../read-fields.ts';
 
 const HTTP = 'http keyword json-query';
-const DATABASES = 'postgres mysql redis mongodb sqlserver oracledb';
+const DATABASES = 'postgres mysql redis mongodb';
 
 /** Columns by the types that use them. Kuma keeps their values when a monitor's type changes. */
 const COLUMNS: readonly (readonly [types: string, columns: string])[] = [
@@ -15,21 +15,24 @@ const COLUMNS: readonly (readonly [types: string, columns: string])[] = [
   ['json-query snmp', 'json_path_operator'],
   ['json-query', 'retry_only_on_status_code_failure'],
   ['dns', 'dns_resolve_*'],
-  [`dns mqtt ${DATABASES}`, 'conditions'],
+  ['dns mqtt mysql', 'conditions'],
   ['ping', 'packet_size ping_*'],
   ['port', 'expected_tls_alert'],
   ['port smtp', 'smtp_security'],
-  ['docker', 'docker_*'],
+  ['docker', 'docker_* daemon'],
   ['mqtt', 'mqtt_*'],
   ['grpc-keyword', 'grpc_*'],
   ['websocket-upgrade', 'ws_*'],
   ['snmp', 'snmp_*'],
   ['rabbitmq', 'rabbitmq_*'],
-  [DATABASES, 'database_*'],
+  [DATABASES, 'database_connection_string'],
+  ['postgres mysql mongodb', 'database_query'],
+  ['ntp', 'ntp_*'],
+  ['real-browser', 'remote_browser'],
   [
     'types that are left out',
-    `radius_* game gamedig_* kafka_* remote_browser screenshot_delay ntp_* manual_status
-     system_service_name subtype location protocol snmp_v3_username`,
+    `radius_* game gamedig_* kafka_* manual_status system_service_name subtype location
+     protocol`,
   ],
 ];
 
@@ -50,7 +53,9 @@ export const monitorGuide = (type: string): Guide => ({
     'is state, or derived from other columns': `user_id created_date weight dns_last_result path
       path_name children_ids force_inactive maintenance include_sensitive_data screenshot proxy_id
       notification_idlist tags.id tags.monitor_id tags.tag_id tags.color proxy.id proxy.user_id
-      proxy.default proxy.created_date`,
+      proxy.default proxy.created_date docker_host daemon.id daemon.user_id daemon.name`,
+    'describes the call, which is imported or noted': 'grpc_protobuf grpc_body grpc_method',
+    'only delays its screenshot': 'screenshot_delay',
     'counts only with its `auth_method`, which is imported or noted':
       'basic_auth_* bearer_token oauth_* auth_domain auth_workstation tls_ca tls_cert tls_key',
     'becomes a variable': 'proxy.password rabbitmq_password',
@@ -59,11 +64,24 @@ export const monitorGuide = (type: string): Guide => ({
       'save_response save_error_response response_max_length',
   },
   instead: {
-    'the plugin asks the Docker daemon of its agent': 'docker_host',
-    'the check asks the standard health service': 'grpc_*',
+    'each agent runs its own browser': 'remote_browser',
+    'write `grpc.headers`': 'grpc_metadata',
     'write assertions': 'conditions json_path expected_value keyword',
   },
 });
+
+const ANY_MONITOR = monitorGuide('group');
+
+export const GROUP: Guide = {
+  ...ANY_MONITOR,
+  harmless: {
+    ...ANY_MONITOR.harmless,
+    'is read with each of its monitors':
+      'id type name parent active interval maxretries retry_interval resend_interval',
+    'a group checks nothing': 'hostname port timeout *expiry_notification',
+  },
+  instead: { 'a group has no labels, so write `labels` on its monitors': 'tags description' },
+};
 
 export const MAINTENANCE: Guide = {
   harmless: {
@@ -81,7 +99,13 @@ export const PAGE: Guide = {
     'is state': 'created_date modified_date',
     "changes only Kuma's own page": 'show_powered_by auto_refresh_interval',
   },
-  instead: { "set it in the page's editor": 'icon theme footer_text custom_css password' },
+  instead: { 'write `logo`': 'icon', 'write `access: password` and `password`': 'password' },
+};
+
+/** A monitor's place on a page. */
+export const PAGE_MEMBER: Guide = {
+  off: 'send_url',
+  harmless: { 'places it': 'id group_id weight' },
 };
 
 /** Keys of a notification's configuration, by its type and our name. */
@@ -131,6 +155,7 @@ export const notificationGuide = (type: string): Guide => ({
     telegramTemplateParseMode: 'plain',
     gotifyPriority: 8,
     ntfyPriority: 5,
+    pagerdutyAutoResolve: 'resolve',
   },
   off: `*UseTemplate *UseMessageTemplate *Silently *ProtectContent *SuppressNotifications disableUrl
     slackrichmessage slackIncludeGroupName teamsEnableTags htmlBody smtpIgnore*`,
@@ -145,6 +170,7 @@ export const notificationGuide = (type: string): Guide => ({
   instead: {
     'the priority follows the severity': '*Priority *priority ntfyPriorityDown',
     'messages go to the channel of the webhook': 'slackchannel mattermostchannel rocketchannel',
+    'a recovery always resolves the incident here': 'pagerdutyAutoResolve',
     'add ?thread_id= to the URL': 'threadId',
     "write the server's certificate as `ca`": 'smtpIgnoreTLSError',
     'for other wording, write a channel of type template': '*Template custom* ntfyCustom*',

@@ -10,13 +10,13 @@ export class MonitorTree {
 
   /** The names of its ancestors, outermost first; null if it has none. */
   pathOf(monitor: Fields): string | null {
-    const names = this.#around(monitor).map((group) => textOf(group['name']) ?? '');
+    const names = this.groupsAbove(monitor).map((group) => textOf(group['name']) ?? '');
     return names.length === 0 ? null : names.reverse().join(' / ').slice(0, 200);
   }
 
   /** Pausing a group pauses its members. */
   isActive(monitor: Fields): boolean {
-    return [monitor, ...this.#around(monitor)].every((one) => isTrue(one['active'] ?? true));
+    return [monitor, ...this.groupsAbove(monitor)].every((one) => isTrue(one['active'] ?? true));
   }
 
   /** The monitor itself, or all monitors in a group. */
@@ -25,12 +25,12 @@ export class MonitorTree {
     if (monitor === undefined) return [];
     if (monitor['type'] !== 'group') return [monitor];
     return [...this.#byId.values()].filter(
-      (one) => one['type'] !== 'group' && this.#around(one).includes(monitor),
+      (one) => one['type'] !== 'group' && this.groupsAbove(one).includes(monitor),
     );
   }
 
   /** Its ancestors, innermost first. */
-  #around(monitor: Fields): Fields[] {
+  groupsAbove(monitor: Fields): Fields[] {
     const around = new Set<Fields>();
     const self = this.#byId.get(numberOf(monitor['id']));
     let parent = this.#byId.get(numberOf(monitor['parent']));

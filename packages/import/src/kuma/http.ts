@@ -82,7 +82,9 @@ function authOf(monitor: Fields, note: AddNote): Fields | null {
     case 'bearer':
       return { bearer: { secretRef: 'http.auth.token' } };
     case 'ntlm':
-      note('its auth_method (ntlm) was left out: give a token as http.auth.bearer');
+      note(
+        'its auth_method (ntlm) was left out: to check only that the server asks for a login, assert `status == 401`',
+      );
       return null;
     default:
       return null;

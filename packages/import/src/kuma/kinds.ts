@@ -1,12 +1,13 @@
 /** The types of Uptime Kuma -> kinds of checks (server/monitor-types). */
 import { browserProbe } from '../browser/drafts.ts';
 import { expectDown, type Probed } from '../draft.ts';
-import { NEW_PING_URL, type AddNote } from '../notes.ts';
+import { noteNewPingUrl, type AddNote } from '../notes.ts';
 import { layered } from '../read-fields.ts';
-import { given, isTrue, numberOf, orNull, textOf, type Fields } from '../values.ts';
-import { conditionsOf } from './dns-conditions.ts';
-import { draftPlugin } from './plugins.ts';
+import { at, given, isTrue, jsonOf, numberOf, orNull, textOf, type Fields } from '../values.ts';
+import { retryingOf } from './alerts.ts';
+import { translateDnsConditions } from './conditions.ts';
 import { codesOf, draftHttp, familyOf, headersOf, tlsOf } from './http.ts';
+import { SERVICES } from './services.ts';
 
 export function draftProbe(type: string, monitor: Fields, note: AddNote): Probed {
   if (isTrue(monitor['upside_down'])) return upsideDown(type, monitor, note);
@@ -20,7 +21,7 @@ export function draftProbe(type: string, monitor: Fields, note: AddNote): Probed
     case 'real-browser':
       return realBrowser(monitor);
     case 'port':
-      return openPort(host, port, monitor);
+      return openPort(host, port, monitor, note);
     case 'ping': {
       const count = Math.min(20, Math.max(1, numberOf(monitor['ping_count']) ?? 1));
       return { input: { type: 'icmp', host, icmp: given({ count, ipFamily: familyOf(monitor) }) } };
@@ -32,11 +33,11 @@ export function draftProbe(type: string, monitor: Fields, note: AddNote): Probed
     case 'grpc-keyword':
       return grpc(monitor, note);
     case 'smtp':
-      return smtp(host, port, monitor);
+      return smtp(host, port, monitor, note);
     case 'websocket-upgrade':
       return websocket(monitor, note);
     default:
-      return draftPlugin(type, monitor, note) ?? { why: reasonFor(type) };
+      return SERVICES.get(type)?.(monitor, note) ?? { why: reasonFor(type) };
   }
 }
 
@@ -51,17 +52,30 @@ function upsideDown(type: string, monitor: Fields, note: AddNote): Probed {
   return 'why' in probe ? probe : { ...probe, extras: [EXPECT_DOWN] };
 }
 
-/** Other protocols over TCP, imported as port checks. */
-const OVER_TCP = ['sqlserver', 'oracledb', 'kafka-producer', 'gamedig', 'steam', 'sip-options'];
+const TCP = 'a monitor of type tcp can check its port';
+const GAME =
+  "most games answer on UDP, so write a monitor of type udp with the game's query as `udp.sendHex`. Steam's is ffffffff54536f7572636520456e67696e6520517565727900";
+const HEARTBEAT = 'have a cron job test it and ping a monitor of type heartbeat';
+
+/** What comes closest, for types that we do not have. */
+const INSTEAD: ReadonlyMap<string, string> = new Map([
+  ['sqlserver', TCP],
+  ['oracledb', TCP],
+  ['kafka-producer', TCP],
+  ['gamedig', GAME],
+  ['steam', GAME],
+  ['sip-options', 'a monitor of type udp can send an OPTIONS request as `udp.send`'],
+  ['radius', 'a plugin can run radclient'],
+  ['system-service', HEARTBEAT],
+  ['pm2', HEARTBEAT],
+  ['tailscale-ping', 'an agent in the tailnet can run a monitor of type icmp'],
+  ['globalping', 'write a monitor of type http, icmp, tcp or dns, and choose its `regions`'],
+  ['manual', 'list it in the `components` of a status page, and declare incidents there'],
+]);
 
 function reasonFor(type: string): string {
-  if (OVER_TCP.includes(type)) {
-    return `there is no check for ${type}; a monitor of type tcp can check its port`;
-  }
-  if (type === 'system-service' || type === 'pm2') {
-    return `there is no check for ${type}; have it ping a monitor of type heartbeat`;
-  }
-  return `there is no check for ${type === '' ? 'a monitor without a type' : type}`;
+  const reason = `there is no check for ${type === '' ? 'a monitor without a type' : type}`;
+  return INSTEAD.has(type) ? `${reason}; ${INSTEAD.get(type)}` : reason;
 }
 
 /** Kuma gives the page 80% of the interval, whatever the monitor's timeout. */
@@ -72,22 +86,26 @@ function realBrowser(monitor: Fields): Probed {
   return 'why' in probe ? probe : { input: { ...probe.input, timeout: `${seconds}s` } };
 }
 
-function openPort(host: string, port: number | null, monitor: Fields): Probed {
+function openPort(host: string, port: number | null, monitor: Fields, note: AddNote): Probed {
   const alert = textOf(monitor['expected_tls_alert']) ?? 'none';
   if (alert !== 'none') return { why: `it expects the TLS alert ${alert}` };
   // The certificate is checked only if expiry notifications are on.
-  const isSecure = monitor['smtp_security'] === 'secure' && isTrue(monitor['expiry_notification']);
-  const tcp = isSecure ? { implicitTls: true } : null;
+  const { smtp_security: written, expiry_notification: isChecked } = monitor;
+  const security = isTrue(isChecked) ? written : null;
+  if (security === 'starttls') {
+    note('its STARTTLS was left out: write a `tcp.script` that ends with `startTls`', 'assertion');
+  }
+  const tcp = security === 'secure' ? { implicitTls: true } : null;
   return { input: given({ type: 'tcp', host, port, tcp }) };
 }
 
 /** Kuma fails a second after the interval, and alerts after its retries. */
 function push(monitor: Fields, note: AddNote): Probed {
-  note(NEW_PING_URL);
+  noteNewPingUrl(note);
   const period = numberOf(monitor['interval']) ?? 60;
-  const retries = numberOf(monitor['maxretries']) ?? 0;
-  const retryInterval = numberOf(monitor['retry_interval']) || period;
-  const grace = 1 + retries * retryInterval;
+  const grace = 1 + retryingOf(monitor);
+  if (grace > 1)
+    note('is down at the first ping with status=down: its retries apply only to silence');
   return { input: { type: 'heartbeat', heartbeat: { period: `${period}s`, grace: `${grace}s` } } };
 }
 
@@ -102,7 +120,7 @@ function dns(host: string, port: number | null, monitor: Fields, note: AddNote):
   const server = isUsual ? first : `${address}:${port}`;
   const dns = { recordType, ...(first === undefined || first === '' ? {} : { server }) };
   const input = { type: 'dns', host, dns };
-  return { input, assertions: conditionsOf(monitor, recordType, note) };
+  return { input, assertions: translateDnsConditions(monitor, recordType, note) };
 }
 
 /** Kuma calls any method; we call the standard health service. */
@@ -110,8 +128,20 @@ function grpc(monitor: Fields, note: AddNote): Probed {
   const url = textOf(monitor['grpc_url']) ?? '';
   const address = /^(?:grpcs?:\/\/)?\[?([^\]/]+?)\]?:(\d+)$/.exec(url);
   if (address === null) return { why: `"${url}" has no host and port` };
-  note('asks the standard health service (grpc.health.v1.Health); its own call was left out');
-  const block = isTrue(monitor['grpc_enable_tls']) ? null : { tls: false };
+  const isHealth =
+    /(?:^|\.)Health$/.test(textOf(monitor['grpc_service_name']) ?? '') &&
+    /^check$/i.test(textOf(monitor['grpc_method']) ?? '');
+  const service = isHealth ? textOf(at(jsonOf(monitor['grpc_body']), ['service'])) : null;
+  const keyword = textOf(monitor['keyword']) ?? '';
+  if (!isHealth) {
+    note(
+      'asks the standard health service (grpc.health.v1.Health), and is down without it: its own call was left out',
+      'assertion',
+    );
+  } else if (isTrue(monitor['invert_keyword']) || !keyword.includes('"SERVING')) {
+    note(`is up only for SERVING, whatever its keyword ${keyword} matches`);
+  }
+  const block = orNull(given({ service, tls: isTrue(monitor['grpc_enable_tls']) ? null : false }));
   return {
     input: given({ type: 'grpc', host: address[1], port: Number(address[2]), grpc: block }),
   };
@@ -122,8 +152,14 @@ const SMTP_SECURITY: Readonly<Record<string, string>> = {
   starttls: 'starttls',
 };
 
-function smtp(host: string, port: number | null, monitor: Fields): Probed {
-  const security = SMTP_SECURITY[textOf(monitor['smtp_security']) ?? ''] ?? 'none';
+function smtp(host: string, port: number | null, monitor: Fields, note: AddNote): Probed {
+  const written = textOf(monitor['smtp_security']);
+  if (written === null) {
+    note(
+      'does not use STARTTLS, as Kuma did where it was offered: write `smtp.security: starttls`',
+    );
+  }
+  const security = SMTP_SECURITY[written ?? ''] ?? 'none';
   return { input: { type: 'smtp', host, port: port ?? 25, smtp: { security } } };
 }
 
@@ -131,11 +167,13 @@ function websocket(monitor: Fields, note: AddNote): Probed {
   const subprotocols = textOf(monitor['ws_subprotocol'])?.replace(/\s/g, '').split(',') ?? null;
   const method = textOf(monitor['auth_method']);
   const hasAuth = method === 'basic' || method === 'bearer';
-  if (method === 'oauth2-cc') note('its authentication (oauth2-cc) was left out: write the header');
+  if (method === 'oauth2-cc') {
+    note('its authentication (oauth2-cc) was left out: only HTTP checks can ask for a token');
+  }
   if (hasAuth) {
     const value =
       method === 'basic' ? '"Basic " and USER:PASSWORD in Base64' : '"Bearer " and the token';
-    note(`logs in by its header authorization: set the variable to ${value}`);
+    note(`logs in by its header authorization: set the variable to ${value}`, 'remark');
   }
   const authorization = hasAuth ? { secretRef: 'websocket.headers.authorization' } : null;
   const headers = {

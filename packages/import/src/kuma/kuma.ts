@@ -1,9 +1,10 @@
 /** Uptime Kuma -> monitors, channels, maintenance and status pages. */
-import { intervalOf, isPushed, settle, type Draft, type Imported } from '../draft.ts';
+import { intervalOf, isPushed, limitTimeout, settle, type Draft, type Imported } from '../draft.ts';
 import { notesAt, skip, type AddNote, type Note } from '../notes.ts';
 import { readFields } from '../read-fields.ts';
 import { given, isTrue, listOf, numberOf, orNull, rowsOf, textOf, type Fields } from '../values.ts';
-import { MAINTENANCE, monitorGuide } from './fields.ts';
+import { alertsOf, noteGroup, retryingOf } from './alerts.ts';
+import { GROUP, MAINTENANCE, monitorGuide } from './fields.ts';
 import { MonitorTree } from './groups.ts';
 import { draftProbe } from './kinds.ts';
 import { whenOf, type Clock } from './maintenance.ts';
@@ -12,7 +13,7 @@ import { MAX_SELECTED, pagesOf, type PageRows } from './status-pages.ts';
 
 /** Rows of its tables, with the names of their columns: `ignore_tls`, `accepted_statuscodes_json`. */
 export interface KumaSource extends PageRows {
-  /** Joined with `tags`, `proxy` and `notifications` (ids). */
+  /** Joined with `tags`, `proxy`, `daemon` (its Docker host) and `notifications` (ids). */
   readonly monitors: readonly Fields[];
   readonly notifications: readonly Fields[];
   /** Joined with `monitors` (ids). */
@@ -33,11 +34,19 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
   const channels = readNotifications(source.notifications, notes);
   const drafts = source.monitors.flatMap((row) => {
     const note = notesAt(notes, placeOf(row));
+    if (row['type'] === 'group') {
+      readFields(row, GROUP, note, (group) => noteGroup(group, note));
+      return [];
+    }
     return readFields(row, monitorGuide(textOf(row['type']) ?? ''), note, (monitor) =>
       draftMonitor(monitor, { tree, channels, source }, note),
     );
   });
-  const settled = settle(drafts, notes, { defaults: DEFAULTS, channels: channels.channels });
+  const settled = settle(drafts, notes, {
+    judgesAnyStatus: true,
+    defaults: DEFAULTS,
+    channels: channels.channels,
+  });
   // Maintenance and pages refer to monitors, which have their ids only now.
   const idsOf = (monitor: number): string[] =>
     tree.within(monitor).flatMap((one) => settled.idAt.get(placeOf(one)) ?? []);
@@ -100,20 +109,19 @@ function draftMonitor(
   note: AddNote,
 ): Draft[] {
   const type = textOf(monitor['type']) ?? '';
-  if (type === 'group') {
-    // A group becomes a field of its monitors.
-    if (listOf(monitor['notifications']).length > 0) {
-      note('is a group and sends no notifications: its monitors do');
-    }
-    return [];
-  }
   const probe = draftProbe(type, monitor, note);
   if ('why' in probe) return skip(probe.why, note);
   const input = {
     name: nameOf(monitor).slice(0, 200),
-    ...generalOf(monitor, tree, isPushed(probe)),
+    ...given({
+      group: tree.pathOf(monitor),
+      labels: orNull(labelsOf(monitor)),
+      enabled: tree.isActive(monitor) ? null : false,
+    }),
+    ...(isPushed(probe) ? { confirm: { rounds: 1, after: 0 } } : timingOf(type, monitor, note)),
+    recover: { rounds: 1 },
     ...given({ warnings: isPushed(probe) ? null : orNull(warningsOf(monitor, source)) }),
-    ...alertsOf(monitor, channels, note),
+    alerts: alertsOf(monitor, tree.groupsAbove(monitor), channels, note),
     ...probe.input,
   };
   return [{ ...probe, where: placeOf(monitor), input }];
@@ -131,41 +139,31 @@ function warningsOf(monitor: Fields, { expiryDays }: KumaSource): Fields {
   });
 }
 
-function generalOf(monitor: Fields, tree: MonitorTree, isPush: boolean): Fields {
-  const seconds = numberOf(monitor['interval']) ?? 60;
-  const timeout = numberOf(monitor['timeout']) || seconds * 0.8;
-  return given({
-    group: tree.pathOf(monitor),
-    labels: orNull(labelsOf(monitor)),
-    enabled: tree.isActive(monitor) ? null : false,
-    interval: isPush ? null : intervalOf(seconds),
-    timeout: isPush ? null : timeoutOf(timeout, seconds),
-    confirm: isPush ? { rounds: 1, after: 0 } : confirmOf(monitor, seconds),
-    recover: { rounds: 1 },
-  });
-}
-
-/** Kuma reports down after its retries, each one retry interval apart. */
-function confirmOf(monitor: Fields, interval: number): Fields {
+function timingOf(type: string, monitor: Fields, note: AddNote): Fields {
+  const interval = numberOf(monitor['interval']) ?? 60;
   const retries = numberOf(monitor['maxretries']) ?? 0;
-  const retryInterval = numberOf(monitor['retry_interval']) || interval;
-  return { rounds: Math.min(20, retries + 1), after: `${retries * retryInterval}s` };
+  const seconds = limitTimeout(timeoutOf(type, monitor, interval), interval, note);
+  return {
+    interval: intervalOf(interval),
+    timeout: `${Math.round(seconds * 1_000)}ms`,
+    confirm: { rounds: Math.min(20, retries + 1), after: `${retryingOf(monitor)}s` },
+  };
 }
 
-function timeoutOf(timeout: number, interval: number): string {
-  return `${Math.round(Math.min(timeout, interval, 300) * 1_000)}ms`;
-}
+/** The types for which Kuma reads the column `timeout`. Its form fills that in for all. */
+const HAS_TIMEOUT = /^(?:http|keyword|json-query|ping|websocket-upgrade|rabbitmq|snmp|ntp)$/;
 
-const WEEK_S = 604_800;
-
-function alertsOf(monitor: Fields, { idOf }: KumaChannels, note: AddNote): Fields {
-  const beats = numberOf(monitor['resend_interval']) ?? 0;
-  const remind = Math.min(WEEK_S, Math.max(60, beats * (numberOf(monitor['interval']) ?? 60)));
-  const remindEvery = beats === 0 ? {} : { remindEvery: `${remind}s` };
-  const wanted = listOf(monitor['notifications']);
-  const ids = wanted.flatMap((id) => idOf.get(numberOf(id) ?? 0) ?? []);
-  if (ids.length < wanted.length) note('uses a notification that was left out');
-  return { alerts: ids.map((notify) => ({ notify, ...remindEvery })) };
+/** In seconds. */
+function timeoutOf(type: string, monitor: Fields, interval: number): number {
+  const own = numberOf(monitor['timeout']) ?? 0;
+  // Kuma waits that long for a message, whatever the interval.
+  if (type === 'mqtt') return interval * 0.8;
+  const usual = Math.min(interval * 0.8, 300);
+  if (type === 'port') return Math.min(5, interval);
+  if (own <= 0 || !HAS_TIMEOUT.test(type)) return usual;
+  // A request of SNMP is also repeated within one check.
+  const attempts = type === 'snmp' ? 1 + (numberOf(monitor['maxretries']) ?? 0) : 1;
+  return Math.max(own, Math.min(own * attempts, usual));
 }
 
 function labelsOf(monitor: Fields): Fields {

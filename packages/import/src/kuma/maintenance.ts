@@ -27,7 +27,11 @@ export function whenOf(row: Fields, clock: Clock, note: AddNote): Fields | null 
   }
   const cron = cronOf(row, strategy, note);
   if (cron === null) {
-    note(`(${strategy}) was left out: write it as \`cron\` and \`duration\``);
+    const instead =
+      strategy === 'recurring-interval'
+        ? 'a window cannot repeat every few days, so choose days of the week in `cron`'
+        : 'write it as `cron` and `duration`';
+    note(`(${strategy}) was left out: ${instead}`);
     return null;
   }
   const startMs = epochMs(textOf(row['start_date']), timezone) ?? 0;

@@ -1,7 +1,7 @@
 /** Notification settings of Uptime Kuma (server/notification-providers) -> channels. */
-import { listAddressSecrets, slugOf, type ChannelInput } from '@trustmonitor/protocol';
+import { listAddressSecrets, newIdOf, type ChannelInput } from '@trustmonitor/protocol';
 import { claimId } from '../draft.ts';
-import { notesAt, type AddNote, type Note } from '../notes.ts';
+import { noteStartTls, notesAt, type AddNote, type Note } from '../notes.ts';
 import { readFields } from '../read-fields.ts';
 import { fieldsOf, given, isTrue, jsonOf, numberOf, textOf, type Fields } from '../values.ts';
 import { notificationGuide } from './fields.ts';
@@ -75,12 +75,12 @@ const CHANNELS: Readonly<Record<string, (config: Fields, note: AddNote) => Field
     const token = method === 'accessToken' ? secret('token') : null;
     return given({ type: 'ntfy', url, topic: secret('topic'), token });
   },
-  smtp: (config) => ({
+  smtp: (config, note) => ({
     type: 'email',
     host: config['smtpHost'],
     ...given({
       port: numberOf(config['smtpPort']),
-      security: securityOf(config),
+      security: securityOf(config, note),
     }),
     from: addressIn(textOf(config['smtpFrom']) ?? ''),
     ...recipientsOf(config),
@@ -90,10 +90,11 @@ const CHANNELS: Readonly<Record<string, (config: Fields, note: AddNote) => Field
   }),
 };
 
-/** Uses TLS even where Kuma treats it as optional. */
-function securityOf(config: Fields): string | null {
+function securityOf(config: Fields, note: AddNote): string | null {
   if (isTrue(config['smtpSecure'])) return 'tls';
-  return isTrue(config['smtpIgnoreSTARTTLS']) ? 'none' : null;
+  if (isTrue(config['smtpIgnoreSTARTTLS'])) return 'none';
+  noteStartTls(note, 'Kuma', numberOf(config['smtpPort']), textOf(config['smtpUsername']) !== null);
+  return null;
 }
 
 /** Kuma may send to copies alone, and we need a recipient. */
@@ -140,7 +141,7 @@ export function readNotifications(rows: readonly Fields[], notes: Note[]): KumaC
       note(`(${type || 'unknown'}) was left out: ${instead}`, 'channel');
       return [];
     }
-    const id = claimId(slugOf(name), taken);
+    const id = claimId(newIdOf(name), taken);
     idOf.set(numberOf(row['id']) ?? 0, id);
     const input = readFields(config, notificationGuide(type), note, (one) => make(one, note));
     const fields = listAddressSecrets(input as ChannelInput).map(({ field }) => field);

@@ -1,6 +1,7 @@
 /** Looks up the values of secret references, for an Uptime Kuma import that writes no file. */
 import type { Imported, Settled } from '../draft.ts';
 import { fieldsOf, jsonOf, numberOf, textOf, type Fields } from '../values.ts';
+import { readConnection } from './connection-string.ts';
 import { CHANNEL_KEYS } from './fields.ts';
 import type { KumaSource } from './kuma.ts';
 import { readNotifications } from './notifications.ts';
@@ -49,10 +50,14 @@ function secretOf(monitor: Fields, name: string): unknown {
       return monitor['bearer_token'];
     case 'http.proxy.password':
       return fieldsOf(monitor['proxy'])['password'];
-    case 'plugin.arguments.community':
+    case 'http.auth.oauth2.clientSecret':
+      return monitor['oauth_client_secret'];
+    case 'snmp.community':
       return monitor['radius_password'];
-    case 'plugin.arguments.password':
-      return monitor['type'] === 'mqtt' ? monitor['mqtt_password'] : null;
+    case 'mqtt.password':
+      return monitor['mqtt_password'];
+    case `${String(monitor['type'])}.password`:
+      return readConnection(monitor)?.password;
     default:
       return null;
   }

@@ -1,9 +1,9 @@
 /** Status pages of Uptime Kuma -> pages: their groups, with the monitors by id. */
-import { slugOf, type StatusPage } from '@trustmonitor/protocol';
+import { newIdOf, type StatusPage } from '@trustmonitor/protocol';
 import { notesAt, type AddNote, type Note } from '../notes.ts';
 import { readFields } from '../read-fields.ts';
 import { given, isTrue, numberOf, textOf, type Fields } from '../values.ts';
-import { PAGE } from './fields.ts';
+import { PAGE, PAGE_MEMBER } from './fields.ts';
 
 export interface PageRows {
   readonly pages: readonly Fields[];
@@ -42,12 +42,14 @@ function pageOf(
     .flatMap((group) => {
       const ids = members
         .filter((member) => member['group_id'] === group['id'])
-        .flatMap((member) => idsOf(numberOf(member['monitor_id']) ?? 0));
+        .flatMap((member) =>
+          readFields(member, PAGE_MEMBER, note, (own) => idsOf(numberOf(own['monitor_id']) ?? 0)),
+        );
       const monitors = [...new Set(ids)];
       if (monitors.length === 0) return [];
       const name = lineOf(group['name']) ?? 'Services';
       if (monitors.length > MAX_SELECTED) {
-        note(`shows the first ${MAX_SELECTED} monitors of ${name} only`);
+        note(`shows the first ${MAX_SELECTED} monitors of ${name} only`, 'setting');
       }
       return [{ name, select: { monitors: monitors.slice(0, MAX_SELECTED) } }];
     });
@@ -55,12 +57,17 @@ function pageOf(
     note('was left out: it shows no monitor that was imported');
     return [];
   }
-  note('keeps its groups; its look, domain and past incidents are not imported');
-  if (shown.length > MAX_GROUPS) note(`shows its first ${MAX_GROUPS} groups only`);
+  note('keeps its groups; its look, domain and past incidents are not imported', 'remark');
+  if (shown.length > MAX_GROUPS) note(`shows its first ${MAX_GROUPS} groups only`, 'setting');
   const description = textOf(page['description'])?.slice(0, 500) ?? null;
+  const footer = textOf(page['footer_text'])?.trim().slice(0, 500) || null;
+  if (/\]\(|<\w/.test(footer ?? ''))
+    note('shows its footer as plain text: write its `links`', 'setting');
   const listed = isTrue(page['published'] ?? true) ? null : false;
-  const id = slugOf(textOf(page['slug']) ?? title);
-  return [{ id, title, ...given({ description, listed }), groups: shown.slice(0, MAX_GROUPS) }];
+  const id = newIdOf(textOf(page['slug']) ?? title);
+  return [
+    { id, title, ...given({ description, footer, listed }), groups: shown.slice(0, MAX_GROUPS) },
+  ];
 }
 
 const lineOf = (value: unknown): string | null => textOf(value)?.trim().slice(0, 100) || null;

@@ -11,6 +11,7 @@ export async function readKumaTables(
   const notified = await rowsOf('monitor_notification');
   const maintained = await rowsOf('monitor_maintenance');
   const proxies = await rowsOf('proxy');
+  const daemons = await rowsOf('docker_host');
   const settings = await rowsOf('setting');
   const setting = (key: string) => where(settings, 'key', key)[0]?.['value'];
   return {
@@ -23,6 +24,7 @@ export async function readKumaTables(
         (row) => row['notification_id'],
       ),
       proxy: where(proxies, 'id', monitor['proxy_id'])[0] ?? null,
+      daemon: where(daemons, 'id', monitor['docker_host'])[0] ?? null,
     })),
     notifications: await rowsOf('notification'),
     maintenance: (await rowsOf('maintenance')).map((row) => ({

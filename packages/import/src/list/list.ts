@@ -85,7 +85,10 @@ function readKeyword(cell: string, note: AddNote): string | null {
   const keyword = cell.replace(/^="(.*)"$|^'(?=[\d=+@-][^']*$)/s, '$1');
   if (keyword !== unwrap(keyword) || /[\t\n]/.test(keyword)) {
     const shown = quoted(keyword).replace(INVISIBLE, '<invisible>');
-    note(`keyword ${shown} must be in the response exactly as written: remove stray characters`);
+    note(
+      `keyword ${shown} must be in the response exactly as written: remove stray characters`,
+      'remark',
+    );
   }
   return keyword;
 }

@@ -40,7 +40,10 @@ function decode(file: string, bytes: Uint8Array, note: AddNote): string {
     return decodeText(bytes, file);
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
-    note('is not UTF-8, and was read as Windows-1252: if names look wrong, save it as CSV UTF-8');
+    note(
+      'is not UTF-8, and was read as Windows-1252: if names look wrong, save it as CSV UTF-8',
+      'remark',
+    );
     return decodeWindows1252(bytes).replace(/\r\n?/g, '\n');
   }
 }

@@ -119,7 +119,7 @@ class Api {
     for (const { name, in: place } of parameters.filter((one) => isTrue(one['required']))) {
       if (['path', 'query', 'header', 'body'].includes(String(place))) continue;
       const what = `the required parameter ${String(name)} (in: ${String(place)}) was left out`;
-      this.#notes.push({ where: operation.path, what });
+      notesAt(this.#notes, operation.path)(what);
     }
     const requiredIn = (place: string): [string, string][] =>
       parameters
@@ -246,7 +246,7 @@ class Api {
     try {
       return sample(fieldsOf(schema), { quiet: true, skipReadOnly: isSent }, this.#api);
     } catch (error) {
-      this.#notes.push({ where: 'a schema', what: `gave no example: ${String(error)}` });
+      notesAt(this.#notes, 'a schema')(`gave no example: ${String(error)}`);
       return undefined;
     }
   }
@@ -261,8 +261,7 @@ class Api {
       .split('/')
       .map((name) => decodeURIComponent(name.replaceAll('~1', '/').replaceAll('~0', '~')));
     const target = names.reduce<unknown>((node, name) => fieldsOf(node)[name], this.#api);
-    if (target === undefined)
-      this.#notes.push({ where: ref, what: 'is in another file, and was left out' });
+    if (target === undefined) notesAt(this.#notes, ref)('is in another file, and was left out');
     return this.#resolved(target, depth + 1);
   }
 }

@@ -166,7 +166,7 @@ function recordedOf(item: Fields, inherited: Inherited, note: AddNote): Recorded
   // Postman keeps the body of a request whose method was changed, but does not send it.
   const isPruned = /^(?:GET|HEAD)$/i.test(method) && !sendsAnyBody;
   const content = contentOf(fieldsOf(request['body']), isPruned ? () => undefined : note);
-  if (isPruned && content !== null) note(`sends no body with ${method}, as in Postman`);
+  if (isPruned && content !== null) note(`sends no body with ${method}, as in Postman`, 'remark');
   return {
     name: textOf(item['name']) ?? 'Request',
     method,

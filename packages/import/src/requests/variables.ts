@@ -140,6 +140,7 @@ export class Variables {
       ...made.map((name) => ({
         where: `{{${name}}}`,
         what: 'was replaced with a constant: journeys do not generate values',
+        lost: 'difference' as const,
       })),
     ];
   }

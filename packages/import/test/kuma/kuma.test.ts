@@ -104,7 +104,8 @@ test("a group's pause, maintenance and status page apply to its members", () => 
   ]);
   const messages = notes.map(({ where, what }) => `${where}: ${what}`);
   expect(messages).toEqual([
-    'maintenance "Window 5": (recurring-interval) was left out: write it as `cron` and `duration`',
+    expect.stringMatching(/^HTTP 429 and bot challenges/),
+    expect.stringMatching(/^maintenance "Window 5": .* cannot repeat every few days/),
     'maintenance "Window 6": was left out: it lasts until it is ended manually; silence its monitors instead',
     'status page "Our services": keeps its groups; its look, domain and past incidents are not imported',
     'status page "Empty": was left out: it shows no monitor that was imported',

@@ -132,9 +132,14 @@ export const KUMA_MONITOR: Schema[] = [
     },
   },
   {
-    base: { type: 'grpc-keyword', grpc_url: 'a.example:1' },
+    base: {
+      type: 'grpc-keyword',
+      grpc_url: 'a.example:1',
+      grpc_service_name: 'Health',
+      grpc_method: 'check',
+    },
     fields: {
-      ...each('grpc_protobuf grpc_body grpc_metadata grpc_method grpc_service_name keyword', 'x'),
+      ...each('grpc_protobuf grpc_body grpc_metadata grpc_method keyword', 'x'),
       grpc_enable_tls: 1,
     },
   },
@@ -143,18 +148,26 @@ export const KUMA_MONITOR: Schema[] = [
     fields: { ws_subprotocol: 'x', ws_ignore_sec_websocket_accept_header: 1 },
   },
   {
-    base: { type: 'mqtt', hostname: 'a.example' },
+    base: { type: 'mqtt', hostname: 'ws://a.example', mqtt_username: 'a', mqtt_topic: 'a' },
     fields: {
-      ...each(
-        'mqtt_topic mqtt_username mqtt_password mqtt_success_message mqtt_websocket_path',
-        'x',
-      ),
+      ...each('mqtt_topic mqtt_success_message mqtt_websocket_path mqtt_password', 'x'),
       conditions: '[{}]',
     },
   },
-  { base: { type: 'docker', docker_container: 'a' }, fields: { docker_host: 1 } },
   {
-    base: { type: 'redis', database_connection_string: 'redis://a.example' },
+    base: { type: 'docker', docker_container: 'a' },
+    fields: { daemon: { docker_type: 'tcp', docker_daemon: 'tcp://a.example:2375' } },
+  },
+  { base: { type: 'real-browser', url }, fields: { remote_browser: 1 } },
+  {
+    base: { type: 'ntp', hostname: 'a.example' },
+    fields: each(
+      'ntp_stratum_threshold ntp_time_offset_threshold ntp_root_dispersion_threshold',
+      7,
+    ),
+  },
+  {
+    base: { type: 'redis', database_connection_string: 'rediss://a.example' },
     fields: { ignore_tls: 1 },
   },
 ];

@@ -143,6 +143,7 @@ test('converts every endpoint type to a valid monitor, and lists the rest', asyn
       /^gatus\.yaml:8:5 Front page: "\[BODY\]\.user\.name != pat\(jo\*n\)" is not quite the same/,
     ),
     expect.stringMatching(/Front page: "\[HEADER\].*" was left out: it never holds in Gatus/),
+    expect.stringMatching(/Front page: "\[DOMAIN_EXPIRATION\] > 720h" warns/),
     expect.stringMatching(
       /^gatus\.yaml:26:5 Front page: client\.dns-resolver was left out: agents use/,
     ),
@@ -158,11 +159,13 @@ test('converts every endpoint type to a valid monitor, and lists the rest', asyn
     expect.stringMatching(/^conditions about \[RESPONSE_TIME\]: end with the headers/),
     expect.stringMatching(/ Front page: is named like an earlier monitor/),
     expect.stringMatching(/ nowhere: was left out: .*not an http or https URL/),
+    expect.stringMatching(/^HTTP 429 and bot challenges/),
     expect.stringMatching(/^\d+ monitors would notify nobody/),
     '3 monitors were left out.',
     '2 conditions were left out, so some failures would go unnoticed.',
     '1 setting was left out.',
-    'Imported 11 monitors; 19 notes above.',
+    '6 differences could change a verdict or a notification.',
+    'Imported 11 monitors; 21 notes above.',
     '',
   ]);
   expect(stderr).not.toContain('secret-token');
@@ -185,7 +188,7 @@ test('rejects files that are not Gatus configurations', async () => {
   expect((await tm(['import', 'gatus', '/nonexistent-file'])).code).toBe(EXIT.notFound);
 });
 
-test('fails with --strict for one setting that is left out, and for no mere remark', async () => {
+test('fails with --strict for one setting that is left out or works differently, and for no mere remark', async () => {
   const file = join(await scratchFolder(), 'x.yaml');
   const codeOf = async (more: string) => {
     const conditions = "conditions: ['[STATUS] == 200', '[RESPONSE_TIME] < 300']";
@@ -197,6 +200,7 @@ test('fails with --strict for one setting that is left out, and for no mere rema
   };
   expect(await codeOf('')).toBe(EXIT.ok);
   expect(await codeOf(', client: { tunnel: office }')).toBe(EXIT.failed);
+  expect(await codeOf(', interval: 5s')).toBe(EXIT.failed);
 });
 
 test('prints JSON', async () => {

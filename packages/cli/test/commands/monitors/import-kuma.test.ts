@@ -31,13 +31,11 @@ test('converts every monitor type in a backup, and lists the rest', async () => 
   expect(result.ok ? result.loaded.body.monitors : result.faults).toMatchObject(MONITORS);
   for (const message of [
     'monitor 5 "Stock": its proxy was left out',
-    'monitor 6 "Sum": "$sum(items.left) == 5" was left out: write an assertion json($.path)',
+    'monitor 6 "Sum": "$sum(items.left) == 5" was left out: it computes a value',
     'monitor 9 "Name": queries only 1.1.1.1',
     'monitor 10 "Backup": reports to another address now',
     'monitor 11 "Rpc": asks the standard health service',
-    'monitor 14 "Pg": needs the plugin postgresql on its agents: see docs/plugins.md',
-    'monitor 14 "Pg": logs in and asks for the state; its own query was left out',
-    'monitor 15 "Box": is visible only to the agent on that machine',
+    'monitor 15 "Box": needs an agent on its machine',
     'monitor 16 "Closed": was left out: it is upside down, so that any failure would be good',
     'monitor 17 "Broken": was left out: url "ftp://d.example/" is not an http',
     'monitor 18 "Sso": its auth_method (ntlm) was left out',

@@ -59,7 +59,7 @@ function toolCommand(tool: Tool, context: Context): Command {
     .option('--owner <name>', 'owner of the monitors', ownerName)
     .option('-o, --output <file>', 'write to a file')
     .option('--pages <folder>', 'write status pages to files there')
-    .option('--strict', 'exit with 1 if anything was left out')
+    .option('--strict', 'exit with 1 if anything was left out or could work differently')
     .option(...jsonOption)
     .addHelpText('after', HELP);
   if (api !== undefined)
