@@ -60,6 +60,7 @@ export const monitorGuide = (type: string): Guide => ({
       'basic_auth_* bearer_token oauth_* auth_domain auth_workstation tls_ca tls_cert tls_key',
     'becomes a variable': 'proxy.password rabbitmq_password',
     'is replaced by the ping URL': 'push_token',
+    'nothing waits for a push': type === 'push' ? 'timeout' : '',
     'evidence keeps an excerpt of failures':
       'save_response save_error_response response_max_length',
   },

@@ -83,7 +83,7 @@ function authOf(monitor: Fields, note: AddNote): Fields | null {
       return { bearer: { secretRef: 'http.auth.token' } };
     case 'ntlm':
       note(
-        'its auth_method (ntlm) was left out: to check only that the server asks for a login, assert `status == 401`',
+        'its auth_method (ntlm) was left out: to check only that the server asks for a login, replace its assertions with `status == 401`',
       );
       return null;
     default:

@@ -80,6 +80,9 @@ function sql(monitor: Fields, note: AddNote): Request {
     note('its query was left out: `query` is one statement, and can only read', 'assertion');
     return {};
   }
+  if (/\bselect\s+\*/i.test(code) && !/\b(?:limit|fetch)\b/i.test(code)) {
+    note('is down if its query returns more than 1 MiB: add LIMIT 1');
+  }
   const block = { query };
   if (monitor['type'] !== 'mysql' || !hasConditions(monitor)) return { block };
   // Kuma reads NULL as the text "null", and wants exactly one row.
@@ -172,6 +175,8 @@ function rabbitmq(monitor: Fields, note: AddNote): Probed {
 function snmp(monitor: Fields, note: AddNote): Probed {
   const version = textOf(monitor['snmp_version']) ?? '2c';
   const { snmp_v3_username: username, radius_password: community } = monitor;
+  if (version === '3')
+    note('sends its user name, which Kuma 2.5 omits: it may be up here and down there');
   const block = {
     version,
     ...(version === '3'

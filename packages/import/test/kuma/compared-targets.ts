@@ -117,6 +117,10 @@ function replyTo(name: string, either: Either): Reply {
   return replies[name] ?? { rcode: 3 };
 }
 
+const SMTP_REPLIES: Readonly<Record<string, string>> = {
+  QUIT: '221 Bye\r\n',
+};
+
 const NTP_EPOCH_S = 2_208_988_800;
 
 /** RFC 5905, figure 8. */
@@ -145,9 +149,7 @@ export async function startComparedTargets(isHealthy: () => boolean) {
     dns: { port: Number(names.address.split(':')[1]), close: () => names.close() },
     smtp: await startRawTarget((socket) => {
       if (!isHealthy()) return void socket.end('421 Service not available\r\n');
-      lineServer('220 mail.example\r\n', (line) =>
-        line === 'QUIT' ? '221 Bye\r\n' : '250 OK\r\n',
-      )(socket);
+      lineServer('220 mail.example\r\n', (line) => SMTP_REPLIES[line] ?? '250 OK\r\n')(socket);
     }),
     stratum: await startClock(() => ({ stratum: either(2, 7), aheadMs: 0 })),
     offset: await startClock(() => ({ stratum: 2, aheadMs: either(0, -600_000) })),

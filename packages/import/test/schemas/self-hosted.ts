@@ -151,7 +151,7 @@ export const KUMA_MONITOR: Schema[] = [
     base: { type: 'mqtt', hostname: 'ws://a.example', mqtt_username: 'a', mqtt_topic: 'a' },
     fields: {
       ...each('mqtt_topic mqtt_success_message mqtt_websocket_path mqtt_password', 'x'),
-      conditions: '[{}]',
+      conditions: '[{"variable":"message","operator":"equals","value":"x"}]',
     },
   },
   {

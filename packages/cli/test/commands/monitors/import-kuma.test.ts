@@ -42,7 +42,7 @@ test('converts every monitor type in a backup, and lists the rest', async () => 
     'notification "Sms": (smsir) was left out: write a channel of type template',
     '  TEAM_CHAT_URL  url of team-chat',
     '16 monitors would notify nobody',
-    'Imported 18 monitors; 19 notes above.',
+    'Imported 18 monitors; 17 notes above.',
   ]) {
     expect(stderr).toContain(message);
   }
@@ -124,6 +124,24 @@ test('gives a hint for unreadable input', { tags: 'scenario' }, async () => {
   ]);
   await writeFile(file, '{"some": "json"}');
   expect((await tm(['import', 'uptime-kuma', file])).stderr).toContain('name the JSON backup');
+});
+
+test.each([
+  [{ type: 'http', url: 'https://a.example/' }, EXIT.ok],
+  [{ type: 'smtp', hostname: 'a.example' }, EXIT.failed],
+])('--strict with %j in a group that notifies', async (monitor, exit) => {
+  const backup = join(await scratchFolder(), 'backup.json');
+  const monitorList = [
+    { id: 1, name: 'Branch', type: 'group', notificationIDList: { 1: true } },
+    { id: 2, name: 'Till', parent: 1, ...monitor },
+  ];
+  await writeFile(
+    backup,
+    JSON.stringify({ ...BACKUP, notificationList: BACKUP.notificationList.slice(1), monitorList }),
+  );
+  const { code, stdout, stderr } = await tm(['import', 'uptime-kuma', backup, '--strict']);
+  expect([code, stdout]).toEqual([exit, expect.stringContaining('notify: team-chat')]);
+  expect(stderr).not.toContain('would notify nobody');
 });
 
 test('does not overwrite its source', async () => {
