@@ -4,7 +4,7 @@ import { faultOf } from '../draft.ts';
 import type { AddNote } from '../notes.ts';
 import { at, isFields, isTrue, jsonOf, textOf, type Fields } from '../values.ts';
 
-export interface Connection {
+interface Connection {
   /** Without credentials and parameters. */
   readonly address: string;
   readonly username: string | null;

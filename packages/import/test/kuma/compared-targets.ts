@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/testkit/targets';
 import { startDnsServer, type Reply } from '../../../probes/test/support/dns-server.ts';
 
-export const PASSWORD = 'example-only';
+const PASSWORD = 'example-only';
 
 /** Picks what a healthy or a faulty target says. */
 type Either = <T>(healthy: T, faulty: T) => T;
