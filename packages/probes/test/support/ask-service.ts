@@ -19,7 +19,11 @@ export async function ask(url: string, more: More = {}, options: Options = {}): 
   return failure === null ? outcome : `${outcome} ${failure.class}: ${failure.detail}`;
 }
 
-export const soon = (url: string, more: More = {}, options: Options = {}) =>
+export const soon = (
+  url: string,
+  more: More = {},
+  options: Options = {},
+): ReturnType<typeof expect.poll<string>> =>
   expect.poll(() => ask(url, more, options), { interval: 200, timeout: 100_000 });
 
 export const SHORTLY = { withinMs: 500 };

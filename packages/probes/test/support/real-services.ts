@@ -21,7 +21,7 @@ export const IDENTITY = makeCertificate({
   validForDays: 2,
 });
 
-export function needs(...programs: string[]) {
+export function needs(...programs: string[]): ReturnType<typeof test.skipIf> {
   const missing = programs.filter((program) => programOf(program) === null);
   return test.skipIf(because(`${programs.join(' or ')} is not installed`, missing.length > 0));
 }
