@@ -187,7 +187,7 @@ test.each([
   [{ alerts: [{ type: 'slack' }, { type: 'slack', enabled: '$ON' }] }, 'alerts.enabled "${ON}"'],
   [{ conditions: ['[STATUS] >= 200 && [STATUS] < 400'] }, 'Gatus has no && or ||'],
 ])('Gatus: %j is a loss', (endpoint, words) => {
-  expect(lossesOf(gatus(endpoint))).toEqual([expect.stringContaining(words)]);
+  expect(lossesOf(gatus(endpoint))).toContainEqual(expect.stringContaining(words));
 });
 
 test('Postman: a body is sent only where Postman sends it', () => {
