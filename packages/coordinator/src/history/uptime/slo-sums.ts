@@ -7,13 +7,7 @@ import { intersection } from '@trustmonitor/evidence';
 import { MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { countAnswers, countTimeouts } from '../../platform/store/latency.ts';
-import {
-  readStored,
-  replaceDue,
-  selectDayLatencies,
-  type RegionRow,
-} from '../../platform/store/rollups/index.ts';
+import { readStored, replaceDue, sumLatencies } from '../../platform/store/rollups/index.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
 import { byVerdict, sum } from '../rollups/sums.ts';
 
@@ -70,26 +64,21 @@ export async function selectAnswerSums(
   of: SumsOf,
 ): Promise<AnswerSums[]> {
   const limitsOf = grouped(limits, ({ monitor }) => monitor);
-  const sums: AnswerSums[] = [];
-  const stretches = await listStretches(db, [...limitsOf.keys()], of);
-  for await (const { monitor, segment, regions } of readStored(db, stretches, 'regions')) {
-    if (regions.length === 0) continue;
-    const all = sum(regions, (row) => countAnswers(row) + countTimeouts(row.failures));
-    for (const bucket of new Set(limitsOf.get(monitor)?.map((limit) => limit.bucket))) {
-      const withSlow = regions.filter((row) => countSlow(row, bucket) > 0);
-      const slow = sum(withSlow, (row) => countSlow(row, bucket));
-      const slowRows = new Set(withSlow.map(({ atMs }) => atMs)).size;
-      sums.push({ monitor, bucket, segment, all, slow, slowRows });
-    }
-  }
-  return sums;
-}
-
-const countSlow = ({ buckets, counts, failures }: RegionRow, limit: number): number =>
-  counts.reduce(
-    (slow, n, i) => ((buckets[i] ?? 0) > limit ? slow + n : slow),
-    countTimeouts(failures),
+  const stretches = (await listStretches(db, [...limitsOf.keys()], of)).flatMap((stretch) => {
+    const buckets = new Set(limitsOf.get(stretch.monitor)?.map(({ bucket }) => bucket));
+    return [...buckets].map((bucket) => ({ bucket, ...stretch }));
+  });
+  return (await sumLatencies(db, stretches)).map(
+    ([{ monitor, bucket, segment }, { answers, timeouts, slow, slowRows }]) => ({
+      monitor,
+      bucket,
+      segment,
+      all: answers + timeouts,
+      slow,
+      slowRows,
+    }),
   );
+}
 
 /** The number of answers from all regions, and the sum of their latencies. */
 export interface LatencySums {
@@ -104,22 +93,13 @@ export async function selectLatencySums(
   monitors: readonly string[],
   of: SumsOf,
 ): Promise<LatencySums[]> {
-  const stretches = await listStretches(db, monitors, of);
-  const days = stretches.filter(({ level }) => level === 'day');
-  const totals = await selectDayLatencies(db, days);
-  const sums = days.map(({ monitor, segment }, i) => ({
+  const sums = await sumLatencies(db, await listStretches(db, monitors, of));
+  return sums.map(([{ monitor, segment }, { answers, totalUs }]) => ({
     monitor,
     segment,
-    answers: 0,
-    totalUs: 0,
-    ...totals[i],
+    answers,
+    totalUs,
   }));
-  const finer = stretches.filter(({ level }) => level !== 'day');
-  for await (const { monitor, segment, regions } of readStored(db, finer, 'regions')) {
-    const totalUs = sum(regions, (row) => row.totalUs);
-    sums.push({ monitor, segment, answers: sum(regions, countAnswers), totalUs });
-  }
-  return sums;
 }
 
 /** What to read of each monitor, cut so that each stretch lies in one segment. */
@@ -158,9 +138,6 @@ export async function selectSlowMonitors(
   toMs: number,
 ): Promise<Set<string>> {
   const stretches = limits.map((limit) => ({ ...limit, level: 'minute' as const, fromMs, toMs }));
-  const slow = new Set<string>();
-  for await (const { monitor, bucket, regions } of readStored(db, stretches, 'regions')) {
-    if (regions.some((row) => countSlow(row, bucket) > 0)) slow.add(monitor);
-  }
-  return slow;
+  const sums = await sumLatencies(db, stretches);
+  return new Set(sums.flatMap(([{ monitor }, { slow }]) => (slow > 0 ? monitor : [])));
 }

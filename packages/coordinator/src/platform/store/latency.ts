@@ -5,7 +5,7 @@
 import { countOf, type Histogram } from '@trustmonitor/alerting';
 import { FAILURE_CLASSES, type FailureClass, type Result } from '@trustmonitor/protocol';
 
-const TIMEOUTS: readonly FailureClass[] = ['dns_timeout', 'connect_timeout', 'read_timeout'];
+export const TIMEOUTS: readonly FailureClass[] = ['dns_timeout', 'connect_timeout', 'read_timeout'];
 
 const FAILED_ANSWERS = new Set([
   ...Object.entries(FAILURE_CLASSES)

@@ -7,8 +7,8 @@ export {
   selectOldestDue,
   takeDue,
 } from './queue-table.ts';
-export { selectDayLatencies, selectRoundsByDay } from './read-table.ts';
-export { readRows, readStored, replaceDue } from './read.ts';
+export { selectRoundsByDay } from './read-table.ts';
+export { readRows, readStored, replaceDue, sumLatencies } from './read.ts';
 export { buildVerdictRow, VERDICTS, WIDTH_MS } from './rollup-rows.ts';
 export type { CoarseLevel, Level, RegionRow, RegionSums, Rollups } from './rollup-rows.ts';
 export type { StoredFigure, Stretch } from './rollup-rows.ts';

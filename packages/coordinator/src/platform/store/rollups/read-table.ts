@@ -1,7 +1,8 @@
 /** The statements that read rollups. */
 import { textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
-import type { Level, Rollups, Stretch } from './rollup-rows.ts';
+import { TIMEOUTS } from '../latency.ts';
+import type { LatencyTotals, Level, LimitedStretch, Rollups, Stretch } from './rollup-rows.ts';
 
 /** `$1` to `$5`. The bounds of all let the planner leave out other partitions. */
 const listParameters = (stretches: readonly Stretch[]): unknown[] => [
@@ -79,16 +80,60 @@ export async function selectDue(db: Queryable, stretches: readonly Stretch[]) {
   return rows;
 }
 
-/** For each stretch of days, its answers and their total latency. A year's histograms would cost ten times as much. */
-export async function selectDayLatencies(db: Queryable, stretches: readonly Stretch[]) {
-  if (stretches.length === 0) return [];
-  const { rows } = await db.query<{ answers: number; totalUs: number }>(
-    `select coalesce(sum(case when down = 0 then up else (select sum(c) from unnest(counts) as c) end), 0)::float8 as answers,
-            coalesce(sum(total_us), 0)::float8 as "totalUs"
-       from unnest($1::text[], $2::timestamptz[], $3::timestamptz[]) with ordinality as w (monitor, lo, hi, n)
-       left join rollup_day r on r.monitor = w.monitor and at >= w.lo and at < w.hi and at >= $4 and at < $5
-      group by n order by n`,
-    listParameters(stretches),
+/**
+ * For each stretch, the sums of the region rows that `readStored` finds; a test holds the two equal. A histogram is
+ * opened only if its row has a failure or reaches above the limit.
+ */
+export async function selectLatencyTotals(
+  db: Queryable,
+  level: Level,
+  stretches: readonly LimitedStretch[],
+): Promise<LatencyTotals[]> {
+  const { rows } = await db.query<LatencyTotals>(
+    `with region as not materialized (
+       select text 'minute' as level, monitor, at, up, down, failures, total_us, buckets, counts from rollup_minute
+       union all select text 'hour', monitor, at, up, down, failures, total_us, buckets, counts from rollup_hour
+       union all select text 'day', monitor, at, up, down, failures, total_us, buckets, counts from rollup_day),
+     block as not materialized (
+       select *, case $6 when 'minute' then interval '1 hour' else interval '24 hours' end as width,
+              case $6 when 'minute' then interval '1 minute' else interval '1 hour' end as step
+         from rollup_block where level = case $6 when 'minute' then 'hour' when 'hour' then 'day' end)
+     select totals.*
+       from unnest($1::text[], $2::timestamptz[], $3::timestamptz[], $7::int[]) with ordinality as w (monitor, lo, hi, bucket, n),
+       lateral (
+         with unpacked as (
+           select at, up, down, failures, total_us, buckets, counts from region
+            where level = $6 and monitor = w.monitor and at >= w.lo and at < w.hi and at >= $4 and at < $5
+           union all
+           select s.at, field[2]::int, field[3]::int, nullif(field[7], '')::jsonb, field[6]::bigint, field[8]::smallint[], field[9]::int[]
+             from rollup_due d, lateral (select at, sums ->> d.monitor as text from minute_sheet
+                                          where sheet = d.sheet and at >= w.lo and at < w.hi offset 0) as s,
+                  unnest((string_to_array(s.text, chr(10)))[2:]) as line, string_to_array(line, chr(9)) as field
+            where $6 = 'minute' and d.level = 'hour' and d.monitor = w.monitor
+              and d.at > w.lo - interval '1 hour' and d.at < w.hi),
+         part as (
+           select *, null::smallint as first, null::bytea as bytes from unpacked
+           union all
+           select b.at + slot * step, u.up, u.down, u.failures, u.total_us, translate(large ->> 0, '[]', '{}')::smallint[],
+                  translate(large ->> 1, '[]', '{}')::int[], first, bytes
+             from block b, unnest(slots, up, down, failures, total_us, large_counts, first_buckets, histograms)
+                             as u (slot, up, down, failures, total_us, large, first, bytes)
+            where monitor = w.monitor and b.at > w.lo - width and b.at < w.hi
+              and b.at + slot * step >= w.lo and b.at + slot * step < w.hi
+              and b.at + slot * step not in (select at from unpacked))
+         select coalesce(sum(case when down > 0 then h.answers else up end), 0)::float8 as answers,
+                coalesce(sum(total_us), 0)::float8 as "totalUs", coalesce(sum(timeouts), 0)::float8 as timeouts,
+                (coalesce(sum(h.slow), 0) + coalesce(sum(timeouts), 0))::float8 as slow,
+                count(distinct at) filter (where h.slow > 0 or timeouts > 0)::float8 as "slowRows"
+           from part,
+                lateral (select sum((failures ->> class)::int) as timeouts from unnest($8::text[]) as class
+                          where failures is not null) as t,
+                lateral (select sum(count) as answers, sum(count) filter (where bucket > w.bucket) as slow
+                           from (select * from unnest(buckets, counts) union all
+                                 select first + i, get_byte(bytes, i) from generate_series(0, length(bytes) - 1) as i) as c (bucket, count)
+                          where down > 0 or coalesce(buckets[cardinality(buckets)], first + length(bytes) - 1) > w.bucket) as h) as totals
+      order by n`,
+    [...listParameters(stretches), level, stretches.map(({ bucket }) => bucket ?? null), TIMEOUTS],
   );
   return rows;
 }

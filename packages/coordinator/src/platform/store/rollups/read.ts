@@ -11,7 +11,7 @@ import { startSlices } from '../../runtime/yield.ts';
 import type { Queryable } from '../database.ts';
 import { parseRegions, parseVerdicts } from './minute-sheet.ts';
 import { unpackHistogram } from './packed-histogram.ts';
-import { selectDue, selectStored } from './read-table.ts';
+import { selectDue, selectLatencyTotals, selectStored } from './read-table.ts';
 import {
   decodeRegions,
   decodeVerdicts,
@@ -21,6 +21,9 @@ import {
 import {
   PARTS,
   WIDTH_MS,
+  type LatencyTotals,
+  type Level,
+  type LimitedStretch,
   type RegionRow,
   type Rollups,
   type Stretch,
@@ -42,8 +45,8 @@ export async function readRows(db: Queryable, stretch: Stretch): Promise<Rollups
 }
 
 /**
- * Covers the stretches with such as are up to date, for `readStored`. `gaps` are whole minutes of a monitor to leave
- * out. A bucket that overlaps one is read from its parts too, and so is lost once those have expired.
+ * Covers the stretches with such as are up to date, for `readStored` and `sumLatencies`. `gaps` are whole minutes of
+ * a monitor to leave out. A bucket that overlaps one is read from its parts too, and so is lost once those have expired.
  */
 export async function replaceDue<T extends Stretch>(
   db: Queryable,
@@ -84,17 +87,37 @@ export async function* readStored<T extends Stretch>(
   stretches: readonly T[],
   only?: keyof Rollups,
 ): AsyncGenerator<T & Rollups> {
+  for (const [level, some] of listBatches(stretches)) {
+    const texts = await selectStored(db, level, some, only);
+    const pause = startSlices();
+    for (const [i, stretch] of some.entries()) {
+      await pause();
+      yield { ...stretch, ...decode(stretch, JSON.parse(texts[i] ?? '{}') as Stored, only) };
+    }
+  }
+}
+
+/** Each stretch with its totals. PostgreSQL sums them, because decoding every row would hold up the coordinator's thread. */
+export async function sumLatencies<T extends LimitedStretch>(
+  db: Queryable,
+  stretches: readonly T[],
+): Promise<[T, LatencyTotals][]> {
+  const found: [T, LatencyTotals][] = [];
+  for (const [level, some] of listBatches(stretches)) {
+    const totals = await selectLatencyTotals(db, level, some);
+    found.push(...totals.map((one, i): [T, LatencyTotals] => [some[i] as T, one]));
+  }
+  return found;
+}
+
+/** The stretches of each statement. */
+function* listBatches<T extends Stretch>(
+  stretches: readonly T[],
+): Generator<[Level, readonly T[]]> {
   for (const [level, all] of grouped(stretches, (one) => one.level)) {
     const totalMs = all.reduce((sum, { fromMs, toMs }) => sum + Math.max(0, toMs - fromMs), 0);
     const fitting = Math.ceil((all.length * BUCKETS_AT_ONCE * WIDTH_MS[level]) / totalMs);
-    for (const some of partsOf(all, Math.min(fitting, STRETCHES_AT_ONCE))) {
-      const texts = await selectStored(db, level, some, only);
-      const pause = startSlices();
-      for (const [i, stretch] of some.entries()) {
-        await pause();
-        yield { ...stretch, ...decode(stretch, JSON.parse(texts[i] ?? '{}') as Stored, only) };
-      }
-    }
+    for (const some of partsOf(all, Math.min(fitting, STRETCHES_AT_ONCE))) yield [level, some];
   }
 }
 

@@ -55,6 +55,23 @@ export interface Stretch extends Span {
   readonly level: Level;
 }
 
+export interface LimitedStretch extends Stretch {
+  /** The highest histogram bucket that is not slow. Without it, only timeouts are slow. */
+  readonly bucket?: number;
+}
+
+/** Over all regions. */
+export interface LatencyTotals {
+  readonly answers: number;
+  /** Total latency of the answers. */
+  readonly totalUs: number;
+  readonly timeouts: number;
+  /** Timeouts, and answers above the limit. */
+  readonly slow: number;
+  /** The minutes, hours or days that have one of those. */
+  readonly slowRows: number;
+}
+
 export function buildVerdictRow(
   atMs: number,
   read: (column: VerdictColumn, place: number) => number,
