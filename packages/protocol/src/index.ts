@@ -134,6 +134,7 @@ export {
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
 export { BUILT_IN_PLUGINS, serviceEndpointsOf, serviceTypeOf } from './check-definitions/check.ts';
+export { connectionAdviceFor, maskAddress } from './check-definitions/refused-address.ts';
 export type { HostAndPort, Service } from './check-definitions/service.ts';
 export { CONTAINER_SOCKET_PLUGIN } from './check-definitions/services/docker.ts';
 export { findKnownVendor, type KnownVendor } from './check-definitions/known-vendors.ts';

@@ -127,7 +127,7 @@ function dns(host: string, port: number | null, monitor: Fields, note: AddNote):
 function grpc(monitor: Fields, note: AddNote): Probed {
   const url = textOf(monitor['grpc_url']) ?? '';
   const address = /^(?:grpcs?:\/\/)?\[?([^\]/]+?)\]?:(\d+)$/.exec(url);
-  if (address === null) return { why: `"${url}" has no host and port` };
+  if (address === null) return { why: 'its address has no host and port' };
   const isHealth =
     /(?:^|\.)Health$/.test(textOf(monitor['grpc_service_name']) ?? '') &&
     /^check$/i.test(textOf(monitor['grpc_method']) ?? '');

@@ -1,4 +1,5 @@
 /** Finds a sheet's header, and what each column holds. */
+import { maskAddress } from '@trustmonitor/protocol';
 import type { Row } from './sheet.ts';
 import { targetOf } from './target.ts';
 
@@ -91,6 +92,6 @@ function keysOf(header: readonly string[], columns: readonly (readonly string[])
       meaning !== 'target' &&
       meaning !== 'name' &&
       meanings.indexOf(meaning) === i;
-    return isOwn ? meaning : `column ${i + 1}${header[i] ? ` "${header[i]}"` : ''}`;
+    return isOwn ? meaning : `column ${i + 1}${header[i] ? ` "${maskAddress(header[i])}"` : ''}`;
   });
 }

@@ -1,4 +1,5 @@
 /** Lists of URLs or host names: one a line, CSV, or xlsx. Each row becomes a monitor. */
+import { connectionAdviceFor, maskAddress } from '@trustmonitor/protocol';
 import { concealUrl } from '../credentials.ts';
 import { settle, type Draft, type Imported } from '../draft.ts';
 import { refused } from '../json-source.ts';
@@ -93,6 +94,8 @@ function readKeyword(cell: string, note: AddNote): string | null {
   return keyword;
 }
 
+const PASSWORD_CELL = /^(?:password|pwd) ?=/i;
+
 function draftsOf(sheet: string, table: Table, notes: Note[]): Draft[] {
   for (const { line } of table.above) {
     notes.push({ where: `${sheet}:${line}`, what: 'was taken for a title, and left out' });
@@ -110,6 +113,10 @@ function draftsOf(sheet: string, table: Table, notes: Note[]): Draft[] {
     table.headings.get('target') === '' && table.rows.some(({ cells }) => cells.length === 1);
   return table.rows.flatMap(({ line, cells, written = cells }) => {
     const where = `${sheet}:${line}`;
+    // `cache.example:6379,password=x` would become a monitor that is named after its password.
+    if (cells.some((cell) => PASSWORD_CELL.test(cell))) {
+      return skip(describeNoTarget(cells.filter(Boolean).join(',')), notesAt(notes, where));
+    }
     if (isRagged && isOneUrl(cells)) {
       notesAt(notes, where)('its URL ends at the separator: if it goes on, put it in quotes');
     }
@@ -132,11 +139,16 @@ const TYPES: Readonly<Record<string, string>> = {
   'http(s)': 'https',
 };
 
+function describeNoTarget(text: string): string {
+  if (text === '') return 'it has no URL or host name';
+  const advice = connectionAdviceFor(text);
+  return `"${maskAddress(text)}" is no URL or host name${advice === null ? '' : `: ${advice}`}`;
+}
+
 function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote): Draft[] {
   const text = bracketed(unwrap(textOf(row['target']) ?? ''));
   const found = targetOf(text.includes('://') ? text.replace(/\s/g, encodeURIComponent) : text);
-  if (found === null)
-    return skip(`${text === '' ? 'it has no' : `"${text}" is no`} URL or host name`, note);
+  if (found === null) return skip(describeNoTarget(text), note);
   const port = found.port === null ? textOf(row['port']) : null;
   const target =
     port === null ? found : targetOf(text.replace(found.host, `${found.host}:${port}`));

@@ -250,3 +250,17 @@ test('Windows-1252 has a euro sign and curly quotes', () => {
     { name: 'Ada’s', assertions: ['body contains "5 €"'] },
   ]);
 });
+
+test.each([
+  'jdbc:postgresql://127.0.0.1:5432/x?user=a&password=hush',
+  '127.0.0.1:6379,password=hush,ssl=True,abortConnect=False',
+  'host=127.0.0.1 port=5432 password=hush',
+  'Server=x;Pwd=hush',
+])('the password of %s is not repeated', (line) => {
+  for (const others of ['https://a.example/', 'a.example,Shop', 'a.example;Shop']) {
+    expect(JSON.stringify(read(`${line}\n${others}\n${others}`))).not.toContain('hush');
+    const imported = read(`${others}\n${others}\n${line}`);
+    expect(JSON.stringify(imported)).not.toContain('hush');
+    expect(JSON.stringify(imported.notes)).toContain('postgres://user@host/db');
+  }
+});

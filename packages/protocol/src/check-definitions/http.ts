@@ -9,6 +9,7 @@ import {
 } from './input.ts';
 import { completeProxy } from './proxy.ts';
 import { concealQuery } from './query.ts';
+import { connectionAdviceFor, maskAddress } from './refused-address.ts';
 import { splitCredentials } from './url-credentials.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
@@ -62,10 +63,10 @@ function httpUrlOf(target: TargetInput): string {
   );
   if (target.url === undefined) throw missing('/url', 'is required by http');
   if (!/^https?:\/\/[^/?#\s]+/i.test(target.url)) {
-    const advice = /^[\w.-]+(:\d+)?([/?]|$)/.test(target.url) ? ': put https:// before it' : '';
-    // A connection string with a misspelt scheme holds a password.
-    const shown = target.url.replace(/\/\/.*@/s, '//');
-    throw badField('/url', `"${shown}" is not an http or https URL${advice}`);
+    const isBare = /^[\w.-]+(:\d+)?([/?]|$)/.test(target.url);
+    const advice = connectionAdviceFor(target.url) ?? (isBare ? 'put https:// before it' : null);
+    const fault = `"${maskAddress(target.url)}" is not an http or https URL`;
+    throw badField('/url', advice === null ? fault : `${fault}: ${advice}`);
   }
   return target.url.replace(/^https?/i, (scheme) => scheme.toLowerCase());
 }

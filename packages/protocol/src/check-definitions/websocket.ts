@@ -14,6 +14,7 @@ import {
 import { credentialIn } from './query.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull } from './written-fields.ts';
+import { maskAddress } from './refused-address.ts';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 const Subprotocols = Type.Array(
@@ -75,7 +76,7 @@ function websocketUrlOf(target: TargetInput): string {
   refuseFields(target, ['host', 'port'], 'is not used by websocket: give `url`');
   if (target.url === undefined) throw missing('/url', 'is required by websocket');
   if (!/^wss?:\/\/[^/?#\s]+/i.test(target.url)) {
-    throw badField('/url', `"${target.url}" is not a ws or wss URL`);
+    throw badField('/url', `"${maskAddress(target.url)}" is not a ws or wss URL`);
   }
   if (/^wss?:\/\/[^/?#]*@/i.test(target.url)) {
     throw badField('/url', 'has credentials: give them as a header, which is kept secret');

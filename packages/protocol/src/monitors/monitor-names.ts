@@ -1,6 +1,7 @@
 /** The names of a written monitor: the second names of its fields, and its own name and id. */
 import { TrustMonitorError, isTrustMonitorError } from '../errors.ts';
 import { serviceTypeOf } from '../check-definitions/check.ts';
+import { maskAddress } from '../check-definitions/refused-address.ts';
 import { publicAddress } from '../check-definitions/services/address.ts';
 import { FIELD_ROWS } from './fields-and-defaults.ts';
 import type { MonitorInput } from './monitor-input.ts';
@@ -57,7 +58,11 @@ export const monitorIdOf = (input: MonitorInput): string =>
 /** Leaves out credentials and the query, which may hold secrets. */
 function addressOf({ type, url, host, port }: MonitorInput): string {
   if (url !== undefined && serviceTypeOf(url) !== undefined) return publicAddress(url);
-  if (url !== undefined) return url.replace(/^(?:\w+:\/\/)?(?:[^/?#]*@)?|\/?(?:[?#].*)?$/gs, '');
+  if (url !== undefined) {
+    const name = url.replace(/^(?:\w+:\/\/)?(?:[^/?#]*@)?|\/?(?:[?#].*)?$/gs, '');
+    // Other text is refused later, by a message that may name the monitor.
+    return /^\w+:\/\//.test(url) ? name : maskAddress(name);
+  }
   if (host === undefined) return '';
   return `${type === undefined ? '' : `${type}://`}${host}${port === undefined ? '' : `:${port}`}`;
 }

@@ -1,7 +1,9 @@
 /** Turns command-line arguments into the check to run. */
 import {
   CHECK_KINDS,
+  connectionAdviceFor,
   DEFAULT_CHECK_TYPE,
+  maskAddress,
   matchRegions,
   monitorIdOf,
   serviceTypeOf,
@@ -25,7 +27,9 @@ export function targetFrom(text: string): Target {
   if (service !== undefined) return { type: service, url: text };
   const full = text.includes('://') ? text : `https://${text}`;
   const url = URL.canParse(full) ? new URL(full) : null;
-  if (url === null || url.hostname === '') throw unreadable(text);
+  // `URL` takes `cache.example,password=x` for a host name, and `Server=x;Pwd=y@z` for a login.
+  const isList = /^[^/?#:]*=/.test(text);
+  if (url === null || url.hostname === '' || isList) throw unreadable(text);
   const scheme = url.protocol.slice(0, -1);
   const kind = CHECK_KINDS.find(({ schemes }) => schemes.includes(scheme));
   if (kind === undefined) throw unreadable(text);
@@ -48,9 +52,8 @@ export function regionFiltersFrom(texts: readonly string[]): RegionFilter[] {
 }
 
 function unreadable(text: string): TrustMonitorError {
-  const shown = text.replace(/\/\/.*@/s, '//');
-  return new TrustMonitorError('input.malformed', `"${shown}" is not a valid target`, {
-    hint: `write a URL, such as ${EXAMPLES}`,
+  return new TrustMonitorError('input.malformed', `"${maskAddress(text)}" is not a valid target`, {
+    hint: connectionAdviceFor(text) ?? `write a URL, such as ${EXAMPLES}`,
   });
 }
 
