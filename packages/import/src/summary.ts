@@ -7,6 +7,10 @@ const some = (count: number, noun: string): string => `${count} ${noun}${count =
 const leftOut = (count: number, noun: string): string =>
   `${some(count, noun)} ${count === 1 ? 'was' : 'were'} left out`;
 
+const NEW_CHANNEL =
+  'Without `routing`, a channel that you add also gets the alerts of all other monitors that have no `alerts`. ' +
+  'Name it in the `alerts` of its own monitors, and list the channels for the others in `routing.notify`.';
+
 /** Lines to print; none if nothing is missing and nobody needs an account. */
 export function summaryOf({ rotations, notes }: Imported): string[] {
   const lost = (loss: Loss) => notes.filter((note) => note.lost === loss).length;
@@ -15,6 +19,7 @@ export function summaryOf({ rotations, notes }: Imported): string[] {
     [lost('monitor'), `${leftOut(lost('monitor'), 'monitor')}.`],
     [lost('step'), `${some(lost('step'), 'journey')} lost requests.`],
     [lost('channel'), `${leftOut(lost('channel'), 'channel')}.`],
+    [lost('channel'), NEW_CHANNEL],
     [lost('recipient'), 'Some recipients would not be notified.'],
     [lost('rotation'), `${leftOut(lost('rotation'), 'on-call schedule')}.`],
     [

@@ -70,6 +70,7 @@ test('the summary counts what was left out, the most harmful first', () => {
   expect(summaryOf(importGatus(json({ alerting: { signal: { number: 1 } }, endpoints })))).toEqual([
     '1 monitor was left out.',
     '1 channel was left out.',
+    expect.stringMatching(/^Without `routing`, .* all other monitors .* `routing.notify`/),
     'Some recipients would not be notified.',
     '2 conditions were left out, so some failures would go unnoticed.',
   ]);
