@@ -22,6 +22,8 @@ export class Answer {
   dns: { readonly rcode: string; readonly answers: readonly string[] } | null = null;
   /** A plugin's measurements or a query's rows, which JSON paths query instead of the body. */
   values: Readonly<Record<string, JSONValue>> | null = null;
+  /** Whether a text in `values` counts as a number where it is compared with one. */
+  hasNumbersAsText = false;
   lossPercent: number | null = null;
   /** What a browser measured, and for a count the first of what it counts. */
   page: Partial<Record<PageMetric, { readonly value: number; readonly first?: string }>> = {};

@@ -75,6 +75,9 @@ export function translateConnection(
       note(`${name} in its connection string was left out: ${instead}`);
       return false;
     });
+  for (const name of kept.flatMap((one) => /^(?:sslaccept|ssl_cert_reqs)(?==)/.exec(one) ?? [])) {
+    note(`${name} in its connection string applies here, and Kuma ignores it`);
+  }
   const url = kept.length === 0 ? address : `${address}?${kept.join('&')}`;
   if (isFields(options)) {
     return { url, tls: at(options, ['rejectUnauthorized']) === false ? { verify: false } : {} };

@@ -105,6 +105,7 @@ test.each([
   ],
   [{ ...mqtt, conditions: [is('a'), is('b'), is('c', 'or')] }, 'its conditions were left out'],
   [{ ...mqtt, conditions: [{ ...is('a'), variable: 'topic' }] }, '"topic contains a" was left out'],
+  [{ type: 'mysql', database_connection_string: 'mysql://db?sslaccept=strict' }, 'Kuma ignores it'],
   [{ ...mqtt, interval: 3_600 }, 'its timeout of 2880s was cut'],
   [{ ...port, smtp_security: 'starttls', expiry_notification: 1 }, 'its STARTTLS was left out'],
   [{ type: 'smtp', hostname: 'a.example' }, 'does not use STARTTLS'],

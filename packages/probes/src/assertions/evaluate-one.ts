@@ -44,7 +44,7 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
         ? inspectUrl(assertion, run.finalUrl)
         : inspectHeader(assertion, answer.headers.get(assertion.name));
     case 'json':
-      return inspectJson(assertion, document);
+      return inspectJson(assertion, run);
     case 'jsonSchema':
       return inspectSchema(assertion, document);
     case 'size':
@@ -178,19 +178,20 @@ function inspectPresence(op: string, actual: JSONValue, where: string): Finding 
 }
 
 /** Every value that the path selects must satisfy the assertion, and there must be one. */
-function inspectJson(assertion: AssertionOn<'json'>, document: Document): Finding | null {
+function inspectJson(assertion: AssertionOn<'json'>, { answer, document }: Run): Finding | null {
   const where = assertion.path;
   if (document.json === null) return { where, actual: notJson(document) };
   const values = select(assertion.path, document.json.value);
   if (!('value' in assertion)) return inspectPresence(assertion.op, values[0], where);
   if (values.length === 0) return { where, actual: 'missing' };
-  const wrong = values.find((value) => !jsonHolds(assertion, value));
+  const wrong = values.find((value) => !jsonHolds(assertion, value, answer.hasNumbersAsText));
   return wrong === undefined ? null : { where, actual: show(wrong) };
 }
 
 function jsonHolds(
   assertion: Extract<AssertionOn<'json'>, { value: unknown }>,
   actual: JSONValue,
+  hasNumbersAsText: boolean,
 ): boolean {
   switch (assertion.op) {
     case 'contains':
@@ -201,7 +202,7 @@ function jsonHolds(
     case 'not matches':
       return textHolds(assertion.op, asText(actual), assertion.value);
     default:
-      return compareJson(assertion.op, actual, assertion.value);
+      return compareJson(assertion.op, actual, assertion.value, hasNumbersAsText);
   }
 }
 
@@ -212,9 +213,18 @@ function jsonContains(actual: JSONValue, value: string): boolean {
     : asText(actual).includes(value);
 }
 
+const PLAIN_NUMBER = /^-?\d+(?:\.\d+)?$/;
+
 /** Only two numbers or two strings can be ordered. */
-function compareJson(op: Comparison, actual: JSONValue, literal: JsonLiteral): boolean {
+function compareJson(
+  op: Comparison,
+  actual: JSONValue,
+  literal: JsonLiteral,
+  hasNumbersAsText: boolean,
+): boolean {
   const value = typeof literal === 'object' && literal !== null ? Number(literal.decimal) : literal;
+  const isNumeral = hasNumbersAsText && typeof actual === 'string' && PLAIN_NUMBER.test(actual);
+  if (isNumeral && typeof value === 'number') return compare(op, Number(actual), value);
   if (op === '==') return actual === value;
   if (op === '!=') return actual !== value;
   if (typeof actual === 'number' && typeof value === 'number') return compare(op, actual, value);

@@ -14,6 +14,7 @@ import { withoutSecrets } from '../secrets.ts';
 export interface Value {
   readonly text: string | Buffer;
   readonly json?: Answer['values'];
+  readonly hasNumbersAsText?: boolean;
 }
 
 export const asJson = (value: object): Value => ({ text: JSON.stringify(value) });
@@ -47,7 +48,7 @@ export function visitService(
   return attempt(check, context, async (run) => {
     const service = serviceOf(check);
     const { endpoints, ipFamily, tls, password, options } = service;
-    const { text, json = null } = await talk({
+    const value = await talk({
       run,
       service,
       timeoutMs: check.timeoutMs,
@@ -61,9 +62,10 @@ export function visitService(
     });
     const { answer, phases } = run;
     // No digest is signed: that of a short value would give the value away.
-    answer.content = Buffer.from(text);
+    answer.content = Buffer.from(value.text);
     answer.contentBytes = answer.content.length;
-    answer.values = json;
+    answer.values = value.json ?? null;
+    answer.hasNumbersAsText = value.hasNumbersAsText ?? false;
     const openingUs = (phases.resolveUs ?? 0) + (phases.connectUs ?? 0) + (phases.tlsUs ?? 0);
     phases.processingUs = Math.max(0, run.elapsedUs() - openingUs);
   });

@@ -71,6 +71,8 @@ function settingsOf({ service, endpoint, password }: Visit): pg.ClientConfig {
       throw new ProbeFailure('login_refused', 'the server asks for a password, and none is given');
     },
     application_name: 'trustmonitor',
+    // They set the session's defaults, which the transaction of a query overrides.
+    options: service.parameters['options'],
     connectionTimeoutMillis: 0,
   };
 }

@@ -21,6 +21,8 @@ export function valueOfRows(columns: readonly Column[], rows: readonly Row[]): V
   const typed = rows.map((row) => columns.map((column, i) => readCell(column, row[i] ?? null)));
   return {
     text: rows[0]?.[0] ?? '',
+    // `SHOW STATUS` and `SHOW max_connections` give their numbers in text columns.
+    hasNumbersAsText: true,
     json: {
       value: typed[0]?.[0] ?? null,
       count: rows.length,

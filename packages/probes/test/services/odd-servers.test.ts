@@ -11,6 +11,7 @@ import { probeAt, using, wordFor } from '../support/probing.ts';
 
 const PASSWORD = 'right-horse';
 const at = (scheme: string, port: number) => `${scheme}://monitor:${PASSWORD}@127.0.0.1:${port}`;
+const MYSQL_GREETING = `\n8.0.0\0\x01\0\0\0abcdefgh\0\x8f\xa2\x21\x02\0\x08\0\x15${'\0'.repeat(10)}ijklmnopqrst\0mysql_native_password\0`;
 
 describe.each(['postgres', 'mysql', 'redis', 'mongodb', 'mqtt', 'mqtt+ws', 'amqp'])(
   '%s',
@@ -48,6 +49,64 @@ test('an answer that PostgreSQL’s client cannot parse fails the check, and not
   expect(wordFor(attempt)).toBe('protocol_error');
 });
 
+test('PostgreSQL gets the `options` of the address, and then the limits of the query', async () => {
+  const ready = 'Z\0\0\0\x05I';
+  const replies = [`R\0\0\0\x08\0\0\0\0${ready}`];
+  const received: Buffer[] = [];
+  const { port } = await using(
+    startRawTarget((socket) => {
+      socket.on('data', (data) => {
+        const reply = replies[received.push(data) - 1];
+        if (reply === undefined) socket.end();
+        else socket.write(reply);
+      });
+    }),
+  );
+  const url = `${at('postgres', port)}?sslmode=disable&options=endpoint%3Dep-x`;
+  await probeAt({ url, postgres: { query: 'select 1' } });
+  expect(received.map(String)).toEqual([
+    expect.stringContaining('\0options\0endpoint=ep-x\0'),
+    expect.stringContaining('BEGIN READ ONLY; SET LOCAL statement_timeout'),
+  ]);
+});
+
+test.each([
+  ['0', '< 1000', 'up'],
+  ['1000', '> 999.5', 'up'],
+  ['-2.50', '== -2.5', 'up'],
+  ['007', '== "007"', 'up'],
+  ['007', '== "7"', 'assertion_failed'],
+  ['0', '!= 0', 'assertion_failed'],
+  ['2000', '< 1000', 'assertion_failed'],
+  ['', '< 1000', 'assertion_failed'],
+  ['0x10', '< 1000', 'assertion_failed'],
+])('the text %j of an SQL column with %s is %s', async (cell, comparison, word) => {
+  const packet = (id: number, text: string) =>
+    `${String.fromCharCode(text.length, 0, 0, id)}${text}`;
+  const column = '\x03def\0\0\0\x05Value\0\x0c\x21\0\xff\0\0\0\xfd\0\0\0\0\0';
+  const end = '\xfe\0\0\x02\0';
+  const result = ['\x01', column, end, String.fromCharCode(cell.length) + cell, end];
+  const replies = [
+    packet(2, '\0\0\0\x02\0\0\0'),
+    result.map((one, i) => packet(i + 1, one)).join(''),
+  ];
+  const { port } = await using(
+    startRawTarget((socket) => {
+      socket.write(packet(0, MYSQL_GREETING), 'latin1');
+      socket.on('data', () => socket.write(replies.shift() ?? '', 'latin1'));
+    }),
+  );
+  const assertions = [`json($.rows[0].Value) ${comparison}`];
+  expect(wordFor(await probeAt({ url: at('mysql', port), assertions }))).toBe(word);
+});
+
+test('a text in a JSON document is not a number', async () => {
+  const { port } = await using(startRawTarget(replyOnce('$3\r\n"0"\r\n')));
+  const monitor = { url: `redis://127.0.0.1:${port}`, redis: { key: 'a' } };
+  const attempt = await probeAt({ ...monitor, assertions: ['json($) < 1000'] });
+  expect(attempt.failure?.detail).toMatch(/was "0"$/);
+});
+
 test('a MySQL server that asks for a local file gets none', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-infile-'));
   onTestFinished(() => rm(folder, { recursive: true }));
@@ -56,12 +115,11 @@ test('a MySQL server that asks for a local file gets none', async () => {
   const packet = (id: number, text: string) =>
     Buffer.concat([Buffer.from([text.length, 0, 0, id]), Buffer.from(text, 'latin1')]);
   const ok = '\0\0\0\x02\0\0\0';
-  const greeting = `\n8.0.0\0\x01\0\0\0abcdefgh\0\x8f\xa2\x21\x02\0\x08\0\x15${'\0'.repeat(10)}ijklmnopqrst\0mysql_native_password\0`;
   const replies = [packet(2, ok), packet(1, `\xfb${file}`), packet(3, ok)];
   const received: Buffer[] = [];
   const { port } = await using(
     startRawTarget((socket) => {
-      socket.write(packet(0, greeting));
+      socket.write(packet(0, MYSQL_GREETING));
       socket.on('data', (data) => socket.write(replies[received.push(data) - 1] ?? ''));
     }),
   );

@@ -6,6 +6,7 @@ import { abilitiesFor } from '../../src/messages/abilities.ts';
 import { completeMonitorWithSecrets } from '../../src/monitors/complete-monitor.ts';
 import { exposedSecrets } from '../../src/monitors/exposed-secrets.ts';
 import { monitorInputParser, type MonitorInput } from '../../src/monitors/monitor-input.ts';
+import { monitorNameOf } from '../../src/monitors/monitor-names.ts';
 import { monitorParser } from '../../src/monitors/monitor.ts';
 import { writtenMonitor } from '../../src/monitors/written-monitor.ts';
 
@@ -39,6 +40,14 @@ test.each<[MonitorInput, type: string, target: string]>([
     'mongodb',
     'mongodb://a.test,b.test:1',
   ],
+  [
+    {
+      url: 'mongodb://a:hush==@a.test:1/?ssl=true&replicaSet=globaldb&retrywrites=false&maxIdleTimeMS=120000&appName=@acct@',
+    },
+    'mongodb',
+    'mongodb://a.test:1',
+  ],
+  [{ url: 'postgres://db.test/a?user=a@b&password=c@hush' }, 'postgres', 'postgres://db.test/a'],
   [{ url: 'mongodb+srv://a:hush@c.db.test' }, 'mongodb', 'mongodb+srv://c.db.test'],
   [{ url: 'mqtt://a.test/pumps/#' }, 'mqtt', 'mqtt://a.test/pumps/#'],
   [
@@ -83,6 +92,22 @@ test.each<[MonitorInput, port: number | undefined, tls: string]>([
   [{ url: 'postgres://a?sslmode=require', postgres: { tls: { ca: PEM } } }, 5432, 'verified'],
   [{ url: 'mysql://a?ssl-mode=VERIFY_IDENTITY' }, 3306, 'verified'],
   [{ url: 'mongodb://a?tls=true&tlsAllowInvalidCertificates=true' }, 27_017, 'any'],
+  [{ url: 'mysql://a?reconnect=true' }, 3306, 'optional'],
+  [{ url: 'postgres://a?sslmode=require&supa=base-pooler.x&pgbouncer=true' }, 5432, 'any'],
+  [{ url: 'postgres://a?options=endpoint%3Dep-x&channel_binding=require' }, 5432, 'any'],
+  [{ url: 'postgres://a?sslmode=verify-full&channel_binding=require' }, 5432, 'verified'],
+  [{ url: 'postgres://a?sslrootcert=system' }, 5432, 'verified'],
+  [{ url: 'postgres://a?sslmode=require&sslrootcert=system' }, 5432, 'verified'],
+  [
+    { url: 'postgres://a?sslmode=require&sslaccept=strict', postgres: { tls: {} } },
+    5432,
+    'verified',
+  ],
+  [{ url: 'mysql://a?sslaccept=strict' }, 3306, 'verified'],
+  [{ url: 'mysql://a?sslaccept=accept_invalid_certs' }, 3306, 'any'],
+  [{ url: 'rediss://a?ssl_cert_reqs=required&family=0' }, 6379, 'verified'],
+  [{ url: 'rediss://a?ssl_cert_reqs=none' }, 6379, 'any'],
+  [{ url: 'rediss://a?ssl_cert_reqs=CERT_NONE' }, 6379, 'any'],
   [{ url: 'mqtt://a', mqtt: { tls: {} } }, 8883, 'verified'],
   [{ url: 'amqps://a', amqp: { tls: { verify: false } } }, 5671, 'any'],
   [{ url: 'docker://a/web' }, 2375, 'off'],
@@ -99,6 +124,20 @@ test.each<[MonitorInput, where: string, words: string]>([
   [{ type: 'redis', host: 'a' }, '/host', 'give `url`'],
   [{ type: 'redis', url: 'mysql://u:hush@a' }, '/url', 'such as redis://'],
   [{ url: 'postgress://u:hush@a' }, '/url', 'not an http'],
+  [{ url: 'postgresql+psycopg2://u:hush==@a' }, '/url', 'postgres://user@host/db'],
+  [{ url: 'jdbc:postgresql://a:1/x?user=a&password=hush' }, '/url', 'postgres://user@host/db'],
+  [{ url: 'jdbc:mysql://a/x?password=a@hush' }, '/url', 'mysql://user@host/db'],
+  [{ url: 'a:1,password=hush,ssl=True,abortConnect=False' }, '/url', 'redis://host'],
+  [{ url: "host=a port=1 password='a hush'" }, '/url', 'postgres://user@host/db'],
+  [{ url: 'Server=x;Pwd={a;hush}' }, '/url', 'type tcp'],
+  [{ url: 'u:hush@tcp(a:3306)/x' }, '/url', 'mysql://user@host/db'],
+  [{ type: 'websocket', url: 'https://u:hush@a' }, '/url', 'not a ws'],
+  [{ url: 'mysql://a?verifyServerCertificate=true' }, '/url', '`verify: true`'],
+  [{ url: 'mysql://a?ssl_verify_cert=true' }, '/url', '`verify: true`'],
+  [{ url: 'rediss://a?ssl_ca_certs=/ca.pem' }, '/url', 'read no files'],
+  [{ url: 'postgres://a?sslrootcert=/ca.pem', postgres: { tls: {} } }, '/url', 'read no files'],
+  [{ url: 'postgres://a?sslmode=disable&sslaccept=strict' }, '/url', 'keep one'],
+  [{ url: 'redis://a?family=6' }, '/url', 'ipFamily'],
   [{ url: 'redis://:hush' }, '/url', 'no valid host'],
   [{ url: 'redis://a:70000' }, '/url', 'no valid host'],
   [{ url: 'redis://a/cache' }, '/url', 'number of a database'],
@@ -139,4 +178,8 @@ test('assertions that were written for web pages are not inherited', () => {
   const assertions = ['body contains "ok"', 'cert.daysLeft > 14', 'latency < 1s'];
   const { check } = completeMonitorWithSecrets({ url: 'redis://a' }, { assertions }).monitor;
   expect(check.assertions.map(({ subject }) => subject)).toEqual(['latency']);
+});
+
+test('a connection string in another syntax does not put its password into a name', () => {
+  expect(monitorNameOf({ url: 'a:1,password=hush' })).toBe('a:1,password=***');
 });

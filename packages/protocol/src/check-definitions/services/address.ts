@@ -19,12 +19,21 @@ const LOGIN_PARAMETER = /^(user|username|password)=(.*)$/is;
 export const schemeOf = (url: string): string | undefined =>
   /^\s*([a-z][a-z0-9+]*):\/\//i.exec(url)?.[1]?.toLowerCase();
 
+/** Azure writes `@` into the values of these parameters. */
+const WITH_AT = /[?&](?:app(?:lication_)?name|user|username|password)=[^&]*/gi;
+
+/** The login ends at the last `@` outside those, so that a password may contain `/`, `#` or `@`. */
+function cutAtLogin(url: string): { scheme: string; userinfo: string; rest: string } {
+  const [, scheme = '', all = ''] = /^(.*?:\/\/)(.*)$/s.exec(url.trim()) ?? [];
+  const at = all.replace(WITH_AT, (one) => one.replaceAll('@', '_')).lastIndexOf('@');
+  return { scheme, userinfo: all.slice(0, Math.max(0, at)), rest: all.slice(at + 1) };
+}
+
 /** The address without its login and its parameters, for display. */
-export const publicAddress = (url: string): string =>
-  url
-    .trim()
-    .replace(/\/\/.*@/s, '//')
-    .replace(/\/?(?:\?.*)?$/s, '');
+export function publicAddress(url: string): string {
+  const { scheme, rest } = cutAtLogin(url);
+  return scheme + rest.replace(/\/?(?:\?.*)?$/s, '');
+}
 
 /** A password that a variable has filled in is seldom encoded, so a stray `%` stands for itself. */
 function decode(text: string): string {
@@ -35,10 +44,9 @@ function decode(text: string): string {
   }
 }
 
-/** The login ends at the last `@`, so that a password may contain `/`, `#` or `@`. */
 export function splitLogin(url: string): { url: string; login: Login } {
-  const [, scheme = '', userinfo = '', place = '', query = ''] =
-    /^(.*?:\/\/)(?:(.*)@)?([^?]*)\??(.*)$/s.exec(url.trim()) ?? [];
+  const { scheme, userinfo, rest } = cutAtLogin(url);
+  const [, place = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(rest) ?? [];
   const [, user = '', password] = /^([^:]*)(?::(.*))?$/s.exec(userinfo) ?? [];
   if (/[/?]/.test(user) || /^\d+[/?]|@.*[/?]/s.test(password ?? '')) {
     throw badField(
@@ -55,8 +63,8 @@ export function splitLogin(url: string): { url: string; login: Login } {
     if (name !== undefined) login[/^p/i.test(name) ? 'password' : 'username'] = decode(value);
     return name === undefined && parameter !== '';
   });
-  const rest = kept.length === 0 ? '' : `?${kept.join('&')}`;
-  return { url: scheme.toLowerCase() + place + rest, login };
+  const search = kept.length === 0 ? '' : `?${kept.join('&')}`;
+  return { url: scheme.toLowerCase() + place + search, login };
 }
 
 /** Reads an address without a login. A `#` is text, because it is MQTT's wildcard. */

@@ -12,6 +12,7 @@ export const POSTGRES = serviceKind('postgres', {
   example: 'postgres://monitor@db.example/orders',
   schemes: { postgres: 'optional', postgresql: 'optional' },
   port: () => 5432,
+  parameters: ['options'],
   fields: SQL_FIELDS,
   labels: { query: 'Query' },
 });

@@ -28,6 +28,23 @@ const SWITCH: Modes = {
 };
 const INSECURE: Modes = { true: 'unverified', false: null };
 
+/** As Python's `ssl` reads them: to a client, `optional` is the same as `required`. */
+const CERT_REQS: Modes = {
+  required: 'verified',
+  optional: 'verified',
+  none: 'unverified',
+  cert_required: 'verified',
+  cert_optional: 'verified',
+  cert_none: 'unverified',
+};
+
+/** They are only about the certificate, so they prevail over a mode such as `sslmode=require`. */
+const CERTIFICATE_PARAMETERS = new Map<string, Modes>([
+  ['sslaccept', { strict: 'verified', accept_invalid_certs: 'unverified' }],
+  ['sslrootcert', { system: 'verified' }],
+  ['ssl_cert_reqs', CERT_REQS],
+]);
+
 const TLS_PARAMETERS = new Map<string, Modes>([
   ['sslmode', SSL_MODES],
   ['ssl-mode', SSL_MODES],
@@ -35,23 +52,39 @@ const TLS_PARAMETERS = new Map<string, Modes>([
   ['tls', SWITCH],
   ['tlsinsecure', INSECURE],
   ['tlsallowinvalidcertificates', INSECURE],
+  ...CERTIFICATE_PARAMETERS,
 ]);
 
 /** They tune a client that stays connected, and mean nothing to a check. */
 const TUNING =
-  /timeout|pool|^(?:app(?:lication_)?name|channel_binding|charset|collation|compressors|connection_?limit|heartbeat|journal|loc|maxidletimems|parsetime|pgbouncer|readconcernlevel|retryreads|retrywrites|schema|timezone|w)$/;
+  /timeout|pool|^(?:app(?:lication_)?name|channel_binding|charset|collation|compressors|connection_?limit|heartbeat|journal|loc|maxidletimems|parsetime|pgbouncer|readconcernlevel|reconnect|retryreads|retrywrites|schema|supa|timezone|w)$/;
 
-const FILE = /^(?:ssl|tls).*(?:cert|key|ca|file)$/;
+const FILE = /^(?!.*verif)(?:ssl|tls).*(?:certs?|key|ca|file)$/;
+const ABOUT_TLS = /ssl|tls|cert|verif|secur|encrypt|trust|unauthorized/;
+
+type Parameters = Readonly<Record<string, string>>;
+
+/** Any other value of `sslrootcert` than `system` is a path. */
+const namesFile = (name: string, value: string): boolean =>
+  FILE.test(name) && !(name === 'sslrootcert' && value === 'system');
 
 /** Null if the address does not say. */
-export function tlsModeIn(parameters: Readonly<Record<string, string>>): TlsMode | null {
-  const modes = Object.entries(parameters).flatMap(([name, written]) => {
+export function tlsModeIn(parameters: Parameters): TlsMode | null {
+  const asked = Object.entries(parameters).flatMap(([name, written]) => {
     const choices = TLS_PARAMETERS.get(name);
-    if (choices === undefined) return [];
+    if (choices === undefined || namesFile(name, written)) return [];
     const value = written.toLowerCase();
-    if (Object.hasOwn(choices, value)) return choices[value] ?? [];
+    if (Object.hasOwn(choices, value)) return { name, mode: choices[value] ?? null };
     throw badField('/url', `must have ${name} as one of ${Object.keys(choices).join(', ')}`);
   });
+  const modes = asked.flatMap(({ mode }) => mode ?? []);
+  const strict = asked.find(
+    ({ name, mode }) => mode === 'verified' && CERTIFICATE_PARAMETERS.has(name),
+  );
+  if (strict !== undefined) {
+    if (!modes.includes('off')) return 'verified';
+    throw badField('/url', `turns TLS off, and has ${strict.name}: keep one of them`);
+  }
   const [first = null] = modes;
   return modes.includes('unverified') && !modes.includes('off') ? 'unverified' : first;
 }
@@ -59,17 +92,26 @@ export function tlsModeIn(parameters: Readonly<Record<string, string>>): TlsMode
 /** A parameter that was ignored could change the verdict, and one that is unknown could hold a secret. */
 export function refuseUnknownParameters(
   type: string,
-  names: readonly string[],
+  parameters: Parameters,
   own: readonly string[],
   takesTls: boolean,
 ): void {
-  const isKnown = (name: string): boolean =>
-    own.includes(name) || TUNING.test(name) || (takesTls && TLS_PARAMETERS.has(name));
-  const unknown = names.find((name) => !isKnown(name));
+  const isKnown = (name: string, value: string): boolean =>
+    own.includes(name) ||
+    TUNING.test(name) ||
+    (name === 'family' && value === '0') ||
+    (takesTls && TLS_PARAMETERS.has(name) && !namesFile(name, value));
+  const [unknown] = Object.entries(parameters).find((one) => !isKnown(...one)) ?? [];
   if (unknown === undefined) return;
-  const advice =
-    takesTls && FILE.test(unknown)
-      ? `agents read no files, so give its content under \`${type}.tls\``
-      : 'remove it';
+  const advice = adviceFor(type, unknown, takesTls);
   throw badField('/url', `has the parameter ${unknown}, which ${type} does not take: ${advice}`);
+}
+
+/** A parameter about TLS is replaced, because a check without it could stop verifying. */
+function adviceFor(type: string, name: string, takesTls: boolean): string {
+  if (name === 'family') return 'write `ipFamily: ipv4` or `ipFamily: ipv6` in its place';
+  if (!takesTls || !ABOUT_TLS.test(name)) return 'remove it';
+  return FILE.test(name)
+    ? `agents read no files, so give its content under \`${type}.tls\``
+    : `in its place, write a \`${type}.tls\` block with \`verify: true\` or \`verify: false\`, or tls=false for no TLS`;
 }

@@ -194,7 +194,7 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
   const { url, username = null, password = null, tls, ipFamily = 'any', ...options } = signed;
   const { scheme, hosts, path, parameters } = parseAddress(url, rules.example);
   const takesTls = 'tls' in rules.fields;
-  refuseUnknownParameters(type, Object.keys(parameters), rules.parameters ?? [], takesTls);
+  refuseUnknownParameters(type, parameters, rules.parameters ?? [], takesTls);
   if (hosts.length > 1 && rules.takesSeveralHosts !== true) {
     throw badField('/url', 'has several hosts: write a monitor for each');
   }
@@ -202,7 +202,11 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
   if (asked === 'off' && tls !== undefined) {
     throw badField(`/${type}/tls`, 'is not used, because `url` turns TLS off: keep one of them');
   }
-  const mode = tls === undefined ? (asked ?? rules.schemes[scheme] ?? 'off') : 'verified';
+  const usual = asked ?? rules.schemes[scheme] ?? 'off';
+  // There is no channel to bind without TLS.
+  const needsTls = usual === 'optional' && parameters['channel_binding'] === 'require';
+  const least = needsTls ? 'unverified' : usual;
+  const mode = tls === undefined ? least : 'verified';
   const usualPort = rules.port(mode !== 'off', scheme);
   const service: Service = {
     scheme,
