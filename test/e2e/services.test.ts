@@ -13,6 +13,7 @@ import { Servers } from '../../packages/probes/test/support/servers.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
+import { unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
@@ -133,6 +134,7 @@ test('a connection string is pasted into the console, and edited without its pas
   await page.getByText('Suggested type: PostgreSQL.').waitFor();
   expect(await page.getByLabel('Name', { exact: true }).inputValue()).toBe(place);
   await page.getByLabel('Name', { exact: true }).fill('Stock');
+  await unfold(page, 'Value to check');
   await page.getByLabel('Query').fill('select 42');
   await review(page, 'service-editor');
   await page.getByRole('button', { name: 'Create monitor' }).click();
@@ -142,6 +144,7 @@ test('a connection string is pasted into the console, and edited without its pas
   await page.goto('/monitors/stock/edit');
   await page.getByPlaceholder('saved; type to replace').waitFor();
   expect(await page.content()).not.toContain(PASSWORD);
+  await unfold(page, 'Value to check');
   await page.getByLabel('Query').fill('select 43');
   await review(page, 'service-edit');
   await page.getByRole('button', { name: 'Save changes' }).click();

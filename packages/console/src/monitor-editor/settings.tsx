@@ -74,14 +74,23 @@ export function Setting({ kind, hint, ...common }: SettingProps) {
 
 /** The type's own fields that its description lists. */
 export function TypeFields(props: KindProps) {
-  const fields = Object.entries(props.kind.editor?.fields ?? {});
-  if (fields.length === 0) return null;
-  return (
+  const { fields = {}, folded } = props.kind.editor ?? {};
+  const show = (labels: typeof fields) => (
     <div className="pair">
-      {fields.map(([at, label]) => (
+      {Object.entries(labels).map(([at, label]) => (
         <Setting key={at} {...props} at={at} label={label} />
       ))}
     </div>
+  );
+  return (
+    <>
+      {Object.keys(fields).length > 0 && show(fields)}
+      {folded && (
+        <Fold of={props.of} title={folded.title} places={Object.keys(folded.fields)}>
+          {show(folded.fields)}
+        </Fold>
+      )}
+    </>
   );
 }
 

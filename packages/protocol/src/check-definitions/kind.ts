@@ -38,6 +38,8 @@ interface EditorFacts {
   readonly suggestedBy?: 'ip' | 'port';
   /** Labels by place. The schema there decides what kind of input it is. */
   readonly fields?: Readonly<Record<string, string>>;
+  /** More of them, which show when their title is opened. */
+  readonly folded?: { readonly title: string; readonly fields: Readonly<Record<string, string>> };
   /** Those of the places that hold a secret. */
   readonly secrets?: readonly string[];
   /** What its `steps` are. */

@@ -40,10 +40,11 @@ export const SNMP = serviceKind('snmp', {
     privacyPassword: Type.Optional(TextInput),
     privacyProtocol: Type.Optional(Type.Enum(['aes', 'aes256b', 'aes256r'])),
   },
+  foldTitle: 'SNMP version and user',
   labels: {
     oid: 'OID',
-    version: 'Version',
     community: 'Community (versions 1 and 2c)',
+    version: 'Version',
     username: 'User (version 3)',
     password: 'Password (version 3)',
     authProtocol: 'Authentication',

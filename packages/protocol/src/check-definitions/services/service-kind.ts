@@ -46,8 +46,10 @@ interface ServiceRules<F extends TProperties> extends Pick<
   /** The port of an address without one. */
   port(isSecure: boolean, scheme: string): number;
   readonly fields: F;
-  /** The fields that the editor shows beside the login, with their labels. */
+  /** The fields that the editor shows after the login, with their labels. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** The title under which it folds all but the first two fields. */
+  readonly foldTitle?: string;
   /** The parameters that it reads, besides those about TLS. */
   readonly parameters?: readonly string[];
   readonly takesSeveralHosts?: boolean;
@@ -113,14 +115,18 @@ export function serviceKind<const T extends string, F extends TProperties>(
   });
 }
 
-function editorOf(type: string, { fields, labels }: Rules): NonNullable<CheckFacts['editor']> {
+function editorOf(type: string, rules: Rules): NonNullable<CheckFacts['editor']> {
+  const { fields, labels, foldTitle: title = 'Value to check' } = rules;
   const hasOwnLabels = labels !== undefined && 'username' in labels;
   const login =
     'username' in fields && !hasOwnLabels ? { username: 'User', password: 'Password' } : {};
-  const shown = Object.entries({ ...login, ...labels } as Record<string, string>);
+  const places = Object.entries({ ...login, ...labels } as Record<string, string>).map(
+    ([name, words]) => [`/${type}/${name}`, words] as const,
+  );
   const note = 'These apply if the address asks for TLS. Changing one also turns TLS on.';
   return {
-    fields: Object.fromEntries(shown.map(([name, words]) => [`/${type}/${name}`, words])),
+    fields: Object.fromEntries(places.slice(0, 2)),
+    ...(places.length > 2 && { folded: { title, fields: Object.fromEntries(places.slice(2)) } }),
     secrets: Object.keys(fields).flatMap((name) =>
       SECRET_FIELD.test(name) ? `/${type}/${name}` : [],
     ),
