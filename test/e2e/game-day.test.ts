@@ -18,7 +18,7 @@ const plugins = await mkdtemp(join(tmpdir(), 'tm-game-day-plugins-'));
 const manual = await readFile(resolve(EXERCISES, '../../docs/plugins.md'), 'utf8');
 /** The entry, the script and the monitor of the recipe for node_exporter. */
 const [entry = '', script = '', hostMonitor = ''] = Array.from(
-  manual.slice(manual.indexOf('### Hosts with')).matchAll(/^```\w+\n([^]*?)^```$/gm),
+  manual.slice(manual.indexOf('## Hosts with')).matchAll(/^```\w+\n([^]*?)^```$/gm),
   ([, text]) => text,
 );
 
