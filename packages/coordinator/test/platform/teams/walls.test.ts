@@ -299,6 +299,7 @@ test('what an earlier release stored gets the teams that it has there', async ()
   // Whatever name the random edits gave it would count here, even after its deletion.
   await send(blog, 'PUT', '/v1/monitors/feed', makeJob('feed', BLOG));
   await network.stop();
+  await sql.rows('delete from conversion');
   await sql.rows('update monitor set teams = null');
   for (const table of [
     'slo',
