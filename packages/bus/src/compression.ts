@@ -2,6 +2,11 @@
  * Binary messages: a zero byte, with which no JSON begins, then raw DEFLATE (RFC 1951).
  * Signed results must arrive byte for byte, and their values repeat as much as their keys: compression suits
  * them better than another encoding.
+ *
+ * Two messages use this form, and all others are plain JSON. Jobs of monitors that are up share one message and name
+ * their checks by digest; an agent that lacks a definition asks for the full job in an extra keepalive. A large batch
+ * is compressed once a receipt has shown that the coordinator reads this form. It is resent as JSON, because an older
+ * coordinator may have taken over.
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 

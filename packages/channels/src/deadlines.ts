@@ -1,4 +1,9 @@
-/** How long a receiver may take, and when its sender stops keeping others waiting. */
+/**
+ * How long a receiver may take, and when its sender stops keeping others waiting.
+ *
+ * Each transport sets its own deadlines, because its protocol says how long an answer may take. They run to minutes,
+ * so a sender renews a short claim on the message meanwhile, and starts the next message beside a slow one.
+ */
 import type { Wait } from './channel.ts';
 
 /** For each HTTP request. A cold serverless function can take half a minute, and its gateway as long. */

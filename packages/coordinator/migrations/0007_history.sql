@@ -44,7 +44,7 @@ create table rollup_due (
   primary key (level, monitor, at)
 );
 
--- Bucket i holds latencies in (gamma^(i-1), gamma^i] microseconds: rollup/histogram.ts.
+-- Bucket i holds latencies in (gamma^(i-1), gamma^i] microseconds: packages/alerting/src/histogram.ts.
 create function latency_bucket(total_us bigint) returns smallint
   language sql immutable strict parallel safe
   return least(ceil(ln(greatest(total_us, 1)::double precision)

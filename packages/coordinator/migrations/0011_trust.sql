@@ -1,4 +1,4 @@
--- How far each agent's votes agree with what the quorum decides; see src/trust/score.ts.
+-- How far each agent's votes agree with what the quorum decides; see src/fleet/trust/score.ts.
 create table agent_trust (
   agent       text primary key,
   -- The score, as the reducer writes it.

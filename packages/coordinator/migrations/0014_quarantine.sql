@@ -1,4 +1,4 @@
--- Regions that are not asked in rounds, and those that were; see src/quarantine/plan.ts.
+-- Regions that are not asked in rounds, and those that were; see src/fleet/quarantine/plan.ts.
 create table quarantine (
   region           text primary key,
   reason           text not null check (reason in ('canaries', 'flagged', 'lost')),

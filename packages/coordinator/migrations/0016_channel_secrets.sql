@@ -1,2 +1,2 @@
--- Values of the secrets that a channel's definition refers to, each sealed (src/secret-box.ts).
+-- Values of the secrets that a channel's definition refers to, each sealed (src/platform/runtime/secret-box.ts).
 alter table channel add column sealed_secrets jsonb not null default '{}';

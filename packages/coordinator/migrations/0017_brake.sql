@@ -1,5 +1,5 @@
 -- Coordinators that hold incidents back, because much of what they watch failed at once; see
--- src/brake/flip.ts. One that died does not note it anew, and counts no more.
+-- src/fleet/brake/flip.ts. One that died does not note it anew, and counts no more.
 create table fleet_brake (
   coordinator  text primary key,
   since        timestamptz not null,

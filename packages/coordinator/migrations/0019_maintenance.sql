@@ -1,5 +1,5 @@
 -- Windows of maintenance, their occurrences, and what was announced of these in the log. See
--- src/maintenance/announce.ts.
+-- src/history/maintenance/announce.ts.
 create table maintenance_window (
   id             text primary key,
   -- Selector, schedule, reason and effect on uptime.

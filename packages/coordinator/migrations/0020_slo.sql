@@ -11,7 +11,7 @@ create table slo (
 );
 create index slo_by_owner on slo (owner, id) where owner is not null;
 
--- Error budgets that burn, as people know of it; see packages/alerting/src/slo/alert.ts. A row stays
+-- Error budgets that burn, as people know of it; see packages/alerting/src/slo/burn-alert.ts. A row stays
 -- for as long as there is something to remember.
 create table slo_alert (
   -- An objective's id, or `monitor:` and the id of a monitor.

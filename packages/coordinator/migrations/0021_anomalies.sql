@@ -1,4 +1,4 @@
--- Monitors whose answers are right and not as they usually are; see src/anomalies/. Shown, never signed.
+-- Monitors whose answers are right and not as they usually are; see src/alerting/anomalies/. Shown, never signed.
 -- A row is there for as long as the anomaly is. What is usual itself is made of the rollups.
 create table monitor_anomaly (
   monitor       text not null,

@@ -1,9 +1,9 @@
--- How a coordinator's connection to the broker stands (lease/broker-link.ts). One of a release that says
+-- How a coordinator's connection to the broker stands (src/platform/leases/broker-link.ts). One of a release that says
 -- nothing of it counts as connected.
 alter table coordinator add column broker text not null default 'there'
   check (broker in ('there', 'doubtful', 'away'));
 
--- What is over is dropped after its time (retention.ts), and found without reading what is not.
+-- What is over is dropped after its time (src/history/retention/), and found without reading what is not.
 create index outbox_done on outbox (coalesce(delivered_at, given_up_at))
   where delivered_at is not null or given_up_at is not null;
 

@@ -1,4 +1,4 @@
--- Regions and agents that operators have taken out for planned work; see src/drains/drain.ts.
+-- Regions and agents that operators have taken out for planned work; see src/fleet/drains/.
 create table drain (
   kind    text not null check (kind in ('region', 'agent')),
   name    text not null,

@@ -1,5 +1,5 @@
 -- Rounds of hours that are over, with all their results: one row for each monitor and hour, compressed
--- (store/blocks/block.ts). Most checks find everything well, and then only times differ.
+-- (src/platform/store/rounds/block.ts). Most checks find everything well, and then only times differ.
 create table round_block (
   monitor  text not null,
   hour     timestamptz not null,

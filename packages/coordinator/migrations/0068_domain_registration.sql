@@ -1,4 +1,4 @@
--- What registries say of the domains that monitors use; see src/domains/.
+-- What registries say of the domains that monitors use; see src/alerting/domain-expiry/.
 create table domain_registration (
   domain      text primary key,
   state       text not null default 'pending',

@@ -1,4 +1,4 @@
--- When each verdict applied on a day with an incident or maintenance; see src/history/days/days.ts.
+-- When each verdict applied on a day with an incident or maintenance; see src/history/timeline/legacy-table.ts.
 create table kept_day (
   monitor  text not null,
   at       timestamptz not null,

@@ -1,5 +1,5 @@
 -- The older parts of a bucket that is rolled up, in one row for each monitor: the minutes of an hour, or the hours of a
--- day (store/blocks/rollup-block.ts). Existing rows are packed in the background.
+-- day (src/platform/store/rollups/rollup-block.ts). Existing rows are packed in the background.
 create table rollup_block (
   at             timestamptz not null,
   level          text not null check (level in ('hour', 'day')),

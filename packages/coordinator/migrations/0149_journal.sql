@@ -1,5 +1,5 @@
 -- Steady rounds with their results, until their hour is packed. A row holds rounds of one commit and one minute. See
--- src/platform/store/journal/.
+-- src/platform/store/rounds/journal-table.ts.
 create table journal (
   -- The id of its newest round.
   id       uuid not null,

@@ -1,5 +1,5 @@
 -- The minutes of hours that are not rolled up yet, a row for each minute of several monitors. See
--- src/platform/store/blocks/minute-sheet.ts.
+-- src/platform/store/rollups/minute-sheet.ts.
 create table minute_sheet (
   -- Begins with the time of its hour.
   sheet  uuid not null,

@@ -1,6 +1,6 @@
 /**
- * The shards and monitors that a coordinator holds: an event-driven model of `lease/keeper.ts` and
- * `lease/tenancy.ts`.
+ * The shards and monitors that a coordinator holds: an event-driven model of `platform/leases/lease-manager.ts`
+ * and `core/loop/shard-ownership.ts`.
  */
 import type { Clock } from '../../../packages/coordinator/src/platform/runtime/clock.ts';
 import {

@@ -1,6 +1,6 @@
 /**
  * Region quarantine: the real symptoms, plan and probation, in an event-driven model of
- * `quarantine/keeper.ts`.
+ * `fleet/quarantine/manager.ts`.
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';

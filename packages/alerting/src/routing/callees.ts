@@ -9,6 +9,9 @@
  * If nobody at all is reached, every channel is notified.
  *
  * A rotation outside its hours leaves the alert to those beside it.
+ *
+ * To the router, a person is a list of channels. A handover is therefore a change of settings, which open alerts
+ * follow anyway. Rights can change while a message waits, so the coordinator checks them again at each delivery.
  */
 import {
   isSelected,

@@ -9,6 +9,8 @@
  *     when the channel was added, or the escalation started again (`namedAtMs`)
  *
  * Escalating by hand moves the start back, so that the next step is due now: see `escalate.ts`.
+ *
+ * A track for each step would be simpler, but earlier releases read the stored state and expect one for each channel.
  */
 import { isWorse } from '../severity.ts';
 import type { AlertFacts, AlertState, Page, Track } from './types.ts';

@@ -1,4 +1,10 @@
-/** Writes and destroys one resource. */
+/**
+ * Writes and destroys one resource.
+ *
+ * A resource is applied as a monitors file with one entry, and the server's plan of that file shows drift. So the
+ * provider needs to know no defaults and compare no secrets. The routing, teams and people use their own routes
+ * (`kinds/`).
+ */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { isUnknown, type Wire } from './cty.ts';
 import { describeError, warn } from './diagnostics.ts';

@@ -3,6 +3,8 @@
  *
  * A mapping with fixed keys is a block. Scalars, and lists and maps of them, have their type. The rest
  * is dynamic and validated by the provider, because Terraform has no unions.
+ *
+ * No schema uses nested attribute types, because Terraform silently drops a misspelt key in them.
  */
 import {
   branchesOf,

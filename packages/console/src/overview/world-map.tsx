@@ -1,4 +1,8 @@
-/** The world map and its projection. Loaded lazily with its data. */
+/**
+ * The world map and its projection. Loaded lazily with its data.
+ *
+ * The outlines are from Natural Earth, which is in the public domain.
+ */
 import { geoNaturalEarth1, geoPath } from 'd3-geo';
 import { feature } from 'topojson-client';
 import type { ReactNode } from 'react';

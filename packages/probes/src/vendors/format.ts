@@ -1,4 +1,9 @@
-/** What a reader of one feed format gets and returns. */
+/**
+ * What a reader of one feed format gets and returns.
+ *
+ * A feed either has a status for each component, which `judge.ts` judges, or lists only problems, which
+ * `judge-bulletin.ts` judges. So a new format needs only a reader.
+ */
 import type { VendorChoice } from '@trustmonitor/protocol';
 import type { Bulletin } from './bulletin.ts';
 import type { Feed } from './feed.ts';

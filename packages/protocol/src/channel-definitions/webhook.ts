@@ -10,6 +10,7 @@ const SIGNING_SECRET = {
 
 export const WEBHOOK = channelKind('webhook', {
   label: 'Webhook',
+  /** Not stored as a secret, because a receiver should verify the signature. A password in it is one (`addresses.ts`). */
   fields: { url: PublicUrl },
   /** Many receivers take a token in the path. */
   sensitive: ['url'],

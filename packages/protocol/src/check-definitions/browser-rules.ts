@@ -1,6 +1,8 @@
 /**
  * Settings for which format 5 of evidence has no field. Released verifiers call a definition with an unknown field
  * invalid, so these are signed as at-rules after the selectors of `mask`, such as `@optional 0 2`.
+ *
+ * The next format of evidence should give them fields.
  */
 import { badField } from '../parsing/bad-field.ts';
 import { MAX_MASKS, MAX_WORDS, type BrowserCheck } from './browser-schema.ts';

@@ -2,6 +2,8 @@
  * `vendor`: what somebody else's status page reports.
  *
  * It is signed as a built-in plugin. The verifiers' rule for plugins is the one that it needs: a warning is degraded.
+ *
+ * So `check.type` is the signed type, and `checkKindOf(check).type` is the type that the user wrote.
  */
 import Type from 'typebox';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';

@@ -7,6 +7,9 @@
  *     failed ----- requests get 403 instead, or none comes for ten minutes ---> working
  *
  * A client that only pauses thus proves nothing about a ban that has let it through.
+ *
+ * The outcome is reported in the ban's `error`, because traffic reports are signed and older servers refuse new
+ * fields.
  */
 import type { TrafficBan } from '@trustmonitor/protocol';
 import type { HelperAnswer } from '../../ban-helper/client.ts';

@@ -1,4 +1,8 @@
-/** Serves the tools by the Model Context Protocol, on stdin and stdout. */
+/**
+ * Serves the tools by the Model Context Protocol, on stdin and stdout.
+ *
+ * The tools only call the HTTP API, so an assistant can do no more than its token allows.
+ */
 import { randomBytes } from 'node:crypto';
 import { finished } from 'node:stream/promises';
 import { type CallToolResult, fromJsonSchema, McpServer } from '@modelcontextprotocol/server';

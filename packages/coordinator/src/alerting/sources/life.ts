@@ -6,6 +6,10 @@
  *     open -- it is worse, new, or another team's -------> open       notified, no longer acknowledged
  *     open -- the sender or a person acknowledges it ----> open
  *     open -- the sender, a person or time resolves it --> resolved   notified
+ *
+ * It is stored as a warning without monitors, so code that signs incidents or counts downtime never sees it. It is
+ * grouped apart from our own alerts, and waits behind them in the router and the outbox, so that a storm from another
+ * tool delays no page about an outage.
  */
 import { createHash } from 'node:crypto';
 import { isWorse, type AlertFacts } from '@trustmonitor/alerting';

@@ -3,6 +3,8 @@
  * change is read before and after its work, and compared once the locks are released. The response then
  * names the gaps that it has opened. With `Prefer: handling=strict` they are compared before the commit,
  * and refuse it.
+ *
+ * A plan may not write, so it is reviewed by laying its file over the stored settings instead.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import {

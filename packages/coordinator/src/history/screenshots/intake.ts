@@ -1,4 +1,8 @@
-/** Stores what browsers saw, and limits how much is kept. Every coordinator stores each capture, idempotently. */
+/**
+ * Stores what browsers saw, and limits how much is kept. Every coordinator stores each capture, idempotently.
+ *
+ * A capture travels in a separate message, and the vote signs only its digest.
+ */
 import { onCapture, type Bus } from '@trustmonitor/bus';
 import { DAY_MS, type Capture } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';

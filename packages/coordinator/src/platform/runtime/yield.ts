@@ -1,4 +1,8 @@
-/** Keeps long work from holding up checks, which share its thread. */
+/**
+ * Keeps long work from holding up checks, which share its thread.
+ *
+ * Long work runs in slices on this thread, because a lasting worker thread would cost a small network a second heap.
+ */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
 /** Above the length of a busy turn, which counts as lag: otherwise a large network's work would always wait. */

@@ -2,6 +2,8 @@
  * Lets background jobs look for work without a statement of their own. Triggers count the changes of the tables that
  * rarely change (`0178_change_counter.sql`), and a select from only those is not repeated while that version stands.
  * Any other select is first asked whether it has rows, in the statement that reads the version.
+ *
+ * The version is the sum of several rows. Each concurrent writer takes a free one, so no writer waits for another.
  */
 import { ask } from './ask-together.ts';
 import type { Queryable } from './database.ts';

@@ -1,4 +1,9 @@
-/** Sends each recipient the digest of the last week, once; a mail that fails is retried with backoff. */
+/**
+ * Sends each recipient the digest of the last week, once; a mail that fails is retried with backoff.
+ *
+ * Digests and monthly reports share the outbox's retry rule, but not its table. During an upgrade, the previous
+ * release would send such a row of the outbox to the channel's own recipients.
+ */
 import { acceptUnconfirmed, sendMail } from '../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { claimRecipient, markFailed, markSent } from './digest-table.ts';

@@ -1,4 +1,4 @@
-/** Storing, sharing and lifting bans. Their rules are tested in pure/defence.test.ts. */
+/** Storing, sharing and lifting bans. Their rules are tested in guard.test.ts. */
 import type { BanResource } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { until } from '@trustmonitor/testkit/until';

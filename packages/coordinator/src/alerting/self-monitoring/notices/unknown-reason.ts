@@ -1,4 +1,8 @@
-/** Why a round could not be decided, in the words of its agents. Pure. */
+/**
+ * Why a round could not be decided, in the words of its agents. Pure.
+ *
+ * The reason is stored, so that a list of monitors need not read their rounds.
+ */
 import { cleanText, isTurnedAway, type FailureClass, type Result } from '@trustmonitor/protocol';
 import type { StoredRound } from '../../../platform/store/rounds/index.ts';
 import { reasonIn } from '../../messages/reason.ts';

@@ -8,6 +8,9 @@
  * Derivable values are abbreviated: `#` is the envelope's payload, `!` its signature (stored in the
  * leaf), `%` the tree head over the leaf hashes, and `@7` the digest of leaf 7's document, usually
  * the previous batch in the agent's chain.
+ *
+ * The leaf hashes of a batch are kept although its results determine them. Its results are packed by monitor, so
+ * without the hashes one monitor's evidence would need the blocks of every other monitor in the batch.
  */
 import {
   decodeBase64,

@@ -73,7 +73,10 @@ function scheduleDeclared(
   });
 }
 
-/** The digests of the steps that happened while their monitor was flapping. */
+/**
+ * The digests of the steps that happened while their monitor was flapping. The router keeps only the present state, so
+ * its flap detection is replayed here from the signed steps.
+ */
 function flappingSteps(incidents: readonly IncidentView[]): Set<string> {
   const byMonitor = new Map<string, { digest: string; atMs: number; isTurn: boolean }[]>();
   for (const incident of incidents) {
