@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   EMPTY_TREE,
+  TILE_WIDTH,
   Tile,
   appendLeaves,
   concat,
@@ -28,7 +29,6 @@ import {
   insertCheckpoint,
   updateCosigned,
 } from '../../packages/coordinator/dist/platform/store/checkpoints.js';
-import { appendTiles, updateLogTree } from '../../packages/coordinator/dist/platform/store/log.js';
 import { migrate } from '../../packages/coordinator/dist/platform/store/migrate.js';
 import { printTable, quantile, time, timeEach, timeOnce } from './measure.mjs';
 
@@ -171,12 +171,18 @@ async function appendForReal(database) {
 async function fill(database, tree, levels) {
   await database.query('truncate log_tile, log_entry');
   for (const [level, row] of levels.entries()) {
-    for (let start = 0; start < row.length; start += 65_536) {
-      const hashes = row.slice(start, start + 65_536);
-      await appendTiles(database, [{ level, start, hashes }]);
+    for (let start = 0; start < row.length; start += TILE_WIDTH) {
+      await database.query('insert into log_tile (level, idx, hashes) values ($1, $2, $3)', [
+        level,
+        start / TILE_WIDTH,
+        Buffer.concat(row.slice(start, start + TILE_WIDTH)),
+      ]);
     }
   }
-  await updateLogTree(database, tree);
+  await database.query('update log_state set size = $1, frontier = $2', [
+    tree.size,
+    tree.frontier.map((hash) => Buffer.from(hash)),
+  ]);
   for (let from = 0; from < tree.size; from += ENTRIES_AT_ONCE) {
     await database.query(
       `insert into log_entry (idx, kind, digest, body)

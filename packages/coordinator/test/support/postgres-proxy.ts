@@ -4,6 +4,8 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
 /** A simple query on the wire: `Q`, its length, its text, NUL. */
 const COMMIT = Buffer.concat([Buffer.from('Q'), Buffer.of(0, 0, 0, 11), Buffer.from('commit\0')]);
+/** The call that is a whole commit. */
+export const STEADY_COMMIT = 'commit_steady_turn';
 
 export interface PostgresProxy {
   /** URL to give to the coordinator. */
@@ -67,7 +69,8 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
         suspected = suspect;
         suspect = null;
       }
-      if (suspected !== null && data.includes(COMMIT)) losing = true;
+      if (suspected !== null && (data.includes(COMMIT) || data.includes(STEADY_COMMIT)))
+        losing = true;
       upstream.write(data);
     });
     upstream.on('data', (data) => {

@@ -27,6 +27,7 @@ import {
 } from '../../src/history/maintenance/occurrences-table.ts';
 import { insertRevisions } from '../../src/platform/store/revisions.ts';
 import type { StoredIncident } from '../../src/platform/store/incidents.ts';
+import type { LogEntry } from '../../src/platform/store/log.ts';
 import type { BatchRow } from '../../src/platform/store/stored-batch.ts';
 import type { ResultRow, StoredRound } from '../../src/platform/store/rounds/index.ts';
 import { resultBy } from './hand-agent.ts';
@@ -181,4 +182,15 @@ export async function insertMonitor(
   await insertRevisions(db, [
     { definition, revision: 1, checkDigest: checkDigest(definition.check), sealedSecrets: {} },
   ]);
+}
+
+/** Entries at any index, without the tree. */
+export async function insertLogEntries(db: Queryable, entries: readonly LogEntry[]): Promise<void> {
+  for (const { index, kind, digest, body } of entries) {
+    await db.query(
+      `insert into log_entry (idx, kind, digest, body, agent)
+       values ($1, $2, $3, $4, (select agent from batch where digest = $3))`,
+      [index, kind, Buffer.from(digest, 'hex'), body],
+    );
+  }
 }

@@ -19,6 +19,8 @@ export interface SocketDelays {
 
 const POSTGRES_3_0 = 0x3_00_00;
 const COMMIT = Buffer.from('Q\0\0\0\x0bcommit\0');
+/** The coordinator's call that is a whole commit. */
+const STEADY_COMMIT = 'commit_steady_turn(';
 
 /** Returns a function that leaves new connections alone again. */
 export function delaySockets(delays: SocketDelays): () => void {
@@ -70,7 +72,8 @@ function paceStatements(delays: SocketDelays): Pace {
   let isCommitting = false;
   return {
     sent(chunk) {
-      isCommitting = Buffer.isBuffer(chunk) && COMMIT.equals(chunk);
+      isCommitting =
+        Buffer.isBuffer(chunk) && (COMMIT.equals(chunk) || chunk.includes(STEADY_COMMIT));
       return delays.database(isCommitting ? 'commit' : 'statement');
     },
     received: () => (isCommitting ? delays.database('commit') : 0),
@@ -86,7 +89,8 @@ function delayWrites(socket: Socket, pace: Pace): void {
   };
   socket._write = (chunk: unknown, encoding, done) =>
     after(pace.sent(chunk), () => write(chunk, encoding, done));
-  socket._writev = (chunks, done) => after(pace.sent(chunks), () => writev?.(chunks, done));
+  socket._writev = (chunks, done) =>
+    after(pace.sent(chunks[0]?.chunk), () => writev?.(chunks, done));
 }
 
 /** What arrives during a delay, the end of the stream included, queues behind it. */

@@ -1,20 +1,44 @@
-/** Writes one turn's decisions in a single transaction. */
-import { uuid7Time } from '@trustmonitor/protocol';
-import { lockOwnedShards, noteTurn, type Epochs } from '../../platform/leases/lease-table.ts';
+/**
+ * Writes one turn's decisions in a single transaction.
+ *
+ * Most turns close only steady rounds, and are one call of a function in the database. It takes the same steps as
+ * `commitInSteps`, with the same functions (migration 0179), and leaves everything unusual to it.
+ */
+import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  leaseArguments,
+  lockOwnedShards,
+  noteTurn,
+  type Epochs,
+} from '../../platform/leases/lease-table.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { insertEvents } from '../../platform/store/events.ts';
+import { eventArguments, insertEvents } from '../../platform/store/events.ts';
+import { callFunction } from '../../platform/store/functions.ts';
 import { lockAndFindClosed } from '../../platform/store/incidents.ts';
-import { appendToJournal, insertResults, insertRounds } from '../../platform/store/rounds/index.ts';
-import { insertBatches } from '../../platform/store/batches.ts';
-import type { Loggable } from '../../platform/store/log.ts';
-import { advanceStates, upsertStates, type StateRow } from '../../platform/store/monitor-states.ts';
+import {
+  appendToJournal,
+  insertResults,
+  insertRounds,
+  journalArguments,
+  type ResultRow,
+  type StoredRound,
+  type WholeRound,
+} from '../../platform/store/rounds/index.ts';
+import { batchArguments, insertBatches } from '../../platform/store/batches.ts';
+import { leafArguments, type Loggable } from '../../platform/store/log.ts';
+import {
+  advanceArguments,
+  advanceStates,
+  upsertStates,
+  type StateRow,
+} from '../../platform/store/monitor-states.ts';
 import { selectScheduledShards } from '../../platform/store/monitors.ts';
 import { requireNewestRing } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
 import { expireAt, extendTimelines } from '../rounds/timeline.ts';
-import { appendToLog } from '../signing/log.ts';
+import { appendToLog, toLeaf } from '../signing/log.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
 import { listLiveEvents } from './live-events.ts';
 import { StaleDecision } from './shard-ownership.ts';
@@ -37,8 +61,48 @@ export interface Commit {
   readonly epochs: Epochs;
 }
 
+/** Steady rounds go to the journal with their votes. Everything else is a row. */
+interface Rows {
+  readonly journalled: readonly WholeRound[];
+  readonly results: readonly ResultRow[];
+  readonly rounds: readonly StoredRound[];
+  readonly states: readonly StateRow[];
+}
+
 /** Writes everything or nothing. Throws `StaleDecision` or `RingSuperseded` if the turn must be decided again. */
-export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps): Promise<void> {
+export async function commitTurn(commit: Commit, deps: CommitDeps): Promise<void> {
+  const rows = listRows(commit.decisions, deps);
+  if (isSteadyTurn(commit.decisions, rows) && (await commitInOneCall(commit, rows, deps))) return;
+  await commitInSteps(commit, rows, deps);
+}
+
+const isSteadyTurn = (decisions: Decisions, { results, rounds }: Rows): boolean =>
+  results.length + rounds.length + listIncidents(decisions).length === 0;
+
+/** False if nothing was written, as after a lost lease, a batch that was sent again, or a gap in a timeline. */
+async function commitInOneCall(
+  { turn, decisions, epochs }: Commit,
+  rows: Rows,
+  deps: CommitDeps,
+): Promise<boolean> {
+  const [row] = await callFunction<{ result: boolean }>(deps.database, 'commit_steady_turn', {
+    ...leaseArguments(deps.owner, epochs),
+    turn_number: turn,
+    ...batchArguments(decisions.batches),
+    ...journalArguments(rows.journalled),
+    ...advanceArguments(rows.states),
+    ...leafArguments(deps.isLogged ? decisions.batchHeads.map(toLeaf) : []),
+    ring_version: deps.ring.version,
+    ...eventArguments(listLiveEvents(decisions)),
+  });
+  return row?.result === true;
+}
+
+function commitInSteps(
+  { turn, decisions, epochs }: Commit,
+  rows: Rows,
+  deps: CommitDeps,
+): Promise<void> {
   return deps.database.transaction(async (tx) => {
     await requireLeases(tx, epochs, deps.owner);
     // A retry after the response to COMMIT was lost: everything is already stored.
@@ -46,7 +110,10 @@ export function commitTurn({ turn, decisions, epochs }: Commit, deps: CommitDeps
     await requireStillScheduled(tx, decisions);
     await requireOpenIncidents(tx, decisions);
     const batches = await storeBatches(tx, decisions);
-    await storeRounds(tx, decisions, deps);
+    await appendToJournal(tx, rows.journalled);
+    await insertResults(tx, rows.results);
+    await insertRounds(tx, rows.rounds);
+    await storeStates(tx, decisions, rows.states);
     const records = await recordIncidents(tx, decisions.incidents, deps);
     if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
     await requireNewestRing(tx, deps.ring);
@@ -63,10 +130,13 @@ async function requireLeases(tx: Queryable, epochs: Epochs, owner: string): Prom
 
 /** An incident that the decisions take for open may have been closed outside the loop. */
 async function requireOpenIncidents(tx: Queryable, decisions: Decisions): Promise<void> {
-  const open = [...decisions.states.values()].flatMap(({ state }) => state.incident?.id ?? []);
-  const changed = decisions.incidents.map(({ effect }) => effect.incident.id);
-  const monitors = await lockAndFindClosed(tx, [...new Set([...open, ...changed])]);
+  const monitors = await lockAndFindClosed(tx, listIncidents(decisions));
   if (monitors.length > 0) throw new StaleDecision({ monitors });
+}
+
+function listIncidents({ states, incidents }: Decisions): Uuid7[] {
+  const open = [...states.values()].flatMap(({ state }) => state.incident?.id ?? []);
+  return [...new Set([...open, ...incidents.map(({ effect }) => effect.incident.id)])];
 }
 
 /**
@@ -92,8 +162,7 @@ async function storeBatches(tx: Queryable, decisions: Decisions): Promise<Loggab
   return decisions.batchHeads.filter(({ digest }) => inserted.has(digest));
 }
 
-/** Steady rounds go to the journal with their votes. Everything else is a row. */
-async function storeRounds(tx: Queryable, decisions: Decisions, deps: CommitDeps): Promise<void> {
+function listRows(decisions: Decisions, deps: CommitDeps): Rows {
   const nowMs = deps.clock();
   const steady = findSteadyRounds(decisions);
   if (deps.isOnTrial?.() === true) steady.clear();
@@ -104,24 +173,23 @@ async function storeRounds(tx: Queryable, decisions: Decisions, deps: CommitDeps
     });
     return results === undefined ? [] : { round, results };
   });
-  await appendToJournal(tx, journalled);
-  await insertResults(
-    tx,
-    decisions.results.filter(({ counted, result }) => !(counted && steady.has(result.round))),
-  );
   const others = rounds.filter(({ id }) => !steady.has(id));
-  await insertRounds(tx, others);
-  const eventful = new Set(others.map(({ monitor }) => monitor));
-  await storeStates(tx, decisions, eventful);
+  return {
+    journalled,
+    results: decisions.results.filter(
+      ({ counted, result }) => !(counted && steady.has(result.round)),
+    ),
+    rounds: others,
+    states: listStateRows(decisions, new Set(others.map(({ monitor }) => monitor))),
+  };
 }
 
 /** For most monitors, only the time of the last round changes. */
 async function storeStates(
   tx: Queryable,
   decisions: Decisions,
-  eventful: ReadonlySet<string>,
+  states: readonly StateRow[],
 ): Promise<void> {
-  const states = listStateRows(decisions, eventful);
   const advanced = await advanceStates(
     tx,
     states.filter(({ isSteady }) => isSteady),
@@ -134,7 +202,7 @@ async function storeStates(
   );
 }
 
-function listRoundRows({ rounds }: Decisions): Parameters<typeof insertRounds>[1] {
+function listRoundRows({ rounds }: Decisions): StoredRound[] {
   return rounds.map(({ scheduled, effect: { round } }) => ({
     id: round.id,
     monitor: scheduled.definition.id,

@@ -1,5 +1,7 @@
 /** Shard leases. All times are by the database's clock. */
+import { plainArray } from '../store/arrays.ts';
 import type { Queryable } from '../store/database.ts';
+import { callFunction, type Arguments } from '../store/functions.ts';
 
 /** Shards with the epoch that they are held under. */
 export type Epochs = ReadonlyMap<number, number>;
@@ -60,23 +62,23 @@ export async function lockOwnedShards(
   epochs: Epochs,
 ): Promise<Set<number>> {
   if (epochs.size === 0) return new Set();
-  const { rows } = await tx.query<{ id: number }>(
-    `select id from shard
-      where owner = $1
-        and (id, epoch) in (select * from unnest($2::smallint[], $3::bigint[]))
-      order by id for key share`,
-    [owner, [...epochs.keys()], [...epochs.values()]],
+  const held = await callFunction<{ result: number }>(
+    tx,
+    'lock_owned_shards',
+    leaseArguments(owner, epochs),
   );
-  return new Set(rows.map(({ id }) => id));
+  return new Set(held.map(({ result }) => result));
 }
+
+export const leaseArguments = (owner: string, epochs: Epochs): Arguments => ({
+  coordinator_id: owner,
+  shard_ids: plainArray([...epochs.keys()]),
+  shard_epochs: plainArray([...epochs.values()]),
+});
 
 /** Records a coordinator's turn in its transaction. False if the turn was already committed. */
 export async function noteTurn(tx: Queryable, coordinator: string, turn: number): Promise<boolean> {
-  const { rowCount } = await tx.query(
-    `insert into turn as before (coordinator, last) values ($1, $2)
-     on conflict (coordinator) do update set last = excluded.last
-       where before.last < excluded.last`,
-    [coordinator, turn],
-  );
-  return rowCount === 1;
+  const values = { coordinator_id: coordinator, turn_number: turn };
+  const [row] = await callFunction<{ result: boolean }>(tx, 'note_turn', values);
+  return row?.result === true;
 }

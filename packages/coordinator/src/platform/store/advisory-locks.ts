@@ -33,7 +33,7 @@ const LOCKS = {
   warnings: 7_070_059,
   /** Serialises writing sources. After `telling`, before their rows. */
   sources: 7_070_145,
-  /** Makes event rows visible in sequence order. */
+  /** Makes event rows visible in sequence order. Taken by the function `insert_events`. */
   events: 7_070_004,
 } as const;
 

@@ -1,4 +1,5 @@
 /** Array parameters for statements that write thousands of rows a second. */
+const BYTEA_OID = 17;
 const TEXT_OID = 25;
 const TIMESTAMPTZ_OID = 1_184;
 const HEADER_BYTES = 20;
@@ -31,6 +32,18 @@ export function textArray(texts: readonly string[]): Buffer {
   for (const text of texts) {
     const length = bytes.write(text, at + 4);
     at = bytes.writeInt32BE(length, at) + length;
+  }
+  return bytes;
+}
+
+/** A `bytea[]` parameter. In the text format it would travel as hex. */
+export function bytesArray(values: readonly Uint8Array[]): Buffer {
+  const size = values.reduce((sum, value) => sum + value.length, 0);
+  const bytes = binaryArray(BYTEA_OID, values.length, size);
+  let at = HEADER_BYTES;
+  for (const value of values) {
+    bytes.set(value, at + 4);
+    at = bytes.writeInt32BE(value.length, at) + value.length;
   }
   return bytes;
 }

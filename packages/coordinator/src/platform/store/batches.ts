@@ -1,9 +1,20 @@
 /** The signed batches that prove results. */
-import { TILE_WIDTH } from '@trustmonitor/evidence';
-import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
+import { bytesArray, plainArray, textArray } from './arrays.ts';
+import { bucketOf, markOf, selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import { selectPackedBatches } from './blocks/log-tiles-table.ts';
 import type { Queryable } from './database.ts';
+import { callFunction, type Arguments } from './functions.ts';
 import type { BatchRow } from './stored-batch.ts';
+
+export const batchArguments = (rows: readonly BatchRow[]): Arguments => ({
+  batch_digests: bytesArray(rows.map((row) => Buffer.from(row.digest, 'hex'))),
+  batch_agents: textArray(rows.map((row) => row.agent)),
+  batch_seqs: plainArray(rows.map((row) => row.seq)),
+  batch_envelopes: textArray(rows.map((row) => row.envelope)),
+  batch_leaf_hashes: bytesArray(rows.map((row) => Buffer.from(row.leafHashes.join(''), 'hex'))),
+  archive_buckets: plainArray(rows.map((row) => bucketOf(row.digest))),
+  archive_marks: plainArray(rows.map((row) => markOf(row.digest))),
+});
 
 /**
  * Stores new batches and returns their digests. A batch that is already in the log is not stored
@@ -14,29 +25,16 @@ export async function insertBatches(
   rows: readonly BatchRow[],
 ): Promise<ReadonlySet<string>> {
   if (rows.length === 0) return new Set();
-  const inserted = await tx.query<{ digest: string; may_be_archived: boolean }>(
-    `insert into batch (digest, agent, seq, envelope, leaf_hashes)
-     select decode(digest, 'hex'), agent, seq, envelope, decode(leaf_hashes, 'hex')
-       from unnest($1::text[], $2::text[], $3::bigint[], $4::text[], $5::text[])
-         as incoming (digest, agent, seq, envelope, leaf_hashes)
-      where not exists (select from log_entry e where e.digest = decode(incoming.digest, 'hex'))
-     on conflict (digest) do nothing
-     returning encode(digest, 'hex') as digest,
-       -- A batch is logged after the checkpoint that it names, so new ones need no search.
-       coalesce((select size from checkpoint where note_digest = seen), 0)
-         < (select tiles * ${TILE_WIDTH} from log_archive) as may_be_archived`,
-    [
-      rows.map((row) => row.digest),
-      rows.map((row) => row.agent),
-      rows.map((row) => row.seq),
-      rows.map((row) => row.envelope),
-      rows.map((row) => row.leafHashes.join('')),
-    ],
+  const stored = await callFunction<{ inserted: Buffer; may_be_archived: boolean }>(
+    tx,
+    'insert_batches',
+    batchArguments(rows),
   );
-  const old = inserted.rows.flatMap((row) => (row.may_be_archived ? row.digest : []));
+  const old = stored.flatMap((row) => (row.may_be_archived ? row.inserted.toString('hex') : []));
   const archived = await selectArchivedIndexes(tx, old);
   for (const digest of archived.keys()) await deleteBatch(tx, digest);
-  return new Set(inserted.rows.flatMap(({ digest }) => (archived.has(digest) ? [] : digest)));
+  const digests = stored.map(({ inserted }) => inserted.toString('hex'));
+  return new Set(digests.filter((digest) => !archived.has(digest)));
 }
 
 async function deleteBatch(tx: Queryable, digest: string): Promise<void> {

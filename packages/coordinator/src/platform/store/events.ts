@@ -1,16 +1,19 @@
 /** Live events: one row for each transaction that produced any. */
 import type { LiveEvent } from '@trustmonitor/protocol';
-import { lock } from './advisory-locks.ts';
 import type { Queryable } from './database.ts';
+import { callFunction, type Arguments } from './functions.ts';
+
+export const eventArguments = (events: readonly LiveEvent[]): Arguments => ({
+  live_events: JSON.stringify(events),
+});
 
 /**
- * Call this last in a transaction. The lock makes rows visible in sequence order even with several
+ * Call this last in a transaction. It takes a lock that makes rows visible in sequence order even with several
  * coordinators, so a reader never skips a lower number.
  */
 export async function insertEvents(tx: Queryable, events: readonly LiveEvent[]): Promise<void> {
   if (events.length === 0) return;
-  await lock(tx, 'events');
-  await tx.query('insert into event (events) values ($1)', [JSON.stringify(events)]);
+  await callFunction(tx, 'insert_events', eventArguments(events));
 }
 
 export interface StoredEvents {

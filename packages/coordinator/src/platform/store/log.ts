@@ -1,12 +1,14 @@
 /** Storage of the transparency log: its tree and leaves. Signed heads are in `checkpoints.ts`. */
-import type { LogTree, TileId, TileRow } from '@trustmonitor/evidence';
+import type { LogTree, TileId } from '@trustmonitor/evidence';
 import { TILE_WIDTH, concat, leafHash } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope } from '@trustmonitor/protocol';
+import { bytesArray, textArray } from './arrays.ts';
 import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import { digestOfLeaf } from './blocks/log-tile.ts';
 import { selectPackedBatches, selectPackedLeaves } from './blocks/log-tiles-table.ts';
 import type { Queryable } from './database.ts';
+import { callFunction, type Arguments } from './functions.ts';
 
 export type LogKind =
   | 'batch'
@@ -41,55 +43,21 @@ async function readTree(db: Queryable, sql: string): Promise<LogTree> {
   return { size: Number(rows[0]?.size ?? 0), frontier: rows[0]?.frontier ?? [] };
 }
 
-export async function updateLogTree(tx: Queryable, tree: LogTree): Promise<void> {
-  await tx.query('update log_state set size = $1, frontier = $2::bytea[]', [
-    tree.size,
-    tree.frontier.map((hash) => Buffer.from(hash)),
-  ]);
-}
+export type Leaf = Omit<LogEntry, 'index'>;
 
-/** A batch's entry copies its agent from the batch row, which must be written first. */
-export async function insertLogEntries(tx: Queryable, entries: readonly LogEntry[]): Promise<void> {
-  await tx.query(
-    `insert into log_entry (idx, kind, digest, body, agent)
-     select idx, kind, decode(incoming.digest, 'hex'), body, b.agent
-       from unnest($1::bigint[], $2::text[], $3::text[], $4::bytea[])
-              as incoming (idx, kind, digest, body)
-       left join batch b on b.digest = decode(incoming.digest, 'hex')`,
-    [
-      entries.map(({ index }) => index),
-      entries.map(({ kind }) => kind),
-      entries.map(({ digest }) => digest),
-      entries.map(({ body }) => Buffer.from(body)),
-    ],
-  );
-}
+export const leafArguments = (leaves: readonly Leaf[]): Arguments => ({
+  leaf_kinds: textArray(leaves.map(({ kind }) => kind)),
+  leaf_digests: bytesArray(leaves.map(({ digest }) => Buffer.from(digest, 'hex'))),
+  leaf_bodies: bytesArray(leaves.map(({ body }) => body)),
+});
 
-/** Appends new hashes to their tiles. */
-export async function appendTiles(tx: Queryable, rows: readonly TileRow[]): Promise<void> {
-  const parts = rows.flatMap(tileParts);
-  await tx.query(
-    `insert into log_tile (level, idx, hashes)
-     select * from unnest($1::smallint[], $2::bigint[], $3::bytea[])
-     on conflict (level, idx) do update set hashes = log_tile.hashes || excluded.hashes`,
-    [
-      parts.map(({ level }) => level),
-      parts.map(({ index }) => index),
-      parts.map(({ hashes }) => Buffer.from(hashes)),
-    ],
-  );
-}
-
-/** Splits a row of hashes at tile boundaries. */
-function tileParts({ level, start, hashes }: TileRow) {
-  const parts: { level: number; index: number; hashes: Uint8Array }[] = [];
-  for (let at = 0; at < hashes.length;) {
-    const index = Math.floor((start + at) / TILE_WIDTH);
-    const room = (index + 1) * TILE_WIDTH - (start + at);
-    parts.push({ level, index, hashes: concat(...hashes.slice(at, at + room)) });
-    at += room;
-  }
-  return parts;
+/**
+ * Returns the index of the first, and blocks other appends until the transaction ends. The database extends the tree
+ * itself, so that a commit need not read it first.
+ */
+export async function insertLeaves(tx: Queryable, leaves: readonly Leaf[]): Promise<number> {
+  const [row] = await callFunction<{ result: string }>(tx, 'append_to_log', leafArguments(leaves));
+  return Number(row?.result);
 }
 
 /** The bytes of tiles, at least as wide as asked for; missing ones are left out. */

@@ -2,6 +2,7 @@ import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
 import { plainArray, textArray, timeArray } from './arrays.ts';
+import { callFunction, type Arguments } from './functions.ts';
 import { epochMs } from './sql-time.ts';
 
 export interface StateRow {
@@ -60,38 +61,27 @@ export async function advanceStates(
   rows: readonly StateRow[],
 ): Promise<Set<string>> {
   if (rows.length === 0) return new Set();
-  const written = await tx.query<{ monitor: string }>(
-    `update monitor_state s
-        set state = decided.state, verdict = 'up', last_round_at = decided.at, traced_at = decided.at,
-            stands_until = decided.stands_until, steady_round = decided.round, rotation = decided.rotation
-       from unnest($1::text[], $2::text[]::jsonb[], $3::timestamptz[], $4::smallint[],
-                   $5::timestamptz[], $6::uuid[], $7::bigint[], $8::timestamptz[])
-         as decided (monitor, state, at, shard, stands_until, round, rotation, began_at)
-      -- A range can only be joined by index. For an equality, the planner reads all states.
-      where s.monitor between decided.monitor and decided.monitor
-        and decided.shard = (select shard from monitor where id = decided.monitor)
-        and s.traced_at = s.last_round_at and s.traced_at <= decided.at and s.stands_until >= decided.began_at
-        and (select state from timeline where monitor = decided.monitor and at_ms <= $9::bigint
-              order by at_ms desc limit 1) = 'up'
-     returning s.monitor`,
-    [
-      textArray(rows.map((row) => row.monitor)),
-      textArray(
-        rows.map(({ state }) =>
-          JSON.stringify({ ...state, clock: 0, rotation: 0, pastRounds: [] }),
-        ),
-      ),
-      timeArray(rows.map((row) => row.lastRoundAtMs)),
-      plainArray(rows.map((row) => row.shard)),
-      timeArray(rows.map((row) => row.standsUntilMs)),
-      plainArray(rows.map((row) => row.lastRound)),
-      plainArray(rows.map((row) => row.state.rotation)),
-      timeArray(rows.map((row) => uuid7Time(row.lastRound))),
-      Math.floor(rows.reduce((latest, row) => Math.max(latest, row.lastRoundAtMs), 0)),
-    ],
+  const written = await callFunction<{ result: string }>(
+    tx,
+    'advance_states',
+    advanceArguments(rows),
   );
-  return new Set(written.rows.map(({ monitor }) => monitor));
+  return new Set(written.map(({ result }) => result));
 }
+
+export const advanceArguments = (rows: readonly StateRow[]): Arguments => ({
+  state_monitors: textArray(rows.map((row) => row.monitor)),
+  state_shards: plainArray(rows.map((row) => row.shard)),
+  state_documents: textArray(
+    rows.map(({ state }) => JSON.stringify({ ...state, clock: 0, rotation: 0, pastRounds: [] })),
+  ),
+  state_rounds: plainArray(rows.map((row) => row.lastRound)),
+  state_rotations: plainArray(rows.map((row) => row.state.rotation)),
+  state_starts: timeArray(rows.map((row) => uuid7Time(row.lastRound))),
+  state_ends: timeArray(rows.map((row) => row.lastRoundAtMs)),
+  state_expiries: timeArray(rows.map((row) => row.standsUntilMs)),
+  latest_ms: Math.floor(rows.reduce((latest, row) => Math.max(latest, row.lastRoundAtMs), 0)),
+});
 
 /** SQL on `monitor_state s`: the engine's state, with what `advanceStates` keeps out of it. */
 export const ENGINE_STATE = `(case when s.steady_round is null then s.state else s.state || jsonb_build_object(

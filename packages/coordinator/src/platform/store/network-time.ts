@@ -12,6 +12,8 @@ export interface DatabaseTime extends Clocks {
 
 const SETTING = 'trustmonitor.time';
 const NOW = /(?<![\w.])now\(\)/g;
+/** A statement that inserts rows, or calls a function that does. */
+const INSERTS = /\binsert\b|\b(?:insert|commit)_\w+\(/;
 
 /** Replaces `default now()`. Outside a coordinator's transaction it is the same. */
 export const NETWORK_TIME_DEFAULT = `network_time(nullif(current_setting('${SETTING}', true), '')::float8)`;
@@ -25,7 +27,7 @@ export function onNetworkTime(database: Database, time: DatabaseTime): Database 
   return {
     // Column defaults learn the time from a setting, which only a transaction can carry.
     query: (text, values) =>
-      time.isDatabaseOff && /\binsert\b/.test(text)
+      time.isDatabaseOff && INSERTS.test(text)
         ? transaction((tx) => tx.query(text, values))
         : atTime(database, time).query(text, values),
     transaction,

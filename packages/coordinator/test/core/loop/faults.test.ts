@@ -5,7 +5,11 @@ import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test
 import { findLastingOutages } from '../../../src/alerting/self-monitoring/notices/unrecorded-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
-import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
+import {
+  startPostgresProxy,
+  STEADY_COMMIT,
+  type PostgresProxy,
+} from '../../support/postgres-proxy.ts';
 import { startReceiver } from '../../support/receiver.ts';
 import { newId } from '../../support/rows.ts';
 import { expectVerified } from '../../support/verify.ts';
@@ -92,7 +96,7 @@ describe('the response to a COMMIT is lost', () => {
 test('a steady round is stored once and is no row, even if the response to its COMMIT is lost', async () => {
   await upOnce('steady');
   const swallowed = proxy.swallowed;
-  proxy.loseCommitAnswerAfter('insert into journal');
+  proxy.loseCommitAnswerAfter(STEADY_COMMIT);
   await until('the answer to be lost', () => proxy.swallowed > swallowed);
   const later = newId();
   const { id } = await until('a later steady round', async () => {

@@ -8,7 +8,6 @@ import { batchProofsFor, consistencyPath } from '../../../src/history/evidence/l
 import { applyRetention, archiveLog } from '../../../src/history/retention/drop-expired.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
 import {
-  insertLogEntries,
   selectLogEntries,
   selectLogIndexes,
   selectTiles,
@@ -16,7 +15,7 @@ import {
 import { DAY_MS } from '../../../src/platform/store/partitions.ts';
 import { insertBatches } from '../../../src/platform/store/batches.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { batchOf, resultOf } from '../../support/rows.ts';
+import { insertLogEntries, batchOf, resultOf } from '../../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 const SIZE = 2 * TILE_WIDTH + 9;

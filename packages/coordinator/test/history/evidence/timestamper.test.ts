@@ -12,8 +12,9 @@ import { Timestamper } from '../../../src/history/evidence/timestamps/timestampe
 import { selectTimestampsOver } from '../../../src/history/evidence/timestamps/timestamps-table.ts';
 import { findEvidenceNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
 import { insertCheckpoint } from '../../../src/platform/store/checkpoints.ts';
-import { insertLogEntries, type LogKind } from '../../../src/platform/store/log.ts';
+import type { LogKind } from '../../../src/platform/store/log.ts';
 import { testStore } from '../../support/database.ts';
+import { insertLogEntries } from '../../support/rows.ts';
 
 const { database } = await testStore();
 const signer = generateSigner();

@@ -10,11 +10,7 @@ import {
   selectNotes,
   updateCosigned,
 } from '../../../src/platform/store/checkpoints.ts';
-import {
-  insertLogEntries,
-  selectAgentBatchIndexes,
-  type LogKind,
-} from '../../../src/platform/store/log.ts';
+import { selectAgentBatchIndexes, type LogKind } from '../../../src/platform/store/log.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { DAY_MS, ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertBatches } from '../../../src/platform/store/batches.ts';
@@ -28,7 +24,14 @@ import { RESULT, ROUND } from '../../../src/platform/store/rounds/kept-table.ts'
 import { Sql } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { expectVerified } from '../../support/verify.ts';
-import { batchAfter, batchOf, newId, resultOf, roundRow } from '../../support/rows.ts';
+import {
+  insertLogEntries,
+  batchAfter,
+  batchOf,
+  newId,
+  resultOf,
+  roundRow,
+} from '../../support/rows.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 

@@ -11,8 +11,8 @@ import { selectPackedLeaves } from './log-tiles-table.ts';
 const BUCKETS = 1_024;
 const SEGMENT_TILES = 512;
 
-const bucketOf = (digest: string): number => Number.parseInt(digest.slice(-4), 16) % BUCKETS;
-const markOf = (digest: string): number => Number.parseInt(digest.slice(0, 8), 16) | 0;
+export const bucketOf = (digest: string): number => Number.parseInt(digest.slice(-4), 16) % BUCKETS;
+export const markOf = (digest: string): number => Number.parseInt(digest.slice(0, 8), 16) | 0;
 
 export interface ArchivedLeaf {
   /** In hex. */

@@ -6,9 +6,10 @@
  */
 import { fnv1a, HOUR_MS, MINUTE_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
-import { plainArray, textArray, timeArray } from '../arrays.ts';
+import { bytesArray, plainArray, textArray, timeArray } from '../arrays.ts';
 import { markOf, type TimeRange } from './blocks-table.ts';
 import type { Queryable } from '../database.ts';
+import { callFunction, type Arguments } from '../functions.ts';
 import type { WholeRound } from './stored-round.ts';
 import { decodeEntries, encodeEntries } from './journal-entries.ts';
 
@@ -38,28 +39,44 @@ const minuteOf = (round: Uuid7): number => Math.floor(uuid7Time(round) / MINUTE_
 
 /** Also marks the rounds' minutes for rollup. */
 export async function appendToJournal(tx: Queryable, all: readonly WholeRound[]): Promise<void> {
+  if (all.length > 0) await callFunction(tx, 'append_to_journal', journalArguments(all));
+}
+
+export function journalArguments(all: readonly WholeRound[]): Arguments {
+  const rows = splitIntoRows(all);
+  const rounds = rows.flatMap((row) => row.rounds);
+  let end = 0;
+  return {
+    journal_ids: plainArray(rows.map(({ id }) => id)),
+    journal_slots: plainArray(rows.map(({ minuteMs }) => slotOf(minuteMs))),
+    journal_minutes: timeArray(rows.map(({ minuteMs }) => minuteMs)),
+    journal_entries: bytesArray(rows.map((row) => encodeEntries(row.rounds))),
+    journal_ends: plainArray(rows.map((row) => (end += row.rounds.length))),
+    round_monitors: textArray(rounds.map(({ round }) => round.monitor)),
+    round_keys: plainArray(rounds.map(({ key }) => key)),
+    round_marks: plainArray(rounds.map(({ round }) => markOf(round.id))),
+  };
+}
+
+interface NewRow {
+  readonly id: Uuid7;
+  readonly minuteMs: number;
+  readonly rounds: readonly (WholeRound & { readonly key: number })[];
+}
+
+function splitIntoRows(all: readonly WholeRound[]): NewRow[] {
   const sorted = all
     .map(({ round, results }) => ({ round, results, key: keyOf(round.monitor) }))
     .toSorted((a, b) => a.key - b.key);
-  for (const [minuteMs, rounds] of grouped(sorted, ({ round }) => minuteOf(round.id))) {
-    for (let at = 0; at < rounds.length; at += ROUNDS_IN_ROW) {
-      const some = rounds.slice(at, at + ROUNDS_IN_ROW);
-      const ids = some.map(({ round }) => round.id);
-      await tx.query(
-        `with noted as (insert into rollup_dirty (minute, monitors) values ($1, $2))
-         insert into journal (id, slot, keys, marks, entries) values ($3, $4, $5, $6, $7)`,
-        [
-          new Date(minuteMs),
-          textArray(some.map(({ round }) => round.monitor)),
-          ids.reduce((a, b) => (a > b ? a : b)),
-          slotOf(minuteMs),
-          plainArray(some.map(({ key }) => key)),
-          plainArray(ids.map(markOf)),
-          encodeEntries(some),
-        ],
-      );
+  const rows: NewRow[] = [];
+  for (const [minuteMs, ofMinute] of grouped(sorted, ({ round }) => minuteOf(round.id))) {
+    for (let at = 0; at < ofMinute.length; at += ROUNDS_IN_ROW) {
+      const rounds = ofMinute.slice(at, at + ROUNDS_IN_ROW);
+      const id = rounds.map(({ round }) => round.id).reduce((a, b) => (a > b ? a : b));
+      rows.push({ id, minuteMs, rounds });
     }
   }
+  return rows;
 }
 
 interface Row {
