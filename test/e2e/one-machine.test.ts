@@ -101,7 +101,8 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
     }
 
     async function provenOutage(id: string) {
-      const monitor = { id, url: target.url, interval: '2s', timeout: '1s' };
+      // A region that misses the first round of a private target is left out of the next ones.
+      const monitor = { id, url: target.url, interval: '15s', timeout: '14s' };
       const quick = { confirm: { rounds: 1, after: '0s' } };
       expect((await api.call('POST', '/v1/monitors', { ...monitor, ...quick })).status).toBe(201);
       const incident = await until('an incident', async () => (await api.incidents(id)).data[0]);
