@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import type { ProjectConfig } from 'vitest/node';
 import { listTestFiles, startsServer } from './scripts/test-files.mjs';
+import { leaveOutLateFiles } from './scripts/time-limit.mjs';
 import { isLongRun } from './test/support/long-run.ts';
 
 const SOURCE = /^(.*\/packages\/(?!console\/)[^/]+)\/src\/(.+)\.ts$/;
@@ -28,7 +29,7 @@ const builtSources: Plugin = {
 
 const conditions = ['node'];
 const built = {
-  plugins: [builtSources],
+  plugins: [builtSources, leaveOutLateFiles],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
 };

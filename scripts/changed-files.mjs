@@ -24,10 +24,12 @@ export const listChangedSince = (base) => [
   ...listPaths('diff', '--name-only', '--no-renames', git('merge-base', base, 'HEAD')),
 ];
 
+export const RECENT_COMMITS = 50;
+
 /** Newest first, beginning with what is not committed. The first commit of a shallow clone changes every file. */
-export const listChangedLately = (commits) => [
+export const listChangedLately = () => [
   ...new Set([
     ...listChangedSince('HEAD'),
-    ...listPaths('log', `--max-count=${commits}`, '--root', '--name-only', '--format='),
+    ...listPaths('log', `--max-count=${RECENT_COMMITS}`, '--root', '--name-only', '--format='),
   ]),
 ];

@@ -12,9 +12,10 @@ const MOST_REPEATED = 10;
  * @param {import('./test-selection.mjs').Selection} [how.selection] the tests that count; by default, all
  * @param {'name' | 'forgive'} [how.onFailure] if given, each failed file runs again alone, and is named as flaky
  *   if it then passes. `forgive` also counts that second result instead of the first.
+ * @param {import('./time-limit.mjs').TimeLimit} [how.limit] for the first run; failed files run again whatever the time is
  * @returns {Promise<TestSummary>}
  */
-export async function runVitest(args, { observers = [], selection, onFailure } = {}) {
+export async function runVitest(args, { observers = [], selection, onFailure, limit } = {}) {
   // Imported lazily, because `npm ci` may only just have installed it.
   const { parseCLI, startVitest } = await import('vitest/node');
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
@@ -28,7 +29,8 @@ export async function runVitest(args, { observers = [], selection, onFailure } =
     return summary;
   };
 
-  const tests = await run(filter);
+  const tests = await (limit?.apply((settings) => run(filter, settings)) ?? run(filter));
+  tests.leaveOut(limit?.leftOut ?? []);
   const { failedFiles } = tests;
   if (onFailure === undefined || failedFiles.length > MOST_REPEATED) return tests;
   for (const file of failedFiles) {
@@ -39,10 +41,16 @@ export async function runVitest(args, { observers = [], selection, onFailure } =
   return tests;
 }
 
-/** Prints the slowest files, the reasons for skipped tests, the flaky and the failed files, and then the totals. Returns the exit code. */
+/** Prints the files that were left out, the slowest ones, the reasons for skipped tests, the flaky and the failed files, and then the totals. Returns the exit code. */
 export function conclude(tests, simulated = { passed: 0, failed: 0 }) {
   const failed = simulated.failed + tests.failed;
   const skipped = tests.skipped === 0 ? '' : `, ${tests.skipped} skipped`;
+  if (tests.leftOut.length > 0) {
+    const files = tests.leftOut.join('\n  ');
+    process.stdout.write(
+      `\n${tests.leftOut.length} files were left out, to end in time:\n  ${files}\n`,
+    );
+  }
   process.stdout.write(`\nThe slowest test files:\n${tests.slowest}`);
   if (tests.skipped > 0) process.stdout.write(`\nSkipped:\n${tests.skippedByReason}`);
   for (const [file, error] of tests.flaky) {

@@ -15,6 +15,8 @@ const SLOWEST = 10;
 export class TestSummary {
   /** @type {Map<string, string>} Files that failed, and passed when they ran again, with their first error. */
   flaky = new Map();
+  /** @type {string[]} Files that did not run, for lack of time. */
+  leftOut = [];
   isInterrupted = false;
   /** @type {Map<string, FileResult>} */
   #files = new Map();
@@ -53,6 +55,12 @@ export class TestSummary {
     for (const [file, error] of other.flaky) this.flaky.set(file, error);
     this.#otherFailures += other.#otherFailures;
     this.isInterrupted ||= other.isInterrupted;
+  }
+
+  /** The placeholders that ran instead of these files count for nothing. */
+  leaveOut(files) {
+    this.leftOut = [...files].toSorted((a, b) => a.localeCompare(b));
+    for (const file of files) this.#files.delete(file);
   }
 
   /** Notes how a failed file did alone. Its first result stands, unless it passed and `isForgiven`. */

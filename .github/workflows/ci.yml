@@ -25,4 +25,5 @@ jobs:
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/run
+      # Enough minutes for every scenario.
+      - run: .ci/run 110

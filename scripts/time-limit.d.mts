@@ -1,0 +1,4 @@
+// For vitest.config.ts.
+import type { Plugin } from 'vitest/config';
+
+export const leaveOutLateFiles: Plugin;
