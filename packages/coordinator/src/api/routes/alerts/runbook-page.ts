@@ -13,6 +13,7 @@ main { max-width: 42rem; margin: 0 auto; padding: 20px 16px 48px; overflow-wrap:
 h1 { margin: 4px 0 0; font-size: 1.6rem; line-height: 1.2; letter-spacing: -0.015em }
 h2 { margin: 28px 0 8px; font-size: 1.1rem }
 h3 { margin: 20px 0 8px; font-size: 1rem }
+h4 { margin: 16px 0 4px; color: var(--soft) }
 p, ul, ol { margin: 8px 0 }
 ul, ol { padding-left: 22px }
 a { color: var(--accent) }
@@ -20,6 +21,7 @@ code { font: 0.875em ui-monospace, Menlo, Consolas, monospace }
 pre { margin: 8px 0 0; padding: 10px 12px; border: 1px solid var(--line); border-radius: 8px; white-space: pre-wrap }
 table { width: 100%; border-collapse: collapse; font-size: 0.875rem }
 th, td { padding: 6px 8px 6px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: top }
+th:first-child, td:first-child { overflow-wrap: normal }
 .over, summary, .steps > p { color: var(--soft); font-size: 0.875rem }
 .steps ol { padding: 0; list-style: none; counter-reset: step }
 .steps li { position: relative; margin-top: 10px; padding: 6px 14px 10px 50px; border: 1px solid var(--line); border-radius: 12px; background: var(--surface) }
