@@ -131,11 +131,11 @@ begin
 end $$;
 
 -- The lock (`events` in advisory-locks.ts) makes rows visible in sequence order, so a reader never skips a lower number.
-create function insert_events(live_events jsonb) returns void language plpgsql as $$
+create function insert_events(live_events jsonb, vote_rows uuid[]) returns void language plpgsql as $$
 begin
-  if live_events = '[]' then return; end if;
+  if live_events = '[]' and cardinality(vote_rows) = 0 then return; end if;
   perform pg_advisory_xact_lock(7070004);
-  insert into event (events) values (live_events);
+  insert into event (events, journal_rows) values (live_events, nullif(vote_rows, '{}'));
 end $$;
 
 -- A whole commit whose rounds are all steady. If anything is not as expected, it writes nothing and returns false.
@@ -149,7 +149,7 @@ create function commit_steady_turn(
   state_monitors text[], state_shards smallint[], state_documents text[], state_rounds uuid[], state_rotations bigint[],
   state_starts timestamptz[], state_ends timestamptz[], state_expiries timestamptz[], latest_ms bigint,
   leaf_kinds text[], leaf_digests bytea[], leaf_bodies bytea[],
-  live_events jsonb
+  live_events jsonb, vote_rows uuid[]
 ) returns boolean language plpgsql set plan_cache_mode = force_generic_plan set lock_timeout = '30s' as $$
 begin
   if (select count(*) from lock_owned_shards(coordinator_id, shard_ids, shard_epochs)) < cardinality(shard_ids) then
@@ -170,7 +170,7 @@ begin
   end if;
   if cardinality(leaf_bodies) > 0 then perform append_to_log(leaf_kinds, leaf_digests, leaf_bodies); end if;
   if (select max(version) from keyring) > ring_version then raise 'there is a newer key ring'; end if;
-  perform insert_events(live_events);
+  perform insert_events(live_events, vote_rows);
   return true;
 exception when raise_exception then
   return false;

@@ -91,7 +91,7 @@ export function openDecisionLoop(
   const leases = createLeaseManager(foundations, deps, ownership, wake);
   const isFresh = (): boolean => leases.isFresh;
   const lagMs = (): number => cycle.lagMs;
-  const own = { scheduler, ownership, stats, isFresh };
+  const own = { scheduler, ownership, stats, isFresh, isBesideOlder: () => leases.isBesideOlder };
   const features = createFeatures({ ...foundations, ...deps, ...own, lagMs, wake });
   const cycle = createCycle(foundations, deps, own, features);
   const { quarantine, brake, anomalies } = features;
@@ -127,6 +127,7 @@ interface Own {
   readonly ownership: ShardOwnership;
   readonly stats: CycleStats;
   readonly isFresh: () => boolean;
+  readonly isBesideOlder: () => boolean;
 }
 
 type Features = ReturnType<typeof createFeatures>;
@@ -151,12 +152,13 @@ function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, feature
   const { pool, bus, keyRings, reportKey, transparency, me, isOnTrial } = foundations;
   const database = pool.inLane('deciding');
   const { push: heartbeats, roster, network, links, onSeen, clock, log } = deps;
-  const { scheduler, ownership, stats, isFresh } = own;
+  const { scheduler, ownership, stats, isFresh, isBesideOlder } = own;
   const { quarantine, brake, secondOpinions } = features;
   const sender = { network, coordinator: me.id };
   const announcer = new IncidentAnnouncer(clock, links);
   const isLogged = transparency !== null;
-  const commit = { database, owner: me.id, network, isLogged, isOnTrial, announcer, clock };
+  const forms = { isLogged, isOnTrial, isBesideOlder };
+  const commit = { database, owner: me.id, network, announcer, clock, ...forms };
   return new Cycle({
     scheduler,
     throttle: new UndecidedThrottle(scheduler),

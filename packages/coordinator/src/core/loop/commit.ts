@@ -4,7 +4,7 @@
  * Most turns close only steady rounds, and are one call of a function in the database. It takes the same steps as
  * `commitInSteps`, with the same functions (migration 0179), and leaves everything unusual to it.
  */
-import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import { uuid7Time, type LiveEvent, type Uuid7 } from '@trustmonitor/protocol';
 import {
   leaseArguments,
   lockOwnedShards,
@@ -18,9 +18,9 @@ import { callFunction } from '../../platform/store/functions.ts';
 import { lockAndFindClosed } from '../../platform/store/incidents.ts';
 import {
   appendToJournal,
+  encodeJournal,
   insertResults,
   insertRounds,
-  journalArguments,
   type ResultRow,
   type StoredRound,
   type WholeRound,
@@ -51,6 +51,8 @@ export interface CommitDeps extends RecordingDeps {
   readonly isLogged: boolean;
   /** While it is true, the release before may return, and it may not know the journal (`store/upgrade.ts`). */
   readonly isOnTrial?: () => boolean;
+  /** Whether a coordinator of 0.6.0 runs beside this one. */
+  readonly isBesideOlder?: () => boolean;
 }
 
 export interface Commit {
@@ -67,6 +69,9 @@ interface Rows {
   readonly results: readonly ResultRow[];
   readonly rounds: readonly StoredRound[];
   readonly states: readonly StateRow[];
+  readonly events: readonly LiveEvent[];
+  /** Whether `events` lacks the journal's votes. 0.6.0 streams only what is stored as an event. */
+  readonly refersToJournal: boolean;
 }
 
 /** Writes everything or nothing. Throws `StaleDecision` or `RingSuperseded` if the turn must be decided again. */
@@ -85,15 +90,16 @@ async function commitInOneCall(
   rows: Rows,
   deps: CommitDeps,
 ): Promise<boolean> {
+  const journal = encodeJournal(rows.journalled);
   const [row] = await callFunction<{ result: boolean }>(deps.database, 'commit_steady_turn', {
     ...leaseArguments(deps.owner, epochs),
     turn_number: turn,
     ...batchArguments(decisions.batches),
-    ...journalArguments(rows.journalled),
+    ...journal.values,
     ...advanceArguments(rows.states),
     ...leafArguments(deps.isLogged ? decisions.batchHeads.map(toLeaf) : []),
     ring_version: deps.ring.version,
-    ...eventArguments(listLiveEvents(decisions)),
+    ...eventArguments(rows.events, rows.refersToJournal ? journal.ids : []),
   });
   return row?.result === true;
 }
@@ -110,14 +116,14 @@ function commitInSteps(
     await requireStillScheduled(tx, decisions);
     await requireOpenIncidents(tx, decisions);
     const batches = await storeBatches(tx, decisions);
-    await appendToJournal(tx, rows.journalled);
+    const journalRows = await appendToJournal(tx, rows.journalled);
     await insertResults(tx, rows.results);
     await insertRounds(tx, rows.rounds);
     await storeStates(tx, decisions, rows.states);
     const records = await recordIncidents(tx, decisions.incidents, deps);
     if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
     await requireNewestRing(tx, deps.ring);
-    await insertEvents(tx, listLiveEvents(decisions));
+    await insertEvents(tx, rows.events, rows.refersToJournal ? journalRows : []);
   });
 }
 
@@ -174,8 +180,11 @@ function listRows(decisions: Decisions, deps: CommitDeps): Rows {
     return results === undefined ? [] : { round, results };
   });
   const others = rounds.filter(({ id }) => !steady.has(id));
+  const refersToJournal = deps.isBesideOlder?.() !== true;
   return {
     journalled,
+    events: listLiveEvents(decisions, new Set(refersToJournal ? steady.keys() : [])),
+    refersToJournal,
     results: decisions.results.filter(
       ({ counted, result }) => !(counted && steady.has(result.round)),
     ),

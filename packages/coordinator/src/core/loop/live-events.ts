@@ -1,5 +1,5 @@
 /** Turns a commit's decisions into live events. */
-import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
+import { formatTimestamp, type LiveEvent, type Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../rounds/decisions.ts';
 
 const TYPES = {
@@ -8,10 +8,14 @@ const TYPES = {
   resolve: 'incident.resolved',
 } as const;
 
-export function listLiveEvents(decisions: Decisions): LiveEvent[] {
-  const latencies = indexLatencies(decisions);
+/** Leaves out the votes of the `journalled` rounds, which listeners read from there. */
+export function listLiveEvents(decisions: Decisions, journalled: ReadonlySet<Uuid7>): LiveEvent[] {
+  const latencies = indexLatencies(
+    decisions.results.filter(({ result }) => !journalled.has(result.round)),
+  );
+  const votes = decisions.votes.filter(({ effect }) => !journalled.has(effect.round));
   return [
-    ...decisions.votes.map(({ scheduled, effect }): LiveEvent => {
+    ...votes.map(({ scheduled, effect }): LiveEvent => {
       const { round, region, agent, vote } = effect;
       const at = formatTimestamp(effect.at);
       const monitor = scheduled.definition.id;
@@ -33,7 +37,7 @@ export function listLiveEvents(decisions: Decisions): LiveEvent[] {
 }
 
 /** Latencies of counted results by round and agent. Skips 0, which means no probe ran. */
-function indexLatencies({ results }: Decisions): Map<string, number> {
+function indexLatencies(results: Decisions['results']): Map<string, number> {
   return new Map(
     results.flatMap(({ result: { round, agent, phases }, counted }): [string, number][] =>
       counted && phases.totalUs > 0 ? [[`${round}/${agent}`, phases.totalUs]] : [],

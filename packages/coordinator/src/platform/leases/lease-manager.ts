@@ -81,6 +81,7 @@ export class LeaseManager {
   readonly #releasing = new Set<number>();
   #flushedAt = -Infinity;
   #shardCount = SHARD_COUNT;
+  #isBesideOlder = true;
 
   constructor(deps: KeeperDeps) {
     this.#deps = deps;
@@ -98,6 +99,11 @@ export class LeaseManager {
   /** The total in the network. */
   get shardCount(): number {
     return this.#shardCount;
+  }
+
+  /** Whether a coordinator of 0.6.0 ran at the last renewal. */
+  get isBesideOlder(): boolean {
+    return this.#isBesideOlder;
   }
 
   /** Takes its share of the free shards, and resolves once they are loaded. */
@@ -141,6 +147,7 @@ export class LeaseManager {
     if (isFlushed) this.#renewed(askedAt);
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
+    this.#isBesideOlder = renewal.isBesideOlder;
     const view = { leases, live, me: me.id, nowMs };
     const { take, release } = planLeases(view);
     for (const [shard, epoch] of await takeShards(database, me.id, take, ttlSeconds)) {

@@ -12,6 +12,8 @@ export interface Renewal {
   readonly leases: LeaseRow[];
   /** This coordinator, and those that renewed within `liveSeconds`; by id. */
   readonly live: LiveCoordinator[];
+  /** Whether a coordinator of 0.6.0 has renewed its registration lately. */
+  readonly isBesideOlder: boolean;
   /** By the database's clock. */
   readonly nowMs: number;
 }
@@ -32,8 +34,8 @@ export async function renew(
   const { rows } = await db.query<RenewalRow>(
     `with registered as (
        insert into coordinator (id, name, broker, reads_archive, shares_history, reads_binary,
-                                reads_journal, reads_sheets, reads_sealed_addresses, expires_at)
-       values ($1, $2, $3, true, true, true, true, true, true, clock_timestamp() + make_interval(secs => $4))
+                                reads_journal, reads_sheets, reads_sealed_addresses, streams_journal, expires_at)
+       values ($1, $2, $3, true, true, true, true, true, true, true, clock_timestamp() + make_interval(secs => $4))
        on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at
        returning id, broker),
      renewed as (
@@ -54,10 +56,13 @@ export async function renew(
                       where id <> $1
                         and expires_at > clock_timestamp() + make_interval(secs => $4 - $5)) as one
             ) as live,
+            exists (select from coordinator
+                     where not streams_journal
+                       and expires_at > clock_timestamp() - interval '1 minute') as "isBesideOlder",
             date_part('epoch', clock_timestamp()) * 1000 as "nowMs",
             case when not $6 then ${UNFLUSHED} end`,
     [id, name, broker, ttlSeconds, liveSeconds, isFlushed],
   );
-  const { owned = [], leases = [], live = [], nowMs = 0 } = rows[0] ?? {};
-  return { owned: new Map(owned), leases, live, nowMs };
+  const { owned = [], leases = [], live = [], isBesideOlder = true, nowMs = 0 } = rows[0] ?? {};
+  return { owned: new Map(owned), leases, live, isBesideOlder, nowMs };
 }

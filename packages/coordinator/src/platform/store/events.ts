@@ -1,23 +1,34 @@
 /** Live events: one row for each transaction that produced any. */
-import type { LiveEvent } from '@trustmonitor/protocol';
+import type { LiveEvent, Uuid7 } from '@trustmonitor/protocol';
+import { plainArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 import { callFunction, type Arguments } from './functions.ts';
 
-export const eventArguments = (events: readonly LiveEvent[]): Arguments => ({
+export const eventArguments = (
+  events: readonly LiveEvent[],
+  journalRows: readonly Uuid7[],
+): Arguments => ({
   live_events: JSON.stringify(events),
+  vote_rows: plainArray(journalRows),
 });
 
 /**
  * Call this last in a transaction. It takes a lock that makes rows visible in sequence order even with several
  * coordinators, so a reader never skips a lower number.
  */
-export async function insertEvents(tx: Queryable, events: readonly LiveEvent[]): Promise<void> {
-  if (events.length === 0) return;
-  await callFunction(tx, 'insert_events', eventArguments(events));
+export async function insertEvents(
+  tx: Queryable,
+  events: readonly LiveEvent[],
+  journalRows: readonly Uuid7[] = [],
+): Promise<void> {
+  if (events.length + journalRows.length === 0) return;
+  await callFunction(tx, 'insert_events', eventArguments(events, journalRows));
 }
 
 export interface StoredEvents {
   readonly seq: number;
+  /** The ids of the journal's rows whose votes come before `events`. */
+  readonly journalRows: readonly Uuid7[];
   readonly events: readonly LiveEvent[];
 }
 
@@ -27,11 +38,11 @@ export async function selectEvents(
   from: number,
   limit: number,
 ): Promise<StoredEvents[]> {
-  const { rows } = await db.query<{ seq: string; events: LiveEvent[] }>(
-    'select seq, events from event where seq >= $1 order by seq limit $2',
+  const { rows } = await db.query<{ seq: string; ids: Uuid7[] | null; events: LiveEvent[] }>(
+    'select seq, journal_rows as ids, events from event where seq >= $1 order by seq limit $2',
     [from, limit],
   );
-  return rows.map(({ seq, events }) => ({ seq: Number(seq), events }));
+  return rows.map(({ seq, ids, events }) => ({ seq: Number(seq), journalRows: ids ?? [], events }));
 }
 
 /** The newest row's number; 0 before the first. */

@@ -6,6 +6,7 @@ import type { LiveEvent } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Database } from '../../platform/store/database.ts';
 import { selectEvents, selectNewestEvent } from '../../platform/store/events.ts';
+import { withJournalledVotes, type EventRow } from './journalled-votes.ts';
 
 const POLL_EVERY_MS = 200;
 const ROWS_PER_POLL = 200;
@@ -53,7 +54,8 @@ export class EventFeed {
     const rows = await selectEvents(this.#database, from, ROWS_PER_POLL);
     const missed = rows.filter(({ seq }) => seq < to);
     const isAll = missed.length < rows.length || rows.length < ROWS_PER_POLL;
-    return { events: missed.flatMap(number), next: isAll ? to : (missed.at(-1)?.seq ?? to) + 1 };
+    const events = (await withJournalledVotes(this.#database, missed)).flatMap(number);
+    return { events, next: isAll ? to : (missed.at(-1)?.seq ?? to) + 1 };
   }
 
   /** Whether this row is still retained, which means that all later ones are. */
@@ -81,7 +83,8 @@ export class EventFeed {
     let isMore = false;
     try {
       const from = Math.min(...this.#listeners.values());
-      const rows = await selectEvents(this.#database, from, ROWS_PER_POLL);
+      const stored = await selectEvents(this.#database, from, ROWS_PER_POLL);
+      const rows = await withJournalledVotes(this.#database, stored);
       isMore = rows.length === ROWS_PER_POLL;
       const after = (rows.at(-1)?.seq ?? 0) + 1;
       for (const [emit, next] of this.#listeners) {
@@ -98,6 +101,6 @@ export class EventFeed {
   }
 }
 
-function number({ seq, events }: { seq: number; events: readonly LiveEvent[] }): NumberedEvent[] {
+function number({ seq, events }: EventRow): NumberedEvent[] {
   return events.map((event, index) => ({ id: `${seq}-${index}`, event }));
 }

@@ -3,10 +3,12 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { appendLeaves, concat, EMPTY_TREE, leafHash } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope } from '@trustmonitor/protocol';
+import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { IncidentAnnouncer } from '../../../src/alerting/incidents/announcer.ts';
 import { RingSuperseded } from '../../../src/core/keys/keyrings.ts';
 import { commitTurn, type Commit, type CommitDeps } from '../../../src/core/loop/commit.ts';
+import { listLiveEvents } from '../../../src/core/loop/live-events.ts';
 import { StaleDecision } from '../../../src/core/loop/shard-ownership.ts';
 import { Decisions } from '../../../src/core/rounds/decisions.ts';
 import { takeShards } from '../../../src/platform/leases/lease-table.ts';
@@ -14,6 +16,7 @@ import type { Database } from '../../../src/platform/store/database.ts';
 import { insertLeaves, selectLogTree, selectTiles } from '../../../src/platform/store/log.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import { NETWORK_TIME_DEFAULT, onNetworkTime } from '../../../src/platform/store/network-time.ts';
+import { EventFeed } from '../../../src/publishing/events/feed.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { batchOf, insertMonitor, newId, resultOf } from '../../support/rows.ts';
 import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
@@ -46,16 +49,15 @@ async function startMonitor(id: string) {
     for (const region of asked) {
       const vote = { agent: `${region}-1`, region, vote: 'up', slow: false } as const;
       decisions.apply(scheduled, { type: 'vote', at: at + 10, round, ...vote });
-      const { batch, rows } = batchOf(
-        resultOf({ monitor: id, round, outcome: 'up', failure: null }),
-      );
+      const result = resultOf({ monitor: id, round, outcome: 'up', failure: null });
+      const { batch, rows } = batchOf(result);
+      // The fixture signs as one agent.
+      const own = { ...result, agent: vote.agent, region };
       const envelope = JSON.parse(batch.envelope) as Envelope;
       const publicKeys = [new Uint8Array(32)];
       decisions.batches.push(batch);
       decisions.batchHeads.push({ kind: 'batch', digest: batch.digest, envelope, publicKeys });
-      decisions.results.push(
-        ...rows.map((row) => ({ ...row, result: { ...row.result, ...vote } })),
-      );
+      decisions.results.push({ ...rows[0]!, result: own, leaf: JSON.stringify(own) });
     }
     scheduled = { ...scheduled, ...decisions.read(scheduled) };
     return { turn: ++turns, decisions, epochs };
@@ -153,6 +155,24 @@ test('its rows have the time of the network when the clock of the database is of
   const time = { clock, settled: clock, isDatabaseOff: true };
   expect(await commit(turn, { database: onNetworkTime(database, time) })).toEqual(['call']);
   expect(await sql.count('batch', "received_at = '2040-01-01Z'")).toBe(1);
+});
+
+test.each([
+  ['one call', 30_000, false],
+  ['steps', 300_000, false],
+  ['one call beside 0.6.0', 30_000, true],
+])('listeners get the vote of a steady round once, after %s', async (name, afterMs, isBeside) => {
+  const turn = (await startMonitor(name.replaceAll(/\W/g, '-')))(afterMs);
+  const feed = new EventFeed(database, pino({ level: 'silent' }));
+  const from = await feed.position();
+  await commit(turn, { isBesideOlder: () => isBeside });
+  const votes = listLiveEvents(turn.decisions, new Set());
+  expect(votes).toMatchObject([{ type: 'vote.cast', latencyUs: expect.any(Number) }]);
+  const { events } = await feed.readFrom(from, await feed.position());
+  expect(events.map(({ event }) => event)).toEqual(votes);
+  // This is all that 0.6.0 reads.
+  const stored = await sql.rows('select events from event where seq >= $1', [from]);
+  expect(stored).toEqual([{ events: isBeside ? votes : [] }]);
 });
 
 test('the database builds the same tree and tiles as verifiers do', async () => {

@@ -6,6 +6,7 @@
  */
 import { fnv1a, HOUR_MS, MINUTE_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
+import { startSlices } from '../../runtime/yield.ts';
 import { bytesArray, plainArray, textArray, timeArray } from '../arrays.ts';
 import { markOf, type TimeRange } from './blocks-table.ts';
 import type { Queryable } from '../database.ts';
@@ -37,17 +38,22 @@ const keyOf = (monitor: string): number => phaseMs(monitor) * 0x10000 + (fnv1a(m
 
 const minuteOf = (round: Uuid7): number => Math.floor(uuid7Time(round) / MINUTE_MS) * MINUTE_MS;
 
-/** Also marks the rounds' minutes for rollup. */
-export async function appendToJournal(tx: Queryable, all: readonly WholeRound[]): Promise<void> {
-  if (all.length > 0) await callFunction(tx, 'append_to_journal', journalArguments(all));
+/** Also marks the rounds' minutes for rollup. Returns the ids of the new rows. */
+export async function appendToJournal(tx: Queryable, all: readonly WholeRound[]): Promise<Uuid7[]> {
+  if (all.length === 0) return [];
+  const { ids, values } = encodeJournal(all);
+  await callFunction(tx, 'append_to_journal', values);
+  return ids;
 }
 
-export function journalArguments(all: readonly WholeRound[]): Arguments {
+/** The ids of the rows for these rounds, and the arguments that append them. */
+export function encodeJournal(all: readonly WholeRound[]): { ids: Uuid7[]; values: Arguments } {
   const rows = splitIntoRows(all);
+  const ids = rows.map(({ id }) => id);
   const rounds = rows.flatMap((row) => row.rounds);
   let end = 0;
-  return {
-    journal_ids: plainArray(rows.map(({ id }) => id)),
+  const values = {
+    journal_ids: plainArray(ids),
     journal_slots: plainArray(rows.map(({ minuteMs }) => slotOf(minuteMs))),
     journal_minutes: timeArray(rows.map(({ minuteMs }) => minuteMs)),
     journal_entries: bytesArray(rows.map((row) => encodeEntries(row.rounds))),
@@ -56,6 +62,7 @@ export function journalArguments(all: readonly WholeRound[]): Arguments {
     round_keys: plainArray(rounds.map(({ key }) => key)),
     round_marks: plainArray(rounds.map(({ round }) => markOf(round.id))),
   };
+  return { ids, values };
 }
 
 interface NewRow {
@@ -149,6 +156,24 @@ async function selectPage(
     ],
   );
   return rows;
+}
+
+/** Those of these rows that are still there, in any order. */
+export async function* readJournalRows(
+  db: Queryable,
+  ids: readonly Uuid7[],
+): AsyncGenerator<{ readonly id: Uuid7; readonly rounds: readonly WholeRound[] }> {
+  const pause = startSlices();
+  for (let at = 0; at < ids.length; at += ROWS_AT_ONCE) {
+    const { rows } = await db.query<{ id: Uuid7; size: number; entries: Buffer }>(
+      'select id, cardinality(keys) as size, entries from journal where id = any($1::uuid[])',
+      [plainArray(ids.slice(at, at + ROWS_AT_ONCE))],
+    );
+    for (const { id, size, entries } of rows) {
+      await pause();
+      yield { id, rounds: decodeEntries(entries, Array<boolean>(size).fill(true)) };
+    }
+  }
 }
 
 /** All of `readJournal`. */
