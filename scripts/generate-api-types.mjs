@@ -45,7 +45,7 @@ await app.close();
 
 // A field with a default is optional in a request.
 const ast = await openapiTS(JSON.parse(document), { defaultNonNullable: false });
-const types = `/* Generated from /openapi.json by openapi-typescript. */\n${astToString(ast)}`;
+const types = `/* Generated from /openapi.json by scripts/generate-api-types.mjs. Do not edit. */\n${astToString(ast)}`;
 if (types !== (await readFile(TYPES, 'utf8').catch(() => null))) await writeFile(TYPES, types);
 await mkdir(dirname(DOCUMENT), { recursive: true });
 await writeFile(DOCUMENT, document);

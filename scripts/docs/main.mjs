@@ -6,7 +6,7 @@ import { ROOT } from '../steps.mjs';
 import { commandLists } from './commands.mjs';
 import { failureTables } from './failures.mjs';
 import { fieldTables, judgementTables } from './fields.mjs';
-import { withParts } from './markdown.mjs';
+import { withNotice, withParts } from './markdown.mjs';
 import { settingTables } from './settings.mjs';
 
 const PARTS = {
@@ -19,7 +19,7 @@ const PARTS = {
 
 for (const [path, partsOf] of Object.entries(PARTS)) {
   const page = await readFile(join(ROOT, path), 'utf8');
-  const wanted = withParts(page, await partsOf());
+  const wanted = withNotice(withParts(page, await partsOf()));
   if (wanted === page) continue;
   process.stdout.write(`${path}\n`);
   if (!process.argv.includes('--check')) await writeFile(join(ROOT, path), wanted);

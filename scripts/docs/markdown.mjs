@@ -8,6 +8,12 @@ export function tableOf(head, rows) {
   return [head, widths.map((width) => '-'.repeat(width)), ...rows].map(line).join('');
 }
 
+const NOTICE =
+  '<!-- `npm run docs` writes each table or list that follows a "generated" comment. Edit its source in the code. -->\n\n';
+
+/** Begins a page with the notice that parts of it are generated. */
+export const withNotice = (page) => (page.startsWith(NOTICE) ? page : NOTICE + page);
+
 /** Replaces the table or list that follows each `<!-- generated: NAME -->`. Throws if a name has no place. */
 export function withParts(page, parts) {
   return Object.entries(parts).reduce((text, [name, part]) => {

@@ -1,7 +1,7 @@
 /** The documentation as a site: the same files, with search. Its navigation is the list in docs/README.md. */
 import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { defineConfig, type DefaultTheme } from 'vitepress';
+import { defineConfig, type DefaultTheme, type MarkdownRenderer } from 'vitepress';
 import { renameReadme, rewriteLinks, ROOT, slugify } from './links.ts';
 
 const LINK = /\[([^\]]+)\]\(([^)]+\.md)\)/g;
@@ -17,6 +17,13 @@ function sidebar(): DefaultTheme.SidebarItem[] {
   }));
 }
 
+/** Comments mark generated parts for editors. Without HTML, the site would print them as text. */
+function dropComments(markdown: MarkdownRenderer): void {
+  markdown.core.ruler.before('block', 'drop-comments', (state) => {
+    state.src = state.src.replaceAll(/^<!-- .* -->$/gm, '');
+  });
+}
+
 export default defineConfig({
   title: 'TrustMonitor',
   description: 'Uptime monitoring by quorum, with evidence of every outage',
@@ -27,7 +34,14 @@ export default defineConfig({
   cacheDir: resolve(ROOT, 'site/node_modules/.cache'),
   rewrites: { 'README.md': 'index.md', ':folder(.*)/README.md': ':folder/index.md' },
   // Disable HTML, so that placeholders such as `<ID>` stay text.
-  markdown: { html: false, config: rewriteLinks, anchor: { slugify } },
+  markdown: {
+    html: false,
+    config(markdown) {
+      dropComments(markdown);
+      rewriteLinks(markdown);
+    },
+    anchor: { slugify },
+  },
   themeConfig: {
     search: { provider: 'local' },
     sidebar: sidebar(),
