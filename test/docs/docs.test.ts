@@ -1,5 +1,5 @@
 /** Checks the docs against the code: paths exist, all errors are listed, and the reference is generated. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ERROR_CATALOGUE } from '@trustmonitor/protocol';
@@ -16,13 +16,15 @@ const DOCUMENTS = [...filesIn('.', false), ...filesIn('docs', true)].filter((pat
 );
 
 /** As GitHub derives them from headings. */
-const anchorsOf = (path: string): string[] =>
-  [...read(path).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
+const listAnchors = (text: string): string[] =>
+  [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
       .replaceAll(/[^\w -]/g, '')
       .replaceAll(' ', '-'),
   );
+
+const anchorsOf = (path: string): string[] => listAnchors(read(path));
 
 test('finds the documents', () => {
   expect(DOCUMENTS).toContain('README.md');
@@ -61,9 +63,19 @@ describe.each(DOCUMENTS)('%s', (document) => {
 test('docs/README.md lists every guide and reference page', () => {
   const index = read('docs/README.md');
   const pages = DOCUMENTS.flatMap(
-    (path) => /^docs\/((?:tutorials\/)?[^/]+)$/.exec(path)?.[1] ?? [],
+    (path) => /^docs\/((?:(?:tutorials|reference)\/)?[^/]+)$/.exec(path)?.[1] ?? [],
   );
   expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual(['README.md']);
+});
+
+test('docs/monitors.md keeps the headings that 0.6.0 had, for links from elsewhere', ({ skip }) => {
+  const shown = spawnSync('git', ['show', '5f71ff84:docs/monitors.md'], {
+    cwd: ROOT,
+    encoding: 'utf8',
+  });
+  if (shown.status !== 0) skip('the released commit is not in this clone (git fetch --unshallow)');
+  const kept = anchorsOf('docs/monitors.md');
+  expect(listAnchors(shown.stdout).filter((anchor) => !kept.includes(anchor))).toEqual([]);
 });
 
 test('ARCHITECTURE.md has a row for every package', () => {

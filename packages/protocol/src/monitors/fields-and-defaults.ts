@@ -70,7 +70,7 @@ export const MONITOR_FIELDS = {
     schema: writtenText(Type.String({ maxLength: 200 })),
     role: 'describe',
     written: ({ group }: Monitor): unknown => group,
-    meaning: 'for display and routing',
+    meaning: 'a heading to list it under; routes can match it',
   },
   labels: {
     schema: Type.Record(
@@ -79,7 +79,7 @@ export const MONITOR_FIELDS = {
     ),
     role: 'describe',
     written: ({ labels }: Monitor): unknown => labels,
-    meaning: 'for selection and routing',
+    meaning: 'names and values that [selectors](reference/routes.md#selectors) match',
   },
   enabled: {
     schema: Type.Boolean(),
@@ -130,7 +130,7 @@ export const MONITOR_FIELDS = {
     default: '10s',
     inherited: true,
     written: ({ check }: Monitor): unknown => formatDuration(check.timeoutMs),
-    meaning: 'time for all attempts, up to the interval',
+    meaning: 'the limit for a check with all its retries; at most the interval',
     defaultText: '`10s`; `30s` for a browser',
   },
   retries: {
@@ -213,7 +213,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'listed',
     written: ({ pingMethod }: Monitor): unknown => pingMethod ?? 'any',
-    meaning: '`POST`: a [heartbeat](#heartbeats) refuses pings by GET and HEAD',
+    meaning: '`POST`: a [heartbeat](reference/heartbeats.md) refuses pings by GET and HEAD',
   },
   mode: {
     schema: Type.Enum(['rotate', 'all']),
@@ -221,7 +221,7 @@ export const MONITOR_FIELDS = {
     default: 'rotate',
     inherited: true,
     written: ({ mode }: Monitor): unknown => mode,
-    meaning: 'regions take turns until one sees a failure; `all` always uses every region',
+    meaning: '`rotate`: regions take turns until one sees a failure; `all`: every region checks',
   },
   regions: {
     schema: Type.Array(Type.String({ maxLength: 64 }), { minItems: 1, maxItems: 64 }),
@@ -230,7 +230,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'probed',
     written: ({ regions }: Monitor): unknown => regions,
-    meaning: 'names or patterns such as `eu-*`',
+    meaning: 'the regions that check it: names, or patterns such as `eu-*`',
   },
   quorum: {
     schema: Type.Union([Type.String({ maxLength: 16 }), Type.Integer({ minimum: 1 })]),
@@ -239,7 +239,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'probed',
     written: ({ policy }: Monitor): unknown => policy.quorum,
-    meaning: '`majority`, `all`, `any`, `2`, `2/3`, `60%` of the independent regions',
+    meaning: 'how many voting groups must agree: `majority`, `all`, `any`, `2`, `2/3`, `60%`',
   },
   confirm: {
     schema: Strict({ rounds: Rounds, after: Type.Optional(DurationInput) }),
@@ -250,7 +250,7 @@ export const MONITOR_FIELDS = {
       rounds: policy.confirmRounds,
       after: formatDuration(policy.confirmAfterMs),
     }),
-    meaning: 'how many rounds must agree, over at least how long',
+    meaning: 'how many rounds must fail, over at least how long, to open an incident',
   },
   recover: {
     schema: Strict({ rounds: Rounds }),
@@ -258,7 +258,7 @@ export const MONITOR_FIELDS = {
     default: { rounds: 2 },
     inherited: true,
     written: ({ policy }: Monitor): unknown => ({ rounds: policy.recoverRounds }),
-    meaning: 'the same for recovery',
+    meaning: 'how many rounds must pass to resolve an incident',
   },
   partial: {
     schema: Type.Enum(['show', 'incident'], {
@@ -306,7 +306,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     inherited: true,
     written: ({ slo }: Monitor): unknown => slo && writtenLevel(slo),
-    meaning: 'see [SLOs](slos.md)',
+    meaning: 'see [SLO fields](reference/slos.md)',
   },
   warnings: {
     schema: WarningsInput,
@@ -331,7 +331,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'probed',
     written: ({ publicFields }: Monitor): unknown => publicFields,
-    meaning: 'names of values that look like [secrets](#secrets), and are none',
+    meaning: 'names of values that only look like [secrets](reference/secrets.md)',
   },
   strict: {
     schema: StrictInput,
@@ -339,7 +339,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     written: ({ lenient }: Monitor): unknown => lenient && writeChoices(lenient, false),
     meaning: 'turns [stricter judgements](upgrades.md#stricter-judgements) on or off',
-    defaultText: 'on if it is new; else as stored',
+    defaultText: 'on for a new monitor; otherwise unchanged',
   },
   evidence: {
     schema: EvidenceInput,
@@ -347,7 +347,8 @@ export const MONITOR_FIELDS = {
     default: { captureBody: 'hash' },
     inherited: true,
     only: 'listed',
-    meaning: 'for HTTP and journeys: `none`, `hash`, or `excerpt` (adds 512 characters on failure)',
+    meaning:
+      'what evidence keeps of an HTTP body: `none`, `hash`, or `excerpt` (512 characters on failure)',
   },
 } as const satisfies Readonly<Record<string, MonitorField>>;
 

@@ -1,14 +1,19 @@
 /** What a reader copies from the manual into a monitors file is valid, without any secret being set. */
-import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { formatFault, publishedSchema } from '@trustmonitor/import/monitors-file';
 import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
 import { scratchFolder } from '../../support/harness.ts';
 
-const PAGES =
+const DOCS = new URL('../../../../../docs/', import.meta.url);
+const GUIDES =
   'alerts anomalies assertions channels cron-jobs reliability slos status-pages warnings';
+const REFERENCE = (await readdir(new URL('reference', DOCS))).map(
+  (name) => `reference/${basename(name, '.md')}`,
+);
+const PAGES = [...GUIDES.split(' '), 'monitors', 'monitors-as-code', 'browser', ...REFERENCE];
 const SHOP = { url: 'https://shop.example/' };
 const PAGE = { id: 'shop', title: 'Shop', groups: [{ name: 'All', select: {} }] };
 const PNG = Buffer.from('89504e470d0a1a0a', 'hex');
@@ -31,8 +36,8 @@ async function load(text: string) {
     : { faults: result.faults.map((fault) => formatFault(fault).replace(fault.file, 'm.yaml')) };
 }
 
-test.each([...PAGES.split(' '), 'monitors'])('the examples of docs/%s.md', async (page) => {
-  const text = await readFile(new URL(`../../../../../docs/${page}.md`, import.meta.url), 'utf8');
+test.each(PAGES)('the examples of docs/%s.md', async (page) => {
+  const text = await readFile(new URL(`${page}.md`, DOCS), 'utf8');
   const examples = [...text.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, yaml = '']) => yaml);
   expect(examples).not.toEqual([]);
   for (const yaml of examples) {

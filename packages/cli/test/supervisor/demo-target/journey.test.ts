@@ -22,7 +22,7 @@ const SHOP_PASSWORD = DEMO_LOGIN.password;
 /** A copy of the example that targets `url`. */
 async function exampleAt(url: string): Promise<string> {
   const document = await readFile(
-    new URL('../../../../../docs/monitors.md', import.meta.url),
+    new URL('../../../../../docs/reference/journeys.md', import.meta.url),
     'utf8',
   );
   const [, yaml = ''] = /<!-- journey -->\s+```yaml\n(.*?)```/s.exec(document) ?? [];
