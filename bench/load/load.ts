@@ -168,8 +168,12 @@ const isRolledUp = async (): Promise<true | null> => (await countUnrolled()) ===
 
 async function isOnSchedule(): Promise<true | null> {
   const [newest] = await sql.rows<{ monitor: string; at: Date }>(
-    `select monitor, uuid7_time(steady_round) as at from monitor_state
-      where steady_round is not null order by steady_round desc limit 1`,
+    `select monitor, uuid7_time(round) as at
+       from (select monitor, steady_round as round from monitor_state where steady_round is not null
+              union all
+             select monitor, rounds[1] from sign_of_life l
+               join monitor_state s on s.cohort = l.cohort and s.cohort_slot = l.slots[1]) as steady
+      order by round desc limit 1`,
   );
   return (newest !== undefined && latenessOf(newest.monitor, newest.at.getTime()) < 500) || null;
 }

@@ -148,6 +148,7 @@ create function commit_steady_turn(
   round_monitors text[], round_keys integer[], round_marks smallint[],
   state_monitors text[], state_shards smallint[], state_documents text[], state_rounds uuid[], state_rotations bigint[],
   state_starts timestamptz[], state_ends timestamptz[], state_expiries timestamptz[], latest_ms bigint,
+  signs_of_life jsonb,
   leaf_kinds text[], leaf_digests bytea[], leaf_bodies bytea[],
   live_events jsonb, vote_rows uuid[]
 ) returns boolean language plpgsql set plan_cache_mode = force_generic_plan set lock_timeout = '30s' as $$
@@ -163,6 +164,7 @@ begin
   end if;
   perform append_to_journal(journal_ids, journal_slots, journal_minutes, journal_entries, journal_ends,
                             round_monitors, round_keys, round_marks);
+  if not append_signs_of_life(signs_of_life) then raise 'a cohort has ended'; end if;
   if (select count(*) from advance_states(state_monitors, state_shards, state_documents, state_rounds, state_rotations,
                                           state_starts, state_ends, state_expiries, latest_ms))
      < cardinality(state_monitors) then

@@ -11,6 +11,7 @@ import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainPoller } from './fleet/drains/poller.ts';
 import { openDecisionLoop } from './decision-loop.ts';
+import { CohortSettler } from './core/loop/cohort-settler.ts';
 import type { DecisionLoop } from './core/loop/loop-view.ts';
 import { launch } from './foundations.ts';
 import { LeaderTasks } from './platform/leases/leader-tasks.ts';
@@ -122,6 +123,7 @@ async function start(
     [
       new PartitionManager(history),
       new TimelineSummer(history),
+      new CohortSettler(common),
       ...remoteWrite.leaderTasks,
       ...historyTasks({ ...common, roster }, config),
       ...(voters.push === null ? [] : [voters.push]),

@@ -8,6 +8,7 @@ import { FleetBrake } from './fleet/brake/brake.ts';
 import { BrakeEvaluator } from './fleet/brake/evaluator.ts';
 import type { Clock } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
+import { Cohorts } from './core/loop/cohorts.ts';
 import { emptyStats, type CycleStats } from './core/loop/cycle-stats.ts';
 import { Cycle } from './core/loop/cycle.ts';
 import type { Foundations } from './foundations.ts';
@@ -157,7 +158,8 @@ function createCycle(foundations: Foundations, deps: LoopDeps, own: Own, feature
   const sender = { network, coordinator: me.id };
   const announcer = new IncidentAnnouncer(clock, links);
   const isLogged = transparency !== null;
-  const forms = { isLogged, isOnTrial, isBesideOlder };
+  const cohorts = new Cohorts(() => scheduler.size);
+  const forms = { isLogged, isOnTrial, isBesideOlder, cohorts };
   const commit = { database, owner: me.id, network, announcer, clock, ...forms };
   return new Cycle({
     scheduler,

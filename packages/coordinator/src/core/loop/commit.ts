@@ -31,15 +31,16 @@ import {
   advanceArguments,
   advanceStates,
   upsertStates,
-  type StateRow,
 } from '../../platform/store/monitor-states.ts';
 import { selectScheduledShards } from '../../platform/store/monitors.ts';
+import { appendSignsOfLife, joinCohorts } from '../../platform/store/signs-of-life.ts';
 import { requireNewestRing } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
 import { expireAt, extendTimelines } from '../rounds/timeline.ts';
 import { appendToLog, toLeaf } from '../signing/log.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
+import { withoutCohorts, type Cohorts, type DecidedState, type StatePlan } from './cohorts.ts';
 import { listLiveEvents } from './live-events.ts';
 import { StaleDecision } from './shard-ownership.ts';
 
@@ -53,6 +54,8 @@ export interface CommitDeps extends RecordingDeps {
   readonly isOnTrial?: () => boolean;
   /** Whether a coordinator of 0.6.0 runs beside this one. */
   readonly isBesideOlder?: () => boolean;
+  /** Without them, every round updates its monitor. */
+  readonly cohorts?: Cohorts;
 }
 
 export interface Commit {
@@ -68,21 +71,23 @@ interface Rows {
   readonly journalled: readonly WholeRound[];
   readonly results: readonly ResultRow[];
   readonly rounds: readonly StoredRound[];
-  readonly states: readonly StateRow[];
   readonly events: readonly LiveEvent[];
   /** Whether `events` lacks the journal's votes. 0.6.0 streams only what is stored as an event. */
   readonly refersToJournal: boolean;
+  readonly states: readonly DecidedState[];
+  readonly plan: StatePlan;
 }
 
 /** Writes everything or nothing. Throws `StaleDecision` or `RingSuperseded` if the turn must be decided again. */
 export async function commitTurn(commit: Commit, deps: CommitDeps): Promise<void> {
   const rows = listRows(commit.decisions, deps);
-  if (isSteadyTurn(commit.decisions, rows) && (await commitInOneCall(commit, rows, deps))) return;
-  await commitInSteps(commit, rows, deps);
+  const isDone =
+    isSteadyTurn(commit.decisions, rows) && (await commitInOneCall(commit, rows, deps));
+  rows.plan.adopt(isDone ? new Set() : await commitInSteps(commit, rows, deps));
 }
 
-const isSteadyTurn = (decisions: Decisions, { results, rounds }: Rows): boolean =>
-  results.length + rounds.length + listIncidents(decisions).length === 0;
+const isSteadyTurn = (decisions: Decisions, { results, rounds, plan }: Rows): boolean =>
+  results.length + rounds.length + plan.joiners.length + listIncidents(decisions).length === 0;
 
 /** False if nothing was written, as after a lost lease, a batch that was sent again, or a gap in a timeline. */
 async function commitInOneCall(
@@ -96,7 +101,8 @@ async function commitInOneCall(
     turn_number: turn,
     ...batchArguments(decisions.batches),
     ...journal.values,
-    ...advanceArguments(rows.states),
+    ...advanceArguments(rows.plan.states),
+    signs_of_life: JSON.stringify(rows.plan.signs),
     ...leafArguments(deps.isLogged ? decisions.batchHeads.map(toLeaf) : []),
     ring_version: deps.ring.version,
     ...eventArguments(rows.events, rows.refersToJournal ? journal.ids : []),
@@ -104,26 +110,28 @@ async function commitInOneCall(
   return row?.result === true;
 }
 
+/** Returns what `storeStates` does. */
 function commitInSteps(
   { turn, decisions, epochs }: Commit,
   rows: Rows,
   deps: CommitDeps,
-): Promise<void> {
+): Promise<ReadonlySet<string> | null> {
   return deps.database.transaction(async (tx) => {
     await requireLeases(tx, epochs, deps.owner);
     // A retry after the response to COMMIT was lost: everything is already stored.
-    if (!(await noteTurn(tx, deps.owner, turn))) return;
+    if (!(await noteTurn(tx, deps.owner, turn))) return new Set<string>();
     await requireStillScheduled(tx, decisions);
     await requireOpenIncidents(tx, decisions);
     const batches = await storeBatches(tx, decisions);
     const journalRows = await appendToJournal(tx, rows.journalled);
     await insertResults(tx, rows.results);
     await insertRounds(tx, rows.rounds);
-    await storeStates(tx, decisions, rows.states);
+    const joined = await storeStates(tx, decisions, rows);
     const records = await recordIncidents(tx, decisions.incidents, deps);
     if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
     await requireNewestRing(tx, deps.ring);
     await insertEvents(tx, rows.events, rows.refersToJournal ? journalRows : []);
+    return joined;
   });
 }
 
@@ -181,6 +189,7 @@ function listRows(decisions: Decisions, deps: CommitDeps): Rows {
   });
   const others = rounds.filter(({ id }) => !steady.has(id));
   const refersToJournal = deps.isBesideOlder?.() !== true;
+  const states = listStateRows(decisions, new Set(others.map(({ monitor }) => monitor)));
   return {
     journalled,
     events: listLiveEvents(decisions, new Set(refersToJournal ? steady.keys() : [])),
@@ -189,26 +198,36 @@ function listRows(decisions: Decisions, deps: CommitDeps): Rows {
       ({ counted, result }) => !(counted && steady.has(result.round)),
     ),
     rounds: others,
-    states: listStateRows(decisions, new Set(others.map(({ monitor }) => monitor))),
+    states,
+    plan: deps.cohorts?.plan(states, nowMs) ?? withoutCohorts(states),
   };
 }
 
-/** For most monitors, only the time of the last round changes. */
+/** Returns the monitors that have joined a cohort, or null if the signs of life were refused. */
 async function storeStates(
   tx: Queryable,
   decisions: Decisions,
-  states: readonly StateRow[],
+  { states, plan }: Rows,
+): Promise<ReadonlySet<string> | null> {
+  const isAppended = await appendSignsOfLife(tx, plan.signs);
+  await writeStates(tx, decisions, isAppended ? plan.states : states);
+  return isAppended ? joinCohorts(tx, plan.joiners) : null;
+}
+
+async function writeStates(
+  tx: Queryable,
+  decisions: Decisions,
+  states: readonly DecidedState[],
 ): Promise<void> {
   const advanced = await advanceStates(
     tx,
     states.filter(({ isSteady }) => isSteady),
   );
-  const rounds = decisions.rounds.filter(({ scheduled }) => !advanced.has(scheduled.definition.id));
+  const others = states.filter(({ monitor }) => !advanced.has(monitor));
+  const ids = new Set(others.map(({ monitor }) => monitor));
+  const rounds = decisions.rounds.filter(({ scheduled }) => ids.has(scheduled.definition.id));
   await extendTimelines(tx, { rounds, incidents: decisions.incidents });
-  await upsertStates(
-    tx,
-    states.filter(({ monitor }) => !advanced.has(monitor)),
-  );
+  await upsertStates(tx, others);
 }
 
 function listRoundRows({ rounds }: Decisions): StoredRound[] {
@@ -226,11 +245,15 @@ function listRoundRows({ rounds }: Decisions): StoredRound[] {
 }
 
 /** State is persisted only when a round closes; an open round is not worth storing. */
-function listStateRows({ rounds, states }: Decisions, eventful: ReadonlySet<string>): StateRow[] {
+function listStateRows(
+  { rounds, states }: Decisions,
+  eventful: ReadonlySet<string>,
+): DecidedState[] {
   const lastRound = new Map(
     rounds.map(({ scheduled, effect }) => [
       scheduled.definition.id,
       {
+        definition: scheduled.definition,
         shard: scheduled.shard,
         lastRound: effect.round.id,
         isSteady: !eventful.has(scheduled.definition.id),

@@ -7,6 +7,7 @@ import type { Logger } from 'pino';
 import type { Database } from '../../platform/store/database.ts';
 import { isLocked } from '../../platform/store/faults.ts';
 import { ownTables } from '../../platform/store/migrate.ts';
+import { hasSignsOfLifeAfter, settleAllCohorts } from '../../platform/store/signs-of-life.ts';
 import {
   clampColumns,
   clampStates,
@@ -26,8 +27,10 @@ export async function repairFutureTimes(
   log: Logger,
 ): Promise<void> {
   const times = { now: new Date(nowMs), limit: new Date(nowMs + SLACK_MS) };
-  if (!(await hasFutureTimes(database, times))) return;
+  const hasFutureRounds = await hasSignsOfLifeAfter(database, times.limit.getTime());
+  if (!hasFutureRounds && !(await hasFutureTimes(database, times))) return;
   const rows = await database.transaction(async (tx) => {
+    await settleAllCohorts(tx);
     const today = new Date(Math.floor(nowMs / DAY_MS) * DAY_MS);
     await reopenSlaDays(tx, today, times);
     await pullDeadlines(tx, times);

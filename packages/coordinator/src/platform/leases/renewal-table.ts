@@ -34,8 +34,9 @@ export async function renew(
   const { rows } = await db.query<RenewalRow>(
     `with registered as (
        insert into coordinator (id, name, broker, reads_archive, shares_history, reads_binary,
-                                reads_journal, reads_sheets, reads_sealed_addresses, streams_journal, expires_at)
-       values ($1, $2, $3, true, true, true, true, true, true, true, clock_timestamp() + make_interval(secs => $4))
+                                reads_journal, reads_sheets, reads_sealed_addresses, streams_journal,
+                                reads_signs_of_life, expires_at)
+       values ($1, $2, $3, true, true, true, true, true, true, true, true, clock_timestamp() + make_interval(secs => $4))
        on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at
        returning id, broker),
      renewed as (

@@ -5,6 +5,7 @@ import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { countAnswers } from './latency.ts';
 import { readStored } from './rollups/index.ts';
 import { SELECTABLE } from './selectable-table.ts';
+import { currentState } from './signs-of-life.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
@@ -138,7 +139,7 @@ export async function selectMonitorRows(
   const { rows } = await db.query<Omit<MonitorRow, 'latencyUs'>>(
     `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
-            s.last_round_at as "lastRoundAt", m.owner,
+            (select last_round_at from ${currentState('m.id')} as latest) as "lastRoundAt", m.owner,
             (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince"
        ${FROM} order by m.id`,
     valuesOf(filter),

@@ -8,6 +8,7 @@ import type { Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
 import { plainArray, textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
+import { currentState } from './signs-of-life.ts';
 import { epochMs } from './sql-time.ts';
 
 /** `legacy`: a release without timelines watched, and its history is not converted yet. */
@@ -51,7 +52,7 @@ export const OPEN_SPANS = `
          case when t.state = 'paused' then (select revision from monitor
                 where id = m.monitor and deleted_at is null) end as revision
     from unnest($1::text[]) as m (monitor)
-    left join lateral (select * from monitor_state where monitor = m.monitor offset 0) as s on true
+    left join lateral ${currentState('m.monitor')} as s on true
     left join lateral (select at_ms, state from timeline where monitor = m.monitor and at_ms <= $2::bigint
                         order by at_ms desc limit 1) as t on true`;
 

@@ -7,6 +7,7 @@ import { UNKNOWN_MONITORS, isSame, type FiringNotice } from './notices.ts';
 import { unknownNotices } from './unknown-monitors.ts';
 import { OVERDUE } from '../../../core/rounds/punctuality.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { LAST_ROUNDS } from '../../../platform/store/signs-of-life.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
 import { NOT_MISSED } from '../../channels/outbox-table.ts';
 
@@ -136,7 +137,7 @@ export async function countOverdue(db: Queryable, nowMs: number): Promise<number
        -- Definitions are large: those of monitors that just had a round are not read.
        select m.id, m.revision, s.last_round_at,
               to_timestamp((s.state ->> 'pausedUntil')::float8 / 1000) as paused_until
-         from monitor m left join monitor_state s on s.monitor = m.id
+         from monitor m left join ${LAST_ROUNDS} as s on s.monitor = m.id
         where m.deleted_at is null and coalesce(s.last_round_at, '-infinity')
               < $1::timestamptz - make_interval(secs => $3::float8 / 1000))
      select count(*)::int as count

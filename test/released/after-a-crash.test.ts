@@ -1,0 +1,76 @@
+/** 0.6.0 does not read signs of life. It must find exact states after a crash of this release, and beside it. */
+// @module-tag scenario
+import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { uuid7Time } from '@trustmonitor/protocol';
+import { because, createTestDatabase } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
+import { expect, onTestFinished, test } from 'vitest';
+import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import { showLogsOnFailure, startNetwork } from '../support/network.ts';
+import { Outages } from '../support/outages.ts';
+import { NOT_IN_CLONE, releasedProgram } from './program.ts';
+
+const REGIONS = ['eu-west', 'us-east'];
+const MIGRATIONS = 'packages/coordinator/migrations';
+const HOLD_MS = 4_000;
+
+const released = await releasedProgram('0.6.0');
+const { url: databaseUrl } = await createTestDatabase();
+const members = REGIONS.map((region) => ({ region, group: `provider-${region}` }));
+const network = released && (await startNetwork({ members, databaseUrl }));
+
+/** A copy that accepts the newer schema, as `upgrade` leaves it after a rollback. */
+async function installOlder({ folder: from, coordinator }: NonNullable<typeof released>) {
+  const folder = await mkdtemp(join(tmpdir(), 'tm-after-a-crash-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await cp(join(from, 'packages'), join(folder, 'packages'), { recursive: true });
+  await symlink(join(from, 'node_modules'), join(folder, 'node_modules'));
+  const names = await readdir(join(import.meta.dirname, '../..', MIGRATIONS));
+  await writeFile(join(folder, MIGRATIONS, 'tolerated.txt'), names.join('\n'));
+  return coordinator.replace(from, folder);
+}
+
+test.skipIf(because(NOT_IN_CLONE, network === null))(
+  '0.6.0 ends the uptime of a crashed coordinator exactly, and then runs beside it',
+  async () => {
+    showLogsOnFailure(network!, REGIONS);
+    const sql = new Sql(databaseUrl);
+    onTestFinished(() => sql.close());
+    const script = await installOlder(released!);
+    await using _ = await new Outages(network!).watch('shop', { interval: '2s', timeout: '2s' });
+    const isBehind = `monitor = 'shop' and steady_round = cohort_round and stands_until < now()
+      and exists (select from sign_of_life l
+                   where l.cohort = monitor_state.cohort and to_timestamp(expires_ms / 1000) > now())`;
+    await until('a stored verdict that has expired', () => sql.count('monitor_state', isBehind));
+    await network!.coordinator.end('SIGKILL');
+    const killedAt = new Date();
+    await until('the last verdict to expire', () => Date.now() > killedAt.getTime() + HOLD_MS);
+
+    const older = await network!.startReplica(script);
+    const roundsAfter = async (at: Date, api = older.api) =>
+      (await api.rounds('shop')).data.filter(({ openedAt }) => new Date(openedAt) > at).length;
+    await until('a round of 0.6.0', () => roundsAfter(killedAt));
+    const { data } = await older.api.rounds('shop');
+    const last = data.find(({ openedAt }) => new Date(openedAt) <= killedAt)!;
+    const gaps = await sql.rows<{ at_ms: string }>(
+      "select at_ms from timeline where monitor = 'shop' and state = 'unwatched'",
+    );
+    expect(gaps.map((gap) => Number(gap.at_ms))).toContain(uuid7Time(last.id) + HOLD_MS);
+
+    await network!.startCoordinator();
+    // From here on this release decides, and 0.6.0 only reads.
+    older.process.signal('SIGSTOP');
+    try {
+      const since = new Date();
+      await until('steady rounds', async () => (await roundsAfter(since, network!.api)) >= 5);
+      expect(await sql.count('sign_of_life')).toBe(0);
+    } finally {
+      older.process.signal('SIGCONT');
+    }
+    const [newest] = (await network!.api.rounds('shop')).data;
+    const { lastRoundAt } = await older.api.monitor('shop');
+    expect(Date.parse(lastRoundAt!)).toBeGreaterThanOrEqual(Date.parse(newest!.closedAt));
+  },
+);
