@@ -42,6 +42,7 @@ const LEFT_OUT = [
   'platform/backups/load.ts suspendRules',
   'platform/store/database.ts onDriver',
   'platform/store/ask-together.ts askTogether',
+  'platform/store/functions.ts callFunction',
   'platform/store/has-rows.ts',
   'platform/store/migrate.ts applyMigrations',
   'platform/store/network-time.ts atTime',
