@@ -140,12 +140,19 @@ interface Reference {
   readonly pointer: string;
 }
 
-function referencesIn(value: unknown, pointer = ''): Reference[] {
-  if (typeof value !== 'object' || value === null) return [];
+const NONE: readonly Reference[] = [];
+
+/** Most checks have none, so a pointer is built only for a reference that was found. */
+function referencesIn(value: unknown): readonly Reference[] {
+  if (typeof value !== 'object' || value === null) return NONE;
   if ('secretRef' in value && typeof value.secretRef === 'string') {
-    return [{ name: value.secretRef, pointer }];
+    return [{ name: value.secretRef, pointer: '' }];
   }
-  return Object.entries(value).flatMap(([key, member]) =>
-    referencesIn(member, `${pointer}/${escapePointer(key)}`),
-  );
+  const found: Reference[] = [];
+  for (const key of Object.keys(value)) {
+    for (const { name, pointer } of referencesIn((value as Record<string, unknown>)[key])) {
+      found.push({ name, pointer: `/${escapePointer(key)}${pointer}` });
+    }
+  }
+  return found;
 }

@@ -11,7 +11,7 @@ import type { Logger } from 'pino';
 import type { Database } from '../store/database.ts';
 import type { Epochs } from './lease-table.ts';
 import { openListener, type Listener } from './listener.ts';
-import { selectChangedMonitors } from '../store/monitors.ts';
+import { selectChangedMonitors, selectPausedIds } from '../store/monitors.ts';
 import type { Channel } from '../store/notifications.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
@@ -90,9 +90,16 @@ export class PeerNotifications {
     try {
       const sinceMs = (this.#polledAtMs ?? Date.now()) - REACH_BACK_MS;
       const found = await selectChangedMonitors(database, [...held().keys()], sinceMs);
+      const outdated = found.changed
+        .filter(
+          ({ id, revision, isDeleted }) => revisionOf(id) !== (isDeleted ? undefined : revision),
+        )
+        .map(({ id }) => id);
+      const paused = await selectPausedIds(database, outdated);
       this.#polledAtMs = found.nowMs;
-      for (const { id, revision, there } of found.changed) {
-        if (revisionOf(id) !== (there ? revision : undefined)) on.monitor(id);
+      for (const id of outdated) {
+        // A paused monitor is not loaded.
+        if (revisionOf(id) !== undefined || !paused.has(id)) on.monitor(id);
       }
     } catch (error) {
       this.#job.fail(error);

@@ -1,5 +1,6 @@
 /** The append-only audit log. Each entry is written in the same transaction as its change. */
 import type { Uuid7 } from '@trustmonitor/protocol';
+import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 
 /** Who requested a change, and the details needed to trace the request. */
@@ -47,7 +48,7 @@ export async function insertAudits(tx: Queryable, entries: readonly AuditEntry[]
       entries.map(({ actor }) => actor.requestId),
       entries.map(({ action }) => action),
       entries.map(({ subject }) => subject),
-      entries.map(({ detail }) => JSON.stringify(detail ?? {})),
+      textArray(entries.map(({ detail }) => JSON.stringify(detail ?? {}))),
       entries.map(({ before }) => before ?? null),
       entries.map(({ after }) => after ?? null),
     ],

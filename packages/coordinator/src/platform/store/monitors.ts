@@ -114,35 +114,41 @@ export async function selectShardMonitors(db: Queryable, shard: number): Promise
 export interface ChangedMonitor {
   readonly id: string;
   readonly revision: number;
-  /** Whether it is to be watched: neither deleted nor disabled. */
-  readonly there: boolean;
+  readonly isDeleted: boolean;
 }
 
 /**
  * Monitors of these shards that were created, changed or deleted since `sinceMs`, and the current
- * time. Both times use the database's clock.
+ * time. Both times use the database's clock. It reads no definition: after a large apply, each poll finds all monitors.
  */
 export async function selectChangedMonitors(
   db: Queryable,
   shards: readonly number[],
   sinceMs: number,
 ): Promise<{ changed: ChangedMonitor[]; nowMs: number }> {
-  const { rows } = await db.query<
-    { [K in keyof ChangedMonitor]: ChangedMonitor[K] | null } & { now: string }
-  >(
-    `select m.id, m.revision,
-            m.deleted_at is null and (r.definition ->> 'enabled')::boolean as there,
-            extract(epoch from t.now) * 1000 as now
-       from (select now() as now) as t
-       left join (monitor m
-         join monitor_revision r on r.monitor = m.id and r.revision = m.revision)
-         on m.shard = any($1::smallint[]) and m.updated_at >= $2`,
+  const { rows } = await db.query<{ changed: [string, number, boolean][] | null; now: string }>(
+    `select json_agg(json_build_array(id, revision, deleted_at is not null)) as changed,
+            extract(epoch from now()) * 1000 as now
+       from monitor where shard = any($1::smallint[]) and updated_at >= $2`,
     [shards, new Date(sinceMs)],
   );
-  const changed = rows.flatMap(({ id, revision, there }) =>
-    id === null ? [] : [{ id, revision: revision ?? 0, there: there === true }],
-  );
+  const changed = (rows[0]?.changed ?? []).map(([id, revision, isDeleted]) => ({
+    id,
+    revision,
+    isDeleted,
+  }));
   return { changed, nowMs: Number(rows[0]?.now ?? sinceMs) };
+}
+
+/** Those of these monitors that are paused. */
+export async function selectPausedIds(db: Queryable, ids: readonly string[]): Promise<Set<string>> {
+  if (ids.length === 0) return new Set();
+  const { rows } = await db.query<{ id: string }>(
+    `select m.id from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any($1::text[]) and not (r.definition ->> 'enabled')::boolean`,
+    [ids],
+  );
+  return new Set(rows.map(({ id }) => id));
 }
 
 /** When the first monitor was created, including deleted ones; null if none ever was. */

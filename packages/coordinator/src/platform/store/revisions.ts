@@ -6,6 +6,7 @@ import {
   isStrictAbout,
   withLenience,
 } from '@trustmonitor/protocol';
+import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 import { selectShardCount } from './shards.ts';
 
@@ -53,7 +54,7 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
     [
       ids,
       revisions,
-      all.map(({ definition }) => JSON.stringify(definition)),
+      textArray(all.map(({ definition }) => JSON.stringify(definition))),
       all.map(({ checkDigest }) => checkDigest),
       all.map(({ sealedSecrets }) => JSON.stringify(sealedSecrets)),
       all.map(({ definition }) =>
