@@ -29,6 +29,7 @@ const ENTRIES = {
 const SERVICES = [
   'packages/agent/dist/main.js',
   'packages/coordinator/dist/main.js',
+  'packages/coordinator/dist/history-thread.js',
   'packages/coordinator/dist/pdf-thread.js',
 ];
 

@@ -3,7 +3,7 @@ import { HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
 import type { Common } from './common.ts';
 import { packMinuteRows } from './history/rollups/pack-rollups.ts';
-import type { Pace } from './history/rollups/steps.ts';
+import type { Pace } from './platform/offload/task.ts';
 import { convertTimelines } from './history/timeline/backfill.ts';
 import { closePausedIncidents } from './manage/monitors/paused-incidents.ts';
 import { backgroundJob, DONE, type PlainJob } from './platform/runtime/background-job.ts';

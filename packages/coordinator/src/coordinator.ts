@@ -16,6 +16,7 @@ import type { DecisionLoop } from './core/loop/loop-view.ts';
 import { launch } from './foundations.ts';
 import { LeaderTasks } from './platform/leases/leader-tasks.ts';
 import type { LeaseTimes } from './platform/leases/lease-manager.ts';
+import { HistoryThread } from './platform/offload/history-thread.ts';
 import { linksOf } from './alerting/messages/links.ts';
 import { MaintenancePlanner } from './history/maintenance/planner.ts';
 import { NewestResults } from './publishing/metrics/newest-results.ts';
@@ -118,6 +119,7 @@ async function start(
   // Leader tasks run on one coordinator at a time.
   const router = new AlertRouter({ ...notifying, ...toNotify });
   const remoteWrite = openRemoteWrite(config, common);
+  const thread = openThread(config, run, statementTimeoutMs, () => loop.monitors.size);
   const history = { ...common, lagMs: (): number => loop.cycle.lagMs };
   const leaderTasks = new LeaderTasks(
     [
@@ -145,6 +147,7 @@ async function start(
     {
       ...parts,
       leaderTasks,
+      thread,
       databaseUrl: config.databaseUrl,
       leaseTimes,
       shards: config.shards,
@@ -161,7 +164,7 @@ async function start(
     closing,
   );
   await loop.start();
-  await launch(new Roller({ ...history, heldShards: loop.heldShards }), closing);
+  await launch(new Roller({ ...history, thread, heldShards: loop.heldShards }), closing);
   own?.start(closing);
   openDeadMan({ ...common, ...toNotify, loop, own }, config, closing);
 
@@ -175,6 +178,17 @@ async function openDelivery(common: Common, { stateFile }: CoordinatorConfig, cl
     outbox: await launch(new OutboxSender({ ...common, escalate }), closing),
     direct: await launch(new DirectNotices(common, stateFile), closing),
   };
+}
+
+function openThread(
+  { databaseUrl: url }: CoordinatorConfig,
+  { time, closing }: Run,
+  statementTimeoutMs: number | undefined,
+  countMonitors: () => number,
+): HistoryThread {
+  const thread = new HistoryThread({ settings: { url, statementTimeoutMs }, time, countMonitors });
+  closing.add(() => thread.stop());
+  return thread;
 }
 
 /** An external service alerts when the pings stop. They begin once the self-check has passed. */

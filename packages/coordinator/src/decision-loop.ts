@@ -26,6 +26,7 @@ import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
 import { JobSender, type JobSenderDeps } from './core/jobs/job-sender.ts';
 import { newRoundId } from './core/rounds/round-id.ts';
 import type { DecisionLoop } from './core/loop/loop-view.ts';
+import type { TaskThread } from './platform/offload/task.ts';
 import type { Queryable } from './platform/store/database.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
@@ -38,6 +39,8 @@ import { ReceiptSender } from './core/votes/receipt-sender.ts';
 import type { PushVoter } from './fleet/heartbeats/voter.ts';
 
 export interface LoopDeps {
+  /** Where a large network loads its baselines. */
+  readonly thread: TaskThread;
   readonly push: PushVoter | null;
   readonly log: Logger;
   /** Called with observations of agents from each turn and each rejected batch. */
@@ -133,6 +136,8 @@ interface Own {
 
 type Features = ReturnType<typeof createFeatures>;
 
+const MANY_WAITING = 500;
+
 /** What plugs into the loop, or follows it. */
 function createFeatures(
   deps: Foundations & LoopDeps & Own & { lagMs: () => number; wake: () => void },
@@ -140,11 +145,13 @@ function createFeatures(
   const { scheduler, network, me, clock, log } = deps;
   const database = deps.pool.inLane('deciding');
   const sender = { network, coordinator: me.id };
+  // After a large apply, first verdicts come before baselines.
+  const lagMs = (): number => (deps.stats.waitingUnknown > MANY_WAITING ? Infinity : deps.lagMs());
   return {
     quarantine: new QuarantineManager({ ...deps, sender, newRoundId }),
     brake: new FleetBrake({ scheduler, clock, log }),
     secondOpinions: createSecondOpinions({ ...deps, database }, scheduler, deps.wake),
-    anomalies: new AnomalyDetector(deps),
+    anomalies: new AnomalyDetector({ ...deps, lagMs }),
     warnings: new WarningEvaluator(deps),
   };
 }

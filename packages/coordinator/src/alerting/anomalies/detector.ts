@@ -28,11 +28,12 @@ import {
   type StoredAnomaly,
 } from '../../platform/store/anomalies.ts';
 import { selectCheckedSince } from './baselines-table.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
-import { loadHours, loadLatencies, type Learner } from './load.ts';
+import { runTask, type TaskRunner } from '../../platform/offload/task.ts';
+import { LOAD_HOURS, LOAD_LATENCIES, loadHours, loadLatencies, type Learner } from './load.ts';
 import { ending, type AnomalyChange } from './changes.ts';
 import { AnomalyTracker, isLookedFor } from './tracker.ts';
 import { writeChanges } from './write.ts';
@@ -50,9 +51,8 @@ const SAVE_AT_ONCE = 2_500;
 /** Load the next hour's baseline early, so that jobs running on the hour are expected. */
 const AHEAD_MS = 600_000;
 
-export interface AnomalyDetectorDeps {
+export interface AnomalyDetectorDeps extends TaskRunner {
   readonly scheduler: Pick<Scheduler, 'get' | 'size'>;
-  readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'members'>;
   /** The shards this coordinator holds. Nothing is written for other shards. */
   readonly ownership: { readonly held: Epochs };
@@ -103,8 +103,12 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
     const nowMs = clock();
     const since = await selectCheckedSince(database, [definition.id]);
     const learner = { definition, sinceMs: since.get(definition.id) ?? nowMs, open: null };
-    const learnt = await loadLatencies(database, [learner], this.#regions, nowMs);
-    const hours = await loadHours(database, since, [Math.floor(nowMs / HOUR_MS)]);
+    const learnt = await loadLatencies(database, {
+      learners: [learner],
+      regions: this.#regions,
+      nowMs,
+    });
+    const hours = await loadHours(database, { since, hours: [Math.floor(nowMs / HOUR_MS)] });
     const state = learnt.get(definition.id) ?? UNKNOWN_LATENCY;
     return withHourly(state, hours.get(definition.id) ?? new Map());
   }
@@ -160,11 +164,17 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
     const since = await selectCheckedSince(database, ids);
     const open = await selectAnomalies(database, ids);
     const learners = unlearnt.map((scheduled): Learner => {
-      const { id } = scheduled.definition;
+      const { id, mode, intervalMs } = scheduled.definition;
+      const anomalies = anomalyPolicyOf(scheduled.definition);
       const sinceMs = since.get(id) ?? nowMs;
-      return { ...scheduled, sinceMs, open: openOf(open, scheduled, 'latency') };
+      return {
+        definition: { id, mode, intervalMs, anomalies },
+        sinceMs,
+        open: openOf(open, scheduled, 'latency'),
+      };
     });
-    const latencies = await loadLatencies(database, learners, this.#regions, nowMs);
+    const wanted = { learners, regions: this.#regions, nowMs };
+    const latencies = await runTask(this.deps, LOAD_LATENCIES, wanted);
     const forms = await selectForms(database, ids);
     for (const scheduled of unlearnt) {
       const { id } = scheduled.definition;
@@ -183,7 +193,8 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
     const ids = tracker.without(last, LEARN_AT_ONCE).map(({ definition }) => definition.id);
     if (ids.length === 0) return;
     const since = await selectCheckedSince(database, ids);
-    const hours = await loadHours(database, since, [...new Set([first, last])]);
+    const wanted = { since, hours: [...new Set([first, last])] };
+    const hours = await runTask(this.deps, LOAD_HOURS, wanted);
     for (const id of ids) tracker.learnHours(id, last, hours.get(id) ?? new Map());
   }
 

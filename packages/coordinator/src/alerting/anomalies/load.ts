@@ -10,7 +10,9 @@ import {
   quantile,
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, type Monitor } from '@trustmonitor/protocol';
+import type { Task } from '../../platform/offload/task.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
+import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { StoredAnomaly } from '../../platform/store/anomalies.ts';
 import { selectHourLatencies, selectMinuteLatencies } from './baselines-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -30,17 +32,38 @@ const ANSWERS = 15;
 
 /** A monitor whose baseline is to be loaded. `sinceMs` is when its current check was defined. */
 export interface Learner {
-  readonly definition: Monitor;
+  readonly definition: Pick<Monitor, 'id' | 'mode' | 'intervalMs' | 'anomalies'>;
   readonly sinceMs: number;
   readonly open: StoredAnomaly | null;
 }
 
+interface LatenciesWanted {
+  readonly learners: readonly Learner[];
+  readonly regions: number;
+  readonly nowMs: number;
+}
+
+interface HoursWanted {
+  readonly since: ReadonlyMap<string, number>;
+  readonly hours: readonly number[];
+}
+
+type HoursByRegion = Map<string, HourlyEstimate[]>;
+
+export const LOAD_LATENCIES: Task<LatenciesWanted, Map<string, LatencyState>> = {
+  name: 'load-latencies',
+  run: loadLatencies,
+};
+
+export const LOAD_HOURS: Task<HoursWanted, Map<string, HoursByRegion>> = {
+  name: 'load-hours',
+  run: loadHours,
+};
+
 /** Keyed by monitor, including those without history. */
 export async function loadLatencies(
   db: Queryable,
-  learners: readonly Learner[],
-  regions: number,
-  nowMs: number,
+  { learners, regions, nowMs }: LatenciesWanted,
 ): Promise<Map<string, LatencyState>> {
   const rowsOf = await selectMinuteLatencies(
     db,
@@ -53,7 +76,7 @@ export async function loadLatencies(
     nowMs + MINUTE_MS,
   );
   return new Map(
-    learners.map(({ definition, open }) => {
+    await mapInSlices(learners, ({ definition, open }): [string, LatencyState] => {
       const stored = rowsOf(definition.id).flatMap(latencyOf);
       const rules = anomalyPolicyOf(definition);
       return [definition.id, restoredLatency(stored, rules, open && openOf(open))];
@@ -64,15 +87,14 @@ export async function loadLatencies(
 /** The same hours of earlier days, by monitor and region. */
 export async function loadHours(
   db: Queryable,
-  since: ReadonlyMap<string, number>,
-  hours: readonly number[],
-): Promise<Map<string, Map<string, HourlyEstimate[]>>> {
+  { since, hours }: HoursWanted,
+): Promise<Map<string, HoursByRegion>> {
   const times = hours.flatMap((hour) =>
     Array.from({ length: DAYS }, (_, i) => new Date(hour * HOUR_MS - (i + 1) * DAY_MS)),
   );
   const rowsOf = await selectHourLatencies(db, since, times);
   return new Map(
-    [...since.keys()].map((monitor) => [
+    await mapInSlices(since.keys(), (monitor): [string, HoursByRegion] => [
       monitor,
       new Map(
         [...grouped(rowsOf(monitor), ({ region }) => region)].map(([region, ofRegion]) => [
@@ -98,7 +120,7 @@ function hourOf(rows: readonly RegionRow[], hour: number): HourlyEstimate[] {
 }
 
 /** Enough history to fill a window at the monitor's rate, and at least half an hour. */
-function pastOf({ mode, intervalMs }: Monitor, regions: number): number {
+function pastOf({ mode, intervalMs }: Learner['definition'], regions: number): number {
   const gapMs = intervalMs * (mode === 'rotate' ? Math.max(1, regions) : 1);
   return Math.min(LONGEST_PAST_MS, Math.max(SHORTEST_PAST_MS, ANSWERS * gapMs));
 }

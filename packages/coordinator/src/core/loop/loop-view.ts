@@ -10,7 +10,7 @@ export interface DecisionLoop {
   /** Whether incidents are held back. */
   readonly brake: Brake;
   /** The monitors of the shards that are held. */
-  readonly monitors: Pick<Scheduler, 'all'>;
+  readonly monitors: Pick<Scheduler, 'all' | 'size'>;
   /** Resolves once the first shards are loaded, or none is available. */
   start(): Promise<void>;
   /** Whether the leases are known to be valid. */

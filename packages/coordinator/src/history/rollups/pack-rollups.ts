@@ -4,6 +4,7 @@
  * There is no queue: a sweep asks each monitor for its oldest rows. So it also finds an hour that a late result has
  * written again, and whatever another coordinator has left.
  */
+import { FULL_SPEED, type Pace } from '../../platform/offload/task.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   hasMinutesInRows,
@@ -16,7 +17,7 @@ import {
 } from '../../platform/store/rollups/index.ts';
 import type { Shards } from '../../platform/store/shards.ts';
 import { lockMonitors, selectOwnMonitors } from './share-table.ts';
-import { FULL_SPEED, runStep, type Pace } from './steps.ts';
+import { runStep } from './steps.ts';
 
 /** A bucket of each is some 10,000 rows. */
 const MONITORS_AT_ONCE = 50;

@@ -17,6 +17,7 @@
  * delay.
  */
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
+import { FULL_SPEED, type Pace } from '../../platform/offload/task.ts';
 import type { Retention } from '../../platform/retention-periods.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
@@ -44,7 +45,7 @@ import {
 } from '../../platform/store/rounds/index.ts';
 import type { Shards } from '../../platform/store/shards.ts';
 import { lockMonitors } from './share-table.ts';
-import { FULL_SPEED, repeatStep, runStep, type Pace } from './steps.ts';
+import { repeatStep, runStep } from './steps.ts';
 import { sumMinute, sumParts } from './sums.ts';
 
 /** A minute's rounds close shortly after it ends. Later results make it dirty again. */

@@ -1,11 +1,7 @@
 /** History is rewritten in short transactions, so that it neither delays checks nor holds back vacuum. */
+import type { Pace } from '../../platform/offload/task.ts';
 import { tryShareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-
-/** Awaited between two steps. False leaves the rest to the next pass. */
-export type Pace = () => Promise<boolean>;
-
-export const FULL_SPEED: Pace = () => Promise.resolve(true);
 
 /** Returns the number of items that it handled. */
 type Step = (tx: Queryable) => Promise<number>;

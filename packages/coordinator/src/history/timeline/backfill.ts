@@ -8,7 +8,7 @@ import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { insertChanges, type Change } from '../../platform/store/timeline.ts';
 import { lockMonitors } from '../rollups/share-table.ts';
-import { FULL_SPEED, type Pace } from '../rollups/steps.ts';
+import { FULL_SPEED, type Pace } from '../../platform/offload/task.ts';
 import { deriveSpans } from './legacy.ts';
 import { hasLegacyTime, lockLegacySpan } from './timeline-table.ts';
 

@@ -14,7 +14,7 @@ import { DAY_MS } from '@trustmonitor/protocol';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { tryLock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { FULL_SPEED } from '../rollups/steps.ts';
+import { FULL_SPEED } from '../../platform/offload/task.ts';
 import { readPieces } from './pieces.ts';
 import { Tally, VERDICTS } from './tally.ts';
 import {

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { PartitionManager } from '../../../src/history/retention/partition-manager.ts';
 import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
-import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
+import { FULL_SPEED } from '../../../src/platform/offload/task.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { DAY_MS, ensurePartitions } from '../../../src/platform/store/partitions.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';

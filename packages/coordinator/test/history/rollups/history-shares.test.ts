@@ -2,8 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import { DAY_MS, HOUR_MS, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { pino } from 'pino';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { ROLL_PASS } from '../../../src/history/rollups/pass.ts';
 import { Roller } from '../../../src/history/rollups/roller.ts';
+import { HistoryThread } from '../../../src/platform/offload/history-thread.ts';
+import { FULL_SPEED } from '../../../src/platform/offload/task.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../../support/database.ts';
@@ -35,7 +38,12 @@ beforeEach(async () => {
 });
 
 /** A coordinator that holds these shards. Returns a function that works until nothing is left. */
-async function coordinator(name: string, shards: number[], isOnTrial = () => false) {
+async function coordinator(
+  name: string,
+  shards: number[],
+  isOnTrial = () => false,
+  thread?: HistoryThread,
+) {
   const id = randomUUID();
   await renew(database, { id, name }, 'there', 3_600);
   await sql.rows('update shard set owner = $1 where id = any ($2)', [id, shards]);
@@ -48,6 +56,7 @@ async function coordinator(name: string, shards: number[], isOnTrial = () => fal
     lagMs: () => 0,
     heldShards: () => shards,
     isOnTrial,
+    ...(thread && { thread }),
   });
   return async (): Promise<void> => {
     while (await roller.roll());
@@ -102,4 +111,67 @@ test('on trial, history stays as the release before can read it, and is rewritte
   isOnTrial = false;
   await work();
   expect((await writes('round_block')).map(({ monitor }) => monitor)).toEqual(monitors);
+});
+
+function threadOf(countMonitors: () => number, databaseUrl = named(url, 'thread')): HistoryThread {
+  const time = { clock: () => NOW, settled: () => NOW, isDatabaseOff: true };
+  const thread = new HistoryThread({
+    settings: { url: databaseUrl },
+    time,
+    countMonitors,
+    cores: 2,
+  });
+  onTestFinished(() => thread.stop());
+  return thread;
+}
+
+const listWriters = async () => (await writes('round_block')).map(({ writer }) => writer);
+const PASS = {
+  held: ALL,
+  retention,
+  nowMs: NOW,
+  settledMs: NOW,
+  sweep: { hour: 0, after: null },
+  isLarge: true,
+};
+
+test('a small network starts no second thread', async () => {
+  const thread = threadOf(() => 4_999);
+  const work = await coordinator('main', ALL, () => false, thread);
+  await work();
+  expect(await listWriters()).toEqual(monitors.map(() => 'main'));
+  expect(thread.isRunning).toBe(false);
+});
+
+test('a large network packs in a second thread, which ends when the network has shrunk', async () => {
+  let count = 5_000;
+  const thread = threadOf(() => count);
+  const work = await coordinator('main', ALL, () => false, thread);
+  await work();
+  expect(await listWriters()).toEqual(monitors.map(() => 'thread'));
+  expect(thread.isRunning).toBe(true);
+  count = 100;
+  await work();
+  expect(thread.isRunning).toBe(false);
+});
+
+test('the thread stops a pass when told to, and a pass that dies with it is done by the next', async () => {
+  const thread = threadOf(() => 5_000);
+  await thread.run(ROLL_PASS, PASS, () => Promise.resolve(false));
+  expect(await listWriters()).toEqual([]);
+  const killed = thread.run(ROLL_PASS, PASS, () => thread.stop().then(() => true));
+  await expect(killed).rejects.toThrow('the history thread was stopped');
+  const work = await coordinator('main', ALL, () => false, thread);
+  await work();
+  expect(await listWriters()).toEqual(monitors.map(() => 'thread'));
+});
+
+test('an error in the thread reaches its job', async () => {
+  const missing = Object.assign(new URL(url), { pathname: '/missing' }).href;
+  const failed = threadOf(() => 5_000, missing).run(ROLL_PASS, PASS, FULL_SPEED);
+  await expect(failed).rejects.toThrow('"missing" does not exist');
+  // The other tests count what is packed.
+  await (
+    await coordinator('main', ALL)
+  )();
 });

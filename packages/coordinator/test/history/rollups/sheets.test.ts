@@ -15,7 +15,7 @@ import {
 } from '../../../src/history/uptime/slo-sums.ts';
 import { selectResponseTimes } from '../../../src/publishing/status-pages/response-times.ts';
 import { rollUpCoarse } from '../../../src/history/rollups/roll-up.ts';
-import { FULL_SPEED } from '../../../src/history/rollups/steps.ts';
+import { FULL_SPEED } from '../../../src/platform/offload/task.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
 import { selectMonitorRows } from '../../../src/platform/store/monitor-lists.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';

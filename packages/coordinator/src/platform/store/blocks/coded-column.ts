@@ -82,18 +82,18 @@ function writeIntegers(prefix: string, integers: readonly number[], bits: BitWri
       far.push(value);
     } else {
       bits.write(1, quotient + 1);
-      bits.write((value - base) % 2 ** k, k);
+      bits.write((value - base) % (1 << k), k);
     }
   }
   return ['rice', prefix, best === deltas ? 1 : 0, base, k, ...far];
 }
 
 const quotientOf = (offset: number, k: number): number =>
-  offset < 0 ? ESCAPE : Math.min(ESCAPE, Math.floor(offset / 2 ** k));
+  offset < 0 ? ESCAPE : Math.min(ESCAPE, Math.floor(offset / (1 << k)));
 
 /** The parameters with the fewest bits. A few low values must not widen all others. */
 function fit(values: readonly number[]) {
-  const sorted = Float64Array.from(values).sort();
+  const sorted = new Float64Array(values).sort();
   const median = sorted[sorted.length >> 1] ?? 0;
   const lowest = median - 4 * (median - (sorted[sorted.length >> 3] ?? 0));
   const base = sorted.find((value) => value >= lowest) ?? median;
@@ -127,7 +127,7 @@ function readIntegers([, prefix, isDelta, base, k, ...far]: Rice, count: number,
     let quotient = 0;
     while (quotient < ESCAPE && bits.read(1) === 0) quotient += 1;
     const value =
-      quotient === ESCAPE ? (far.shift() ?? 0) : base + quotient * 2 ** k + bits.read(k);
+      quotient === ESCAPE ? (far.shift() ?? 0) : base + quotient * (1 << k) + bits.read(k);
     before = isDelta === 1 ? before + value : value;
     return prefix + String(before);
   });

@@ -1,6 +1,7 @@
 /** Moves rounds and results into blocks. */
 import { HOUR_MS } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
+import { partsOf } from '../../runtime/parts.ts';
 import type { Queryable } from '../database.ts';
 import { isOwn, type Shards } from '../shards.ts';
 import { packHour } from './block.ts';
@@ -8,10 +9,12 @@ import { readBlocks, upsertBlocks, type MonitorHour, type NewBlock } from './blo
 import { phaseMs } from './journal-table.ts';
 import type { UnpackedResult, WholeRound } from './stored-round.ts';
 import { bucketKey, bucketKeyOf, idsAndBounds, mergeRounds } from './whole-rounds.ts';
-import { RESULT_COLUMNS, selectLooseRounds } from './whole-rounds.ts';
+import { RESULT_COLUMNS, selectLooseRounds, type MonitorBucket } from './whole-rounds.ts';
 
 /** The columns that a wrong clock can leave in the future, by table. */
 export const PACKING_CURSORS = { block_due: ['due_at'] };
+
+const BLOCKS_AT_ONCE = 32;
 
 const columnsOf = (hours: readonly MonitorHour[]): [string[], Date[]] => [
   hours.map(({ monitor }) => monitor),
@@ -62,7 +65,23 @@ export async function packDueHours(
     [...columnsOf(due), now],
   );
   const buckets = hours.map(({ monitor, hour }) => ({ monitor, at: hour }));
-  const found = await selectLooseRounds(tx, buckets, HOUR_MS);
+  // Read together, because neighbours share the journal's rows. Written in parts, so that the transaction is never idle for long.
+  const loose = await selectLooseRounds(tx, buckets, HOUR_MS);
+  const looseOf = grouped(loose, ({ round }) => bucketKeyOf(round, HOUR_MS));
+  for (const some of partsOf(buckets, BLOCKS_AT_ONCE)) {
+    const own = some.flatMap((bucket) => looseOf.get(bucketKey(bucket)) ?? []);
+    await writeBlocks(tx, some, own);
+  }
+}
+
+/** From the rounds that are in no block yet, their rows of results, and the blocks that exist. */
+async function writeBlocks(
+  tx: Queryable,
+  buckets: readonly MonitorBucket[],
+  loose: readonly WholeRound[],
+): Promise<void> {
+  const found = [...loose];
+  const hours = buckets.map(({ monitor, at }) => ({ monitor, hour: at }));
   for await (const packed of readBlocks(tx, hours)) found.push(...packed);
   if (found.length === 0) return;
   const all = mergeRounds(found, await takeRows(tx, found));
