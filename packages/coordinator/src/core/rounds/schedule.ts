@@ -13,6 +13,7 @@ const SHORTER_SLOT_MS = 2_500;
 const PER_SECOND = { inAll: 40, inRegion: 12 };
 const GATHERED = { steps: 6, stepMs: 100 };
 const SHORTEST_GATHERED_INTERVAL_MS = 15_000;
+const STEADY_STEP_MS = 50;
 
 /** Every slot that a coordinator may use, longest first. With 0, ticks are spread evenly. */
 export const SLOTS_MS = [LONGEST_SLOT_MS, SHORTER_SLOT_MS, 0];
@@ -41,6 +42,15 @@ export function leadMs(monitor: string, intervalMs: number, slotMs = LONGEST_SLO
 export function nextTick(monitor: string, intervalMs: number, afterMs: number, slotMs = 0): number {
   const offset = (fnv1a(monitor) % intervalMs) - leadMs(monitor, intervalMs, slotMs);
   return (Math.floor((afterMs - offset) / intervalMs) + 1) * intervalMs + offset;
+}
+
+/**
+ * When a monitor that is up starts the round of this tick. In a network too large for slots, each round would otherwise
+ * cost a turn of the loop, a message and a write to the broker. The wait is the same in every round, so the time between
+ * two stays one interval. Deadlines and confirming rounds do not wait.
+ */
+export function steadyStartAt(tickAt: number, slotMs: number): number {
+  return slotMs > 0 ? tickAt : Math.ceil(tickAt / STEADY_STEP_MS) * STEADY_STEP_MS;
 }
 
 /** Ticks that passed without a round between `dueMs` and `nowMs`, not counting the one at `dueMs`. */

@@ -23,7 +23,7 @@ import {
 } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import { haveSameHost } from './private-targets.ts';
-import { nextTick, resumeSchedule, slotMsAt, type Resumption } from './schedule.ts';
+import { nextTick, resumeSchedule, slotMsAt, steadyStartAt, type Resumption } from './schedule.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import { SharedValues } from './shared-values.ts';
@@ -235,7 +235,7 @@ export class Scheduler {
   reschedule(ids: Iterable<string>): void {
     for (const id of ids) {
       const scheduled = this.#monitors.get(id);
-      if (scheduled !== undefined) this.#due.set(id, dueAt(scheduled));
+      if (scheduled !== undefined) this.#due.set(id, dueAt(scheduled, this.slotMs));
     }
   }
 
@@ -252,7 +252,7 @@ export class Scheduler {
     if (before !== undefined) this.#count(before, -1);
     this.#count(scheduled, 1);
     this.#monitors.set(id, scheduled);
-    this.#due.set(id, dueAt(scheduled));
+    this.#due.set(id, dueAt(scheduled, this.slotMs));
   }
 }
 
@@ -317,10 +317,11 @@ export function trySchedule(
 }
 
 /** The earliest of: the next tick, a round the engine asks for, and a deadline it waits for. */
-function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor): number {
+function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor, slotMs: number): number {
   const wake = opinion?.at ?? nextWake(state);
   if (state.round !== null) return wake ?? nextTickAt;
-  return Math.min(nextTickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);
+  const tickAt = isSteady(state) ? steadyStartAt(nextTickAt, slotMs) : nextTickAt;
+  return Math.min(tickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);
 }
 
 /**
