@@ -121,7 +121,9 @@ test('a coordinator that lost a shard writes nothing', async () => {
 test('nothing is logged under an outdated key ring, and the turn can be committed again', async () => {
   const turn = (await startMonitor('outdated'))();
   await sql.rows("insert into keyring (version, digest, envelope) values (2, sha256(''), '{}')");
-  onTestFinished(async () => void (await sql.rows('delete from keyring')));
+  onTestFinished(async () => {
+    await sql.rows('delete from keyring');
+  });
   const refused = () => expect(commit(turn)).rejects.toBeInstanceOf(RingSuperseded);
   expect(await countAdded(refused)).toEqual(NOTHING);
   expect(await countAdded(() => commit(turn, { ring: { version: 2, digest: '' } }))).toEqual(
