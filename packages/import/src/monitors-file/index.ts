@@ -27,3 +27,4 @@ export {
 export { API_VERSION, checkItem, checkTopLevel, readDefaults, readSection } from './sections.ts';
 export { faultsOfRefusal } from './server-faults.ts';
 export { coerceTypes } from './types-wanted.ts';
+export { needsQuotes } from './invisible.ts';

@@ -2,13 +2,21 @@
 import { NO_BREAK_CAUSE, ODD_SPACES } from '@trustmonitor/protocol';
 import { Scalar, isMap, visit, type Document } from 'yaml';
 import type { FaultAtOffset } from './fault.ts';
+import { pathOf } from './pointer.ts';
+import type { SchemaNode } from './schema-node.ts';
+import { typesAt } from './types-wanted.ts';
 
 const AFTER_KEY = new RegExp(`^[\\w.-]+:[${ODD_SPACES}]`);
-/** Except URLs, and the recipients of routes. */
-const UNSPACED_KEY = /^(?!rotation:|person:)[a-z][A-Za-z]*:(?!\/\/)\S/;
+const TYPOGRAPHIC = /^[\u201c\u201d\u201e].*[\u201c\u201d]$/s;
+/** Except URLs. */
+const UNSPACED_KEY = /^[a-z][A-Za-z]*:(?!\/\/)\S/;
+
+/** Whether a value that is meant as it stands would be taken for a mistake without quotes. */
+export const needsQuotes = (text: string): boolean =>
+  AFTER_KEY.test(text) || TYPOGRAPHIC.test(text);
 
 /** Finds mistakes that are valid YAML but change the meaning. */
-export function findInvisible(document: Document): FaultAtOffset[] {
+export function findInvisible(document: Document, schema: SchemaNode): FaultAtOffset[] {
   const causes: FaultAtOffset[] = [];
   const note = (node: Scalar, what: string) => causes.push({ offset: node.range?.[0] ?? 0, what });
   visit(document, {
@@ -21,10 +29,13 @@ export function findInvisible(document: Document): FaultAtOffset[] {
         return;
       }
       if (AFTER_KEY.test(value)) note(node, NO_BREAK_CAUSE);
-      else if (/^[\u201c\u201d\u201e].*[\u201c\u201d]$/s.test(value)) {
+      else if (TYPOGRAPHIC.test(value)) {
         note(node, `has typographic quotes; write "${value.slice(1, -1)}"`);
       } else if (UNSPACED_KEY.test(value) && typeof key === 'number') {
-        note(node, 'has no space after its colon; write "key: value"');
+        // Where a list takes text, such as `people:all`, the colon is part of it.
+        const wanted = typesAt(schema, pathOf([...ancestors, node]));
+        if (wanted.has('object') && !wanted.has('string'))
+          note(node, 'has no space after its colon; write "key: value"');
       }
     },
   });

@@ -38,7 +38,7 @@ export function parseSource(
       what,
     }));
   };
-  const invisible = findInvisible(document);
+  const invisible = findInvisible(document, publishedSchema);
   if (invisible.length > 0) return locate(invisible);
   const { faults: unset, ...substituted } = substituteEnvironment(document, host);
   coerceTypes(document, publishedSchema);

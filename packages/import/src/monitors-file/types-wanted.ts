@@ -25,7 +25,7 @@ export function coerceTypes(document: Document, schema: SchemaNode): void {
   });
 }
 
-function typesAt(schema: SchemaNode, path: Path): ReadonlySet<string> {
+export function typesAt(schema: SchemaNode, path: Path): ReadonlySet<string> {
   const node = schemaAt(schema, path);
   const branches = node === undefined ? [] : branchesOf(node);
   return new Set(

@@ -5,10 +5,11 @@ import {
   type OwnerName,
   type ResourceKind,
 } from '@trustmonitor/protocol';
-import { stringify } from 'yaml';
+import { Document, Scalar, visit } from 'yaml';
 import {
   knownKeys,
   memberOf,
+  needsQuotes,
   type SchemaNode,
   API_VERSION,
 } from '@trustmonitor/import/monitors-file';
@@ -68,5 +69,12 @@ function inSchemaOrder(value: unknown, schema: SchemaNode | undefined): unknown 
 }
 
 export function yamlOf(document: Exported['document']): string {
-  return stringify(document, { lineWidth: 100 });
+  const yaml = new Document(document);
+  visit(yaml, {
+    Scalar(_key, node) {
+      if (typeof node.value === 'string' && needsQuotes(node.value))
+        node.type = Scalar.QUOTE_DOUBLE;
+    },
+  });
+  return yaml.toString({ lineWidth: 100 });
 }

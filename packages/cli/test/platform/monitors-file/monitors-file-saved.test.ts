@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { slugOf } from '@trustmonitor/protocol';
 import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { yamlOf } from '../../../src/platform/monitors-file/write.ts';
 import { HEAD, SHOP } from '../../support/bad-monitors-files.ts';
 import { scratchFolder } from '../../support/harness.ts';
 
@@ -61,6 +62,40 @@ test('values are coerced to the type of their field, as typed', async () => {
   });
 });
 
+test('text with a colon needs no quotes in a list that takes text', async () => {
+  const text = `${SHOP.trimEnd()}
+    http:
+      auth:
+        oauth2:
+          tokenUrl: https://login.example/token
+          clientId: monitor
+          clientSecret: { secret: not-a-real-one }
+          scopes: [orders:read, urn:shop:orders]
+routing:
+  notify:
+    - people:all
+`;
+  const scopes = ['orders:read', 'urn:shop:orders'];
+  expect(await load(text)).toMatchObject({
+    ok: true,
+    loaded: {
+      body: {
+        monitors: [{ http: { auth: { oauth2: { scopes } } } }],
+        routing: { notify: ['people:all'] },
+      },
+    },
+  });
+});
+
+test('an export loads even if its text looks like a mistake', async () => {
+  const monitors = ['\u201cShop\u201d', 'Paris:\u00a0caisse'].map((name) => ({
+    name,
+    url: 'https://shop.example/',
+  }));
+  const text = yamlOf({ apiVersion: 'trustmonitor/v1', monitors });
+  expect(await load(text)).toMatchObject({ ok: true, loaded: { body: { monitors } } });
+});
+
 describe('the cause is named:', () => {
   test.each([
     [
@@ -74,6 +109,7 @@ describe('the cause is named:', () => {
     ['a code fence', `\`\`\`yaml\n${SHOP}\`\`\`\n`, 1, 'code fence'],
     ['typographic quotes', SHOP.replace('Shop', '\u201cShop\u201d'), 3, 'write "Shop"'],
     ['a wide colon', SHOP.replace('name: ', 'name\uff1a'), 3, 'wide one'],
+    ['no space after a key', `${HEAD}monitors:\n  - name:Shop\n`, 3, 'no space after its colon'],
     ['tabs', SHOP.replace('    url', '\turl'), 4, 'Tabs'],
   ])('%s', async (_name, text, line, what) => {
     const result = await load(text);

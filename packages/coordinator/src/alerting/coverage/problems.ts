@@ -30,7 +30,7 @@ interface ShiftNotice {
 
 export const routedPersonNotice = (email: string, why: string): ShiftNotice => ({
   subject: email,
-  detail: `A routing rule names ${email}, who ${why}. Alerts go to the team instead`,
+  detail: `A routing rule names ${email}, who ${why}. Alerts go to the fallback recipients instead`,
 });
 
 const OR_MARK = `If that is intended, add the label ${SILENT_LABEL.name}=${SILENT_LABEL.value}.`;
@@ -97,7 +97,7 @@ export const unreachable = (name: string, why: string, notice: Problem['notice']
   says: ['misses the person to page', 'miss the person to page'],
   detail: why,
   remedy:
-    'Put somebody on call who has a working personal channel and a role for these alerts. Until then, they go to the team instead.',
+    'Put somebody on call who has a working personal channel and a role for these alerts. Until then, they go to the fallback recipients instead.',
   notice,
 });
 

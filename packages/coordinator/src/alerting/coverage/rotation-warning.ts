@@ -41,7 +41,7 @@ export function describeMissedShift(
   const what = reasons === '' ? 'Nobody is on call' : 'Nobody can be reached';
   return [
     `${what} in ${nameOf(rotation)} ${when}${reasons && `: ${reasons}`}`,
-    'Its alerts go to the team instead',
+    'Its alerts go to the fallback recipients instead',
     ...rotation.skipped
       .slice(0, people.length === 0 ? 1 : 0)
       .map((one) => `Skipped in its calendar: ${one}`),

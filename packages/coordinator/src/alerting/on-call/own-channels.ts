@@ -25,7 +25,7 @@ import {
 import { defaultRows, loadPeople, toChannel, type Person, type PersonalChannel } from './people.ts';
 import { newPersonalId, readDelay, readPersonalChannel } from './personal-input.ts';
 
-export const NO_SENDER = 'The team has no channel to send this through.';
+export const NO_SENDER = 'There is no shared channel to send this through.';
 const PUBLIC_ONLY =
   'With your role, a personal channel reaches only public addresses. Use one, or ask an admin for the role editor.';
 

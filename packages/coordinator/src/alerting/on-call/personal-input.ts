@@ -55,8 +55,8 @@ export function readPersonalChannel(
   if (!listWays(shared).includes(by)) {
     throw invalidInput(
       '/by',
-      `the team has no ${type} channel to send this through`,
-      'Ask an admin to add one, or choose a push or chat app.',
+      `there is no shared ${type} channel to send this through`,
+      'An admin can add one. Or choose a push or chat app.',
     );
   }
   return { afterMs, definition: { by, to }, sealedSecrets: {} };

@@ -54,8 +54,11 @@ export function teamRoutes(app: Router, { database, directory }: ApiContext): vo
     params: Path,
     body: TeamInput,
     response: { 200: TeamResource },
-    handler: async ({ params, body, actor }) =>
-      (await showing())(await saveTeam(database, params.id, body, actor)),
+    handler: async ({ params, body, actor }) => {
+      // Saved first, so that the count includes the monitors that the selector takes in.
+      const team = await saveTeam(database, params.id, body, actor);
+      return (await showing())(team);
+    },
   });
 
   api.post('/v1/moves', {

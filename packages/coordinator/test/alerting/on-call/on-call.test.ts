@@ -302,7 +302,9 @@ test('a calendar says who is on call; its gap is a warning and falls back; a fai
   await routing({ notify: ['rotation:fed'] });
   const [fed] = await onCall();
   expect(fed).toMatchObject({ now: { people: [] }, next: { people: [{ name: 'ben' }] } });
-  expect(fed?.warning).toBe('Nobody is on call in fed now. Its alerts go to the team instead');
+  expect(fed?.warning).toBe(
+    'Nobody is on call in fed now. Its alerts go to the fallback recipients instead',
+  );
   await fail('shop');
   await first('team', 'shop');
 
