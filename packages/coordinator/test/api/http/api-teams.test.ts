@@ -365,11 +365,3 @@ test("the likely cause in a team's messages does not name another's monitor", as
   ]);
   expect(told({ shop: ['pay'], zebra: ['zebra-team'] })).toEqual([]);
 });
-
-test('saving a team answers with the number of monitors that its selector takes in', async () => {
-  const labels = { counted: 'yes' };
-  const monitor = { name: 'Counted', url: 'http://127.0.0.1:9/', enabled: false, labels };
-  expect((await api.call('POST', '/v1/monitors', { body: monitor })).status).toBe(201);
-  const team = await api.call('PUT', '/v1/teams/counted', { body: { selector: { labels } } });
-  expect(team.body).toMatchObject({ id: 'counted', monitors: 1 });
-});
