@@ -243,7 +243,7 @@ test('personal channels are private, and reach private addresses only for editor
   expect((await ada.call('DELETE', path)).status).toBe(404);
   expect((await api.call('GET', '/v1/channels')).text).not.toContain('person-');
   const sms = await cy.post('/v1/on-call/me/channels', { by: 'sms', to: '+4930123456' });
-  expect(sms.body.detail).toContain('no twilio channel');
+  expect(sms.body.detail).toContain('no shared twilio channel');
 });
 
 test("SMS goes through the team's account, with the link that acknowledges", async () => {
