@@ -4,17 +4,11 @@ import { change, emit, type Draft } from './draft.ts';
 import { weighFailures } from './intermittent.ts';
 import { awaitsOwn } from './lan.ts';
 import { leaveOutSilent } from './outside-regions.ts';
-import { OPENS_WITHIN_MS, heldUntil, slowSince } from './overlap-timeouts.ts';
+import { OPENS_WITHIN_MS, staysOpenUntil, slowSince } from './overlap-timeouts.ts';
 import { paceAfter } from './late-answers.ts';
 import { followReason } from './reason.ts';
-import {
-  forgetOverruled,
-  isHeldBack,
-  planFor,
-  settleHeldBack,
-  weighOpinion,
-} from './second-opinion.ts';
-import { settle } from './confirm-change.ts';
+import { forgetOverruled, isVetoed, planFor, applyVeto, weighOpinion } from './second-opinion.ts';
+import { applyRound } from './confirm-change.ts';
 import { decideRound } from './decide-round.ts';
 import { pauseAfter } from './turned-away.ts';
 import type { ClosedRound, MonitorState, OpenRound, Opinion } from './types.ts';
@@ -33,7 +27,7 @@ export function closeIfDecided(
   const { lingerMs, overlaps = false } = draft.state.config;
   // The only region that can measure may be waiting for a target that hangs.
   if (verdict === 'unknown' && overlaps && !final && hasSilent(round)) return false;
-  const deadlineAt = heldUntil(draft.state, round, verdict);
+  const deadlineAt = staysOpenUntil(draft.state, round, verdict);
   if (!final && lingerMs > 0 && hasSilent(round)) linger(draft, round, lingerMs);
   else if (deadlineAt > draft.state.clock)
     change(draft, { round: { ...round, resendAt: null, deadlineAt } });
@@ -103,11 +97,11 @@ function conclude(draft: Draft, round: OpenRound, closed: ClosedRound): void {
     isUp(closed.verdict) && state.config.overlaps === true ? paceAfter(state, round) : state.pace;
   change(draft, { round: null, pastRounds: withPastRound(state, round), pace });
   emit(draft, { type: 'round.closed', round: closed });
-  if (closed.second !== undefined && isHeldBack(closed)) {
-    settleHeldBack(draft, closed, closed.second);
+  if (closed.second !== undefined && isVetoed(closed)) {
+    applyVeto(draft, closed, closed.second);
     return;
   }
-  settle(draft, closed);
+  applyRound(draft, closed);
   leaveOutSilent(draft, closed);
   forgetOverruled(draft, closed);
   followReason(draft, closed);

@@ -1,7 +1,7 @@
 /**
- * Derives the standing (the last confirmed state), the visible verdict and the incident from rounds.
+ * Derives the confirmed state, the visible verdict and the incident from rounds.
  *
- *     standing   null -- one up --------------------------------> up
+ *     confirmed  null -- one up --------------------------------> up
  *                up, null -- confirmed partial -----------------> partial  incident if partialOpens
  *                up, partial, null -- confirmed down -----------> down     incident opens, or updates
  *                down -- recovered as far as partial -----------> partial  incident updates
@@ -10,16 +10,17 @@
  *
  *     visible    none       while the voter waits for a job's first ping
  *                unknown    after two undecided rounds in a row, or one that the target turned away,
- *                           until a round agrees with the standing or another standing is confirmed
- *                degraded   while the standing is up and failures are intermittent (`grey-failure.ts`)
- *                otherwise  the standing
+ *                           until a round agrees with the confirmed state or another state is confirmed
+ *                degraded   while the confirmed state is up and failures are intermittent (`grey-failure.ts`)
+ *                otherwise  the confirmed state
  *
- * An incident is open exactly while the standing is `down`, or a `partial` that opened one or followed
+ * An incident is open exactly while the confirmed state is `down`, or a `partial` that opened one or followed
  * a `down`. Undecided rounds change neither; they only start an unknown episode.
  */
 import type { Verdict } from '@trustmonitor/protocol';
+import { confirmedStateOf, stateOf } from './confirmed-state.ts';
 import { change, emit, type Draft } from './draft.ts';
-import { FULL_GREY, NO_GREY, addHealthy, addPassed, extraRounds } from './grey-failure.ts';
+import { FULL_GREY, NO_GREY, addHealthy, addTransient, extraRounds } from './grey-failure.ts';
 import { confirmsFrom } from './overlap-timeouts.ts';
 import {
   agreeingRounds,
@@ -27,12 +28,11 @@ import {
   extendStreak,
   failingThroughout,
   isConfirmed,
-  levelOf,
-  roundsFor,
+  thresholdFor,
 } from './streak.ts';
 import { failingGroups, silentGroups } from './decide-round.ts';
 import { wasTurnedAway } from './turned-away.ts';
-import type { ClosedRound, MonitorState, Standing, Streak, UnknownEpisode } from './types.ts';
+import type { ClosedRound, MonitorState, ConfirmedState, Streak, UnknownEpisode } from './types.ts';
 
 /** An alert about the monitoring itself waits for a second round, as any other does. */
 const UNKNOWN_ROUNDS = 2;
@@ -40,7 +40,7 @@ const UNKNOWN_ROUNDS = 2;
 /** When a first undecided round is tried again: soon, and never in a tight loop. */
 const UNKNOWN_RETRY_MS = 1_000;
 
-export function settle(draft: Draft, round: ClosedRound): void {
+export function applyRound(draft: Draft, round: ClosedRound): void {
   if (round.verdict === 'unknown') {
     if (round.votes.some(({ waits }) => waits)) noteWaiting(draft, round);
     else if (wasTurnedAway(round)) noteTurnedAway(draft, round);
@@ -48,14 +48,9 @@ export function settle(draft: Draft, round: ClosedRound): void {
     return;
   }
   noteDecided(draft, round);
-  const level = levelOf(round.verdict);
-  if (level === standingOf(draft.state)) agree(draft, round, level);
-  else differ(draft, round);
-}
-
-/** A new monitor is treated as `up`: failures need confirmation, and health does not. */
-function standingOf({ standing }: MonitorState): Standing {
-  return standing ?? 'up';
+  const confirmed = confirmedStateOf(draft.state);
+  if (stateOf(round.verdict) === confirmed) keepState(draft, round, confirmed);
+  else countTowardsChange(draft, round);
 }
 
 function noteUndecided(draft: Draft, round: ClosedRound): void {
@@ -84,21 +79,21 @@ function noteUndecided(draft: Draft, round: ClosedRound): void {
   });
   if (!alerts) return;
   emit(draft, { type: 'monitoring.unknown', since: before.since, at });
-  show(draft, 'unknown', round);
+  setVerdict(draft, 'unknown', round);
 }
 
 function noteTurnedAway(draft: Draft, round: ClosedRound): void {
   noteDecided(draft, round);
   const unknown = { since: round.openedAt, rounds: 0, alerted: false, turnedAway: true };
   change(draft, { unknown, wantsRoundAt: null });
-  show(draft, 'unknown', round);
+  setVerdict(draft, 'unknown', round);
 }
 
-/** The monitoring works, and the monitor is still new. */
+/** A job has not sent its first ping. The monitoring works, so the monitor stays new and does not become `unknown`. */
 function noteWaiting(draft: Draft, round: ClosedRound): void {
   noteDecided(draft, round);
-  const standing = draft.state.incident?.kind ?? null;
-  change(draft, { standing, verdict: standing, streak: null, wantsRoundAt: null });
+  const confirmed = draft.state.incident?.kind ?? null;
+  change(draft, { standing: confirmed, verdict: confirmed, streak: null, wantsRoundAt: null });
 }
 
 export function noteDecided(draft: Draft, round: ClosedRound): void {
@@ -108,17 +103,17 @@ export function noteDecided(draft: Draft, round: ClosedRound): void {
   change(draft, { unknown: null });
 }
 
-/** The round agrees with the standing, so any pending streak was transient. */
-function agree(draft: Draft, round: ClosedRound, level: Standing): void {
+/** The round agrees with the confirmed state, so any pending streak was transient. */
+function keepState(draft: Draft, round: ClosedRound, confirmed: ConfirmedState): void {
   const { streak, grey, upheldBy, incident, config } = draft.state;
-  change(draft, { standing: level, streak: null });
-  if (level === 'up' && config.spacingMs !== undefined) {
-    // One vote a round is no sample: the score would lag by half an hour, and delay the next outage.
+  change(draft, { standing: confirmed, streak: null });
+  if (confirmed === 'up' && config.spacingMs !== undefined) {
+    // Spaced rounds have one vote each, and 35 votes clear the score. It would lag by half an hour, and delay the next page.
     change(draft, { grey: { score: 0, on: round.verdict === 'degraded' } });
-  } else if (level === 'up') {
-    change(draft, { grey: addHealthy(addPassed(grey, streak?.rounds.length ?? 0), round) });
+  } else if (confirmed === 'up') {
+    change(draft, { grey: addHealthy(addTransient(grey, streak?.rounds.length ?? 0), round) });
   }
-  if (level === 'partial' && incident === null) {
+  if (confirmed === 'partial' && incident === null) {
     const { members, votes } = round;
     // Silence does not clear a group: it may well still see the failure.
     const suspects = [...failingGroups(members, votes), ...silentGroups(members, votes)];
@@ -126,32 +121,34 @@ function agree(draft: Draft, round: ClosedRound, level: Standing): void {
     change(draft, { upheldBy: upholding });
     if (upholding.length === 0) change(draft, { standing: 'up', grey: FULL_GREY });
   }
-  show(draft, visible(draft.state), round);
+  setVerdict(draft, visibleVerdict(draft.state), round);
 }
 
-/** The round differs from the standing: confirm the change, or schedule the next round. */
-function differ(draft: Draft, round: ClosedRound): void {
+/** The round differs from the confirmed state: confirm the change, or schedule the next round. */
+function countTowardsChange(draft: Draft, round: ClosedRound): void {
   const { state } = draft;
-  const from = standingOf(state);
-  const { streak, passed } = extendStreak(state.streak, round, from);
+  const from = confirmedStateOf(state);
+  const { streak, transient } = extendStreak(state.streak, round, from);
   change(draft, {
     streak,
-    grey: from === 'up' && passed > 0 ? addPassed(state.grey, passed) : state.grey,
+    grey: from === 'up' && transient > 0 ? addTransient(state.grey, transient) : state.grey,
   });
 
   const { policy } = state.config;
-  const policyRounds = roundsFor(policy, from, streak.towards);
-  // The score is 0 unless the standing is `up`, so it never delays a recovery.
-  const isHeld = draft.heldSince !== null && wouldOpen(draft.state);
-  const needed = policyRounds + extraRounds(state.grey) + (isHeld ? 1 : 0);
+  const policyRounds = thresholdFor(policy, from, streak.towards);
+  const isBraked = draft.brakedSince !== null && wouldOpen(draft.state);
+  // The grey score is 0 unless the confirmed state is `up`, so its extra rounds never delay a recovery.
+  const threshold = policyRounds + extraRounds(state.grey) + (isBraked ? 1 : 0);
   const agreeing = agreeingRounds(streak, from);
-  const isFresh = !isHeld || Math.min(round.openedAt, round.askedAt ?? Infinity) > draft.heldSince;
-  if (isFresh && isConfirmed(agreeing, needed, policy.confirmAfterMs)) {
+  // The brake suspects the agents' own connections, and only jobs sent since then made them test those.
+  const isFresh =
+    !isBraked || Math.min(round.openedAt, round.askedAt ?? Infinity) > draft.brakedSince;
+  if (isFresh && isConfirmed(agreeing, threshold, policy.confirmAfterMs)) {
     confirm(draft, streak.towards, agreeing, policyRounds);
   } else {
-    // A score that just reached the threshold shows at once.
-    if (state.verdict === 'up') show(draft, visible(draft.state), round);
-    change(draft, { wantsRoundAt: nextRoundAt(draft.state, streak, agreeing, needed) });
+    // The grey score may just have filled, and `degraded` needs no confirmation.
+    if (state.verdict === 'up') setVerdict(draft, visibleVerdict(draft.state), round);
+    change(draft, { wantsRoundAt: nextRoundAt(draft.state, streak, agreeing, threshold) });
   }
 }
 
@@ -169,37 +166,37 @@ function nextRoundAt(
   state: MonitorState,
   streak: Streak,
   agreeing: readonly ClosedRound[],
-  needed: number,
+  threshold: number,
 ): number | null {
   const [first] = agreeing;
   if (first === undefined || (state.grey.on && streak.towards === 'partial')) return null;
   const left = Math.max(confirmsFrom(state, first) - state.clock, 0);
-  return state.clock + Math.ceil(left / Math.max(needed - agreeing.length, 1));
+  return state.clock + Math.ceil(left / Math.max(threshold - agreeing.length, 1));
 }
 
 function confirm(
   draft: Draft,
-  standing: Standing,
+  confirmed: ConfirmedState,
   agreeing: readonly ClosedRound[],
   policyRounds: number,
 ): void {
   const { confirmAfterMs } = draft.state.config.policy;
   const rounds = decidingRounds(agreeing, policyRounds, confirmAfterMs);
   const last = rounds.at(-1);
-  if (last === undefined) throw new RangeError('a standing is confirmed by at least one round');
+  if (last === undefined) throw new RangeError('a state is confirmed by at least one round');
   change(draft, {
-    standing,
+    standing: confirmed,
     streak: null,
     grey: NO_GREY,
-    upheldBy: standing === 'partial' ? failingThroughout(agreeing) : [],
+    upheldBy: confirmed === 'partial' ? failingThroughout(agreeing) : [],
   });
-  show(draft, standing, last);
-  moveIncident(draft, standing, rounds, last);
+  setVerdict(draft, confirmed, last);
+  moveIncident(draft, confirmed, rounds, last);
 }
 
 function moveIncident(
   draft: Draft,
-  verdict: Standing,
+  verdict: ConfirmedState,
   rounds: readonly ClosedRound[],
   last: ClosedRound,
 ): void {
@@ -220,12 +217,12 @@ function moveIncident(
   }
 }
 
-function visible({ standing, grey }: MonitorState): Verdict {
-  const level = standing ?? 'up';
-  return level === 'up' && grey.on ? 'degraded' : level;
+function visibleVerdict(state: MonitorState): Verdict {
+  const confirmed = confirmedStateOf(state);
+  return confirmed === 'up' && state.grey.on ? 'degraded' : confirmed;
 }
 
-export function show(draft: Draft, verdict: Verdict, round: ClosedRound): void {
+export function setVerdict(draft: Draft, verdict: Verdict, round: ClosedRound): void {
   const from = draft.state.verdict;
   if (from === verdict) return;
   change(draft, { verdict });

@@ -6,7 +6,7 @@ export interface Draft {
   state: MonitorState;
   readonly effects: Effect[];
   /** While set, an incident needs one extra round, opened after this time. */
-  readonly heldSince: number | null;
+  readonly brakedSince: number | null;
 }
 
 export function change(draft: Draft, fields: Partial<MonitorState>): void {

@@ -10,7 +10,7 @@ import type {
   OpenIncident,
   Opinion,
   Phase,
-  Standing,
+  ConfirmedState,
 } from './types.ts';
 
 /** Members that are not to be asked. They remain members, so k is unchanged. */
@@ -110,7 +110,7 @@ export type Effect =
       readonly step: IncidentStep;
       /** As it is after the step. */
       readonly incident: OpenIncident;
-      readonly verdict: Standing;
+      readonly verdict: ConfirmedState;
       /** The agreeing rounds that decided it, oldest first: exactly what a record needs. */
       readonly rounds: readonly ClosedRound[];
       readonly at: number;

@@ -29,7 +29,7 @@
  */
 import type { ClosedRound, Grey } from './types.ts';
 
-const PASSED_FAILURE = 10;
+const TRANSIENT_FAILURE = 10;
 
 /** See the figures above. */
 const THRESHOLD = 35;
@@ -41,17 +41,17 @@ export const FULL_GREY: Grey = { score: THRESHOLD, on: true };
 
 /** Each recent transient failure requires one more confirming round. */
 export function extraRounds({ score }: Grey): number {
-  return Math.ceil(score / PASSED_FAILURE);
+  return Math.ceil(score / TRANSIENT_FAILURE);
 }
 
 /** Adds rounds whose failures were transient. */
-export function addPassed(grey: Grey, rounds: number): Grey {
-  return weigh(grey, rounds * PASSED_FAILURE);
+export function addTransient(grey: Grey, rounds: number): Grey {
+  return weigh(grey, rounds * TRANSIENT_FAILURE);
 }
 
-/** Adds an `up` or `degraded` round while the standing is `up`. */
+/** Adds an `up` or `degraded` round while the confirmed state is `up`. */
 export function addHealthy(grey: Grey, round: ClosedRound): Grey {
-  if (round.verdict === 'degraded') return addPassed(grey, 1);
+  if (round.verdict === 'degraded') return addTransient(grey, 1);
   return weigh(grey, -round.votes.filter(({ vote }) => vote === 'up').length);
 }
 

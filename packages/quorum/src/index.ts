@@ -1,10 +1,11 @@
 export { decideRound, requiredOf } from './decide-round.ts';
+export { confirmedStateOf, hasConfirmedState } from './confirmed-state.ts';
 export { wouldOpen } from './confirm-change.ts';
 export { initialState, nextWake, step, suspend } from './step.ts';
 export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap-timeouts.ts';
 export { LONGEST_HOLD_MS } from './late-answers.ts';
 export { regionsOutside } from './lan.ts';
-export { isHeldBack } from './second-opinion.ts';
+export { isVetoed, isVetoed as isHeldBack } from './second-opinion.ts';
 export { replay } from './replay.ts';
 export type {
   Effect,
@@ -27,7 +28,8 @@ export type {
   Opinion,
   SecondOpinion,
   Phase,
-  Standing,
+  ConfirmedState,
+  ConfirmedState as Standing,
   Streak,
   UnknownEpisode,
 } from './types.ts';

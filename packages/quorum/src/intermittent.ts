@@ -16,10 +16,10 @@ import { change, type Draft } from './draft.ts';
 import { wasTurnedAway } from './turned-away.ts';
 import type { ClosedRound, Intermittent } from './types.ts';
 
-const PASSED_FAILURE = 12;
+const TRANSIENT_FAILURE = 12;
 const FULL = 46;
 
-/** Call after the round has been settled. */
+/** Call after the round has been applied. */
 export function weighFailures(draft: Draft, round: ClosedRound): void {
   const { config, intermittent: before, wantsRoundAt } = draft.state;
   if (config.lookMs === undefined) {
@@ -46,7 +46,7 @@ export function weighFailures(draft: Draft, round: ClosedRound): void {
 function weigh({ score, on, failing }: Intermittent, { votes }: ClosedRound): Intermittent {
   const ups = votes.filter(({ vote }) => vote === 'up');
   const hasPassed = ups.some(({ region, retried }) => retried === true || failing.includes(region));
-  const next = Math.min(Math.max(score + (hasPassed ? PASSED_FAILURE : -ups.length), 0), FULL);
+  const next = Math.min(Math.max(score + (hasPassed ? TRANSIENT_FAILURE : -ups.length), 0), FULL);
   return {
     score: next,
     on: next === FULL || (on && next > 0),

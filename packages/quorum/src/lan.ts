@@ -9,6 +9,7 @@
  * cannot resolve the name.
  */
 import { OWN_REGION } from '@trustmonitor/protocol';
+import { hasConfirmedState } from './confirmed-state.ts';
 import type { CountedVote, Lan, MonitorState, OpenRound } from './types.ts';
 
 /** What is known after this vote. `reached`: the regions that are known to reach the target so far. */
@@ -43,8 +44,9 @@ export function showsOutside(lan: Lan | undefined, cast: CountedVote): boolean {
 }
 
 /** Whether others do not reach a new monitor, and the own agent has yet to say where it finds the target. */
-export function awaitsOwn({ lan, standing }: MonitorState, { asked, votes }: OpenRound): boolean {
-  if (lan !== undefined || standing !== null || !asked.includes(OWN_REGION)) return false;
+export function awaitsOwn(state: MonitorState, { asked, votes }: OpenRound): boolean {
+  if (state.lan !== undefined || hasConfirmedState(state) || !asked.includes(OWN_REGION))
+    return false;
   const hasVoted = votes.some(({ region }) => region === OWN_REGION);
   return !hasVoted && votes.some(({ vote }) => vote !== 'up');
 }

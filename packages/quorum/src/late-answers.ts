@@ -7,6 +7,7 @@
  * limit until no answer is late. So a healthy target gets at most 0.8 % more requests in the long run, whatever its answer
  * times, and up to about 30 more at first.
  */
+import { hasConfirmedState } from './confirmed-state.ts';
 import type { MonitorState, OpenRound, Pace } from './types.ts';
 
 /** How long an agent may hold a plain `up` back, to share a batch. It must arrive before it looks late. */
@@ -33,9 +34,12 @@ export function lateAfterMs({ pace }: MonitorState): number {
 }
 
 /** The pace after a round that found the target up. Undefined for a quick target without debt. */
-export function paceAfter({ pace, standing }: MonitorState, round: OpenRound): Pace | undefined {
+export function paceAfter(state: MonitorState, round: OpenRound): Pace | undefined {
+  const { pace } = state;
   const { answeredInMs = 0, hedged = 0, ahead = [], asked, votes } = round;
-  const risenMs = standing === null ? Infinity : Math.max(pace?.usualMs ?? 0, QUICK_MS) + RISE_MS;
+  const risenMs = hasConfirmedState(state)
+    ? Math.max(pace?.usualMs ?? 0, QUICK_MS) + RISE_MS
+    : Infinity;
   const usualMs = answeredInMs > QUICK_MS ? Math.min(answeredInMs, risenMs) : 0;
   // After a primary that never answers, the others would have been asked anyway.
   const hasAnswered = votes.some(({ region }) => region === asked[0]);

@@ -6,6 +6,7 @@
  * which votes show that a region is outside.
  */
 import { OWN_REGION, type Member } from '@trustmonitor/protocol';
+import { hasConfirmedState } from './confirmed-state.ts';
 import { change, type Draft } from './draft.ts';
 import { isOnTrial, learn, showsOutside } from './lan.ts';
 import { roundOf } from './overlap-timeouts.ts';
@@ -35,9 +36,9 @@ export function membersInside(
       ![outside?.regions ?? [], quarantined, drained].flat().includes(region),
   );
   if (outside === undefined) return { members, asksAll: hasNewcomer };
-  const isWell = verdict === 'up' && unknown === null;
+  const isHealthy = verdict === 'up' && unknown === null;
   const isStuck = verdict === 'unknown' && outside.waitMs === undefined;
-  const asksAll = (isWell || isStuck) && streak === null && clock >= outside.askAt;
+  const asksAll = (isHealthy || isStuck) && streak === null && clock >= outside.askAt;
   if (asksAll) {
     const waitMs = (outside.waitMs ?? ASK_AGAIN_MS) * IN_DOUBT.factor;
     const next =
@@ -55,11 +56,12 @@ export function membersInside(
 
 /** Notes what the votes say about the target's network. True if the open round has counted a vote from outside. */
 export function learnFrom(draft: Draft, id: string, votes: readonly CountedVote[]): boolean {
-  const { lan: before, round: open, standing, outside } = draft.state;
+  const { lan: before, round: open, outside } = draft.state;
   const { votes: earlier = [], members = [] } = roundOf(draft.state, id) ?? {};
   const reached = (): string[] => {
     // Regions that have long decided the monitor, as before an upgrade, are no strangers.
-    if (standing !== null && outside === undefined) return members.map(({ region }) => region);
+    if (hasConfirmedState(draft.state) && outside === undefined)
+      return members.map(({ region }) => region);
     return [...earlier, ...votes].flatMap(({ vote, region }) => (vote === 'up' ? [region] : []));
   };
   const lan = votes.reduce((known, vote) => learn(known, vote, reached), before);

@@ -15,7 +15,8 @@
 import type { Verdict } from '@trustmonitor/protocol';
 import { extraRounds } from './grey-failure.ts';
 import { lateAfterMs } from './late-answers.ts';
-import { agreeingRounds, levelOf } from './streak.ts';
+import { confirmedStateOf, hasConfirmedState, stateOf } from './confirmed-state.ts';
+import { agreeingRounds } from './streak.ts';
 import { mayBeDown } from './decide-round.ts';
 import type { ClosedRound, MonitorState, OpenRound } from './types.ts';
 
@@ -32,10 +33,11 @@ const SLOW_MS = 1_000;
 
 /** When the open round next asks for more because it is late; null if it will not. */
 export function lateAt(state: MonitorState): number | null {
-  const { round, config, standing, unknown } = state;
+  const { round, config, unknown } = state;
   if (round === null || config.overlaps !== true || round.patient === true) return null;
   // New and undecided monitors wait: they come in thousands when agents are overloaded.
-  if (standing === null || standing === 'down' || unknown !== null) return null;
+  if (!hasConfirmedState(state) || confirmedStateOf(state) === 'down' || unknown !== null)
+    return null;
   return hasAskedAll(round) ? aheadAt(state, round) : round.openedAt + lateAfterMs(state);
 }
 
@@ -55,7 +57,7 @@ export function roundOf({ round }: MonitorState, id: string): OpenRound | undefi
 }
 
 /** Until when a round whose verdict is certain stays open. */
-export function heldUntil(state: MonitorState, round: OpenRound, verdict: Verdict): number {
+export function staysOpenUntil(state: MonitorState, round: OpenRound, verdict: Verdict): number {
   if (verdict !== 'down' && verdict !== 'partial') return 0;
   return Math.max(spannedAt(state, round, verdict), successorAt(state, round));
 }
@@ -105,7 +107,7 @@ function earliestOpening(round: OpenRound): number {
 /** A record must show `confirmAfterMs` between two closes, also if the later round was the quicker one. */
 function spannedAt(state: MonitorState, round: OpenRound, verdict: 'down' | 'partial'): number {
   const [first] = failedRounds(state);
-  if (first === undefined || levelOf(verdict) !== state.streak?.towards) return 0;
+  if (first === undefined || stateOf(verdict) !== state.streak?.towards) return 0;
   if (round.askedAt < confirmsFrom(state, first)) return 0;
   return first.closedAt + state.config.policy.confirmAfterMs;
 }
@@ -116,6 +118,6 @@ function successorAt({ clock }: MonitorState, { ahead, askedAt }: OpenRound): nu
   return opensAt - clock <= clock - askedAt ? opensAt : 0;
 }
 
-function failedRounds({ streak, standing }: MonitorState): readonly ClosedRound[] {
-  return streak === null ? [] : agreeingRounds(streak, standing ?? 'up');
+function failedRounds(state: MonitorState): readonly ClosedRound[] {
+  return state.streak === null ? [] : agreeingRounds(state.streak, confirmedStateOf(state));
 }

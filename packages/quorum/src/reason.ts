@@ -11,7 +11,7 @@ import type { ClosedRound } from './types.ts';
 
 const RETURNS_AFTER_MS = 600_000;
 
-/** Call after the round has been settled. */
+/** Call after the round has been applied. */
 export function followReason(draft: Draft, round: ClosedRound): void {
   const { incident, reason, config, wantsRoundAt } = draft.state;
   if (incident === null) {
@@ -24,9 +24,11 @@ export function followReason(draft: Draft, round: ClosedRound): void {
     kinds: [...kinds.filter((one) => one !== kind), ...(kind === undefined ? [] : [kind])],
     returns,
   };
-  // A step of the incident has just told its reason.
-  const isTold = draft.effects.some((one) => one.type === 'incident' && one.at === round.closedAt);
-  if (kind === undefined || kind === kinds.at(-1) || isTold || kinds.length === 0) {
+  // A step of the incident has just announced its reason, so an update would repeat it.
+  const isAnnounced = draft.effects.some(
+    (one) => one.type === 'incident' && one.at === round.closedAt,
+  );
+  if (kind === undefined || kind === kinds.at(-1) || isAnnounced || kinds.length === 0) {
     change(draft, { reason: known });
     return;
   }

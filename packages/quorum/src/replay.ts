@@ -27,7 +27,7 @@ export interface ReplayClaim {
   readonly step: IncidentStep;
   /** The verdict the step led to: `up` for `resolve`. */
   readonly verdict: Verdict;
-  /** The standing before the step: the incident's kind, or null for `open`. */
+  /** The confirmed state before the step: the incident's kind, or null for `open`. */
   readonly standing: 'down' | 'partial' | null;
 }
 
@@ -44,7 +44,7 @@ type IncidentEffect = Extract<Effect, { type: 'incident' }>;
 
 /** Runs the engine over the claim's rounds. Never throws for a claim that fits its type. */
 export function replay(claim: ReplayClaim): Replayed {
-  let state = standingBefore(claim);
+  let state = stateBefore(claim);
   const rounds: { round: string; verdict: Replayed['rounds'][number]['verdict'] }[] = [];
   const steps: { effect: IncidentEffect; round: string }[] = [];
   const reasons = disorder(claim.rounds);
@@ -67,14 +67,14 @@ export function replay(claim: ReplayClaim): Replayed {
 }
 
 /** The state that the record's step started from. */
-function standingBefore({ policy, standing }: ReplayClaim): MonitorState {
+function stateBefore({ policy, standing: confirmed }: ReplayClaim): MonitorState {
   const state = initialState(0, { policy, mode: 'all', jobMs: 0, settleMs: 0, lingerMs: 0 });
-  if (standing === null) return state;
+  if (confirmed === null) return state;
   return {
     ...state,
-    verdict: standing,
-    standing,
-    incident: { id: '', kind: standing, openedAt: 0 },
+    verdict: confirmed,
+    standing: confirmed,
+    incident: { id: '', kind: confirmed, openedAt: 0 },
   };
 }
 

@@ -33,7 +33,7 @@ import { leaves, membersInside } from './outside-regions.ts';
 import { hasAskedAll, spareIdAt } from './overlap-timeouts.ts';
 import { NO_ANSWER } from './second-opinion.ts';
 import { requiredOf } from './decide-round.ts';
-import { holdsBack, isRateLimited, wasReached } from './turned-away.ts';
+import { deferWhilePaused, isRateLimited, wasReached } from './turned-away.ts';
 import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
 import { countVote } from './accept-vote.ts';
@@ -47,7 +47,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
     emit(draft, { type: 'round.skipped', round: due.round, open: state.round.id, at });
     return;
   }
-  if (holdsBack(draft)) return;
+  if (deferWhilePaused(draft)) return;
   const inside = membersInside(draft, due);
   const members = inOrder(inside.members);
   const required = requiredOf(state.config.policy.quorum, inside.members);

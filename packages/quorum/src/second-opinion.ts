@@ -1,7 +1,7 @@
 /**
  * Borrowed places: functions and relays that are asked only to verify a failure or a recovery.
  *
- *     decided   -- the own regions would change the standing ---> borrowing   ask the borrowed places
+ *     decided   -- the own regions would change the state ------> borrowing   ask the borrowed places
  *     borrowing -- they agree ---------------------------------> closed      `confirmed`
  *     borrowing -- none of them votes, or the deadline --------> closed      `unconfirmed`; the own verdict stands
  *     borrowing -- they disagree ------------------------------> closed      `overruled`; nothing changes
@@ -9,14 +9,14 @@
  *     decided   -- the same was overruled a moment ago --------> closed      `overruled`, without asking
  *
  * A function signs its vote, so it becomes a member of the round, and is asked in every round that a record may list.
- * A relay signs nothing. It is asked only in the round that decides, and its votes can hold a change back but never
+ * A relay signs nothing. It is asked only in the round that decides, and its votes can veto a change but never
  * cause one: every incident follows from signed votes alone, as verifiers demand.
  * So that this gives no function a veto, functions that the other groups outvote are left out of the next look.
  */
 import type { Member, Verdict } from '@trustmonitor/protocol';
 import { change, type Draft } from './draft.ts';
-import { noteDecided, settle, show } from './confirm-change.ts';
-import { levelOf } from './streak.ts';
+import { noteDecided, applyRound, setVerdict } from './confirm-change.ts';
+import { confirmedStateOf, stateOf } from './confirmed-state.ts';
 import { decideRound, requiredOf } from './decide-round.ts';
 import type {
   Borrowing,
@@ -31,10 +31,10 @@ import type {
 /** An overruled change is verified again after as long as it has lasted, within these limits. */
 const SHORTEST_PAUSE_MS = 30_000;
 const LONGEST_PAUSE_MS = 300_000;
-/** While nobody can be asked again, the last opinion stands this long. */
-const STANDS_FOR_MS = 900_000;
+/** While nobody can be asked again, the last opinion applies this long. */
+const OPINION_VALID_MS = 900_000;
 /** A target may block borrowed places permanently, and its incident must still end. */
-const LONGEST_HELD_RECOVERY_MS = 300_000;
+const LONGEST_RECOVERY_VETO_MS = 300_000;
 
 export const NO_ANSWER: Opinion = { relayed: [], why: 'no borrowed place answered in time' };
 
@@ -46,16 +46,16 @@ export function planFor(
 ): Borrowing | ClosedRound {
   const { streak, clock, config } = draft.state;
   if (!isChange(draft.state, round.verdict)) return round;
-  // One failing group would open an incident, so several must not be held back.
+  // One failing group would open an incident, so the failure of several must not be vetoed.
   if (round.verdict === 'down' && config.policy.partialOpens && !isAlone(round)) return round;
   const overruled = overruledLike(draft.state, round);
   if (overruled !== undefined) {
-    if (round.verdict !== 'down' && clock - overruled.since >= LONGEST_HELD_RECOVERY_MS) {
+    if (round.verdict !== 'down' && clock - overruled.since >= LONGEST_RECOVERY_VETO_MS) {
       const why = 'borrowed places still saw it fail';
       return { ...round, second: { outcome: 'unconfirmed', own: 'up', relayed: [], why } };
     }
     if (streak === null) {
-      if (clock < overruled.askAt) return held(draft.state, round, overruled.second);
+      if (clock < overruled.askAt) return vetoed(draft.state, round, overruled.second);
       const leavesOut = relays && overruled.second.outvotesFunctions === true;
       return { own: round.verdict, members: leavesOut ? [] : members, relays };
     }
@@ -88,7 +88,7 @@ export function weighOpinion(
     members.every((member) => member.region !== region && member.group !== group),
   );
   const cast = relayed.filter(({ vote }) => vote !== 'abstain');
-  const told = { own: sideOf(own), relayed, why: opinion.why };
+  const reported = { own: sideOf(own), relayed, why: opinion.why };
   if (signers.length + cast.length === 0) return withoutVotes(state, own, { ...opinion, relayed });
 
   const rule = state.config.policy.quorum;
@@ -101,14 +101,14 @@ export function weighOpinion(
   );
   const round = { ...own, members, required: requiredOf(rule, members) };
   if (own.verdict === 'down' && signed === 'down' && overall === 'down') {
-    return { ...round, second: { ...told, outcome: 'confirmed' } };
+    return { ...round, second: { ...reported, outcome: 'confirmed' } };
   }
   if (own.verdict !== 'down' && (signed === 'up' || signed === 'degraded') && overall !== 'down') {
-    return { ...round, verdict: signed, second: { ...told, outcome: 'confirmed' } };
+    return { ...round, verdict: signed, second: { ...reported, outcome: 'confirmed' } };
   }
   const isOutvoted = own.verdict === 'down' && overall === 'down';
-  return held(state, round, {
-    ...told,
+  return vetoed(state, round, {
+    ...reported,
     outcome: 'overruled',
     ...(isOutvoted && { outvotesFunctions: true as const }),
   });
@@ -117,31 +117,31 @@ export function weighOpinion(
 function withoutVotes(state: MonitorState, own: ClosedRound, opinion: Opinion): ClosedRound {
   const overruled = overruledLike(state, own);
   const { relayed, why, isOwnLink = false } = opinion;
-  const told = { own: sideOf(own), relayed, why };
-  // What showed that the link works during this failure need not show it again in each confirming round.
+  const reported = { own: sideOf(own), relayed, why };
+  // What showed that the link works during this failure need not setVerdict it again in each confirming round.
   const hasWorked = state.streak?.rounds.some(({ second }) => second !== undefined) === true;
   // Several groups have several links.
   if (isOwnLink && !hasWorked && isAlone(own) && own.verdict === 'down') {
-    return held(state, own, { ...told, outcome: 'own_link' });
+    return vetoed(state, own, { ...reported, outcome: 'own_link' });
   }
   if (
     state.streak === null &&
     overruled?.second.outcome === 'overruled' &&
     overruled.second.outvotesFunctions !== true &&
-    state.clock - overruled.heardAt < STANDS_FOR_MS
+    state.clock - overruled.heardAt < OPINION_VALID_MS
   ) {
-    return held(state, own, overruled.second);
+    return vetoed(state, own, overruled.second);
   }
-  return { ...own, second: { ...told, outcome: 'unconfirmed' } };
+  return { ...own, second: { ...reported, outcome: 'unconfirmed' } };
 }
 
 /** Whether the second opinion kept the round from changing anything. */
-export function isHeldBack({ second }: Pick<ClosedRound, 'second'>): boolean {
+export function isVetoed({ second }: Pick<ClosedRound, 'second'>): boolean {
   return second?.outcome === 'overruled' || second?.outcome === 'own_link';
 }
 
-/** Settles a round that `isHeldBack`. It joins no streak, so no record ever lists it. */
-export function settleHeldBack(draft: Draft, round: ClosedRound, second: SecondOpinion): void {
+/** Applies a round that `isVetoed`. It joins no streak, so no record ever lists it. */
+export function applyVeto(draft: Draft, round: ClosedRound, second: SecondOpinion): void {
   const { overruled: before, clock } = draft.state;
   const isNew = before?.second !== second;
   const since = before?.second.own === second.own ? before.since : clock;
@@ -158,20 +158,24 @@ export function settleHeldBack(draft: Draft, round: ClosedRound, second: SecondO
   };
   noteDecided(draft, round);
   change(draft, { overruled, streak: null, wantsRoundAt: null });
-  show(draft, round.verdict, round);
+  setVerdict(draft, round.verdict, round);
 }
 
 /** Call for every other round. An undecided one says nothing about what was overruled. */
 export function forgetOverruled(draft: Draft, { verdict }: ClosedRound): void {
   const { overruled, incident } = draft.state;
   if (overruled === undefined || verdict === 'unknown') return;
-  // The limit runs from the first refusal, or a place that agrees now and then would hold a recovery back for ever.
-  const isRecovery = overruled.second.own === 'up' && levelOf(verdict) === 'up';
+  // The limit runs from the first refusal, or a place that agrees now and then could veto a recovery permanently.
+  const isRecovery = overruled.second.own === 'up' && stateOf(verdict) === 'up';
   if (incident !== null && isRecovery) return;
   change(draft, { overruled: undefined });
 }
 
-function held({ incident }: MonitorState, round: ClosedRound, second: SecondOpinion): ClosedRound {
+function vetoed(
+  { incident }: MonitorState,
+  round: ClosedRound,
+  second: SecondOpinion,
+): ClosedRound {
   const verdict = incident?.kind ?? (second.outcome === 'own_link' ? 'unknown' : 'partial');
   return { ...round, verdict, second };
 }
@@ -185,14 +189,14 @@ function overruledLike({ overruled }: MonitorState, round: ClosedRound): Overrul
   return overruled?.second.own === sideOf(round) ? overruled : undefined;
 }
 
-function isChange({ standing, incident }: MonitorState, verdict: Verdict): boolean {
-  if (verdict === 'down') return standing !== 'down';
-  return (verdict === 'up' || verdict === 'degraded') && incident !== null;
+function isChange(state: MonitorState, verdict: Verdict): boolean {
+  if (verdict === 'down') return confirmedStateOf(state) !== 'down';
+  return (verdict === 'up' || verdict === 'degraded') && state.incident !== null;
 }
 
-function wouldDecide({ state, heldSince }: Draft, round: ClosedRound): boolean {
-  const trial: Draft = { state, heldSince, effects: [] };
-  settle(trial, round);
+function wouldDecide({ state, brakedSince }: Draft, round: ClosedRound): boolean {
+  const trial: Draft = { state, brakedSince, effects: [] };
+  applyRound(trial, round);
   return trial.effects.some(({ type }) => type === 'incident');
 }
 

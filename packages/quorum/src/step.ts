@@ -41,15 +41,16 @@ export function initialState(revision: number, config: EngineConfig): MonitorSta
  * Applies one event without mutating its arguments. An out-of-order event is treated as happening at the latest time
  * seen, so a clock that jumps back only delays decisions.
  *
- * While `heldSince` (milliseconds) is set, an incident needs one extra agreeing round, and the last must have opened
+ * The coordinator sets `brakedSince` (milliseconds) when many monitors fail at once, which suggests a fault of the
+ * agents. While it is set, an incident needs one extra agreeing round, and the last must have opened
  * after that time. Records list only the rounds that the policy requires, so verifiers are unaffected.
  */
 export function step(
   state: MonitorState,
   event: EngineEvent,
-  heldSince: number | null = null,
+  brakedSince: number | null = null,
 ): Stepped {
-  const draft: Draft = { state, effects: [], heldSince };
+  const draft: Draft = { state, effects: [], brakedSince };
   change(draft, { clock: Math.max(state.clock, event.at) });
   switch (event.type) {
     case 'round.due':
@@ -124,18 +125,18 @@ function castOf(cast: CountedVote): CountedVote {
   };
 }
 
-/** Discards the old revision's rounds, which say nothing about the new one. An open incident and its standing stay. */
+/** Discards the old revision's rounds, which say nothing about the new one. An open incident and its state stay. */
 function revise(draft: Draft, event: Extract<EngineEvent, { type: 'revised' }>): void {
   const { revision, config } = event;
   const { incident, unknown, clock, lan, standing: before } = draft.state;
-  const standing = incident?.kind ?? null;
-  const isWell = before === 'up' && draft.state.streak === null;
+  const confirmed = incident?.kind ?? null;
+  const isHealthy = before === 'up' && draft.state.streak === null;
   change(draft, {
     ...suspend(draft.state),
     revision,
     config,
-    standing,
-    verdict: unknown?.alerted === true || unknown?.turnedAway === true ? 'unknown' : standing,
+    standing: confirmed,
+    verdict: unknown?.alerted === true || unknown?.turnedAway === true ? 'unknown' : confirmed,
     streak: null,
     overruled: undefined,
     upheldBy: [],
@@ -144,6 +145,6 @@ function revise(draft: Draft, event: Extract<EngineEvent, { type: 'revised' }>):
     pausedUntil: 0,
     outside: undefined,
     // An edit must not turn the regions that see an outage, or the one that it causes, into strangers.
-    lan: (event.isSameHost ?? !isWell) ? lan : undefined,
+    lan: (event.isSameHost ?? !isHealthy) ? lan : undefined,
   });
 }

@@ -1,13 +1,13 @@
 /**
- * Streaks: consecutive rounds that disagree with the standing.
+ * Streaks: consecutive rounds that disagree with the confirmed state.
  *
  * Verdicts are ordered `up` < `partial` < `down` (`degraded` is an `up`). A streak is a run of decided
- * rounds on the same side of the standing; a round at the standing or on its other side ends it.
+ * rounds that are all worse, or all better, than the confirmed state. Any other decided round ends it.
  * `unknown` rounds are skipped. A change of membership restarts the count, so that a record has a
  * single membership.
  *
  * The latest round sets the streak's direction. Counting back from it, rounds agree while they are
- * *at least as far* from the standing:
+ * *at least as far* from the confirmed state:
  *
  *     from up     down, partial          two agree on partial, which down implies
  *                 partial, down          one agrees on down
@@ -20,10 +20,11 @@
  * between groups are handled by `grey-failure.ts`.
  */
 import type { DecisionPolicy, Verdict } from '@trustmonitor/protocol';
+import { stateOf } from './confirmed-state.ts';
 import { failingGroups } from './decide-round.ts';
-import type { ClosedRound, Standing, Streak } from './types.ts';
+import type { ClosedRound, ConfirmedState, Streak } from './types.ts';
 
-const SEVERITY = { up: 0, partial: 1, down: 2 } as const satisfies Record<Standing, number>;
+const SEVERITY = { up: 0, partial: 1, down: 2 } as const satisfies Record<ConfirmedState, number>;
 
 /**
  * A streak can grow without end only while `confirmAfterMs` spans many intervals. Its first
@@ -31,17 +32,13 @@ const SEVERITY = { up: 0, partial: 1, down: 2 } as const satisfies Record<Standi
  */
 const MAX_ROUNDS = 64;
 
-export function levelOf(verdict: Exclude<Verdict, 'unknown'>): Standing {
-  return verdict === 'degraded' ? 'up' : verdict;
-}
-
-/** Appends a round that differs from the standing `from`. `passed` counts the rounds dropped as transient. */
+/** Appends a round that differs from the confirmed state `from`. `transient` counts the rounds that no longer count. */
 export function extendStreak(
   streak: Streak | null,
   round: ClosedRound,
-  from: Standing,
-): { streak: Streak; passed: number } {
-  const towards = levelOfRound(round);
+  from: ConfirmedState,
+): { streak: Streak; transient: number } {
+  const towards = stateOfRound(round);
   const earlier = streak?.rounds ?? [];
   const last = earlier.at(-1);
   const all = last !== undefined && sameMembers(last, round) ? [...earlier, round] : [round];
@@ -50,11 +47,11 @@ export function extendStreak(
   const kept = all.slice(Math.min(since, agreeingSince(all, 'partial', from)));
   const rounds = bounded(kept, agreeingSince(kept, towards, from));
   const firstAt = all[since]?.closedAt ?? round.closedAt;
-  return { streak: { towards, rounds, firstAt }, passed: all.length - kept.length };
+  return { streak: { towards, rounds, firstAt }, transient: all.length - kept.length };
 }
 
 /** The rounds of the streak that agree with its direction, oldest first. */
-export function agreeingRounds(streak: Streak, from: Standing): readonly ClosedRound[] {
+export function agreeingRounds(streak: Streak, from: ConfirmedState): readonly ClosedRound[] {
   return streak.rounds.slice(agreeingSince(streak.rounds, streak.towards, from));
 }
 
@@ -67,13 +64,13 @@ export function agreeingRounds(streak: Streak, from: Standing): readonly ClosedR
  */
 export function isConfirmed(
   agreeing: readonly ClosedRound[],
-  needed: number,
+  threshold: number,
   afterMs: number,
 ): boolean {
   const first = agreeing[0];
   const last = agreeing.at(-1);
   if (first === undefined || last === undefined) return false;
-  return agreeing.length >= needed && last.closedAt - first.closedAt >= afterMs;
+  return agreeing.length >= threshold && last.closedAt - first.closedAt >= afterMs;
 }
 
 /** The minimal rounds that satisfy the policy: the first for the span, and the latest for the count. */
@@ -94,13 +91,17 @@ export function failingThroughout(rounds: readonly ClosedRound[]): string[] {
   return (first ?? []).filter((group) => rest.every((groups) => groups.includes(group)));
 }
 
-/** How many agreeing rounds the policy asks for on the way from one standing to another. */
-export function roundsFor(policy: DecisionPolicy, from: Standing, towards: Standing): number {
+/** How many rounds in a row confirm a change: the failure threshold if it is for the worse, else the recovery threshold. */
+export function thresholdFor(
+  policy: DecisionPolicy,
+  from: ConfirmedState,
+  towards: ConfirmedState,
+): number {
   return SEVERITY[towards] > SEVERITY[from] ? policy.confirmRounds : policy.recoverRounds;
 }
 
-function levelOfRound({ verdict }: ClosedRound): Standing {
-  return verdict === 'unknown' ? 'up' : levelOf(verdict);
+function stateOfRound({ verdict }: ClosedRound): ConfirmedState {
+  return verdict === 'unknown' ? 'up' : stateOf(verdict);
 }
 
 function sameMembers(a: ClosedRound, b: ClosedRound): boolean {
@@ -110,10 +111,14 @@ function sameMembers(a: ClosedRound, b: ClosedRound): boolean {
 }
 
 /** The index from which all rounds agree with `towards`; the number of rounds if none does. */
-function agreeingSince(rounds: readonly ClosedRound[], towards: Standing, from: Standing): number {
+function agreeingSince(
+  rounds: readonly ClosedRound[],
+  towards: ConfirmedState,
+  from: ConfirmedState,
+): number {
   const worse = SEVERITY[towards] > SEVERITY[from];
   const agrees = (round: ClosedRound): boolean => {
-    const beyond = SEVERITY[levelOfRound(round)] - SEVERITY[towards];
+    const beyond = SEVERITY[stateOfRound(round)] - SEVERITY[towards];
     return worse ? beyond >= 0 : beyond <= 0;
   };
   let since = rounds.length;

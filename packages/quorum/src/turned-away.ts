@@ -38,7 +38,7 @@ export function pauseAfter(draft: Draft, { votes, verdict, closedAt }: ClosedRou
 }
 
 /** True during a pause. A round that the engine wants moves to its end. */
-export function holdsBack(draft: Draft): boolean {
+export function deferWhilePaused(draft: Draft): boolean {
   const { pausedUntil = 0, clock, wantsRoundAt, config } = draft.state;
   if (clock >= pausedUntil) return false;
   // An interval as short as the spacing would otherwise lose every second round.

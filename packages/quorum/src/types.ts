@@ -55,7 +55,7 @@ export interface CountedVote {
   readonly finds?: Lan['finds'] | 'public';
   /** How long a 429 asks all regions to wait. */
   readonly retryAfterMs?: number;
-  /** How long a 503 asks to wait. It holds back only the extra rounds of `intermittent.ts`. */
+  /** How long a 503 asks to wait. It delays only the extra rounds of `intermittent.ts`. */
   readonly unavailableMs?: number;
   /** The vote abstains because there is nothing to judge yet: a job before its first ping. */
   readonly waits?: true;
@@ -95,7 +95,7 @@ export interface SecondOpinion extends Omit<Opinion, 'isOwnLink'> {
   readonly outvotesFunctions?: true;
 }
 
-/** A change that the own regions keep seeing, and that a second opinion holds back. */
+/** A change that the own regions keep seeing, and that a second opinion vetoes. */
 export interface Overruled {
   readonly second: SecondOpinion;
   readonly since: number;
@@ -161,13 +161,13 @@ export interface ClosedRound {
   readonly second?: SecondOpinion;
 }
 
-/** A confirmed state. `degraded` and `unknown` are displayed on top of it. */
-export type Standing = 'up' | 'partial' | 'down';
+/** See `confirmed-state.ts`. */
+export type ConfirmedState = 'up' | 'partial' | 'down';
 
-/** Consecutive decided rounds on the same side of the standing. */
+/** Consecutive decided rounds that are all worse, or all better, than the confirmed state. */
 export interface Streak {
-  /** The latest round's verdict: the candidate for the next standing. */
-  readonly towards: Standing;
+  /** The latest round's verdict: the candidate for the next confirmed state. */
+  readonly towards: ConfirmedState;
   /** Oldest first. Bounded: see `streak.ts`. */
   readonly rounds: readonly ClosedRound[];
   /** When the first round that agrees with `towards` closed. */
@@ -236,12 +236,12 @@ export interface MonitorState {
   readonly clock: number;
   /** The visible verdict; null before the first. */
   readonly verdict: Verdict | null;
-  /** The last confirmed state; null before the first. */
-  readonly standing: Standing | null;
+  /** The confirmed state; null before the first. Read it through `confirmed-state.ts`. */
+  readonly standing: ConfirmedState | null;
   readonly round: OpenRound | null;
   readonly streak: Streak | null;
   readonly incident: OpenIncident | null;
-  /** Groups that failed in every round of the standing `partial`; empty otherwise. */
+  /** Groups that failed in every round of a confirmed `partial`; empty otherwise. */
   readonly upheldBy: readonly string[];
   readonly grey: Grey;
   readonly pace?: Pace | undefined;

@@ -1,5 +1,6 @@
 /** Which of a round's members are asked, and which one first. */
 import type { Member } from '@trustmonitor/protocol';
+import { confirmedStateOf } from './confirmed-state.ts';
 import type { EngineEvent, Excluded } from './events.ts';
 import type { MonitorState } from './types.ts';
 
@@ -39,13 +40,13 @@ export function nextPrimary(
 
 /** One region's vote is enough only while the monitor is fully healthy. */
 export function rotates(state: MonitorState): boolean {
-  const { config, verdict, standing, streak, unknown, grey, intermittent } = state;
+  const { config, verdict, streak, unknown, grey, intermittent } = state;
   // A target that turns regions away must not get more requests than a healthy one.
-  const isWell =
+  const isHealthy =
     unknown === null
       ? verdict === 'up'
-      : unknown.turnedAway === true && (standing ?? 'up') === 'up';
+      : unknown.turnedAway === true && confirmedStateOf(state) === 'up';
   const isSuspect =
     streak !== null || grey.score > 0 || (intermittent !== undefined && unknown === null);
-  return config.mode === 'rotate' && isWell && !isSuspect;
+  return config.mode === 'rotate' && isHealthy && !isSuspect;
 }

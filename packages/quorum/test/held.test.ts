@@ -11,11 +11,16 @@ interface Run {
   readonly rounds: number;
   readonly afterMs: number;
   readonly votes: readonly Vote[];
-  readonly heldSince: number | null;
+  readonly brakedSince: number | null;
 }
 
 /** Runs one unanimous round per second until an incident opens. */
-function run({ rounds, afterMs, votes, heldSince }: Run): { opening: Opening; nth: number } | null {
+function run({
+  rounds,
+  afterMs,
+  votes,
+  brakedSince,
+}: Run): { opening: Opening; nth: number } | null {
   const policy = {
     quorum: 'majority',
     confirmRounds: rounds,
@@ -29,7 +34,7 @@ function run({ rounds, afterMs, votes, heldSince }: Run): { opening: Opening; nt
     const at = 1_000 * (nth + 1);
     const round = `00000000-0000-7000-8000-${String(nth).padStart(12, '0')}`;
     // The hold begins between two rounds, so earlier rounds are unaffected.
-    const held = heldSince !== null && at > heldSince ? heldSince : null;
+    const held = brakedSince !== null && at > brakedSince ? brakedSince : null;
     state = step(state, { type: 'round.due', at, round, members: MEMBERS }, held).state;
     const cast = MEMBERS.map(({ region }) => ({ region, agent: region, vote, slow: false }));
     const stepped = step(state, { type: 'votes', at: at + 10, round, votes: cast }, held);
@@ -53,17 +58,17 @@ test('a hold only delays an incident, requires a fresh last round, and yields a 
     rounds: fc.integer({ min: 1, max: 4 }),
     afterMs: fc.constantFrom(0, 1_500, 5_000),
     votes: fc.array(vote, { maxLength: 24 }),
-    heldSince: fc.integer({ min: 0, max: 8_500 }),
+    brakedSince: fc.integer({ min: 0, max: 8_500 }),
   });
   fc.assert(
     fc.property(worlds, (world) => {
-      const free = run({ ...world, heldSince: null });
+      const free = run({ ...world, brakedSince: null });
       const held = run(world);
       if (held === null) return;
       expect(free).not.toBeNull();
       expect(held.nth).toBeGreaterThanOrEqual(free!.nth);
       const last = held.opening.rounds.at(-1)!;
-      if (last.openedAt > world.heldSince) expect(last.verdict).toBe('down');
+      if (last.openedAt > world.brakedSince) expect(last.verdict).toBe('down');
       else expect(held.nth).toBe(free!.nth);
     }),
     { numRuns: 300 },
@@ -74,9 +79,9 @@ test('a real outage opens one round later', () => {
   const votes = Array.from({ length: 12 }, (): Vote => 'down');
   for (const rounds of [1, 2, 3]) {
     const world = { rounds, afterMs: 0, votes };
-    expect(run({ ...world, heldSince: null })?.nth).toBe(rounds - 1);
-    expect(run({ ...world, heldSince: 0 })?.nth).toBe(rounds);
+    expect(run({ ...world, brakedSince: null })?.nth).toBe(rounds - 1);
+    expect(run({ ...world, brakedSince: 0 })?.nth).toBe(rounds);
     // It began after the round that would have opened it but for the last.
-    if (rounds > 1) expect(run({ ...world, heldSince: 1_000 * rounds - 500 })?.nth).toBe(rounds);
+    if (rounds > 1) expect(run({ ...world, brakedSince: 1_000 * rounds - 500 })?.nth).toBe(rounds);
   }
 });
