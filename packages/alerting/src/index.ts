@@ -123,15 +123,17 @@ export { maySee, reaches } from './routing/callees.ts';
 export { escalate, hasNextStep } from './routing/escalate.ts';
 export { listPages } from './routing/escalation.ts';
 export { forecast, type Forecast } from './routing/forecast.ts';
+export { logOf, receiversOf } from './routing/receiver.ts';
 export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
-export { findAckTimeoutMs, listNamed, ruleOf, tracksOf } from './routing/tracks.ts';
+export { findAckTimeoutMs, listNamed, ruleOf, findReceivers } from './routing/find-receivers.ts';
 export {
   NO_ALERTS,
   type AlertFacts,
   type AlertState,
   type GroupState,
-  type Hold,
+  type Suppression,
+  type Suppression as Hold,
   type Item,
   type ItemStep,
   type MonitorMemory,
@@ -145,7 +147,8 @@ export {
   type Send,
   type Silence,
   type Subject,
-  type Track,
+  type Receiver,
+  type Receiver as Track,
 } from './routing/types.ts';
 export { MAX_CONFIRMATION_MS } from './routing/explained.ts';
 export type { BurnCauses } from './routing/types.ts';

@@ -3,27 +3,39 @@
  * worse. The escalation then starts again from its first step.
  */
 import { listPages, listPageTimes } from './escalation.ts';
+import {
+  isFiring,
+  isPending,
+  isUnrouted,
+  receiversOf,
+  withLog,
+  withReceivers,
+} from './receiver.ts';
 import type { AlertState, RoutingConfig } from './types.ts';
 
 /** Covers the alert at its current severity, and replaces an earlier one. */
 export function acknowledge(alert: AlertState, id: number, atMs: number): AlertState {
-  return {
-    ...alert,
-    acknowledged: { id, atMs: alert.acknowledged?.atMs ?? atMs, severity: alert.facts.severity },
-    tracks: alert.tracks.map((track) => ({ ...track, knowsAck: false, againAtMs: undefined })),
+  const acknowledged = {
+    id,
+    atMs: alert.acknowledged?.atMs ?? atMs,
+    severity: alert.facts.severity,
   };
+  const receivers = receiversOf(alert).map((receiver) => ({
+    ...withLog(receiver, { isAckNotified: false }),
+    againAtMs: undefined,
+  }));
+  return withReceivers({ ...alert, acknowledged }, receivers);
 }
 
 export function unacknowledge(alert: AlertState, atMs: number): AlertState {
-  const delays = alert.tracks.flatMap((track) => listPages(track)[0]?.afterMs ?? []);
+  const delays = receiversOf(alert).flatMap((receiver) => listPages(receiver)[0]?.afterMs ?? []);
   const firstMs = delays.length === 0 ? 0 : Math.min(...delays);
-  const tracks = alert.tracks.map((track) => ({
-    ...track,
-    knowsAck: false,
-    // Immediate channels get the full delay before it escalates. The first step waits only once.
-    namedAtMs: track.knows === 'nothing' ? atMs : atMs - firstMs,
+  const receivers = receiversOf(alert).map((receiver) => ({
+    ...withLog(receiver, { isAckNotified: false }),
+    // Notified receivers have already waited for the first step, so they skip its delay. Pending ones wait in full.
+    namedAtMs: isPending(receiver) ? atMs : atMs - firstMs,
   }));
-  return { ...alert, acknowledged: null, escalated: undefined, tracks };
+  return withReceivers({ ...alert, acknowledged: null, escalated: undefined }, receivers);
 }
 
 export function ackEndsAt(alert: AlertState, { ackEndsMs }: RoutingConfig): number | null {
@@ -35,10 +47,10 @@ export function ackEndsAt(alert: AlertState, { ackEndsMs }: RoutingConfig): numb
 export function expireAck(alert: AlertState, config: RoutingConfig, atMs: number): AlertState {
   if (atMs < (ackEndsAt(alert, config) ?? Infinity)) return alert;
   const again = unacknowledge(alert, atMs);
-  const tracks = again.tracks.map((track) =>
-    track.knows === 'open' && track.isLeft !== true
-      ? { ...track, againAtMs: listPageTimes(again, track, atMs)[0] }
-      : track,
+  const receivers = receiversOf(again).map((receiver) =>
+    isFiring(receiver) && !isUnrouted(receiver)
+      ? { ...receiver, againAtMs: listPageTimes(again, receiver, atMs)[0] }
+      : receiver,
   );
-  return { ...again, tracks };
+  return withReceivers(again, receivers);
 }

@@ -26,7 +26,7 @@ interface Call {
   readonly afterMs: number;
   /** Notified only because those that the route names are not reached. */
   readonly isStandIn?: boolean;
-  /** See `Track`. */
+  /** See `Receiver`. */
   readonly rotation?: string;
 }
 

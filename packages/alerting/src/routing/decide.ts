@@ -1,143 +1,165 @@
-/** Decides what one channel is notified of for one alert now, or what holds that back. */
+/** Decides what one receiver is notified of for one alert now, or what suppresses that. */
 import { escalationStart, listPageTimes, nextPageAt } from './escalation.ts';
 import { awaitsHandover } from './handover.ts';
-import { flappingHold, quietHold, type HoldContext } from './holds.ts';
-import type { AlertState, Hold, ItemStep, Track } from './types.ts';
+import { suppressInQuietHours, suppressWhileFlapping, type RoutingContext } from './suppression.ts';
+import { isFiring, isPending, isUnrouted, logOf, withLog } from './receiver.ts';
+import type { AlertState, ItemStep, Receiver, Suppression } from './types.ts';
 
 export interface Decision {
-  readonly track: Track;
-  /** In this order. */
+  /** As it is after the notifications. */
+  readonly receiver: Receiver;
+  /** The notifications to send, in this order. */
   readonly steps: readonly ItemStep[];
 }
 
-/** `hold` applies to all channels of the alert. */
+/** `ofAlert` suppresses all receivers of the alert, as a silence does. */
 export function decide(
   alert: AlertState,
-  track: Track,
-  hold: Hold | null,
-  around: HoldContext,
+  receiver: Receiver,
+  ofAlert: Suppression | null,
+  context: RoutingContext,
 ): Decision {
-  if (alert.over !== null) return decideRecovery(alert, track, around);
-  return track.knows === 'nothing'
-    ? decideFirst(alert, track, hold, around)
-    : decideFollowUp(alert, track, hold, around);
+  if (alert.over !== null) return decideResolved(alert, receiver, context);
+  return isPending(receiver)
+    ? decideFirst(alert, receiver, ofAlert, context)
+    : decideFollowUp(alert, receiver, ofAlert, context);
 }
 
 function decideFirst(
   alert: AlertState,
-  track: Track,
-  hold: Hold | null,
-  around: HoldContext,
+  receiver: Receiver,
+  ofAlert: Suppression | null,
+  context: RoutingContext,
 ): Decision {
-  const isHandover = alert.acknowledged !== null && awaitsHandover(alert, track);
-  const wait = isHandover
+  const { atMs } = context;
+  // A person who takes over a rotation must learn of its firing alerts, even of those that are acknowledged.
+  const isHandover = alert.acknowledged !== null && awaitsHandover(alert, receiver);
+  const byEscalation = isHandover
     ? null
-    : (acknowledgedHold(alert) ?? escalationHold(alert, track, around.atMs));
-  const held = wait ?? holdOf(alert, track, hold ?? flappingHold(alert, track, around), around);
-  if (held !== null) return silent(track, held);
-  const { atMs } = around;
+    : (suppressIfAcknowledged(alert) ?? suppressUntilStep(alert, receiver, atMs));
+  const suppression =
+    byEscalation ??
+    ofAlert ??
+    suppressWhileFlapping(alert, receiver, context) ??
+    suppressIfQuiet(alert, receiver, atMs);
+  if (suppression !== null) return sendNothing(receiver, suppression);
   return {
-    track: {
-      ...afterNotifying(alert, track, atMs),
-      told: alert.newest,
-      firstToldAtMs: atMs,
-      knows: 'open',
-      knowsAck: isHandover,
-      held: null,
-    },
-    steps: [isHandover ? 'reminder' : track.afterMs > 0 ? 'escalated' : 'opened'],
+    receiver: withLog(afterNotifying(alert, receiver, atMs), {
+      status: 'firing',
+      eventId: alert.newest,
+      firstNotifiedAtMs: atMs,
+      isAckNotified: isHandover,
+      suppression: null,
+    }),
+    steps: [isHandover ? 'reminder' : receiver.afterMs > 0 ? 'escalated' : 'opened'],
   };
 }
 
 function decideFollowUp(
   alert: AlertState,
-  track: Track,
-  hold: Hold | null,
-  around: HoldContext,
+  receiver: Receiver,
+  ofAlert: Suppression | null,
+  context: RoutingContext,
 ): Decision {
-  if (track.isLeft === true) return silent(track, null);
+  if (isUnrouted(receiver)) return sendNothing(receiver, null);
+  const { atMs } = context;
+  const log = logOf(receiver);
   const steps: ItemStep[] = [];
-  const isNews = track.told === null || track.told < alert.newest;
+  const isUpdated = log.eventId === null || log.eventId < alert.newest;
   const isDue =
-    awaitsHandover(alert, track) ||
-    (alert.acknowledged === null && around.atMs >= (reminderAt(alert, track) ?? Infinity));
-  // A reminder carries the news, so a verdict that keeps changing cannot put it off.
-  const flapping = isNews && !isDue ? flappingHold(alert, track, around) : null;
-  const held = isNews || isDue ? holdOf(alert, track, hold ?? flapping, around) : null;
-  if (held === null && isNews) steps.push('updated');
-  else if (held === null && isDue)
-    steps.push((track.againAtMs ?? Infinity) <= around.atMs ? 'escalated' : 'reminder');
-  const next = steps.length > 0 ? afterNotifying(alert, track, around.atMs) : track;
-  // An acknowledgement is always sent: others may be about to respond.
-  const isAckNews = alert.acknowledged !== null && !track.knowsAck;
-  if (isAckNews) steps.push('acknowledged');
-  if (steps.length === 0) return silent(track, held);
-  const notified = held === null && isNews ? alert.newest : track.told;
-  const knowsAck = track.knowsAck || isAckNews;
-  return { track: { ...next, told: notified, knowsAck, toldAtMs: around.atMs, held }, steps };
-}
-
-/** One message settles everything that is due. */
-function afterNotifying(alert: AlertState, track: Track, atMs: number): Track {
-  const notified = { ...track, toldAtMs: atMs, isHandedOver: undefined };
-  return { ...notified, againAtMs: nextPageAt(alert, notified, atMs) };
-}
-
-/** A channel that got the alert also gets the recovery, even during a silence. */
-function decideRecovery(alert: AlertState, track: Track, around: HoldContext): Decision {
-  if (track.knows !== 'open') return { track, steps: [] };
-  if (!track.onResolve) return { track: { ...track, knows: 'over', held: null }, steps: [] };
-  const held = holdOf(alert, track, null, around);
-  if (held !== null) return silent(track, held);
+    awaitsHandover(alert, receiver) ||
+    (alert.acknowledged === null && atMs >= (reminderAt(alert, receiver) ?? Infinity));
+  // Flapping suppresses updates only. Otherwise a verdict that keeps changing would put off every reminder.
+  const flapping = isUpdated && !isDue ? suppressWhileFlapping(alert, receiver, context) : null;
+  const suppression =
+    isUpdated || isDue ? (ofAlert ?? flapping ?? suppressIfQuiet(alert, receiver, atMs)) : null;
+  if (suppression === null && isUpdated) steps.push('updated');
+  else if (suppression === null && isDue)
+    steps.push((receiver.againAtMs ?? Infinity) <= atMs ? 'escalated' : 'reminder');
+  const next = steps.length > 0 ? afterNotifying(alert, receiver, atMs) : receiver;
+  // Others who were notified may be about to respond, so nothing suppresses an acknowledgement.
+  const isNewAck = alert.acknowledged !== null && !log.isAckNotified;
+  if (isNewAck) steps.push('acknowledged');
+  if (steps.length === 0) return sendNothing(receiver, suppression);
   return {
-    track: { ...track, knows: 'over', toldAtMs: around.atMs, held: null },
-    steps: ['resolved'],
+    receiver: withLog(next, {
+      eventId: suppression === null && isUpdated ? alert.newest : log.eventId,
+      lastNotifiedAtMs: atMs,
+      isAckNotified: log.isAckNotified || isNewAck,
+      suppression,
+    }),
+    steps,
   };
 }
 
-function holdOf(
-  { facts }: AlertState,
-  track: Track,
-  hold: Hold | null,
-  around: HoldContext,
-): Hold | null {
-  const { held } = track;
-  const { atMs } = around;
-  if (hold !== null) return hold;
-  // Reused until it expires, because time zone calculations are slow.
-  if (held?.kind === 'quiet_hours' && (held.untilMs ?? 0) > atMs) return held;
-  return quietHold(track, facts, atMs);
+/** Every message shows the alert's current state, so one stands for all pages and reminders that are due. */
+function afterNotifying(alert: AlertState, receiver: Receiver, atMs: number): Receiver {
+  const notified = { ...withLog(receiver, { lastNotifiedAtMs: atMs }), isHandedOver: undefined };
+  return { ...notified, againAtMs: nextPageAt(alert, notified, atMs) };
 }
 
-function acknowledgedHold({ acknowledged }: AlertState): Hold | null {
+/** A receiver takes an alert for firing until it hears otherwise, so a silence does not suppress the recovery. */
+function decideResolved(alert: AlertState, receiver: Receiver, { atMs }: RoutingContext): Decision {
+  if (!isFiring(receiver)) return { receiver, steps: [] };
+  const resolved = withLog(receiver, { status: 'resolved', suppression: null });
+  if (!receiver.onResolve) return { receiver: resolved, steps: [] };
+  const suppression = suppressIfQuiet(alert, receiver, atMs);
+  if (suppression !== null) return sendNothing(receiver, suppression);
+  return { receiver: withLog(resolved, { lastNotifiedAtMs: atMs }), steps: ['resolved'] };
+}
+
+/** Time zone calculations are slow, so an earlier answer is reused until it expires. */
+function suppressIfQuiet(
+  { facts }: AlertState,
+  receiver: Receiver,
+  atMs: number,
+): Suppression | null {
+  const { suppression } = logOf(receiver);
+  if (suppression?.kind === 'quiet_hours' && (suppression.untilMs ?? 0) > atMs) return suppression;
+  return suppressInQuietHours(receiver, facts, atMs);
+}
+
+function suppressIfAcknowledged({ acknowledged }: AlertState): Suppression | null {
   if (acknowledged === null) return null;
   return { kind: 'acknowledged', why: 'it is acknowledged', by: null, untilMs: null };
 }
 
-function escalationHold(alert: AlertState, track: Track, atMs: number): Hold | null {
-  if (track.afterMs === 0) return null;
-  const hold = { kind: 'escalation', by: null, untilMs: null } as const;
+/** For a receiver in a later step of an escalation. */
+function suppressUntilStep(
+  alert: AlertState,
+  receiver: Receiver,
+  atMs: number,
+): Suppression | null {
+  if (receiver.afterMs === 0) return null;
+  const waiting = { kind: 'escalation', by: null, untilMs: null } as const;
   const why = 'notified unless it is acknowledged by then';
-  if (escalationStart(alert, track) === null) return { ...hold, why };
-  const [untilMs] = listPageTimes(alert, track, atMs);
-  if (untilMs === undefined) return { ...hold, why: 'it was passed on to the next step' };
-  return atMs >= untilMs ? null : { ...hold, why, untilMs };
+  if (escalationStart(alert, receiver) === null) return { ...waiting, why };
+  const [untilMs] = listPageTimes(alert, receiver, atMs);
+  if (untilMs === undefined) return { ...waiting, why: 'it was passed on to the next step' };
+  return atMs >= untilMs ? null : { ...waiting, why, untilMs };
 }
 
-/** The next reminder or page. After an acknowledgement, reminders wait for the channel's first step. */
-export function reminderAt(alert: AlertState, track: Track): number | null {
-  const { toldAtMs, remindEveryMs, againAtMs } = track;
-  if (toldAtMs === null || remindEveryMs === null) return againAtMs ?? null;
-  if (againAtMs === undefined) return toldAtMs + remindEveryMs;
-  const isLaterStep = listPageTimes(alert, track, toldAtMs).indexOf(againAtMs) > 0;
-  return isLaterStep ? Math.min(againAtMs, toldAtMs + remindEveryMs) : againAtMs;
+/**
+ * The next reminder (Alertmanager's repeat interval) or page. When an acknowledgement has ended, the escalation starts
+ * again, so reminders wait for the receiver's first step.
+ */
+export function reminderAt(alert: AlertState, receiver: Receiver): number | null {
+  const { remindEveryMs, againAtMs } = receiver;
+  const { lastNotifiedAtMs } = logOf(receiver);
+  if (lastNotifiedAtMs === null || remindEveryMs === null) return againAtMs ?? null;
+  const repeatAtMs = lastNotifiedAtMs + remindEveryMs;
+  if (againAtMs === undefined) return repeatAtMs;
+  const isLaterStep = listPageTimes(alert, receiver, lastNotifiedAtMs).indexOf(againAtMs) > 0;
+  return isLaterStep ? Math.min(againAtMs, repeatAtMs) : againAtMs;
 }
 
-function silent(track: Track, held: Hold | null): Decision {
-  return { track: isSame(track.held, held) ? track : { ...track, held }, steps: [] };
+/** Only a new object is written to the database, so a receiver that is unchanged stays the same object. */
+function sendNothing(receiver: Receiver, suppression: Suppression | null): Decision {
+  const isUnchanged = isSame(logOf(receiver).suppression, suppression);
+  return { receiver: isUnchanged ? receiver : withLog(receiver, { suppression }), steps: [] };
 }
 
-function isSame(a: Hold | null, b: Hold | null): boolean {
+function isSame(a: Suppression | null, b: Suppression | null): boolean {
   if (a === null || b === null) return a === b;
   return a.kind === b.kind && a.by === b.by && a.untilMs === b.untilMs && a.why === b.why;
 }

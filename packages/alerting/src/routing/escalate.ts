@@ -4,7 +4,8 @@
  */
 import { escalationStart, listPages, listPageTimes } from './escalation.ts';
 import { applySettings } from './settings.ts';
-import type { AlertState, RoutingConfig, Track } from './types.ts';
+import { isFiring, receiversOf, withLog, withReceivers } from './receiver.ts';
+import type { AlertState, RoutingConfig, Receiver } from './types.ts';
 
 interface EscalateRequest {
   readonly atMs: number;
@@ -28,7 +29,7 @@ export function escalate(
   { atMs, news, channel: asking }: EscalateRequest,
   config: RoutingConfig,
 ): Escalation {
-  // Always, because the tracks of earlier releases list no steps.
+  // Earlier releases stored receivers without their steps, so the settings are applied even if they are unchanged.
   const alert = applySettings(stored, config, atMs);
   const { steps, currentMs, next } = findPosition(alert, atMs);
   const isAsked = steps.some(({ stepMs, channel }) => stepMs === currentMs && channel === asking);
@@ -37,23 +38,23 @@ export function escalate(
 
   const { stepMs } = next;
   const moved = { ...alert, acknowledged: null, escalated: { atMs, stepMs, news } };
-  const tracks = alert.tracks.map((track) => {
-    if (track.knows !== 'open') return track;
-    const isOwed = (track.againAtMs ?? Infinity) <= atMs;
-    const againAtMs = isOwed ? atMs : listPageTimes(moved, track, atMs).find((ms) => ms >= atMs);
-    return { ...track, knowsAck: false, againAtMs };
+  const receivers = receiversOf(alert).map((receiver) => {
+    if (!isFiring(receiver)) return receiver;
+    const isDue = (receiver.againAtMs ?? Infinity) <= atMs;
+    const againAtMs = isDue ? atMs : listPageTimes(moved, receiver, atMs).find((ms) => ms >= atMs);
+    return { ...withLog(receiver, { isAckNotified: false }), againAtMs };
   });
   const channels = steps.filter((one) => one.stepMs === stepMs).map(({ channel }) => channel);
-  return { outcome: 'escalated', alert: { ...moved, tracks }, channels };
+  return { outcome: 'escalated', alert: withReceivers(moved, receivers), channels };
 }
 
 export function hasNextStep(alert: AlertState, atMs: number): boolean {
   return alert.over === null && findPosition(alert, atMs).next !== undefined;
 }
 
-/** The escalation of an acknowledged alert stands where that stopped it. */
+/** An acknowledgement stops the escalation, so steps count as reached only up to its time. */
 function findPosition(alert: AlertState, atMs: number) {
-  const steps = alert.tracks.flatMap((track) => listSteps(alert, track));
+  const steps = receiversOf(alert).flatMap((receiver) => listSteps(alert, receiver));
   const reached = steps.filter(({ dueMs }) => dueMs <= (alert.acknowledged?.atMs ?? atMs));
   const currentMs = reached.reduce((ms, { stepMs }) => Math.max(ms, stepMs), 0);
   const [next] = steps
@@ -62,8 +63,8 @@ function findPosition(alert: AlertState, atMs: number) {
   return { steps, currentMs, next };
 }
 
-function listSteps(alert: AlertState, track: Track) {
-  const startMs = escalationStart(alert, track) ?? Infinity;
-  const { channel } = track;
-  return listPages(track).map(({ stepMs }) => ({ channel, stepMs, dueMs: startMs + stepMs }));
+function listSteps(alert: AlertState, receiver: Receiver) {
+  const startMs = escalationStart(alert, receiver) ?? Infinity;
+  const { channel } = receiver;
+  return listPages(receiver).map(({ stepMs }) => ({ channel, stepMs, dueMs: startMs + stepMs }));
 }

@@ -1,24 +1,24 @@
 /**
- * What an incident explains belongs to the incident. A symptom (an alert with `lookbackMs`) is held
+ * What an incident explains belongs to the incident. A symptom (an alert with `lookbackMs`) is suppressed
  * while its monitor has an incident, and until that has left the window that the symptom looks at.
- * Whether the incident was notified does not matter. A symptom that outlasts the window is news, and so
+ * Whether the incident was notified does not matter. A symptom that outlasts the window is sent, and so
  * is a budget that would burn without the incident.
  */
 import { CALM_AFTER_MS } from './flapping.ts';
-import type { HoldContext } from './holds.ts';
-import type { AlertFacts, AlertState, Hold } from './types.ts';
+import type { RoutingContext } from './suppression.ts';
+import type { AlertFacts, AlertState, Suppression } from './types.ts';
 
 /** A failure that is never confirmed must not hide its symptoms. */
 export const MAX_CONFIRMATION_MS = 300_000;
 
-export function findExplanation(alert: AlertState, around: HoldContext): Hold | null {
+export function findExplanation(alert: AlertState, context: RoutingContext): Suppression | null {
   const { key, monitor, about = [], covers = [] } = alert.facts;
-  const lookbackMs = around.config.lookbacksMs?.get(key) ?? alert.facts.lookbackMs;
+  const lookbackMs = context.config.lookbacksMs?.get(key) ?? alert.facts.lookbackMs;
   if (lookbackMs === undefined || monitor === null) return null;
-  const endAt = (id: string): number => findIncidentEnd(id, around);
+  const endAt = (id: string): number => findIncidentEnd(id, context);
   // The other monitors of a shared alert had no symptom when it began.
   const later = covers.filter((id) => endAt(id) >= alert.openedAtMs);
-  const suspects = around.config.burnCauses?.get(key)?.explainers ?? [
+  const suspects = context.config.burnCauses?.get(key)?.explainers ?? [
     monitor.id,
     ...about,
     ...later,
@@ -26,7 +26,7 @@ export function findExplanation(alert: AlertState, around: HoldContext): Hold | 
   if (suspects.length === 0) return null;
   const by = suspects.reduce((latest, id) => (endAt(id) > endAt(latest) ? id : latest));
   const untilMs = endAt(by) + lookbackMs;
-  if (untilMs <= around.atMs) return awaitConfirmation(alert, suspects, around);
+  if (untilMs <= context.atMs) return awaitConfirmation(alert, suspects, context);
   const why = `an incident of ${by} explains it`;
   return { kind: 'explained', why, by, untilMs: untilMs === Infinity ? null : untilMs };
 }
@@ -34,8 +34,8 @@ export function findExplanation(alert: AlertState, around: HoldContext): Hold | 
 function awaitConfirmation(
   { openedAtMs }: AlertState,
   suspects: readonly string[],
-  { config, atMs }: HoldContext,
-): Hold | null {
+  { config, atMs }: RoutingContext,
+): Suppression | null {
   const by = suspects.find((id) => config.failing?.has(id));
   const untilMs = openedAtMs + MAX_CONFIRMATION_MS;
   if (by === undefined || untilMs <= atMs) return null;
@@ -43,7 +43,7 @@ function awaitConfirmation(
 }
 
 /** A warning that comes and goes with a flapping monitor stays open for as long as that takes to calm down. */
-export function allowForFlapping(facts: AlertFacts, { memoryOf }: HoldContext): AlertFacts {
+export function allowForFlapping(facts: AlertFacts, { memoryOf }: RoutingContext): AlertFacts {
   const { kind, monitor, lookbackMs } = facts;
   if (kind !== 'warning' || monitor === null || lookbackMs === undefined) return facts;
   const isFlapping = (memoryOf(monitor.id)?.flappingSinceMs ?? null) !== null;
@@ -51,7 +51,7 @@ export function allowForFlapping(facts: AlertFacts, { memoryOf }: HoldContext): 
 }
 
 /** Infinity while one is open; -Infinity if there was none lately. */
-function findIncidentEnd(monitor: string, { incidents, memoryOf }: HoldContext): number {
+function findIncidentEnd(monitor: string, { incidents, memoryOf }: RoutingContext): number {
   if (incidents.has(monitor)) return Infinity;
   const memory = memoryOf(monitor);
   return memory?.incidentEndedAtMs ?? memory?.recoveredAtMs ?? -Infinity;

@@ -3,34 +3,35 @@ import type { Verdict } from '@trustmonitor/protocol';
 import {
   CALM,
   calmDown,
-  findLastWord,
+  findNotifiedVerdict,
   flappingFacts,
   flappingKey,
   noteChange,
-  noteLastWord,
-  standsAt,
+  noteNotifiedVerdict,
+  stableAt,
 } from './flapping.ts';
-import { holdOfAlert, quietHold, type HoldContext } from './holds.ts';
-import { resetTrack } from './reroute.ts';
-import { tracksOf } from './tracks.ts';
+import { suppressAlert, suppressInQuietHours, type RoutingContext } from './suppression.ts';
+import { resetReceiver } from './reroute.ts';
+import { findReceivers } from './find-receivers.ts';
+import { isFiring, isUnrouted, receiversOf, withLog } from './receiver.ts';
 import type {
   AlertChange,
   AlertFacts,
   AlertState,
   ItemStep,
   MonitorMemory,
-  Track,
+  Receiver,
 } from './types.ts';
 
 /** The routing step in progress (`route.ts`). */
 interface Turn {
-  readonly around: HoldContext;
+  readonly context: RoutingContext;
   readonly alerts: ReadonlyMap<string, AlertState>;
   readonly monitors: Map<string, MonitorMemory>;
   readonly isWatched: (monitor: string) => boolean;
-  readonly open: (facts: AlertFacts, tracks: readonly Track[], news: number) => void;
+  readonly open: (facts: AlertFacts, receivers: readonly Receiver[], eventId: number) => void;
   readonly put: (alert: AlertState) => void;
-  readonly queue: (alert: AlertState, track: Track, step: ItemStep) => void;
+  readonly queue: (alert: AlertState, receiver: Receiver, step: ItemStep) => void;
 }
 
 export class FlappingAlerts {
@@ -41,28 +42,30 @@ export class FlappingAlerts {
   }
 
   /** Records a change of an incident for flap detection. */
-  noteChange({ facts }: AlertState, news: AlertChange, known: AlertState | undefined): void {
-    const { atMs } = this.#turn.around;
+  noteChange({ facts }: AlertState, event: AlertChange, known: AlertState | undefined): void {
+    const { atMs } = this.#turn.context;
     if (facts.kind !== 'incident' || facts.monitor === null) return;
     const { id } = facts.monitor;
-    if (!isChange(news, known) || !this.#turn.isWatched(id)) return;
+    if (!isChange(event, known) || !this.#turn.isWatched(id)) return;
     const before = this.#turn.monitors.get(id) ?? CALM;
-    const after = noteChange(before, { news: news.id, isTurn: isTurn(news, known) }, atMs);
+    const after = noteChange(before, { news: event.id, isTurn: isTurn(event, known) }, atMs);
     this.#turn.monitors.set(id, after);
     if (before.flappingSinceMs === null && after.flappingSinceMs !== null) {
-      this.#begin(flappingFacts(facts, id), news.id);
+      this.#begin(flappingFacts(facts, id), event.id);
     }
   }
 
-  #begin(facts: AlertFacts, news: number): void {
-    const { config } = this.#turn.around;
+  #begin(facts: AlertFacts, eventId: number): void {
+    const { config } = this.#turn.context;
     const known = this.#turn.alerts.get(facts.key);
-    // If its end was not notified yet, nothing changes for channels that know of the flapping.
-    const tracks =
-      known?.tracks.map((one) =>
-        one.knows === 'open' ? { ...one, told: news } : resetTrack(one),
-      ) ?? tracksOf(facts, config);
-    this.#turn.open(facts, tracks, news);
+    // If its end was not notified yet, receivers still take it for flapping, and need no new message.
+    const receivers =
+      known === undefined
+        ? findReceivers(facts, config)
+        : receiversOf(known).map((one) =>
+            isFiring(one) ? withLog(one, { eventId }) : resetReceiver(one),
+          );
+    this.#turn.open(facts, receivers, eventId);
   }
 
   /** Uses the message of the last incident: that of the first may have been pruned. */
@@ -71,42 +74,48 @@ export class FlappingAlerts {
     if (alert === undefined) return;
     this.#turn.put({
       ...alert,
-      over: { id: lastTurn ?? alert.newest, atMs: this.#turn.around.atMs },
+      over: { id: lastTurn ?? alert.newest, atMs: this.#turn.context.atMs },
     });
   }
 
   /** Corrects the channels whose last message about a flapping monitor is no longer true. */
   restate(monitor: string, memory: MonitorMemory): void {
-    const { atMs } = this.#turn.around;
+    const { atMs } = this.#turn.context;
     const alert = this.#turn.alerts.get(flappingKey(monitor));
-    if (alert === undefined || atMs < (standsAt(memory) ?? Infinity)) return;
+    if (alert === undefined || atMs < (stableAt(memory) ?? Infinity)) return;
     const verdict = this.#readVerdict(monitor);
-    // Like a recovery, "up" passes a silence.
-    if (verdict !== 'up' && holdOfAlert(alert, this.#turn.around) !== null) return;
-    for (const track of alert.tracks) {
-      if (track.knows !== 'open' || (track.isLeft === true && verdict !== 'up')) continue;
-      if (findLastWord(memory, track.channel) === verdict) continue;
-      if (quietHold(track, alert.facts, atMs) === null) this.#turn.queue(alert, track, 'updated');
+    // A receiver must not go on believing in an outage, so "up" passes a silence, as a recovery does.
+    if (verdict !== 'up' && suppressAlert(alert, this.#turn.context) !== null) return;
+    for (const receiver of receiversOf(alert)) {
+      if (!isFiring(receiver) || (isUnrouted(receiver) && verdict !== 'up')) continue;
+      if (findNotifiedVerdict(memory, receiver.channel) === verdict) continue;
+      if (suppressInQuietHours(receiver, alert.facts, atMs) === null)
+        this.#turn.queue(alert, receiver, 'updated');
     }
   }
 
-  /** Tells of an acknowledgement in the channels that know the outage only as flapping. */
-  passOnAck({ facts: { kind, monitor }, tracks, acknowledged }: AlertState): void {
+  /** Receivers that were notified only of the flapping get no message about the incident, so they get its acknowledgement here. */
+  passOnAck(incident: AlertState): void {
+    const { kind, monitor } = incident.facts;
     if (kind !== 'incident' || monitor === null) return;
     const flapping = this.#turn.alerts.get(flappingKey(monitor.id));
     if (flapping?.over !== null) return;
     const memory = this.#turn.monitors.get(monitor.id) ?? CALM;
-    for (const track of flapping.tracks) {
-      if (track.knows !== 'open' || track.isLeft === true) continue;
-      if (findLastWord(memory, track.channel) === 'up') continue;
-      if (tracks.some(({ channel, knows }) => channel === track.channel && knows === 'open'))
+    for (const receiver of receiversOf(flapping)) {
+      if (!isFiring(receiver) || isUnrouted(receiver)) continue;
+      if (findNotifiedVerdict(memory, receiver.channel) === 'up') continue;
+      if (receiversOf(incident).some((one) => one.channel === receiver.channel && isFiring(one)))
         continue;
-      this.#turn.queue({ ...flapping, acknowledged }, track, 'acknowledged');
+      this.#turn.queue(
+        { ...flapping, acknowledged: incident.acknowledged },
+        receiver,
+        'acknowledged',
+      );
     }
   }
 
   #readVerdict(monitor: string): Verdict {
-    return this.#turn.around.incidents.get(monitor)?.verdict ?? 'up';
+    return this.#turn.context.incidents.get(monitor)?.verdict ?? 'up';
   }
 
   /** A message about flapping gives the present state, and the latest incident's reason. */
@@ -117,17 +126,22 @@ export class FlappingAlerts {
     return { verdict: this.#readVerdict(monitor.id), ...(news !== null && { news }) };
   }
 
-  noteLastWord({ kind, monitor }: AlertFacts, { channel }: Track, verdict: Verdict | null): void {
+  noteNotifiedVerdict(
+    { kind, monitor }: AlertFacts,
+    { channel }: Receiver,
+    verdict: Verdict | null,
+  ): void {
     if (monitor === null || verdict === null) return;
     const memory = this.#turn.monitors.get(monitor.id) ?? CALM;
-    const knowsFlapping = kind === 'flapping' || findLastWord(memory, channel) !== undefined;
-    if (memory.flappingSinceMs === null || !knowsFlapping) return;
-    this.#turn.monitors.set(monitor.id, noteLastWord(memory, channel, verdict));
+    const wasNotifiedOfFlapping =
+      kind === 'flapping' || findNotifiedVerdict(memory, channel) !== undefined;
+    if (memory.flappingSinceMs === null || !wasNotifiedOfFlapping) return;
+    this.#turn.monitors.set(monitor.id, noteNotifiedVerdict(memory, channel, verdict));
   }
 
   /** Ends the flapping of monitors that have become calm. */
   passTime(): void {
-    const { atMs } = this.#turn.around;
+    const { atMs } = this.#turn.context;
     for (const [monitor, memory] of this.#turn.monitors) {
       const calmer = calmDown(memory, atMs);
       if (calmer === null) this.#turn.monitors.delete(monitor);
@@ -145,8 +159,9 @@ function isTurn({ step }: AlertChange, known: AlertState | undefined): boolean {
 }
 
 /** A turn, or a change of verdict. */
-function isChange(news: AlertChange, known: AlertState | undefined): boolean {
+function isChange(event: AlertChange, known: AlertState | undefined): boolean {
   return (
-    isTurn(news, known) || (news.step === 'updated' && news.facts.verdict !== known?.facts.verdict)
+    isTurn(event, known) ||
+    (event.step === 'updated' && event.facts.verdict !== known?.facts.verdict)
   );
 }

@@ -13,8 +13,8 @@
  * for LASTS_AFTER. So flapping delays a lasting outage by that much at most, and never its reminders or
  * its recovery.
  *
- * The last message stays true: once a state has stood for STANDS_AFTER, each channel that last heard of
- * another one gets an update, of the incident if it knows that, or else of the flapping alert.
+ * The last message stays true: once a state has lasted STABLE_AFTER, each receiver that was last notified of
+ * another one gets an update: of the incident if it was notified of that, or else of the flapping alert.
  */
 import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
 import type { AlertFacts, MonitorMemory } from './types.ts';
@@ -23,8 +23,8 @@ const TURNS = 5;
 const VERDICT_CHANGES = 4;
 export const CALM_AFTER_MS = 1_800_000;
 export const LASTS_AFTER_MS = 300_000;
-/** With grouping and delivery, within two minutes. */
-export const STANDS_AFTER_MS = 90_000;
+/** A wrong last message must be corrected within two minutes, and grouping and delivery need the rest. */
+export const STABLE_AFTER_MS = 90_000;
 /** Longer than any dependent needs to recover, and than any symptom looks back. */
 const RECOVERED_FOR_MS = 24 * HOUR_MS;
 
@@ -89,10 +89,10 @@ export function calmAt(memory: MonitorMemory): number | null {
   return changedAtMs === null ? null : changedAtMs + CALM_AFTER_MS;
 }
 
-/** When the latest change stands; null if the monitor is not flapping. */
-export function standsAt(memory: MonitorMemory): number | null {
+/** When the latest state counts as stable; null if the monitor is not flapping. */
+export function stableAt(memory: MonitorMemory): number | null {
   const changedAtMs = lastChangeAt(memory);
-  return changedAtMs === null ? null : changedAtMs + STANDS_AFTER_MS;
+  return changedAtMs === null ? null : changedAtMs + STABLE_AFTER_MS;
 }
 
 /** When a flapping monitor last changed. */
@@ -100,11 +100,14 @@ function lastChangeAt({ changes, flappingSinceMs }: MonitorMemory): number | nul
   return flappingSinceMs === null ? null : (changes.at(-1)?.atMs ?? flappingSinceMs);
 }
 
-export function findLastWord({ lastWords }: MonitorMemory, channel: string): Verdict | undefined {
+export function findNotifiedVerdict(
+  { lastWords }: MonitorMemory,
+  channel: string,
+): Verdict | undefined {
   return lastWords?.find((one) => one.channel === channel)?.verdict;
 }
 
-export function noteLastWord(
+export function noteNotifiedVerdict(
   memory: MonitorMemory,
   channel: string,
   verdict: Verdict,

@@ -4,18 +4,19 @@
  */
 import { reaches } from './callees.ts';
 import { route } from './route.ts';
-import { listNamed } from './tracks.ts';
+import { listNamed } from './find-receivers.ts';
+import { receiversOf } from './receiver.ts';
 import {
   NO_ALERTS,
   type AlertFacts,
   type RoutingConfig,
   type RoutingState,
-  type Track,
+  type Receiver,
 } from './types.ts';
 
 export interface Forecast {
-  /** Every channel that would be tried, with its delay and what would hold it back. */
-  readonly tracks: readonly Track[];
+  /** Every channel that would be tried, with its delay and what would suppress it. */
+  readonly receivers: readonly Receiver[];
   /** Those of the channels that work, and get the alert's details. */
   readonly reached: readonly string[];
   /** The people and rotations that the alert's routes name, and whether each leads to a person. */
@@ -24,7 +25,7 @@ export interface Forecast {
   readonly isOutOfHours: boolean;
 }
 
-interface Around {
+interface ForecastOptions {
   /** The alerts that are open already. */
   readonly alerts?: RoutingState['alerts'];
   /** Shared channels whose messages do not arrive. The router knows this only of personal ones. */
@@ -35,12 +36,12 @@ export function forecast(
   facts: AlertFacts,
   config: RoutingConfig,
   atMs: number,
-  { alerts = NO_ALERTS.alerts, failing = [] }: Around = {},
+  { alerts = NO_ALERTS.alerts, failing = [] }: ForecastOptions = {},
 ): Forecast {
   const news = [{ id: 0, step: 'opened', facts } as const];
   const { state } = route({ ...NO_ALERTS, alerts }, { atMs, news }, config);
-  const tracks = state.alerts.get(facts.key)?.tracks ?? [];
-  const reached = tracks
+  const receivers = receiversOf(state.alerts.get(facts.key));
+  const reached = receivers
     .map(({ channel }) => channel)
     .filter((channel) => reaches(channel, facts, config) && !failing.includes(channel));
   const callees = [...new Set(listNamed(facts, config))].flatMap((name) => {
@@ -53,5 +54,5 @@ export function forecast(
     callees
       .map(({ name }) => config.callees?.get(name))
       .every((callee) => callee?.isOffHours === true && callee.fallback.length === 0);
-  return { tracks, reached, callees, isOutOfHours };
+  return { receivers, reached, callees, isOutOfHours };
 }

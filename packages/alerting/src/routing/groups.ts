@@ -6,18 +6,25 @@
  *     sent    -- a notification, too soon --------> waiting   until `groupInterval` after the last
  *     sent    -- `groupInterval` has passed ------> quiet
  */
-import type { GroupState, Item, RoutingConfig, Send, Track } from './types.ts';
+import { destinationOf } from './receiver.ts';
+import type { GroupState, Item, RoutingConfig, Send, Receiver } from './types.ts';
 
 const DEFAULT_MAX_ITEMS = 100;
 
 export function withItem(
   group: GroupState | undefined,
-  track: Track,
+  receiver: Receiver,
   item: Item,
   atMs: number,
 ): GroupState {
-  const { channel, receiver, groupWaitMs: waitMs, groupIntervalMs: intervalMs } = track;
-  const before = group ?? { channel, receiver, sentAtMs: null, readyAtMs: null, pending: [] };
+  const { channel, groupWaitMs: waitMs, groupIntervalMs: intervalMs } = receiver;
+  const before = group ?? {
+    channel,
+    receiver: destinationOf(receiver),
+    sentAtMs: null,
+    readyAtMs: null,
+    pending: [],
+  };
   const earliest = (before.sentAtMs ?? -Infinity) + intervalMs;
   const readyAtMs = before.readyAtMs ?? Math.max(atMs + waitMs, earliest);
   return { ...before, waitMs, intervalMs, readyAtMs, pending: [...before.pending, item] };
@@ -37,11 +44,12 @@ export function messagesOf(group: GroupState, { channels }: RoutingConfig): Send
 }
 
 /** The channel's current name, following renames; null if it was deleted. */
-export function channelNow(
-  { channel, receiver }: Pick<GroupState, 'channel' | 'receiver'>,
+export function currentChannel(
+  stored: Pick<GroupState, 'channel' | 'receiver'>,
   { channels }: RoutingConfig,
 ): string | null {
-  if (channels.has(channel)) return channel;
-  if (receiver === undefined) return null;
-  return [...channels].find(([, one]) => one.receiver === receiver)?.[0] ?? null;
+  if (channels.has(stored.channel)) return stored.channel;
+  const destination = destinationOf(stored);
+  if (destination === undefined) return null;
+  return [...channels].find(([, one]) => destinationOf(one) === destination)?.[0] ?? null;
 }

@@ -1,5 +1,5 @@
 /**
- * Updates an open alert's channels after its settings or severity change:
+ * Updates a firing alert's receivers after its settings or severity change:
  *
  *     newly routed ----------------------- notified as if the alert had just opened
  *     new in a step that is still ahead -- notified at that step's time
@@ -18,92 +18,111 @@ import {
   listPageTimes,
   nextPageAt,
 } from './escalation.ts';
-import { channelNow } from './groups.ts';
+import { currentChannel } from './groups.ts';
 import { isHandedOver } from './handover.ts';
-import { ruleOf, tracksOf, NOT_NOTIFIED } from './tracks.ts';
-import type { AlertFacts, RoutingConfig, Track, AlertState } from './types.ts';
+import { ruleOf, findReceivers } from './find-receivers.ts';
+import {
+  asUnrouted,
+  destinationOf,
+  isFiring,
+  logOf,
+  NOT_NOTIFIED,
+  receiversOf,
+  withLog,
+  withReceivers,
+} from './receiver.ts';
+import type { AlertFacts, RoutingConfig, Receiver, AlertState } from './types.ts';
 
-export function tracksNow(
+export function mergeReceivers(
   alert: AlertState,
   facts: AlertFacts,
   config: RoutingConfig,
   atMs: number,
-): Track[] {
-  const before = alert.tracks;
-  const now = tracksOf(facts, config);
-  const isNamed = ({ channel }: Track): boolean => now.some((track) => track.channel === channel);
+): Receiver[] {
+  const before = receiversOf(alert);
+  const now = findReceivers(facts, config);
+  const isNamed = ({ channel }: Receiver): boolean =>
+    now.some((receiver) => receiver.channel === channel);
   const newSinceMs = Math.min(atMs, ...firstNotifiedTimes(before, now));
-  const renamed = new Set<Track>();
-  const merged = now.map((track): Track => {
+  const renamed = new Set<Receiver>();
+  const merged = now.map((receiver): Receiver => {
     const known =
-      before.find(({ channel }) => channel === track.channel) ??
-      before.find((one) => isSameReceiver(one, track) && !isNamed(one) && !renamed.has(one));
-    const next: Track = isHandedOver(track, known, before)
-      ? { ...track, isHandedOver: true }
-      : track;
-    if (known === undefined) return { ...next, namedAtMs: namedAt(alert, track, newSinceMs, atMs) };
-    if (known.channel !== track.channel) renamed.add(known);
-    const { knows, told, firstToldAtMs, toldAtMs, knowsAck, namedAtMs } = known;
-    const againAtMs = findOwedPage(alert, known, atMs);
+      before.find(({ channel }) => channel === receiver.channel) ??
+      before.find((one) => isSameDestination(one, receiver) && !isNamed(one) && !renamed.has(one));
+    const next: Receiver = isHandedOver(receiver, known, before)
+      ? { ...receiver, isHandedOver: true }
+      : receiver;
+    if (known === undefined)
+      return { ...next, namedAtMs: namedAt(alert, receiver, newSinceMs, atMs) };
+    if (known.channel !== receiver.channel) renamed.add(known);
+    const { namedAtMs } = known;
+    const againAtMs = findPendingPage(alert, known, atMs);
     const named = namedAtMs === undefined ? {} : { namedAtMs };
-    return { ...next, knows, told, firstToldAtMs, toldAtMs, knowsAck, againAtMs, ...named };
+    return { ...withLog(next, { ...logOf(known), suppression: null }), againAtMs, ...named };
   });
-  const others = before.flatMap((track) => {
-    const channel = channelNow(track, config);
-    const isPending = track.knows === 'open' && !isNamed(track) && !renamed.has(track);
-    return isPending && channel !== null
-      ? [{ ...track, channel, pages: [], againAtMs: undefined }]
+  const others = before.flatMap((receiver) => {
+    const channel = currentChannel(receiver, config);
+    const awaitsRecovery = isFiring(receiver) && !isNamed(receiver) && !renamed.has(receiver);
+    return awaitsRecovery && channel !== null
+      ? [{ ...receiver, channel, pages: [], againAtMs: undefined }]
       : [];
   });
-  const tracks = [...merged, ...others.map((track) => withoutSettings(track, facts, config))];
-  return tracks.map((track) =>
-    track.knows === 'open' && track.againAtMs === undefined
-      ? { ...track, againAtMs: nextPageAt({ ...alert, tracks }, track, atMs) }
-      : track,
+  const receivers = [
+    ...merged,
+    ...others.map((receiver) => withoutSettings(receiver, facts, config)),
+  ];
+  return receivers.map((receiver) =>
+    isFiring(receiver) && receiver.againAtMs === undefined
+      ? { ...receiver, againAtMs: nextPageAt(withReceivers(alert, receivers), receiver, atMs) }
+      : receiver,
   );
 }
 
 /** A page that new settings do not replace: one that is due, or that an earlier release planned. */
-function findOwedPage(alert: AlertState, track: Track, atMs: number): number | undefined {
-  const { againAtMs } = track;
+function findPendingPage(alert: AlertState, receiver: Receiver, atMs: number): number | undefined {
+  const { againAtMs } = receiver;
   if (againAtMs === undefined || againAtMs <= atMs) return againAtMs;
-  return listPageTimes(alert, track, atMs).includes(againAtMs) ? undefined : againAtMs;
+  return listPageTimes(alert, receiver, atMs).includes(againAtMs) ? undefined : againAtMs;
 }
 
 /** Where the delay of a new channel starts. A handover does not put off a step that is still ahead. */
-function namedAt(alert: AlertState, track: Track, sinceMs: number, atMs: number): number {
-  const stepMs = listPages(track)[0]?.stepMs ?? 0;
+function namedAt(alert: AlertState, receiver: Receiver, sinceMs: number, atMs: number): number {
+  const stepMs = listPages(receiver)[0]?.stepMs ?? 0;
   if (stepMs < (alert.escalated?.stepMs ?? 0)) return atMs;
-  const peer = alert.tracks.find(
+  const peer = receiversOf(alert).find(
     (one) =>
       listPages(one).some((page) => page.stepMs === stepMs) &&
       (escalationStart(alert, one) ?? -Infinity) + stepMs >= atMs &&
-      ruleOf(one) === ruleOf(track),
+      ruleOf(one) === ruleOf(receiver),
   );
   return peer === undefined ? sinceMs : (peer.namedAtMs ?? alert.openedAtMs);
 }
 
-const isSameReceiver = (one: Track, other: Track): boolean =>
-  one.receiver !== undefined && one.receiver === other.receiver;
+const isSameDestination = (one: Receiver, other: Receiver): boolean =>
+  destinationOf(one) !== undefined && destinationOf(one) === destinationOf(other);
 
 /** For a channel that the alert is no longer routed to. */
-function withoutSettings(track: Track, facts: AlertFacts, config: RoutingConfig): Track {
+function withoutSettings(receiver: Receiver, facts: AlertFacts, config: RoutingConfig): Receiver {
   const isNamedElse = SEVERITIES.some((severity) =>
-    tracksOf({ ...facts, severity }, config).some(({ channel }) => channel === track.channel),
+    findReceivers({ ...facts, severity }, config).some(
+      ({ channel }) => channel === receiver.channel,
+    ),
   );
-  return isNamedElse ? track : { ...track, isLeft: true };
+  return isNamedElse ? receiver : asUnrouted(receiver);
 }
 
 /**
  * When the immediate channels were notified under the current rule. The escalation delay counts from
  * then, even if the alert was less severe and had no escalation in between.
  */
-function firstNotifiedTimes(before: readonly Track[], now: readonly Track[]): number[] {
-  return before.flatMap(({ channel, group, firstToldAtMs, namedAtMs = 0 }) => {
+function firstNotifiedTimes(before: readonly Receiver[], now: readonly Receiver[]): number[] {
+  return before.flatMap((receiver) => {
+    const { channel, group, namedAtMs = 0 } = receiver;
+    const { firstNotifiedAtMs } = logOf(receiver);
     const isNamed = now.some(
       (one) => one.afterMs === 0 && one.channel === channel && one.group === group,
     );
-    return isNamed && firstToldAtMs !== null ? [Math.max(firstToldAtMs, namedAtMs)] : [];
+    return isNamed && firstNotifiedAtMs !== null ? [Math.max(firstNotifiedAtMs, namedAtMs)] : [];
   });
 }
 
@@ -118,17 +137,17 @@ export function rerouted(
   atMs: number,
 ): AlertState {
   const before = withUrgency(alert.over === null ? alert : reopened(alert), facts, atMs);
-  const next = { ...before, tracks: tracksNow(before, facts, config, atMs) };
+  const next = withReceivers(before, mergeReceivers(before, facts, config, atMs));
   const { acknowledged } = alert;
   const known = acknowledged?.severity ?? alert.facts.severity;
-  // A warning is updated only when it gets worse.
+  // A warning has an update only when it gets worse, so each one ends its acknowledgement.
   const isWorseNow = facts.kind === 'warning' || isWorse(facts.severity, known);
   return acknowledged === null || !isWorseNow ? next : unacknowledge(next, atMs);
 }
 
 function reopened(alert: AlertState): AlertState {
-  const tracks = alert.tracks.map(resetTrack);
-  return { ...alert, tracks, escalated: undefined, wasUrgent: undefined };
+  const receivers = receiversOf(alert).map(resetReceiver);
+  return withReceivers({ ...alert, escalated: undefined, wasUrgent: undefined }, receivers);
 }
 
 /** An alert's escalation starts when it first becomes urgent, or an old warning would page every step at once. */
@@ -136,15 +155,15 @@ function withUrgency(alert: AlertState, facts: AlertFacts, atMs: number): AlertS
   if (isLowUrgency(alert.facts) === isLowUrgency(facts)) return alert;
   if (isLowUrgency(facts)) return { ...alert, wasUrgent: true };
   if (alert.wasUrgent) return alert;
-  const tracks = alert.tracks.map((track) =>
-    track.knows === 'open' || listPages(track)[0]?.stepMs === 0
-      ? { ...track, namedAtMs: atMs }
-      : track,
+  const receivers = receiversOf(alert).map((receiver) =>
+    isFiring(receiver) || listPages(receiver)[0]?.stepMs === 0
+      ? { ...receiver, namedAtMs: atMs }
+      : receiver,
   );
-  return { ...alert, tracks };
+  return withReceivers(alert, receivers);
 }
 
-/** Resets a track for an alert that fires again before every channel was notified of its end. */
-export function resetTrack(track: Track): Track {
-  return track.knows === 'over' ? { ...track, ...NOT_NOTIFIED } : track;
+/** Resets a receiver for an alert that fires again before every channel was notified of its end. */
+export function resetReceiver(receiver: Receiver): Receiver {
+  return logOf(receiver).status === 'resolved' ? { ...receiver, ...NOT_NOTIFIED } : receiver;
 }

@@ -3,25 +3,25 @@
  *
  * An alert, from its beginning to its end:
  *
- *     open -- it is over ----------------------> over
- *     over -- all its channels are notified ---> ended    (forgotten)
- *     open -- it is acknowledged --------------> open     no reminders, no escalation
- *     open -- it is worse than acknowledged ---> open     no longer acknowledged
- *     open -- its acknowledgement ends --------> open     escalates again from the start
- *     open -- it is escalated by hand ---------> open     the next step is due now
+ *     firing   -- it is resolved -------------------> resolved   `over` is set
+ *     resolved -- all its receivers are notified ---> ended      it is forgotten
+ *     firing   -- it is acknowledged ---------------> firing     no reminders, no escalation
+ *     firing   -- it is worse than acknowledged ----> firing     no longer acknowledged
+ *     firing   -- its acknowledgement ends ---------> firing     escalates again from the start
+ *     firing   -- it is escalated by hand ----------> firing     the next step is due now
  *
- * Each channel that the tree (or the monitor) names for it has a separate track:
+ * Each channel that the tree (or the monitor) names for it is a receiver, with its own status (`receiver.ts`):
  *
- *     knows nothing -- it is due, and not held ------------------> knows it is open
- *     knows nothing -- the alert is over ------------------------> (never notified)
- *     knows open    -- news, a reminder or a step, not held -----> knows open
- *     knows open    -- the alert is over, not held --------------> knows it is over
+ *     pending -- it is due, and not suppressed --------------------> firing
+ *     pending -- the alert is resolved ----------------------------> (never notified)
+ *     firing  -- an update, a reminder or a step, not suppressed --> firing
+ *     firing  -- the alert is resolved, not suppressed ------------> resolved
  *
- * So no channel gets a recovery without the alert, nothing is sent twice, and a held notification is
- * sent with the current state once the hold ends. Holds: `holds.ts` and `explained.ts`; flapping:
+ * So no receiver gets a recovery without the alert, nothing is sent twice, and a suppressed notification is
+ * sent with the current state once the suppression ends. Suppression: `suppression.ts` and `explained.ts`; flapping:
  * `flapping-alerts.ts`; grouping: `groups.ts`; the times of steps: `escalation.ts`.
  *
- * First every open alert is brought up to date with the settings in force (`settings.ts`). Then
+ * First every firing alert is brought up to date with the settings in force (`settings.ts`). Then
  * events are processed in order, so that a short incident still sends both notifications. Timers come
  * last.
  */
@@ -29,14 +29,23 @@ import { LIVES } from '../monitor-lifecycle/life.ts';
 import { ackEndsAt, acknowledge, expireAck } from './acknowledgement.ts';
 import { rerouted } from './reroute.ts';
 import { FlappingAlerts } from './flapping-alerts.ts';
-import { CALM, calmAt, standsAt } from './flapping.ts';
+import { CALM, calmAt, stableAt } from './flapping.ts';
 import { Causes } from './causes.ts';
-import { channelNow, messagesOf, withItem } from './groups.ts';
+import { currentChannel, messagesOf, withItem } from './groups.ts';
 import { allowForFlapping, findExplanation } from './explained.ts';
-import { holdOfAlert, type HoldContext } from './holds.ts';
-import { factsNow, settingsOf, upToDate } from './settings.ts';
+import { suppressAlert, type RoutingContext } from './suppression.ts';
+import { currentFacts, settingsOf, upToDate } from './settings.ts';
 import { reminderAt, decide } from './decide.ts';
-import { tracksOf } from './tracks.ts';
+import { findReceivers } from './find-receivers.ts';
+import {
+  isFiring,
+  isPending,
+  isUnrouted,
+  logOf,
+  receiversOf,
+  withLog,
+  withReceivers,
+} from './receiver.ts';
 import type {
   AlertFacts,
   AlertState,
@@ -49,12 +58,12 @@ import type {
   RoutingConfig,
   RoutingState,
   Send,
-  Track,
+  Receiver,
 } from './types.ts';
 
 export function route(state: RoutingState, moment: Moment, config: RoutingConfig): Routed {
   const turn = new Turn(state, moment.atMs, config);
-  for (const news of moment.news) turn.apply(news);
+  for (const event of moment.news) turn.apply(event);
   turn.passTime();
   return turn.result();
 }
@@ -67,7 +76,7 @@ class Turn {
   /** Each monitor's open incident. An older one may have ended without being notified yet. */
   readonly #incidents = new Map<string, AlertFacts>();
   readonly #causes = new Causes();
-  readonly #around: HoldContext;
+  readonly #context: RoutingContext;
   readonly #flapping: FlappingAlerts;
   readonly #sends: Send[] = [];
   readonly #ended: AlertState[] = [];
@@ -76,7 +85,7 @@ class Turn {
     this.#alerts = new Map(state.alerts);
     this.#groups = new Map(state.groups);
     this.#monitors = new Map(state.monitors);
-    this.#around = {
+    this.#context = {
       atMs,
       config,
       causes: this.#causes,
@@ -84,16 +93,16 @@ class Turn {
       memoryOf: (monitor) => this.#monitors.get(monitor),
     };
     this.#flapping = new FlappingAlerts({
-      around: this.#around,
+      context: this.#context,
       alerts: this.#alerts,
       monitors: this.#monitors,
       isWatched: (monitor) => this.#isWatched(monitor),
-      open: (facts, tracks, news) => {
-        this.#put(this.#newAlert(facts, tracks, news));
+      open: (facts, receivers, eventId) => {
+        this.#put(this.#newAlert(facts, receivers, eventId));
         this.#notify(facts.key);
       },
       put: (alert) => this.#put(alert),
-      queue: (alert, track, step) => this.#queue(alert, track, step),
+      queue: (alert, receiver, step) => this.#queue(alert, receiver, step),
     });
     for (const [key, alert] of this.#alerts) {
       const now = upToDate(alert, config, atMs);
@@ -105,7 +114,7 @@ class Turn {
 
   /** Paused and deleted monitors neither flap nor recover, but their last incident still explains. */
   #recall(monitor: string, memory: MonitorMemory): void {
-    const subject = this.#around.config.subjects.get(monitor);
+    const subject = this.#context.config.subjects.get(monitor);
     if (subject !== undefined && LIVES[subject.life].notifications === 'ended') {
       if (memory.flappingSinceMs !== null) this.#flapping.end(monitor, memory);
       const { changes, recoveredAtMs, incidentEndedAtMs } = memory;
@@ -120,24 +129,24 @@ class Turn {
   }
 
   apply({ facts, ...happened }: AlertChange): void {
-    const current = factsNow(facts, this.#around.config);
-    const news = { ...happened, facts: allowForFlapping(current, this.#around) };
-    const known = this.#alerts.get(news.facts.key);
-    const alert = known === undefined ? this.#begin(news) : this.#continue(known, news);
+    const current = currentFacts(facts, this.#context.config);
+    const event = { ...happened, facts: allowForFlapping(current, this.#context) };
+    const known = this.#alerts.get(event.facts.key);
+    const alert = known === undefined ? this.#begin(event) : this.#continue(known, event);
     if (alert === null) return;
     this.#put(alert);
     if (known !== undefined) this.#noteRecovery(known, alert);
-    this.#flapping.noteChange(alert, news, known);
+    this.#flapping.noteChange(alert, event, known);
     this.#notify(alert.facts.key);
-    if (alert.acknowledged?.id === news.id) this.#flapping.passOnAck(alert);
+    if (alert.acknowledged?.id === event.id) this.#flapping.passOnAck(alert);
   }
 
   /** Applies the effects of elapsed time and external changes. */
   passTime(): void {
-    const { atMs, config } = this.#around;
+    const { atMs, config } = this.#context;
     for (const [key, alert] of this.#alerts) this.#alerts.set(key, expireAck(alert, config, atMs));
     this.#flapping.passTime();
-    // Flapping alerts go first: other holds depend on them.
+    // How long an incident is suppressed depends on who was notified of the flapping, so those alerts go first.
     const keys = [...this.#alerts.keys()];
     const isNotice = (key: string): boolean => this.#alerts.get(key)?.facts.kind === 'flapping';
     for (const key of keys.filter(isNotice)) this.#notify(key);
@@ -159,28 +168,34 @@ class Turn {
 
   /** Null if the event opens no alert. */
   #begin({ id, step, facts }: AlertChange): AlertState | null {
-    const { atMs, config } = this.#around;
+    const { atMs, config } = this.#context;
     if (step === 'acknowledged') return null;
-    const tracks = tracksOf(facts, config);
-    const alert = this.#newAlert(facts, tracks, id);
+    const receivers = findReceivers(facts, config);
+    const alert = this.#newAlert(facts, receivers, id);
     if (step !== 'resolved') return alert;
-    // An earlier release notified its start without recording that.
-    const notified = tracks.filter(({ afterMs }) => afterMs === 0);
+    // Only an earlier release leaves an alert unrecorded. It notified the first step, so that gets the recovery.
+    const notified = receivers
+      .filter(({ afterMs }) => afterMs === 0)
+      .map((receiver) => withLog(receiver, { status: 'firing', eventId: id }));
+    return withReceivers({ ...alert, over: { id, atMs } }, notified);
+  }
+
+  #newAlert(facts: AlertFacts, receivers: readonly Receiver[], newest: number): AlertState {
+    const { atMs, config } = this.#context;
+    const settings = settingsOf(facts, config);
     return {
-      ...alert,
-      over: { id, atMs },
-      tracks: notified.map((track) => ({ ...track, knows: 'open', told: id })),
+      facts,
+      settings,
+      tracks: receivers,
+      newest,
+      openedAtMs: atMs,
+      acknowledged: null,
+      over: null,
     };
   }
 
-  #newAlert(facts: AlertFacts, tracks: readonly Track[], newest: number): AlertState {
-    const { atMs, config } = this.#around;
-    const settings = settingsOf(facts, config);
-    return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, over: null };
-  }
-
   #continue(alert: AlertState, { id, step, facts }: AlertChange): AlertState | null {
-    const { atMs, config } = this.#around;
+    const { atMs, config } = this.#context;
     switch (step) {
       case 'opened':
       case 'updated':
@@ -189,7 +204,7 @@ class Turn {
       case 'acknowledged':
         // Escalating ends an acknowledgement, also one that was still waiting to be routed.
         if (alert.over !== null || id <= (alert.escalated?.news ?? -1)) return null;
-        // A second one is news only if it sets an end.
+        // A second acknowledgement changes nothing unless it expires, so only then is it notified.
         if (alert.acknowledged !== null && ackEndsAt(alert, config) === null) return alert;
         return acknowledge(alert, id, atMs);
       case 'resolved':
@@ -213,7 +228,7 @@ class Turn {
   }
 
   #isWatched(monitor: string): boolean {
-    const subject = this.#around.config.subjects.get(monitor);
+    const subject = this.#context.config.subjects.get(monitor);
     return subject === undefined || LIVES[subject.life].inhibits;
   }
 
@@ -221,7 +236,7 @@ class Turn {
   #noteRecovery(before: AlertState, after: AlertState): void {
     const { kind, monitor } = after.facts;
     if (kind !== 'incident' || monitor === null) return;
-    const { atMs } = this.#around;
+    const { atMs } = this.#context;
     const remember = (more: Partial<MonitorMemory>) =>
       this.#monitors.set(monitor.id, { ...(this.#monitors.get(monitor.id) ?? CALM), ...more });
     if (before.over === null && after.over !== null) remember({ incidentEndedAtMs: atMs });
@@ -233,23 +248,28 @@ class Turn {
   #notify(key: string): void {
     const alert = this.#alerts.get(key);
     if (alert === undefined) return;
-    const hold = alert.over === null ? holdOfAlert(alert, this.#around) : null;
-    const explained = hold ?? findExplanation(alert, this.#around);
-    const tracks = alert.tracks.map((track) => {
-      const decision = decide(alert, track, track.sendExplained ? hold : explained, this.#around);
-      for (const step of decision.steps) this.#queue(alert, decision.track, step);
-      return decision.track;
+    const suppression = alert.over === null ? suppressAlert(alert, this.#context) : null;
+    const explained = suppression ?? findExplanation(alert, this.#context);
+    const receivers = receiversOf(alert).map((receiver) => {
+      const decision = decide(
+        alert,
+        receiver,
+        receiver.sendExplained ? suppression : explained,
+        this.#context,
+      );
+      for (const step of decision.steps) this.#queue(alert, decision.receiver, step);
+      return decision.receiver;
     });
-    const isSame = tracks.every((track, i) => track === alert.tracks[i]);
+    const isSame = receivers.every((receiver, i) => receiver === receiversOf(alert)[i]);
     if (isSame) return;
-    this.#alerts.set(key, { ...alert, tracks });
+    this.#alerts.set(key, withReceivers(alert, receivers));
     // The first notification starts the escalation, which gives the waiting steps their times.
-    const isStart = !alert.tracks.some(wasNotified) && tracks.some(wasNotified);
-    if (isStart && !tracks.every(wasNotified)) this.#notify(key);
+    const isStart = !receiversOf(alert).some(wasNotified) && receivers.some(wasNotified);
+    if (isStart && !receivers.every(wasNotified)) this.#notify(key);
   }
 
-  #queue(alert: AlertState, track: Track, step: ItemStep): void {
-    const { atMs } = this.#around;
+  #queue(alert: AlertState, receiver: Receiver, step: ItemStep): void {
+    const { atMs } = this.#context;
     const { facts, newest, acknowledged, over } = alert;
     const news =
       step === 'resolved' ? over?.id : step === 'acknowledged' ? acknowledged?.id : newest;
@@ -259,19 +279,19 @@ class Turn {
       news: news ?? newest,
       ...this.#flapping.describe(facts, step),
     };
-    const group = withItem(this.#groups.get(track.group), track, item, atMs);
-    this.#groups.set(track.group, facts.source ? { ...group, isInbound: true } : group);
-    this.#flapping.noteLastWord(
+    const group = withItem(this.#groups.get(receiver.group), receiver, item, atMs);
+    this.#groups.set(receiver.group, facts.source ? { ...group, isInbound: true } : group);
+    this.#flapping.noteNotifiedVerdict(
       facts,
-      track,
+      receiver,
       item.verdict ?? (over === null ? facts.verdict : 'up'),
     );
   }
 
   #flush(key: string, group: GroupState): void {
-    const { atMs, config } = this.#around;
+    const { atMs, config } = this.#context;
     const { readyAtMs, sentAtMs, intervalMs } = group;
-    const channel = channelNow(group, config);
+    const channel = currentChannel(group, config);
     if (channel === null) this.#groups.delete(key);
     else if (readyAtMs !== null && readyAtMs <= atMs) {
       this.#sends.push(...messagesOf({ ...group, channel }, config));
@@ -285,12 +305,15 @@ class Turn {
     const times = [
       ...[...this.#groups.values()].map(({ readyAtMs }) => readyAtMs),
       ...[...this.#monitors.values()].map(calmAt),
-      ...[...this.#monitors.values()].map(standsAt).filter((ms) => (ms ?? 0) > this.#around.atMs),
-      ...[...this.#alerts.values()].map((alert) => ackEndsAt(alert, this.#around.config)),
+      ...[...this.#monitors.values()].map(stableAt).filter((ms) => (ms ?? 0) > this.#context.atMs),
+      ...[...this.#alerts.values()].map((alert) => ackEndsAt(alert, this.#context.config)),
       ...[...this.#alerts.values()].flatMap((alert) =>
-        alert.tracks
-          .filter((track) => isPending(alert, track))
-          .flatMap((track) => [track.held?.untilMs ?? null, nextReminder(alert, track)]),
+        receiversOf(alert)
+          .filter((receiver) => mayBeNotified(alert, receiver))
+          .flatMap((receiver) => [
+            logOf(receiver).suppression?.untilMs ?? null,
+            nextReminder(alert, receiver),
+          ]),
       ),
     ];
     const next = times.reduce((a: number, b) => Math.min(a, b ?? Infinity), Infinity);
@@ -298,28 +321,28 @@ class Turn {
   }
 }
 
-/** Whether no channel awaits another message. */
-function isDone({ facts, over, tracks }: AlertState): boolean {
-  if (facts.isOneOff) return tracks.every(({ knows }) => knows !== 'nothing');
-  return over !== null && tracks.every(({ knows }) => knows !== 'open');
+/** Whether no receiver awaits another message. */
+function isDone(alert: AlertState): boolean {
+  if (alert.facts.isOneOff) return !receiversOf(alert).some(isPending);
+  return alert.over !== null && !receiversOf(alert).some(isFiring);
 }
 
-const wasNotified = ({ firstToldAtMs }: Track): boolean => firstToldAtMs !== null;
+const wasNotified = (receiver: Receiver): boolean => logOf(receiver).firstNotifiedAtMs !== null;
 
 function isDown({ facts: { verdict }, over }: AlertState): boolean {
   return over === null && verdict === 'down';
 }
 
-/** Holds on channels that will never be notified must not schedule a wake-up. */
-function isPending({ over }: AlertState, { knows }: Track): boolean {
-  return over === null || knows === 'open';
+/** A receiver that missed the whole alert is never notified, so the end of its suppression needs no wake-up. */
+function mayBeNotified({ over }: AlertState, receiver: Receiver): boolean {
+  return over === null || isFiring(receiver);
 }
 
-function nextReminder(alert: AlertState, track: Track): number | null {
+function nextReminder(alert: AlertState, receiver: Receiver): number | null {
   const { over, acknowledged } = alert;
-  const isReminded = over === null && acknowledged === null && track.knows === 'open';
-  // For a held track, the hold sets the next wake-up.
-  return isReminded && track.held === null && track.isLeft !== true
-    ? reminderAt(alert, track)
+  const isReminded = over === null && acknowledged === null && isFiring(receiver);
+  // A suppressed reminder is overdue already, so the end of the suppression sets the next wake-up instead.
+  return isReminded && logOf(receiver).suppression === null && !isUnrouted(receiver)
+    ? reminderAt(alert, receiver)
     : null;
 }

@@ -1,5 +1,6 @@
 /** Open alerts follow the current settings, not those at their start. */
-import { tracksNow } from './reroute.ts';
+import { mergeReceivers } from './reroute.ts';
+import { withReceivers } from './receiver.ts';
 import type { AlertFacts, AlertState, RoutingConfig, Subject } from './types.ts';
 
 function subjectOf(
@@ -11,7 +12,7 @@ function subjectOf(
 }
 
 /** Applies the current settings to the facts. */
-export function factsNow(facts: AlertFacts, config: RoutingConfig): AlertFacts {
+export function currentFacts(facts: AlertFacts, config: RoutingConfig): AlertFacts {
   const subject = subjectOf(facts, config);
   if (subject === undefined) return facts;
   const { dependsOn, alerts, about, covers } = subject;
@@ -21,7 +22,7 @@ export function factsNow(facts: AlertFacts, config: RoutingConfig): AlertFacts {
   return { ...facts, monitor, dependsOn, settleMs, alerts, ...shared };
 }
 
-/** A version that changes whenever the alert's tracks must be rebuilt. */
+/** A version that changes whenever the alert's receivers must be rebuilt. */
 export function settingsOf(facts: AlertFacts, config: RoutingConfig): string {
   return `${config.version} ${subjectOf(facts, config)?.revision ?? ''}`;
 }
@@ -34,6 +35,6 @@ export function upToDate(alert: AlertState, config: RoutingConfig, atMs: number)
 
 export function applySettings(alert: AlertState, config: RoutingConfig, atMs: number): AlertState {
   const settings = settingsOf(alert.facts, config);
-  const facts = factsNow(alert.facts, config);
-  return { ...alert, facts, settings, tracks: tracksNow(alert, facts, config, atMs) };
+  const facts = currentFacts(alert.facts, config);
+  return withReceivers({ ...alert, facts, settings }, mergeReceivers(alert, facts, config, atMs));
 }

@@ -59,7 +59,7 @@ export interface AlertFacts {
   readonly alerts: readonly OwnRoute[] | null;
   /** For an SLO or a shared warning: the key of its settings in `subjects`; absent: the monitor's id. */
   readonly subject?: string;
-  /** The monitors that spend an SLO's budget, or share a warning. It is held if all of them are. */
+  /** The monitors that spend an SLO's budget, or share a warning. It is suppressed if all of them are. */
   readonly about?: readonly string[];
   /**
    * All monitors of an SLO of several, or all that have had a shared warning. Its details are for those
@@ -81,7 +81,7 @@ export interface AlertFacts {
 export interface BurnCauses {
   /** The monitors whose incidents account for the burn. None if the budget would burn without them. */
   readonly explainers: readonly string[];
-  /** The monitors that burn it beside such incidents, if any do. Replaces `about` for holds. */
+  /** The monitors that burn it beside such incidents, if any do. Replaces `about` for suppression. */
   readonly burners: readonly string[] | null;
 }
 
@@ -98,11 +98,11 @@ export interface Moment {
   readonly news: readonly AlertChange[];
 }
 
-/** Why a notification is held back. */
-export interface Hold {
+/** Why a notification that is due is not sent yet. */
+export interface Suppression {
   readonly kind: (typeof HOLD_KINDS)[number];
   readonly why: string;
-  /** The source of the hold: a silence id, a monitor or a region. */
+  /** What causes it: a silence id, a monitor or a region. */
   readonly by: string | null;
   /** When it expires; null if only an event ends it. */
   readonly untilMs: number | null;
@@ -116,8 +116,8 @@ export interface Page {
   readonly afterMs: number;
 }
 
-/** The notification state of one channel for one alert: see `route.ts`. */
-export interface Track {
+/** One channel's settings and notification state for one alert. Read and change it through `receiver.ts`. */
+export interface Receiver {
   readonly channel: string;
   /** Notifications with the same group are sent together. */
   readonly group: string;
@@ -132,17 +132,13 @@ export interface Track {
   readonly sendExplained?: true;
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
+  /** This and the next five fields are the stored form of `NotificationLog`. */
   readonly knows: 'nothing' | 'open' | 'over';
-  /**
-   * The latest event notified, and the times of the first and last notification. These names are
-   * stored.
-   */
   readonly told: number | null;
   readonly firstToldAtMs: number | null;
   readonly toldAtMs: number | null;
-  /** Whether it was notified of the acknowledgement. */
   readonly knowsAck: boolean;
-  readonly held: Hold | null;
+  readonly held: Suppression | null;
   /** The destination, which identifies the channel across renames. */
   readonly receiver?: string | undefined;
   /** No longer routed: notified only of the alert's end. */
@@ -170,7 +166,7 @@ export interface Acknowledged {
 
 export interface AlertState {
   readonly facts: AlertFacts;
-  /** The settings version of its tracks. Earlier releases did not store it. */
+  /** The settings version of its receivers. Earlier releases did not store it. */
   readonly settings?: string;
   readonly openedAtMs: number;
   /** The id of the latest `opened` or `updated` event. */
@@ -183,9 +179,10 @@ export interface AlertState {
     | undefined;
   /** It has fallen below `error`, so its escalation goes on if it rises again. */
   readonly wasUrgent?: true | undefined;
-  /** Null while it is open. */
+  /** The event that resolved it; null while it is firing. */
   readonly over: { readonly id: number; readonly atMs: number } | null;
-  readonly tracks: readonly Track[];
+  /** Its receivers: see `receiver.ts`. */
+  readonly tracks: readonly Receiver[];
 }
 
 /** Per-monitor state that outlives incidents: see `flapping.ts`. */
@@ -201,7 +198,7 @@ export interface MonitorMemory {
   readonly recoveredAtMs: number | null;
   /** When its last incident ended, in whatever way. */
   readonly incidentEndedAtMs?: number;
-  /** For each channel that knows of the flapping: the verdict in its last message. */
+  /** For each channel that was notified of the flapping: the verdict in its last message. */
   readonly lastWords?: readonly { readonly channel: string; readonly verdict: Verdict }[];
 }
 
@@ -225,7 +222,7 @@ export interface Item {
 /** Notifications that one channel gets together. */
 export interface GroupState {
   readonly channel: string;
-  /** See `Track`. */
+  /** See `Receiver`. */
   readonly receiver?: string | undefined;
   /** It holds the alerts of a source. */
   readonly isInbound?: true;

@@ -2,7 +2,7 @@
 import type { Routing } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { channelsFor, defaultChannels } from '../../src/routing/callees.ts';
-import { tracksOf } from '../../src/routing/tracks.ts';
+import { findReceivers } from '../../src/routing/find-receivers.ts';
 import type { AlertFacts, ChannelFacts, RoutingConfig } from '../../src/routing/types.ts';
 
 const PAY = [{ labels: { team: 'pay' } }];
@@ -85,7 +85,7 @@ const factsOf = (team: string, more: Partial<AlertFacts> = {}): AlertFacts => ({
   ...more,
 });
 const routed = (facts: AlertFacts, config: RoutingConfig, tree: Routing = {}) =>
-  words(tracksOf(facts, { ...config, tree }));
+  words(findReceivers(facts, { ...config, tree }));
 
 test.each<Routing>([{}, { notify: ['pager'] }, { notify: ['pay'] }, { notify: ['pager', 'pay'] }])(
   'a pager that a warning may not use is not counted as reached under %j',
@@ -120,6 +120,6 @@ test.each([0, 60])('a stand-in keeps what its own route after %i ms asks for', (
   ];
   const config = { ...configOf({ ops: {} }, ['push', 'sms', 'call']), tree: {} };
   expect(
-    tracksOf(factsOf('web', { alerts }), config).filter(({ channel }) => channel === 'ops'),
+    findReceivers(factsOf('web', { alerts }), config).filter(({ channel }) => channel === 'ops'),
   ).toMatchObject([{ afterMs: 0, remindEveryMs: 600, onResolve: true }]);
 });

@@ -26,7 +26,7 @@ import { startReceiver } from '../support/receiver.ts';
 import { insertMonitor } from '../support/rows.ts';
 import { MEMBERS, scheduledMonitor, T0 } from '../support/scheduled.ts';
 import { API_URL, ScriptedFleet, type Answer } from '../support/scripted-fleet.ts';
-import { readHolds } from '../../src/alerting/slo/holds.ts';
+import { readSuppressions } from '../../src/alerting/slo/suppressions.ts';
 import { loadObjectives } from '../../src/alerting/slo/objectives.ts';
 import { statusesOf } from '../../src/alerting/slo/status.ts';
 
@@ -205,7 +205,7 @@ let midway: unknown;
 
 async function showHolds(id: string): Promise<unknown> {
   const [status] = await statusesOf(database, await loadObjectives(database, { id }), clock());
-  return readHolds(database, status!);
+  return readSuppressions(database, status!);
 }
 
 beforeAll(async () => {

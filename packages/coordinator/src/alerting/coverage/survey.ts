@@ -175,8 +175,8 @@ class Assessor {
         if (!found.has(problem.id)) found.set(problem.id, { ...problem, fromMs });
       }
     }
-    const { tracks, callees, reached } = this.#forecast(facts, this.#nowMs);
-    const pages = tracks.some(({ channel }) => wakes(channel, config)) || callees.length > 0;
+    const { receivers, callees, reached } = this.#forecast(facts, this.#nowMs);
+    const pages = receivers.some(({ channel }) => wakes(channel, config)) || callees.length > 0;
     const problems = [...found.values()];
     if (pages || reached.length === 0) return { problems, pages };
     const ifItPaged = pagesNobody(origin);
@@ -193,7 +193,9 @@ class Assessor {
     const missed = answer.isOutOfHours ? [outOfHours] : this.#explainMissed(facts, answer, atMs);
     if (answer.reached.length === 0) {
       const all = [...this.#failing, ...this.#settings.known.failing];
-      const failing = answer.tracks.map(({ channel }) => channel).filter((id) => all.includes(id));
+      const failing = answer.receivers
+        .map(({ channel }) => channel)
+        .filter((id) => all.includes(id));
       return [failing.length > 0 ? onlyFailing(failing) : reachesNobody(origin), ...missed];
     }
     const lost = milder
@@ -269,11 +271,11 @@ function wakes(id: string, { channels }: RoutingConfig): boolean {
 }
 
 /** Where there is a rotation, a chat message does not count if the alert goes on to page somebody. */
-function findLate({ tracks, reached }: Forecast, config: RoutingConfig, hasRotation: boolean) {
-  const working = tracks.filter(({ channel }) => reached.includes(channel));
+function findLate({ receivers, reached }: Forecast, config: RoutingConfig, hasRotation: boolean) {
+  const working = receivers.filter(({ channel }) => reached.includes(channel));
   const paging = hasRotation ? working.filter(({ channel }) => wakes(channel, config)) : [];
   const first = paging.length > 0 ? paging : working;
-  const afterMs = Math.min(...first.map((track) => track.afterMs + track.groupWaitMs));
+  const afterMs = Math.min(...first.map((one) => one.afterMs + one.groupWaitMs));
   return afterMs > LATE_AFTER_MS ? [late(afterMs, paging.length > 0)] : [];
 }
 

@@ -1,5 +1,5 @@
 /** Runs the router on an imagined alert. Nothing is stored or sent. */
-import { forecast, listPages, ruleOf, type Track } from '@trustmonitor/alerting';
+import { forecast, listPages, logOf, ruleOf, type Receiver } from '@trustmonitor/alerting';
 import {
   completeRouting,
   formatTimestamp,
@@ -39,7 +39,7 @@ export async function previewRouting(
   const config = (await readRouting(db, atMs, facts.covers ?? [], tree)).configAt(atMs, {
     alerts: [facts.alerts],
   });
-  const { tracks, callees } = forecast(facts, config, atMs, { alerts: new Map(others) });
+  const { receivers, callees } = forecast(facts, config, atMs, { alerts: new Map(others) });
   const people = await loadPeople(db);
   const [rotations, failing] = [await selectRotations(db), await selectFailingChannels(db)];
   const monitor = { teams: facts.monitor?.teams ?? [] };
@@ -48,20 +48,21 @@ export async function previewRouting(
   return {
     notRaised,
     ...(problems.size > 0 && { problems: [...problems] }),
-    recipients: tracks.map((one) => showTrack(one, people, reach)),
+    recipients: receivers.map((one) => showReceiver(one, people, reach)),
   };
 }
 
-function showTrack(
-  track: Track,
+function showReceiver(
+  receiver: Receiver,
   people: readonly Person[],
   reach: Reach,
 ): RoutingPreview['recipients'][number] {
-  const { channel, afterMs, remindEveryMs, held } = track;
+  const { channel, afterMs, remindEveryMs } = receiver;
+  const { suppression } = logOf(receiver);
   const owner = people.find(
     (one) => isColleague(reach, one) && one.channels.some(({ id }) => id === channel),
   );
-  const againAfterMs = listPages(track)
+  const againAfterMs = listPages(receiver)
     .slice(1)
     .map((page) => page.afterMs);
   const by = owner?.channels.find(({ id }) => id === channel)?.way;
@@ -69,13 +70,16 @@ function showTrack(
     channel: owner !== undefined || reach.hasChannel(channel) ? channel : OTHER_CHANNEL,
     person: owner?.name ?? null,
     ...(by !== undefined && { by }),
-    rule: ruleOf(track),
+    rule: ruleOf(receiver),
     afterMs,
     ...(againAfterMs.length > 0 && { againAfterMs }),
     remindEveryMs,
     held:
-      held === null || held.kind === 'escalation'
+      suppression === null || suppression.kind === 'escalation'
         ? null
-        : { kind: held.kind, until: held.untilMs === null ? null : formatTimestamp(held.untilMs) },
+        : {
+            kind: suppression.kind,
+            until: suppression.untilMs === null ? null : formatTimestamp(suppression.untilMs),
+          },
   };
 }

@@ -1,5 +1,5 @@
 /** Adds to the messages of incidents what has become known since they were written. */
-import type { RoutingState } from '@trustmonitor/alerting';
+import { logOf, receiversOf, type RoutingState } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
 import { addOutages, type Outage } from '../../history/timeline/outages.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -103,9 +103,10 @@ async function describeSymptoms(
   { alerts }: RoutingState,
   monitors: ReadonlySet<string>,
 ): Promise<{ by: string; words: string }[]> {
-  const explained = [...alerts.values()].flatMap(({ tracks, newest, over }) => {
-    const by = tracks.find(({ held }) => held?.kind === 'explained')?.held?.by ?? '';
-    return over === null && monitors.has(by) ? { by, newest } : [];
+  const explained = [...alerts.values()].flatMap((alert) => {
+    const suppressions = receiversOf(alert).map((receiver) => logOf(receiver).suppression);
+    const by = suppressions.find((one) => one?.kind === 'explained')?.by ?? '';
+    return alert.over === null && monitors.has(by) ? { by, newest: alert.newest } : [];
   });
   if (explained.length === 0) return [];
   const messages = await selectAlertMessages(

@@ -45,7 +45,7 @@ import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
-/** Holds on open alerts (a region, a window) are re-evaluated this often. */
+/** A drain or a maintenance window ends without an event, so suppressions are evaluated again this often. */
 const SWEEP_EVERY_MS = 5_000;
 const MAX_EVENTS_PER_TURN = 500;
 
@@ -119,18 +119,22 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     const waiting = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
     // An outage gets a short turn, without the events of a source's storm.
     const own = waiting.filter(({ facts }) => facts.source === undefined);
-    const news = own.length > 0 ? own : waiting;
+    const events = own.length > 0 ? own : waiting;
     const atMs = this.deps.clock();
-    const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
-    const alerts = [...before.alerts.values(), ...news].map(({ facts }) => facts);
+    const config = await readRoutingConfig(tx, atMs, subjectsOf(before, events));
+    const alerts = [...before.alerts.values(), ...events].map(({ facts }) => facts);
     const suspects = alerts.flatMap(({ lookbackMs, monitor, about = [] }) =>
       lookbackMs === undefined || monitor === null ? [] : [monitor.id, ...about],
     );
     const failing = await selectFailingMonitors(tx, suspects);
     const isBurning = alerts.some(({ kind }) => kind === 'slo');
     const burns = isBurning ? await readOpenBurns(tx) : undefined;
-    const ackEndsMs = await selectAckEnds(tx, listAcknowledged(before, news));
-    const routed = route(before, { atMs, news }, { ...config, ...burns, failing, ackEndsMs });
+    const ackEndsMs = await selectAckEnds(tx, listAcknowledged(before, events));
+    const routed = route(
+      before,
+      { atMs, news: events },
+      { ...config, ...burns, failing, ackEndsMs },
+    );
     const messages = await writeMessages(tx, routed, {
       ...this.deps,
       before,
@@ -139,8 +143,8 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
       atMs,
     });
     const isChanged = await writeChanges(tx, before, routed);
-    await markRouted(tx, news);
-    await countUnreached(tx, news, routed.state, config);
+    await markRouted(tx, events);
+    await countUnreached(tx, events, routed.state, config);
     if (isChanged) await raiseAlertTurn(tx);
     await insertEvents(tx, flappingEvents(before, routed.state, atMs));
     const { state, nextAtMs } = routed;
@@ -149,21 +153,21 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
       state,
       nextAtMs: nextAtMs ?? Infinity,
     };
-    const isMore = news.length < waiting.length || news.length === MAX_EVENTS_PER_TURN;
+    const isMore = events.length < waiting.length || events.length === MAX_EVENTS_PER_TURN;
     return { known, messages, isMore };
   }
 }
 
-function listAcknowledged({ alerts }: RoutingState, news: readonly AlertChange[]): string[] {
+function listAcknowledged({ alerts }: RoutingState, events: readonly AlertChange[]): string[] {
   return [
     ...[...alerts.values()].filter(({ acknowledged }) => acknowledged !== null),
-    ...news.filter(({ step }) => step === 'acknowledged'),
+    ...events.filter(({ step }) => step === 'acknowledged'),
   ].map(({ facts }) => facts.key);
 }
 
 /** The keys of the settings that these alerts depend on. */
-function subjectsOf({ alerts, monitors }: RoutingState, news: readonly AlertChange[]): string[] {
-  const all = [...alerts.values(), ...news].map(({ facts }) => facts);
+function subjectsOf({ alerts, monitors }: RoutingState, events: readonly AlertChange[]): string[] {
+  const all = [...alerts.values(), ...events].map(({ facts }) => facts);
   return [...new Set([...monitors.keys(), ...all.flatMap(listSubjectKeys)])];
 }
 

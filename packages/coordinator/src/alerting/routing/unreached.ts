@@ -1,7 +1,8 @@
 /** Counts the alerts that the router gives to nobody. `sources/watch.ts` and `paging-gaps.ts` report the first. */
 import {
   reaches,
-  tracksOf,
+  receiversOf,
+  findReceivers,
   type AlertChange,
   type AlertFacts,
   type RoutingConfig,
@@ -11,18 +12,19 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { addUnreached } from '../sources/sources-table.ts';
 import { insertUnreached } from './unreached-table.ts';
 
-/** Call in the router's turn, with its new state. An alert that is held, as by a silence, is not counted. */
+/** Call in the router's turn, with its new state. An alert that is suppressed, as by a silence, is not counted. */
 export async function countUnreached(
   tx: Queryable,
-  news: readonly AlertChange[],
+  events: readonly AlertChange[],
   { alerts }: RoutingState,
   config: RoutingConfig,
 ): Promise<void> {
-  const unreached = news.filter(({ step, facts }) => {
+  const unreached = events.filter(({ step, facts }) => {
     if (step !== 'opened' || (facts.source ?? findSubject(facts)) === null) return false;
     // It may have ended in the same turn.
-    const tracks = alerts.get(facts.key)?.tracks ?? tracksOf(facts, config);
-    return !tracks.some(({ channel }) => reaches(channel, facts, config));
+    const alert = alerts.get(facts.key);
+    const receivers = alert === undefined ? findReceivers(facts, config) : receiversOf(alert);
+    return !receivers.some(({ channel }) => reaches(channel, facts, config));
   });
   const ids = unreached.flatMap(({ facts }) =>
     facts.source === undefined ? [] : facts.key.replace('warning/', ''),

@@ -31,7 +31,7 @@ import { saveSlo, deleteSlo, requireUnowned, noSlo } from '../../alerting/slo/ch
 import { idIn, ofClaimed, reachIn, type TeamGuard } from '../http/access/teams.ts';
 import { takenId, listOwn, type Reach } from '../../platform/teams/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { readHolds } from '../../alerting/slo/holds.ts';
+import { readSuppressions } from '../../alerting/slo/suppressions.ts';
 import { CHANGES_SETTINGS } from '../http/gap-review.ts';
 
 const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
@@ -105,7 +105,7 @@ function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): 
         totalMs: availability.budget.totalMs,
         fromMs: Date.parse(availability.from),
       });
-      return { ...status, ...(await readHolds(database, status)), spending };
+      return { ...status, ...(await readSuppressions(database, status)), spending };
     },
   });
 }

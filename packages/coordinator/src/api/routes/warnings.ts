@@ -1,4 +1,5 @@
 /** Routes for warnings. */
+import { receiversOf } from '@trustmonitor/alerting';
 import {
   Escalated,
   IncidentAckInput,
@@ -18,7 +19,7 @@ import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/pagination.ts';
 import { ESCALATE_SUMMARY, escalateByHand } from './alerts/escalate.ts';
-import { showNextStep, showTrack } from './incidents/show.ts';
+import { showNextStep, showReceiver } from './incidents/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { acknowledgeWarnings, unacknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
 import {
@@ -95,15 +96,15 @@ export function warningRoutes(app: Router, context: ApiContext): void {
       const [stored = null] = await selectWithin(database, { id }, 1, reachIn(request));
       const warning = found(stored, `warning ${id}`);
       const alert = warning.concernsOthers ? null : await selectAlert(database, warning.alertKey);
-      const tracks = alert?.tracks ?? [];
-      const channels = tracks.map(({ channel }) => channel);
+      const receivers = receiversOf(alert);
+      const channels = receivers.map(({ channel }) => channel);
       const sent = await selectDeliveriesByKey(
         database,
         channels,
         warning.alertKey,
         warning.openedAt,
       );
-      const alerts = tracks.map((track) => showTrack(track, sent));
+      const alerts = receivers.map((receiver) => showReceiver(receiver, sent));
       const visible = await redactAlerts(database, reachIn(request), alerts);
       return {
         ...showWarning(warning),

@@ -135,8 +135,8 @@ async function foresee(id: string, atMs: number): Promise<Record<string, number>
   if (watched === undefined) throw new Error(`${id} is not watched`);
   const callees = NAMES.filter((name) => name.includes(':'));
   const config = buildConfig(await readSettings(database), callees, atMs);
-  const { tracks } = forecast(watched.facts, config, atMs);
-  return Object.fromEntries(tracks.map((track) => [track.channel, track.afterMs]));
+  const { receivers } = forecast(watched.facts, config, atMs);
+  return Object.fromEntries(receivers.map((track) => [track.channel, track.afterMs]));
 }
 
 const listSilent = async (): Promise<string[]> =>

@@ -5,6 +5,7 @@
 import {
   NO_ALERTS,
   maySee,
+  receiversOf,
   route,
   type AlertFacts,
   type AlertChange,
@@ -13,11 +14,11 @@ import type { RoutingConfig, RoutingState, Send } from '@trustmonitor/alerting';
 import { incidentFacts } from '../../messages/facts.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import type { FiringNotice } from '../notices/notices.ts';
-import type { SpareOutage } from './fallback-rounds.ts';
+import type { FallbackOutage } from './fallback-rounds.ts';
 import type { Memberships } from '../../../platform/teams/index.ts';
 
 /** One message to one channel. */
-export interface SpareMessage {
+export interface FallbackMessage {
   readonly channel: string;
   readonly isOver: boolean;
   /** The channel belongs to teams that do not have these monitors. */
@@ -37,11 +38,11 @@ export class FallbackRouter {
 
   /** `outages`: all that last now. Returns the messages that are due, in order. */
   step(
-    outages: readonly SpareOutage[],
+    outages: readonly FallbackOutage[],
     config: RoutingConfig,
     atMs: number,
     memberships: Memberships,
-  ): SpareMessage[] {
+  ): FallbackMessage[] {
     const lasting = new Set(outages.map(({ monitor }) => monitor.id));
     const news: AlertChange[] = [];
     for (const [monitor, facts] of this.#down) {
@@ -61,7 +62,7 @@ export class FallbackRouter {
     return sends.flatMap((send) => this.#split(send, config));
   }
 
-  #begin({ monitor, reason }: SpareOutage, atMs: number, memberships: Memberships): AlertFacts {
+  #begin({ monitor, reason }: FallbackOutage, atMs: number, memberships: Memberships): AlertFacts {
     const incident = incidentFacts(monitor, {
       id: newRoundId(atMs),
       verdict: 'down',
@@ -83,8 +84,8 @@ export class FallbackRouter {
   }
 
   /** A notice's message holds either alerts or recoveries. Flapping has none. */
-  #split({ channel, items }: Send, config: RoutingConfig): SpareMessage[] {
-    const messages: SpareMessage[] = [];
+  #split({ channel, items }: Send, config: RoutingConfig): FallbackMessage[] {
+    const messages: FallbackMessage[] = [];
     for (const { alert, step } of items) {
       const known = this.#notices.get(alert);
       if (known === undefined) continue;
@@ -93,9 +94,9 @@ export class FallbackRouter {
       const last = messages.at(-1);
       if (last?.isOver !== isOver || last.isWithheld !== isWithheld)
         messages.push({ channel, isOver, isWithheld, notices: [], awaited: [] });
-      const tracks = this.#state.alerts.get(alert)?.tracks ?? [];
+      const receivers = receiversOf(this.#state.alerts.get(alert));
       messages.at(-1)?.notices.push(notice);
-      if (tracks.some((one) => one.channel === channel && one.onResolve))
+      if (receivers.some((one) => one.channel === channel && one.onResolve))
         messages.at(-1)?.awaited.push(notice);
     }
     return messages;

@@ -1,5 +1,11 @@
 /** Converts a stored incident, with its notes and notifications, to its API resource. */
-import { hasNextStep, type AlertState, type Track } from '@trustmonitor/alerting';
+import {
+  hasNextStep,
+  logOf,
+  receiversOf,
+  type AlertState,
+  type Receiver,
+} from '@trustmonitor/alerting';
 import {
   formatTimestamp,
   type IncidentAlert,
@@ -123,7 +129,7 @@ export async function loadIncidentDetail(
     ...(await loadIncident(db, incident, clock())),
     records: records.map((record) => showRecord(record, places.get(record.digest))),
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
-    alerts: alert?.tracks.map((track) => showTrack(track, deliveries)) ?? [],
+    alerts: receiversOf(alert).map((receiver) => showReceiver(receiver, deliveries)),
     ...showNextStep(alert, clock()),
     findings: [...(incident.summary.explanation?.findings ?? [])],
     warnings: uniqueWarnings(warnings),
@@ -154,21 +160,28 @@ function uniqueWarnings(stored: readonly StoredWarnings[]): (Warning & { region:
 export const showNextStep = (alert: AlertState | null, nowMs: number) =>
   alert !== null && hasNextStep(alert, nowMs) && { hasNextStep: true };
 
-export function showTrack(
-  { channel, firstToldAtMs, toldAtMs, held }: Track,
+export function showReceiver(
+  receiver: Receiver,
   deliveries: readonly StoredDelivery[],
 ): IncidentAlert {
+  const { channel } = receiver;
+  const { firstNotifiedAtMs, lastNotifiedAtMs, suppression } = logOf(receiver);
   const delivery = summarise(deliveries.filter((one) => one.channel === channel));
   const at = (ms: number | null) => (ms === null ? null : formatTimestamp(ms));
   return {
     channel,
-    firstToldAt: at(firstToldAtMs),
-    lastToldAt: at(toldAtMs),
+    firstToldAt: at(firstNotifiedAtMs),
+    lastToldAt: at(lastNotifiedAtMs),
     ...(delivery && { delivery }),
     held:
-      held === null
+      suppression === null
         ? null
-        : { kind: held.kind, why: held.why, by: held.by, until: at(held.untilMs) },
+        : {
+            kind: suppression.kind,
+            why: suppression.why,
+            by: suppression.by,
+            until: at(suppression.untilMs),
+          },
   };
 }
 

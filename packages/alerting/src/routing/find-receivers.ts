@@ -1,35 +1,27 @@
-/** Matches an alert against the routing tree to find its channels. */
+/** Matches an alert against the routing tree to find its receivers. */
 import { isSelected, type Routing } from '@trustmonitor/protocol';
-import type { AlertFacts, OwnRoute, Page, RoutingConfig, Track } from './types.ts';
+import { destinationOf, NOT_NOTIFIED } from './receiver.ts';
+import type { AlertFacts, OwnRoute, Page, RoutingConfig, Receiver } from './types.ts';
 import { channelsFor, defaultChannels, reaches } from './callees.ts';
 import { isLowUrgency } from './escalation.ts';
 
 /** Sends the first message at once, and groups the rest of a burst. */
 const DEFAULT_GROUP = { groupWaitMs: 0, groupIntervalMs: 10_000 };
 
-export const NOT_NOTIFIED = {
-  knows: 'nothing',
-  told: null,
-  firstToldAtMs: null,
-  toldAtMs: null,
-  knowsAck: false,
-  held: null,
-} as const;
-
-/** The alert's channels under the current settings. */
-export function tracksOf(facts: AlertFacts, config: RoutingConfig): Track[] {
-  const tracks = namedTracks(facts, config).map((track): Track => {
-    const receiver = config.channels.get(track.channel)?.receiver ?? null;
-    return receiver === null ? track : { ...track, receiver };
+/** The alert's receivers under the current settings, none of them notified yet. */
+export function findReceivers(facts: AlertFacts, config: RoutingConfig): Receiver[] {
+  const receivers = onePerChannel(facts, config).map((receiver): Receiver => {
+    const destination = destinationOf(config.channels.get(receiver.channel) ?? {});
+    return destination === undefined ? receiver : { ...receiver, receiver: destination };
   });
-  return facts.kind === 'flapping' || facts.isOneOff ? noticeTracks(tracks) : tracks;
+  return facts.kind === 'flapping' || facts.isOneOff ? asNoticeReceivers(receivers) : receivers;
 }
 
 /** Notified immediately, without reminders or escalation. */
-function noticeTracks(tracks: readonly Track[]): Track[] {
-  const first = tracks.filter(({ afterMs }) => afterMs === 0);
-  return (first.length > 0 ? first : tracks).map((track) => ({
-    ...track,
+function asNoticeReceivers(receivers: readonly Receiver[]): Receiver[] {
+  const first = receivers.filter(({ afterMs }) => afterMs === 0);
+  return (first.length > 0 ? first : receivers).map((receiver) => ({
+    ...receiver,
     afterMs: 0,
     pages: undefined,
     remindEveryMs: null,
@@ -39,38 +31,38 @@ function noticeTracks(tracks: readonly Track[]): Track[] {
 }
 
 /**
- * One track per existing channel, with the rules of its earliest route and the pages of all. A channel
+ * One receiver per existing channel, with the rules of its earliest route and the pages of all. A channel
  * that stands in for another keeps the recovery and the reminders of the route that names it.
  */
-function namedTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
-  const all = eachMonitor(facts, config).flatMap((one) => routedTracks(one, config));
-  const existing = all.filter(({ track }) => config.channels.has(track.channel));
-  const earliest = new Map<string, Track>();
-  const named = new Map<string, Track>();
-  for (const { track, isStandIn } of existing.toSorted(
-    (a, b) => a.track.afterMs - b.track.afterMs,
+function onePerChannel(facts: AlertFacts, config: RoutingConfig): Receiver[] {
+  const all = eachMonitor(facts, config).flatMap((one) => listCandidates(one, config));
+  const existing = all.filter(({ receiver }) => config.channels.has(receiver.channel));
+  const earliest = new Map<string, Receiver>();
+  const named = new Map<string, Receiver>();
+  for (const { receiver, isStandIn } of existing.toSorted(
+    (a, b) => a.receiver.afterMs - b.receiver.afterMs,
   )) {
-    if (!earliest.has(track.channel)) earliest.set(track.channel, track);
-    if (!isStandIn && !named.has(track.channel)) named.set(track.channel, track);
+    if (!earliest.has(receiver.channel)) earliest.set(receiver.channel, receiver);
+    if (!isStandIn && !named.has(receiver.channel)) named.set(receiver.channel, receiver);
   }
-  return [...earliest.values()].map((track) => {
-    const own = named.get(track.channel) ?? track;
-    const remindEveryMs = own.remindEveryMs ?? track.remindEveryMs;
-    const same = existing.filter((one) => one.track.channel === track.channel);
-    const isAsked = same.some((one) => one.track.sendExplained);
-    const onResolve = own.onResolve || track.onResolve;
+  return [...earliest.values()].map((receiver) => {
+    const own = named.get(receiver.channel) ?? receiver;
+    const remindEveryMs = own.remindEveryMs ?? receiver.remindEveryMs;
+    const same = existing.filter((one) => one.receiver.channel === receiver.channel);
+    const isAsked = same.some((one) => one.receiver.sendExplained);
+    const onResolve = own.onResolve || receiver.onResolve;
     const pages = mergePages(same);
     return {
-      ...track,
+      ...receiver,
       remindEveryMs,
       onResolve,
-      ...(pages.some(({ stepMs }) => stepMs !== track.afterMs) && { pages }),
+      ...(pages.some(({ stepMs }) => stepMs !== receiver.afterMs) && { pages }),
       ...(isAsked && { sendExplained: true }),
     };
   });
 }
 
-/** Of two at the same time, that of the later step stays. */
+/** A channel is paged once at a time, so of two pages at the same time only that of the later step stays. */
 function mergePages(candidates: readonly Candidate[]): Page[] {
   return candidates
     .flatMap(({ pages }) => pages)
@@ -93,32 +85,32 @@ function eachMonitor(facts: AlertFacts, { subjects }: RoutingConfig): AlertFacts
  * monitor's own, and then every channel that does not page. For `info`, every personal channel counts as
  * one that pages.
  */
-function routedTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
-  const routed = facts.alerts === null ? treeTracks(facts, config) : ownTracks(facts, config);
-  const isAllowed = ({ track, mayPage }: Candidate): boolean => {
-    const { isPaging = false, isPersonal = false } = config.channels.get(track.channel) ?? {};
+function listCandidates(facts: AlertFacts, config: RoutingConfig): Candidate[] {
+  const routed = facts.alerts === null ? matchTree(facts, config) : matchOwnRoutes(facts, config);
+  const isAllowed = ({ receiver, mayPage }: Candidate): boolean => {
+    const { isPaging = false, isPersonal = false } = config.channels.get(receiver.channel) ?? {};
     return mayPage || !(isPaging || (isPersonal && facts.severity === 'info'));
   };
   const allowed = routed.filter(isAllowed);
-  const isReached = allowed.some(({ track }) => reaches(track.channel, facts, config));
+  const isReached = allowed.some(({ receiver }) => reaches(receiver.channel, facts, config));
   if (isReached || allowed.length === routed.length) return allowed;
   if (facts.alerts !== null) {
-    return [...allowed, ...routedTracks({ ...facts, alerts: null }, config)];
+    return [...allowed, ...listCandidates({ ...facts, alerts: null }, config)];
   }
-  return [...allowed, ...treeTracks(facts, { ...config, tree: NO_ROUTES }).filter(isAllowed)];
+  return [...allowed, ...matchTree(facts, { ...config, tree: NO_ROUTES }).filter(isAllowed)];
 }
 
 const NO_ROUTES: Routing = {};
 
 interface Candidate {
-  readonly track: Track;
+  readonly receiver: Receiver;
   readonly pages: readonly Page[];
   readonly mayPage: boolean;
   readonly isStandIn: boolean;
 }
 
 /** Monitors' own routes share one group per channel. */
-function ownTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
+function matchOwnRoutes(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   const { groupWaitMs, groupIntervalMs } = { ...DEFAULT_GROUP, ...config.tree };
   const rules = { quietHours: null, groupWaitMs, groupIntervalMs };
   const routes = listOwnSteps(facts);
@@ -126,7 +118,7 @@ function ownTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
     const beside = routes.filter(({ afterMs }) => afterMs <= own.afterMs).map((one) => one.notify);
     return channelsFor(notify, beside, facts, config).map(
       ({ channel, afterMs, isStandIn, rotation }) => ({
-        track: {
+        receiver: {
           ...NOT_NOTIFIED,
           ...rules,
           ...own,
@@ -144,7 +136,7 @@ function ownTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   });
 }
 
-/** These cannot name a severity, so an alert of low urgency takes only the earliest. */
+/** A monitor's own routes cannot name a severity, so an alert of low urgency takes only the earliest. */
 function listOwnSteps(facts: AlertFacts): readonly OwnRoute[] {
   const routes = facts.alerts ?? [];
   if (!isLowUrgency(facts)) return routes;
@@ -153,7 +145,7 @@ function listOwnSteps(facts: AlertFacts): readonly OwnRoute[] {
 }
 
 /** The steps of a rule that the alert takes, and when each pass through them begins. */
-function readEscalation(facts: AlertFacts, { route, bySeverity }: Found) {
+function readEscalation(facts: AlertFacts, { route, bySeverity }: Match) {
   const { escalate = [], repeat } = isLowUrgency(facts) ? bySeverity : route;
   const steps = [{ notify: route.notify, afterMs: 0 }, ...escalate];
   const passMs = Math.max(...steps.map(({ afterMs }) => afterMs)) + (repeat?.afterMs ?? 0);
@@ -161,12 +153,12 @@ function readEscalation(facts: AlertFacts, { route, bySeverity }: Found) {
   return { steps, passesMs };
 }
 
-function treeTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
+function matchTree(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   return leavesFor(facts, asRoot(config.tree)).flatMap((found) => {
     const { route, path } = found;
     const values = (route.groupBy ?? []).map((field) => fieldOf(facts, field));
     if (facts.source !== undefined) values.push(facts.source);
-    const trackTo = (channel: string, afterMs: number): Track => ({
+    const receiverFor = (channel: string, afterMs: number): Receiver => ({
       ...NOT_NOTIFIED,
       group: groupKey(path, values, channel),
       remindEveryMs: route.remindEveryMs ?? null,
@@ -186,7 +178,10 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
           ({ notify }) => notify ?? defaultChannels(facts, config).map((one) => one.channel),
         );
       return callsOf(step.notify, beside, facts, config).map((call) => ({
-        track: { ...trackTo(call.channel, step.afterMs + call.afterMs), rotation: call.rotation },
+        receiver: {
+          ...receiverFor(call.channel, step.afterMs + call.afterMs),
+          rotation: call.rotation,
+        },
         pages: passesMs
           .map((passMs) => passMs + step.afterMs)
           .map((stepMs) => ({ stepMs, afterMs: stepMs + call.afterMs })),
@@ -220,12 +215,12 @@ function callsOf(
   );
 }
 
-function isPagedBy(found: Found, name: string, afterMs: number, { pagesBy }: AlertFacts): boolean {
+function isPagedBy(found: Match, name: string, afterMs: number, { pagesBy }: AlertFacts): boolean {
   if (pagesBy === 'warning-route') return found.forWarnings.includes(name);
   return pagesBy === undefined || found.route.notify !== undefined || afterMs > 0;
 }
 
-interface Found {
+interface Match {
   readonly route: Routing;
   readonly path: string;
   /** The channels named by the nodes that select by severity, and by those below them. */
@@ -234,12 +229,12 @@ interface Found {
   readonly bySeverity: Pick<Routing, 'escalate' | 'repeat'>;
 }
 
-const asRoot = (route: Routing): Found => ({ route, path: '', forWarnings: [], bySeverity: {} });
+const asRoot = (route: Routing): Match => ({ route, path: '', forWarnings: [], bySeverity: {} });
 
 /** The deepest matching nodes, with inherited fields. */
-function leavesFor(facts: AlertFacts, parent: Found): Found[] {
+function leavesFor(facts: AlertFacts, parent: Match): Match[] {
   const { route, path } = parent;
-  const found: Found[] = [];
+  const found: Match[] = [];
   for (const [i, child] of (route.routes ?? []).entries()) {
     if (!fits(facts, child)) continue;
     const node = { ...route, ...child, routes: child.routes ?? [] };
@@ -269,8 +264,8 @@ function fieldOf({ monitor, severity }: AlertFacts, field: string): string {
 const groupKey = (path: string, values: readonly string[], channel: string): string =>
   JSON.stringify([path, channel, ...values]);
 
-/** The JSON pointer of the rule that a track follows; null for a monitor's own routes. */
-export function ruleOf({ group }: Track): string | null {
+/** The JSON pointer of the rule that a receiver follows; null for a monitor's own routes. */
+export function ruleOf({ group }: Receiver): string | null {
   const [path] = JSON.parse(group) as [string];
   return path === 'own' ? null : path;
 }

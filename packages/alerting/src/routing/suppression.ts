@@ -1,17 +1,25 @@
-/** Reasons to hold back a notification. The first that applies wins. */
+/** Reasons to suppress a notification, such as silences and inhibition. The first that applies wins. The API calls them holds. */
 import { isSelected } from '@trustmonitor/protocol';
 import { LIVES, type Life } from '../monitor-lifecycle/life.ts';
 import { isWorse } from '../severity.ts';
 import type { Causes, Dependent } from './causes.ts';
-import { LASTS_AFTER_MS, STANDS_AFTER_MS, findLastWord, standsAt } from './flapping.ts';
+import { LASTS_AFTER_MS, STABLE_AFTER_MS, findNotifiedVerdict, stableAt } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
-import type { AlertFacts, AlertState, Hold, MonitorMemory, RoutingConfig, Track } from './types.ts';
+import { isPending } from './receiver.ts';
+import type {
+  AlertFacts,
+  AlertState,
+  Suppression,
+  MonitorMemory,
+  RoutingConfig,
+  Receiver,
+} from './types.ts';
 
 /** The initial delay of an alert with dependencies, whose outage may be about to be confirmed. */
 const DEPENDENCY_WAIT_MS = 10_000;
 
-/** The state that holds are evaluated against. */
-export interface HoldContext {
+/** What is true at one moment of routing. */
+export interface RoutingContext {
   readonly atMs: number;
   readonly config: RoutingConfig;
   readonly causes: Causes;
@@ -20,19 +28,25 @@ export interface HoldContext {
   readonly memoryOf: (monitor: string) => MonitorMemory | undefined;
 }
 
-/** A hold that applies to all channels. */
-export function holdOfAlert(alert: AlertState, around: HoldContext): Hold | null {
-  const holds = dependentsOf(alert.facts, around.config).map((one) => holdOf(one, alert, around));
-  const held = holds.filter((hold) => hold !== null);
-  // An alert about several monitors is held only if all of them are.
-  if (held.length > 0 && held.length === holds.length) return soonest(held);
-  return heldIn('drained', alert, regionOut(alert.facts, around));
+/** A suppression that applies to all receivers. */
+export function suppressAlert(alert: AlertState, context: RoutingContext): Suppression | null {
+  const each = dependentsOf(alert.facts, context.config).map((one) =>
+    suppressMonitor(one, alert, context),
+  );
+  const found = each.filter((one) => one !== null);
+  // Each monitor of a shared alert is reason enough to send it, so it is suppressed only if all of them are.
+  if (found.length > 0 && found.length === each.length) return soonest(found);
+  return ifSuppressedIn('drained', alert, regionOut(alert.facts, context));
 }
 
-/** The hold imposed by a lifecycle state, if that state holds notifications. */
-function heldIn(life: Life, { facts }: AlertState, hold: Hold | null): Hold | null {
+/** Returns the suppression if this lifecycle state suppresses alerts of that kind. */
+function ifSuppressedIn(
+  life: Life,
+  { facts }: AlertState,
+  suppression: Suppression | null,
+): Suppression | null {
   const { notifications, sloAlerts } = LIVES[life];
-  return (facts.kind === 'slo' ? sloAlerts : notifications) === 'held' ? hold : null;
+  return (facts.kind === 'slo' ? sloAlerts : notifications) === 'held' ? suppression : null;
 }
 
 /** The alert's monitor; for an SLO, the monitors that spend its budget. */
@@ -50,23 +64,27 @@ function dependentsOf(
   return monitor === null ? [] : [{ monitor, dependsOn }];
 }
 
-const soonest = (holds: readonly Hold[]): Hold | null =>
-  holds.toSorted((a, b) => (a.untilMs ?? Infinity) - (b.untilMs ?? Infinity))[0] ?? null;
+const soonest = (all: readonly Suppression[]): Suppression | null =>
+  all.toSorted((a, b) => (a.untilMs ?? Infinity) - (b.untilMs ?? Infinity))[0] ?? null;
 
-function holdOf(one: Dependent, alert: AlertState, around: HoldContext): Hold | null {
+function suppressMonitor(
+  one: Dependent,
+  alert: AlertState,
+  context: RoutingContext,
+): Suppression | null {
   return (
-    heldIn('maintained', alert, maintenance(one, around)) ??
-    heldIn('silenced', alert, silence(one, around)) ??
-    inhibition(one, alert, around)
+    ifSuppressedIn('maintained', alert, maintenance(one, context)) ??
+    ifSuppressedIn('silenced', alert, silence(one, context)) ??
+    inhibition(one, alert, context)
   );
 }
 
-function maintenance({ monitor }: Dependent, { config, atMs }: HoldContext): Hold | null {
+function maintenance({ monitor }: Dependent, { config, atMs }: RoutingContext): Suppression | null {
   const [longest] = config.mutesOf(monitor, atMs).toSorted((a, b) => b.untilMs - a.untilMs);
   return longest ?? null;
 }
 
-function silence({ monitor }: Dependent, { config, atMs }: HoldContext): Hold | null {
+function silence({ monitor }: Dependent, { config, atMs }: RoutingContext): Suppression | null {
   const [longest] = config.silences
     .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)
     .filter(({ match }) => isSelected(monitor, match))
@@ -77,14 +95,14 @@ function silence({ monitor }: Dependent, { config, atMs }: HoldContext): Hold | 
 }
 
 /**
- * Holds an alert while a dependency is down, for `settleMs` after it recovers, and briefly at the start, because a
+ * Suppresses an alert while a dependency is down, for `settleMs` after it recovers, and briefly at the start, because a
  * dependency that failed at the same time may be confirmed later.
  */
 function inhibition(
   one: Dependent,
   { facts: { settleMs }, openedAtMs }: AlertState,
-  { atMs, causes }: HoldContext,
-): Hold | null {
+  { atMs, causes }: RoutingContext,
+): Suppression | null {
   if (one.dependsOn.length === 0) return null;
   const kind = 'inhibition' as const;
   const by = causes.downOf(one);
@@ -101,7 +119,10 @@ function inhibition(
   return { kind, why: 'a dependency may be down too', by: null, untilMs };
 }
 
-function regionOut({ verdict, regionsDown }: AlertFacts, { config }: HoldContext): Hold | null {
+function regionOut(
+  { verdict, regionsDown }: AlertFacts,
+  { config }: RoutingContext,
+): Suppression | null {
   if (verdict !== 'partial' || regionsDown.length === 0) return null;
   if (!regionsDown.every((region) => config.regionsOut.has(region))) return null;
   const by = regionsDown.join(', ');
@@ -109,28 +130,29 @@ function regionOut({ verdict, regionsDown }: AlertFacts, { config }: HoldContext
   return { kind: 'region', why: `only ${why.join('; ')}`, by, untilMs: null };
 }
 
-/** While its monitor flaps, holds an incident until it has lasted, and an update until it stands. */
-export function flappingHold(
+/** While its monitor flaps, suppresses an incident until it has lasted, and an update until the state is stable. */
+export function suppressWhileFlapping(
   { facts: { kind, monitor }, openedAtMs }: AlertState,
-  { channel, knows }: Track,
-  around: HoldContext,
-): Hold | null {
-  const memory = monitor === null || kind !== 'incident' ? undefined : around.memoryOf(monitor.id);
-  const standsAtMs = memory === undefined ? null : standsAt(memory);
-  if (memory === undefined || standsAtMs === null) return null;
-  // Only the flapping alert's channels learn of the state in the meantime.
-  const waitMs = findLastWord(memory, channel) === undefined ? STANDS_AFTER_MS : LASTS_AFTER_MS;
-  const untilMs = knows === 'nothing' ? openedAtMs + waitMs : standsAtMs;
-  return around.atMs < untilMs
+  receiver: Receiver,
+  context: RoutingContext,
+): Suppression | null {
+  const memory = monitor === null || kind !== 'incident' ? undefined : context.memoryOf(monitor.id);
+  const stableAtMs = memory === undefined ? null : stableAt(memory);
+  if (memory === undefined || stableAtMs === null) return null;
+  // Receivers of the flapping alert get its updates meanwhile, so they can wait longer than the others.
+  const waitMs =
+    findNotifiedVerdict(memory, receiver.channel) === undefined ? STABLE_AFTER_MS : LASTS_AFTER_MS;
+  const untilMs = isPending(receiver) ? openedAtMs + waitMs : stableAtMs;
+  return context.atMs < untilMs
     ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs }
     : null;
 }
 
-export function quietHold(
-  { quietHours }: Track,
+export function suppressInQuietHours(
+  { quietHours }: Receiver,
   { severity }: AlertFacts,
   atMs: number,
-): Hold | null {
+): Suppression | null {
   if (quietHours === null) return null;
   const { minSeverity, from, to, timezone } = quietHours;
   const passes = minSeverity !== undefined && !isWorse(minSeverity, severity);

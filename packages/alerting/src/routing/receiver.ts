@@ -1,0 +1,82 @@
+/**
+ * What one receiver, which is a channel, has been notified of about one alert. Alertmanager calls this its notification log.
+ *
+ * The state is stored as JSON, and earlier releases read it. So its fields keep their first names, such as `tracks`, `knows`
+ * and `told`, and this file translates them for the rest of the router.
+ */
+import type { AlertState, Receiver, Suppression } from './types.ts';
+
+export interface NotificationLog {
+  /** What its last notification said about the alert. `pending`: it has had none. */
+  readonly status: 'pending' | 'firing' | 'resolved';
+  /** The latest event that opened or updated the alert, of those that it was notified of. */
+  readonly eventId: number | null;
+  readonly firstNotifiedAtMs: number | null;
+  readonly lastNotifiedAtMs: number | null;
+  readonly isAckNotified: boolean;
+  /** Why a notification that is due was not sent. */
+  readonly suppression: Suppression | null;
+}
+
+const STATUS = { nothing: 'pending', open: 'firing', over: 'resolved' } as const;
+const STORED_STATUS = { pending: 'nothing', firing: 'open', resolved: 'over' } as const;
+
+export const NOT_NOTIFIED = {
+  knows: 'nothing',
+  told: null,
+  firstToldAtMs: null,
+  toldAtMs: null,
+  knowsAck: false,
+  held: null,
+} as const;
+
+export function logOf(receiver: Receiver): NotificationLog {
+  return {
+    status: STATUS[receiver.knows],
+    eventId: receiver.told,
+    firstNotifiedAtMs: receiver.firstToldAtMs,
+    lastNotifiedAtMs: receiver.toldAtMs,
+    isAckNotified: receiver.knowsAck,
+    suppression: receiver.held,
+  };
+}
+
+export function withLog(receiver: Receiver, changes: Partial<NotificationLog>): Receiver {
+  const log = { ...logOf(receiver), ...changes };
+  return {
+    ...receiver,
+    knows: STORED_STATUS[log.status],
+    told: log.eventId,
+    firstToldAtMs: log.firstNotifiedAtMs,
+    toldAtMs: log.lastNotifiedAtMs,
+    knowsAck: log.isAckNotified,
+    held: log.suppression,
+  };
+}
+
+/** It has not been notified of the alert. */
+export const isPending = (receiver: Receiver): boolean => logOf(receiver).status === 'pending';
+
+/** It was notified that the alert is firing, and not yet that it is resolved. */
+export const isFiring = (receiver: Receiver): boolean => logOf(receiver).status === 'firing';
+
+/** No route names it any more. It is kept only to be notified that the alert is resolved. */
+export const isUnrouted = ({ isLeft }: Receiver): boolean => isLeft === true;
+
+export const asUnrouted = (receiver: Receiver): Receiver => ({ ...receiver, isLeft: true });
+
+/** Where a channel's messages go, which stays the same when the channel is renamed. */
+export function destinationOf(channel: {
+  readonly receiver?: string | null | undefined;
+}): string | undefined {
+  return channel.receiver ?? undefined;
+}
+
+/** None for an alert that is not known. */
+export function receiversOf(alert: AlertState | null | undefined): readonly Receiver[] {
+  return alert?.tracks ?? [];
+}
+
+export function withReceivers(alert: AlertState, receivers: readonly Receiver[]): AlertState {
+  return { ...alert, tracks: receivers };
+}
